@@ -25,7 +25,7 @@ import {
   resolvePaths,
   resolveRoot,
   startCommand,
-} from "./core/wiring/places.ts";
+} from "./core/wiring/paths.ts";
 import { version } from "./core/wiring/version.ts";
 
 const here = new URL("./", import.meta.url);

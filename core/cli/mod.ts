@@ -25,4 +25,4 @@ export type {
   TextOutput,
   UserFiles,
   UserTerminal,
-} from "./surroundings.ts";
+} from "./environment.ts";

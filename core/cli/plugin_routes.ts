@@ -1,7 +1,7 @@
-import { command } from "./command.ts";
-import type { NewFlags } from "./commands/plugin_new.ts";
-import type { TestFlags } from "./commands/test_plugin.ts";
-import { switchFlag } from "./flags.ts";
+import { command } from "./parser/command.ts";
+import type { NewFlags } from "./commands/packages/plugin_project.ts";
+import type { TestFlags } from "./commands/packages/test_plugin.ts";
+import { switchFlag } from "./parser/flags.ts";
 
 const folderArgument = {
   kind: "tuple",
@@ -20,7 +20,7 @@ const pluginLanguages = ["assemblyscript", "go", "javascript", "rust"] as const;
 export const authorRoutes = {
   new: command<NewFlags, [string]>({
     brief: "Begin a plugin: a folder with a working example, its test and a kit",
-    load: async () => (await import("./commands/plugin_new.ts")).newPlugin,
+    load: async () => (await import("./commands/packages/plugin_project.ts")).newPlugin,
     parameters: {
       flags: {
         language: {
@@ -44,14 +44,14 @@ export const authorRoutes = {
   }),
   build: command<Record<never, never>, [string?]>({
     brief: "Compile a plugin to WebAssembly, with the tools of its language",
-    load: async () => (await import("./commands/plugin_new.ts")).compilePlugin,
+    load: async () => (await import("./commands/packages/plugin_project.ts")).compilePlugin,
     parameters: { flags: {}, positional: folderArgument },
   }),
   test: command<TestFlags, [string?]>({
     brief: "Test a plugin on recorded hosts, without an agent",
     details:
       "Plays the cases of each *.test.yaml in the plugin's folder: what the plugin may find on a host, and the steps that it has to answer. Then tests what every plugin has to do. Steps are not carried out.",
-    load: async () => (await import("./commands/test_plugin.ts")).testPlugin,
+    load: async () => (await import("./commands/packages/test_plugin.ts")).testPlugin,
     parameters: {
       flags: {
         cases: {

@@ -1,5 +1,5 @@
 import { type Application, type ApplicationText, buildApplication } from "@stricli/core";
-import { adoptCommand, ejectCommand } from "./adopt_routes.ts";
+import { adoptCommand, ejectCommand } from "./commands/migrate/adopt_routes.ts";
 import {
   demoCommand,
   installCommand,
@@ -7,23 +7,23 @@ import {
   leaveCommand,
   seedCommand,
   uninstallCommand,
-} from "./agent_routes.ts";
-import { alertRoutes } from "./alert_routes.ts";
-import { applyCommand } from "./apply_routes.ts";
-import { type CliContext, command, group } from "./command.ts";
-import type { VersionFlags } from "./commands/help.ts";
-import { completionRoutes } from "./completion_routes.ts";
-import { dashboardCommand } from "./dashboard_routes.ts";
-import { dataRoutes } from "./data_routes.ts";
-import { eventRoutes } from "./event_routes.ts";
-import { outputFlag, switchFlag } from "./flags.ts";
-import { hostRoutes } from "./host_routes.ts";
-import { importCommand } from "./import_routes.ts";
-import { jobRoutes } from "./job_routes.ts";
-import { packageRoutes } from "./package_routes.ts";
-import { rehearseCommand } from "./rehearse_routes.ts";
+} from "./commands/agent/agent_routes.ts";
+import { alertRoutes } from "./commands/status/alert_routes.ts";
+import { applyCommand } from "./commands/apply/apply_routes.ts";
+import { type CliContext, command, group } from "./parser/command.ts";
+import type { VersionFlags } from "./commands/about.ts";
+import { completionRoutes } from "./completion/completion_routes.ts";
+import { dashboardCommand } from "./commands/status/dashboard_routes.ts";
+import { dataRoutes } from "./commands/data/data_routes.ts";
+import { eventRoutes } from "./commands/status/event_routes.ts";
+import { outputFlag, switchFlag } from "./parser/flags.ts";
+import { hostRoutes } from "./commands/hosts/host_routes.ts";
+import { importCommand } from "./commands/migrate/import_routes.ts";
+import { jobRoutes } from "./commands/service/job_routes.ts";
+import { packageRoutes } from "./commands/packages/package_routes.ts";
+import { rehearseCommand } from "./commands/hosts/rehearse_routes.ts";
 import { serviceRoutes } from "./service_routes.ts";
-import { restoreStateCommand, stateBackupRoutes } from "./state_backup_routes.ts";
+import { restoreStateCommand, stateBackupRoutes } from "./commands/data/state_backup_routes.ts";
 import {
   clusterStatusCommand,
   connectionRoutes,
@@ -32,8 +32,8 @@ import {
   namespaceRoutes,
   topCommand,
   whyCommand,
-} from "./status_routes.ts";
-import { toscaRoutes } from "./tosca_routes.ts";
+} from "./commands/status/status_routes.ts";
+import { toscaRoutes } from "./commands/tosca/tosca_routes.ts";
 import {
   auditCommand,
   authorityRoutes,
@@ -42,8 +42,8 @@ import {
   keyRoutes,
   secretRoutes,
   tokenRoutes,
-} from "./trust_routes.ts";
-import { typeRoutes } from "./type_routes.ts";
+} from "./commands/security/security_routes.ts";
+import { typeRoutes } from "./commands/packages/type_routes.ts";
 
 /** The root of the command tree. */
 export const routes = group({
@@ -98,7 +98,7 @@ export const routes = group({
     eject: ejectCommand,
     version: command<VersionFlags, []>({
       brief: "Print the version",
-      load: async () => (await import("./commands/help.ts")).printVersion,
+      load: async () => (await import("./commands/about.ts")).printVersion,
       parameters: {
         flags: {
           output: outputFlag,
@@ -115,7 +115,7 @@ export const routes = group({
       routes: {
         exitCodes: command<Record<never, never>, []>({
           brief: "Explain the exit codes",
-          load: async () => (await import("./commands/help.ts")).helpExitCodes,
+          load: async () => (await import("./commands/about.ts")).helpExitCodes,
           parameters: {},
         }),
       },

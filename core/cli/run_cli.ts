@@ -8,15 +8,15 @@ import {
 } from "@stricli/core";
 import { nearest, problem, toProblem } from "../base/mod.ts";
 import { toProblems } from "../api/mod.ts";
-import type { CliContext } from "./command.ts";
+import type { CliContext } from "./parser/command.ts";
 import { exitCodes } from "./exit_codes.ts";
 import { findCommand } from "./find_command.ts";
-import { lineWidth, painter } from "./render/colour.ts";
-import { guardedOutput } from "./render/guarded_output.ts";
+import { lineWidth, painter } from "./render/terminal/style.ts";
+import { guardedOutput } from "./render/terminal/guarded_output.ts";
 import { formatProblem } from "./render/problems.ts";
-import { wrapText } from "./render/wrap.ts";
+import { wrapText } from "./render/terminal/wrap.ts";
 import { buildKhutulun } from "./routes.ts";
-import type { Surroundings } from "./surroundings.ts";
+import type { Surroundings } from "./environment.ts";
 
 /** Help is wrapped at this width even on wider terminals, for readability. */
 const helpColumnsMax = 100;

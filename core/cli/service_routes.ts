@@ -1,10 +1,10 @@
-import { command, group } from "./command.ts";
-import type { DeleteFlags, DeployFlags, UpdateFlags } from "./commands/deploy.ts";
-import type { ExecFlags } from "./commands/exec.ts";
+import { command, group } from "./parser/command.ts";
+import type { DeleteFlags, DeployFlags, UpdateFlags } from "./commands/service/deploy.ts";
+import type { ExecFlags } from "./commands/service/exec.ts";
 import type { RollbackFlags } from "./commands/history.ts";
 import type { LogFlags } from "./commands/logs.ts";
 import type { MoveFlags } from "./commands/move.ts";
-import type { PlanFlags } from "./commands/plan.ts";
+import type { PlanFlags } from "./commands/service/plan.ts";
 import type { RunFlags, RunsFlags } from "./commands/run.ts";
 import {
   generationNames,
@@ -33,8 +33,8 @@ import {
   waitFlag,
   watchFlag,
   type WatchFlags,
-} from "./flags.ts";
-import { sinceForms } from "./point_in_time.ts";
+} from "./parser/flags.ts";
+import { sinceForms } from "./parser/since.ts";
 import {
   confirmEmptyFlag,
   dryRunFlag,
@@ -52,13 +52,13 @@ import {
   templateAliases,
   templateFlags,
   watchedService,
-} from "./service_flags.ts";
-import type { AgentFlags } from "./with_agent.ts";
+} from "./parser/service_flags.ts";
+import type { AgentFlags } from "./client/with_agent.ts";
 
 const plan = command<PlanFlags, [string, string?]>({
   brief: "Show the steps of a deploy on each host, without running them",
   usage: ["NAME [TEMPLATE] [--input NAME=VALUE]..."],
-  load: async () => (await import("./commands/plan.ts")).planService,
+  load: async () => (await import("./commands/service/plan.ts")).planService,
   parameters: {
     flags: {
       ...templateFlags,
@@ -80,7 +80,7 @@ const deploy = command<DeployFlags, [string, string?]>({
     "New instances start at once. Running instances change in turn; if one fails or does not stay up,",
     "the service rolls back automatically. Options override the Update policies of the template.",
   ].join(" "),
-  load: async () => (await import("./commands/deploy.ts")).deployService,
+  load: async () => (await import("./commands/service/deploy.ts")).deployService,
   parameters: {
     flags: {
       ...templateFlags,
@@ -107,7 +107,7 @@ const update = command<UpdateFlags, [string, string?]>({
     "and counts that you do not set stay the same. If an instance fails or is not ready in time, the",
     "update rolls back automatically. Options override the Update policies of the template.",
   ].join(" "),
-  load: async () => (await import("./commands/deploy.ts")).updateService,
+  load: async () => (await import("./commands/service/deploy.ts")).updateService,
   parameters: {
     flags: {
       ...templateFlags,
@@ -126,7 +126,7 @@ const scale = command<PlannedFlags, [string, ...string[]]>({
   brief: "Set the number of instances for each node",
   usage: ["NAME NODE=COUNT..."],
   details: "The counts stay until you deploy the service from a template again.",
-  load: async () => (await import("./commands/deploy.ts")).scaleService,
+  load: async () => (await import("./commands/service/deploy.ts")).scaleService,
   parameters: {
     flags: plannedFlags,
     aliases: serviceOutputAliases,
@@ -169,7 +169,7 @@ const rollback = command<RollbackFlags, [string]>({
 const script = command<ServiceFlags & InputFlags, [string, string?]>({
   brief: "Print the first deploy of a service as a shell script",
   usage: ["NAME [TEMPLATE] [--input NAME=VALUE]..."],
-  load: async () => (await import("./commands/plan.ts")).scriptService,
+  load: async () => (await import("./commands/service/plan.ts")).scriptService,
   parameters: {
     flags: { ...serviceFlags, input: inputFlag, inputs: inputsFlag },
     aliases: { ...serviceAliases, i: "input" },
@@ -183,7 +183,7 @@ const remove = command<DeleteFlags, [string]>({
     "The data is kept on its hosts for at least 30 days, and can be restored until then. To list it:",
     "khutulun data list",
   ].join(" "),
-  load: async () => (await import("./commands/deploy.ts")).deleteService,
+  load: async () => (await import("./commands/service/deploy.ts")).deleteService,
   parameters: {
     flags: {
       ...serviceOutputFlags,
@@ -271,7 +271,7 @@ const instancesParameter = {
 const restart = command<PlannedFlags, [string, ...string[]]>({
   brief: "Restart instances, one at a time for each node",
   usage: ["NAME [INSTANCE...]"],
-  load: async () => (await import("./commands/deploy.ts")).restartService,
+  load: async () => (await import("./commands/service/deploy.ts")).restartService,
   parameters: {
     flags: plannedFlags,
     aliases: serviceOutputAliases,
@@ -286,7 +286,7 @@ const stop = command<PlannedFlags, [string, ...string[]]>({
     "Stopped instances keep their hosts, ports and data. They stay stopped after a boot and after a",
     "new deploy. Instances that use them keep running. To start them: khutulun service start",
   ].join(" "),
-  load: async () => (await import("./commands/stop.ts")).stopService,
+  load: async () => (await import("./commands/service/stop.ts")).stopService,
   parameters: {
     flags: plannedFlags,
     aliases: serviceOutputAliases,
@@ -297,7 +297,7 @@ const stop = command<PlannedFlags, [string, ...string[]]>({
 const start = command<PlannedFlags, [string, ...string[]]>({
   brief: "Start stopped instances",
   usage: ["NAME [INSTANCE...]"],
-  load: async () => (await import("./commands/stop.ts")).startService,
+  load: async () => (await import("./commands/service/stop.ts")).startService,
   parameters: {
     flags: plannedFlags,
     aliases: serviceOutputAliases,
@@ -354,7 +354,7 @@ const exec = command<ExecFlags, string[]>({
     "passed on. For a shell: khutulun service exec -it NAME INSTANCE -- sh",
   ].join(" "),
   usage: ["[-it] NAME INSTANCE -- COMMAND [ARGUMENT...]"],
-  load: async () => (await import("./commands/exec.ts")).execInstance,
+  load: async () => (await import("./commands/service/exec.ts")).execInstance,
   parameters: {
     flags: {
       ...serviceFlags,
@@ -483,7 +483,7 @@ export const serviceRoutes = group({
     runs,
     inputs: command<ServiceFlags & OutputFlags, [string]>({
       brief: "Show the inputs of a service, and which nodes can be scaled",
-      load: async () => (await import("./commands/inputs.ts")).showInputs,
+      load: async () => (await import("./commands/service/inputs.ts")).showInputs,
       parameters: {
         flags: serviceOutputFlags,
         aliases: serviceOutputAliases,

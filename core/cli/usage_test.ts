@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import type { Command, RouteMap } from "@stricli/core";
 import { runInMemory } from "../../tests/support/fake_surroundings.ts";
-import type { CliContext } from "./command.ts";
-import { namespaceFlag, outputFlag, rootFlag, watchFlag } from "./flags.ts";
+import type { CliContext } from "./parser/command.ts";
+import { namespaceFlag, outputFlag, rootFlag, watchFlag } from "./parser/flags.ts";
 import { routes } from "./routes.ts";
 import { usageOf, type UsageParameters } from "./usage.ts";
 

@@ -1,4 +1,4 @@
-import { homeDirectory } from "./places.ts";
+import { homeDirectory } from "./paths.ts";
 
 /**
  * Writes a profile's files to the user's cache for an editor to open, and returns their folder, or `undefined` on

@@ -30,7 +30,7 @@ import {
 import { chooseManager, readSystemdFacts, systemdPlaces } from "../platform/systemd/mod.ts";
 import { connectToSocket } from "../platform/http/mod.ts";
 import { isShared, mountOf, openOwnStore, parseMounts } from "../store/mod.ts";
-import { defaultMode, exists, programName, resolvePaths, startCommand } from "./places.ts";
+import { defaultMode, exists, programName, resolvePaths, startCommand } from "./paths.ts";
 
 type Kind = "install" | "upgrade" | "uninstall";
 

@@ -5,7 +5,7 @@ import { lineLogger } from "../platform/mod.ts";
 import { defaultAddress, openWorld } from "../platform/world/mod.ts";
 import { parseToken } from "../trust/mod.ts";
 import { agentOptions } from "./agent_options.ts";
-import { defaultMode, resolvePaths, resolveRoot } from "./places.ts";
+import { defaultMode, resolvePaths, resolveRoot } from "./paths.ts";
 import { joinClient } from "./tls.ts";
 
 /** Joins this host to the cluster that issued the token, without starting the agent. */

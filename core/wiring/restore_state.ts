@@ -4,8 +4,8 @@ import type { SeedOptions } from "../cli/mod.ts";
 import { lineLogger } from "../platform/mod.ts";
 import { openWorld } from "../platform/world/mod.ts";
 import { agentOptions } from "./agent_options.ts";
-import { localStore } from "./own_host.ts";
-import { defaultMode, resolvePaths, resolveRoot } from "./places.ts";
+import { localStore } from "./seed.ts";
+import { defaultMode, resolvePaths, resolveRoot } from "./paths.ts";
 
 /** Restores a backup to this host's state directory, or to the directory that was named. */
 export async function restoreHostState(

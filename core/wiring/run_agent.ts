@@ -16,8 +16,8 @@ import { upgradeTlsRequest } from "../platform/tls/mod.ts";
 import { type HostWorld, openWorld } from "../platform/world/mod.ts";
 import type { Endpoint } from "../ports/mod.ts";
 import { agentOptions } from "./agent_options.ts";
-import { lockIfMember, seedIfNew, trustOwner } from "./own_host.ts";
-import { defaultMode, resolvePaths, resolveRoot } from "./places.ts";
+import { lockIfMember, seedIfNew, trustOwner } from "./seed.ts";
+import { defaultMode, resolvePaths, resolveRoot } from "./paths.ts";
 import { serveTlsApi, tlsPeers } from "./tls.ts";
 import { version } from "./version.ts";
 

@@ -8,7 +8,7 @@ import {
   systemRandom,
 } from "../platform/mod.ts";
 import { openHeartbeats, openOwnStore } from "../store/mod.ts";
-import { defaultMode, resolvePaths } from "./places.ts";
+import { defaultMode, resolvePaths } from "./paths.ts";
 
 /**
  * Runs `work`, which restarts this host's agent, while writing heartbeats so that other hosts do not consider this host

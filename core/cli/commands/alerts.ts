@@ -1,11 +1,11 @@
 import type { Receiver } from "../../api/mod.ts";
-import { commandLine } from "../command_line.ts";
-import type { OutputFlags } from "../flags.ts";
+import { commandLine } from "../render/command_line.ts";
+import type { OutputFlags } from "../parser/flags.ts";
 import { printData } from "../render/output.ts";
 import { ago } from "../render/times.ts";
-import { showRows } from "../show_rows.ts";
-import type { Surroundings } from "../surroundings.ts";
-import { type AgentFlags, explainOldAgent, withAgent } from "../with_agent.ts";
+import { showRows } from "../client/show_rows.ts";
+import type { Surroundings } from "../environment.ts";
+import { type AgentFlags, explainOldAgent, withAgent } from "../client/with_agent.ts";
 
 export type AddAlertFlags = AgentFlags & OutputFlags & Omit<Receiver, "name">;
 

@@ -12,19 +12,19 @@ import {
   hasErrors,
   type ServiceRef,
 } from "../../base/mod.ts";
-import { commandLine } from "../command_line.ts";
+import { commandLine } from "../render/command_line.ts";
 import type { DataFlags } from "./data.ts";
-import { awaitChange } from "./deploy.ts";
+import { awaitChange } from "./service/deploy.ts";
 import { exitCodes } from "../exit_codes.ts";
-import type { WatchFlags } from "../flags.ts";
+import type { WatchFlags } from "../parser/flags.ts";
 import { printData } from "../render/output.ts";
 import { printProblems } from "../render/problems.ts";
 import { ago, soon } from "../render/times.ts";
-import type { ChangeFlags } from "../service_flags.ts";
-import { listScope, parseRef } from "../service_ref.ts";
-import { showRows } from "../show_rows.ts";
-import type { Surroundings } from "../surroundings.ts";
-import { explainOldAgent, untilInterrupted, withAgent } from "../with_agent.ts";
+import type { ChangeFlags } from "../parser/service_flags.ts";
+import { listScope, parseRef } from "../parser/service_ref.ts";
+import { showRows } from "../client/show_rows.ts";
+import type { Surroundings } from "../environment.ts";
+import { explainOldAgent, untilInterrupted, withAgent } from "../client/with_agent.ts";
 
 export type RestoreFlags = ChangeFlags & {
   readonly copy?: string;

@@ -1,13 +1,13 @@
 import { fail, formatDurationMs, formatServiceRef } from "../../base/mod.ts";
-import type { NamespaceFlags, OutputFlags, WatchFlags } from "../flags.ts";
-import { pause } from "../past_restarts.ts";
+import type { NamespaceFlags, OutputFlags, WatchFlags } from "../parser/flags.ts";
+import { pause } from "../client/reconnect.ts";
 import { printData } from "../render/output.ts";
 import { soon } from "../render/times.ts";
-import type { ChangeFlags } from "../service_flags.ts";
-import { listScope, parseRef } from "../service_ref.ts";
-import { showRows } from "../show_rows.ts";
-import type { Surroundings } from "../surroundings.ts";
-import { type AgentFlags, explainOldAgent, untilInterrupted, withAgent } from "../with_agent.ts";
+import type { ChangeFlags } from "../parser/service_flags.ts";
+import { listScope, parseRef } from "../parser/service_ref.ts";
+import { showRows } from "../client/show_rows.ts";
+import type { Surroundings } from "../environment.ts";
+import { type AgentFlags, explainOldAgent, untilInterrupted, withAgent } from "../client/with_agent.ts";
 
 const pollIntervalMs = 500;
 

@@ -1,14 +1,14 @@
 import { formatServiceRef } from "../../base/mod.ts";
 import type { CauseView, ClusterStatus } from "../../api/mod.ts";
-import type { HostFlags } from "./hosts.ts";
+import type { HostFlags } from "./hosts/hosts.ts";
 import { hostListing } from "./inventory.ts";
 import { serviceListing } from "./services.ts";
-import { lineWidth, painter, styleOf } from "../render/colour.ts";
+import { lineWidth, painter, styleOf } from "../render/terminal/style.ts";
 import { type Listing, printData, printRows } from "../render/output.ts";
 import { ago } from "../render/times.ts";
-import { wrapText } from "../render/wrap.ts";
-import type { Surroundings } from "../surroundings.ts";
-import { withAgent } from "../with_agent.ts";
+import { wrapText } from "../render/terminal/wrap.ts";
+import type { Surroundings } from "../environment.ts";
+import { withAgent } from "../client/with_agent.ts";
 
 /** Limits for the default output; `-o wide` shows everything. */
 const causesMax = 5;

@@ -1,11 +1,11 @@
 import { didYouMean, fail, formatDurationMs } from "../../base/mod.ts";
 import { type Context, formatContext, isContextName, parseContext } from "../context.ts";
-import type { OutputFlags, QueryFlags, WatchFlags } from "../flags.ts";
+import type { OutputFlags, QueryFlags, WatchFlags } from "../parser/flags.ts";
 import { type Listing, printRows } from "../render/output.ts";
-import { showRows } from "../show_rows.ts";
-import type { Surroundings } from "../surroundings.ts";
-import { awaitWrite, readFile } from "../user_files.ts";
-import { type AgentFlags, withAgent } from "../with_agent.ts";
+import { showRows } from "../client/show_rows.ts";
+import type { Surroundings } from "../environment.ts";
+import { awaitWrite, readFile } from "../files/user_files.ts";
+import { type AgentFlags, withAgent } from "../client/with_agent.ts";
 
 export type ContextCreateFlags = AgentFlags & {
   readonly ttl: number;

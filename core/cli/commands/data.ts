@@ -1,16 +1,16 @@
 import { fail, formatBytes, formatServiceRef, type ServiceRef } from "../../base/mod.ts";
 import { type DataView, exitCodeOf, type PurgeDataFilter, toProblems } from "../../api/mod.ts";
-import { commandLine } from "../command_line.ts";
-import { type NamespaceFlags, type OutputFlags, parseTimeout } from "../flags.ts";
+import { commandLine } from "../render/command_line.ts";
+import { type NamespaceFlags, type OutputFlags, parseTimeout } from "../parser/flags.ts";
 import { type Listing, printData, printRows } from "../render/output.ts";
 import { printProblems } from "../render/problems.ts";
-import type { Column } from "../render/table.ts";
+import type { Column } from "../render/table/table.ts";
 import { formatDay } from "../render/times.ts";
-import { wrapList } from "../render/wrap.ts";
-import { listScope } from "../service_ref.ts";
-import { showRows } from "../show_rows.ts";
-import type { Surroundings } from "../surroundings.ts";
-import { type AgentFlags, withAgent } from "../with_agent.ts";
+import { wrapList } from "../render/terminal/wrap.ts";
+import { listScope } from "../parser/service_ref.ts";
+import { showRows } from "../client/show_rows.ts";
+import type { Surroundings } from "../environment.ts";
+import { type AgentFlags, withAgent } from "../client/with_agent.ts";
 
 export type DataFlags = AgentFlags & NamespaceFlags & OutputFlags;
 

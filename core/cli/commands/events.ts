@@ -2,14 +2,14 @@ import { formatServiceRef } from "../../base/mod.ts";
 import { type AnswerOf, exitCodeOf, type StoryView, toProblems } from "../../api/mod.ts";
 import { isCountAsNamespace } from "./inventory.ts";
 import { exitCodes } from "../exit_codes.ts";
-import type { NamespaceFlags, OutputFlags, WatchFlags } from "../flags.ts";
-import { withReconnect } from "../past_restarts.ts";
-import { parseSince } from "../point_in_time.ts";
+import type { NamespaceFlags, OutputFlags, WatchFlags } from "../parser/flags.ts";
+import { withReconnect } from "../client/reconnect.ts";
+import { parseSince } from "../parser/since.ts";
 import { type Listing, printData, printRows } from "../render/output.ts";
-import { listScope } from "../service_ref.ts";
-import { showRows } from "../show_rows.ts";
-import type { Surroundings } from "../surroundings.ts";
-import { type AgentFlags, untilInterrupted, withAgent } from "../with_agent.ts";
+import { listScope } from "../parser/service_ref.ts";
+import { showRows } from "../client/show_rows.ts";
+import type { Surroundings } from "../environment.ts";
+import { type AgentFlags, untilInterrupted, withAgent } from "../client/with_agent.ts";
 
 /** The options of `event list`. */
 export interface EventFlags {

@@ -1,15 +1,15 @@
 import type { GenerationView } from "../../api/mod.ts";
-import { confirmField, reportChange, undoCommand } from "./deploy.ts";
-import { printDryRun } from "./dry_run.ts";
+import { confirmField, reportChange, undoCommand } from "./service/deploy.ts";
+import { printDryRun } from "./service/dry_run.ts";
 import { runListing } from "./run.ts";
-import type { OutputFlags, WatchFlags } from "../flags.ts";
+import type { OutputFlags, WatchFlags } from "../parser/flags.ts";
 import { printRows } from "../render/output.ts";
 import { ago } from "../render/times.ts";
-import type { PlannedFlags, ServiceFlags } from "../service_flags.ts";
-import { parseRef } from "../service_ref.ts";
-import { showRows } from "../show_rows.ts";
-import type { Surroundings } from "../surroundings.ts";
-import { awaitResponse, withAgent } from "../with_agent.ts";
+import type { PlannedFlags, ServiceFlags } from "../parser/service_flags.ts";
+import { parseRef } from "../parser/service_ref.ts";
+import { showRows } from "../client/show_rows.ts";
+import type { Surroundings } from "../environment.ts";
+import { awaitResponse, withAgent } from "../client/with_agent.ts";
 
 export type RollbackFlags = PlannedFlags & { readonly to?: number; readonly confirm?: boolean };
 

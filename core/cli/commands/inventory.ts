@@ -1,12 +1,12 @@
 import { formatServiceRef, type JsonObject, livenessText } from "../../base/mod.ts";
 import type { ConnectionView, HostView, InstanceView, NamespaceView } from "../../api/mod.ts";
-import type { NamespaceFlags, OutputFlags, WatchFlags } from "../flags.ts";
+import type { NamespaceFlags, OutputFlags, WatchFlags } from "../parser/flags.ts";
 import type { Listing } from "../render/output.ts";
 import { ago } from "../render/times.ts";
-import { listScope } from "../service_ref.ts";
-import { showRows } from "../show_rows.ts";
-import type { Surroundings } from "../surroundings.ts";
-import { type AgentFlags, withAgent } from "../with_agent.ts";
+import { listScope } from "../parser/service_ref.ts";
+import { showRows } from "../client/show_rows.ts";
+import type { Surroundings } from "../environment.ts";
+import { type AgentFlags, withAgent } from "../client/with_agent.ts";
 
 type Flags = AgentFlags & OutputFlags & WatchFlags;
 

@@ -1,13 +1,13 @@
 import type { Client, JobRunView, JobView } from "../../api/mod.ts";
 import { fail, formatDurationMs, formatServiceRef } from "../../base/mod.ts";
-import type { NamespaceFlags, OutputFlags, WatchFlags } from "../flags.ts";
+import type { NamespaceFlags, OutputFlags, WatchFlags } from "../parser/flags.ts";
 import { printData } from "../render/output.ts";
 import { ago } from "../render/times.ts";
-import type { ServiceFlags } from "../service_flags.ts";
-import { listScope, parseRef } from "../service_ref.ts";
-import { showRows } from "../show_rows.ts";
-import type { Surroundings } from "../surroundings.ts";
-import { type AgentFlags, untilInterrupted, withAgent } from "../with_agent.ts";
+import type { ServiceFlags } from "../parser/service_flags.ts";
+import { listScope, parseRef } from "../parser/service_ref.ts";
+import { showRows } from "../client/show_rows.ts";
+import type { Surroundings } from "../environment.ts";
+import { type AgentFlags, untilInterrupted, withAgent } from "../client/with_agent.ts";
 
 export type JobListFlags = AgentFlags & NamespaceFlags & OutputFlags & WatchFlags;
 

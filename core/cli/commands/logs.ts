@@ -1,14 +1,14 @@
 import { hasPlaceOf, isLogPlace, type LogLine, LogMemory } from "../../api/mod.ts";
 import { fail } from "../../base/mod.ts";
-import { commandLine } from "../command_line.ts";
+import { commandLine } from "../render/command_line.ts";
 import { isCountAsNamespace } from "./inventory.ts";
-import { withReconnect } from "../past_restarts.ts";
-import { parseSince } from "../point_in_time.ts";
-import { painter } from "../render/colour.ts";
-import type { ServiceFlags } from "../service_flags.ts";
-import { parseRef } from "../service_ref.ts";
-import type { Surroundings } from "../surroundings.ts";
-import { untilInterrupted, withAgent } from "../with_agent.ts";
+import { withReconnect } from "../client/reconnect.ts";
+import { parseSince } from "../parser/since.ts";
+import { painter } from "../render/terminal/style.ts";
+import type { ServiceFlags } from "../parser/service_flags.ts";
+import { parseRef } from "../parser/service_ref.ts";
+import type { Surroundings } from "../environment.ts";
+import { untilInterrupted, withAgent } from "../client/with_agent.ts";
 
 export type LogFlags = ServiceFlags & {
   readonly follow?: boolean;

@@ -1,12 +1,12 @@
 import { fail, formatDurationMs, formatServiceRef } from "../../base/mod.ts";
 import type { DeployAnswer, EventType } from "../../api/mod.ts";
-import { reportChange } from "./deploy.ts";
+import { reportChange } from "./service/deploy.ts";
 import { exitCodes } from "../exit_codes.ts";
 import { printProblems } from "../render/problems.ts";
-import type { ChangeFlags } from "../service_flags.ts";
-import { parseRef } from "../service_ref.ts";
-import type { Surroundings } from "../surroundings.ts";
-import { awaitResponse, withAgent } from "../with_agent.ts";
+import type { ChangeFlags } from "../parser/service_flags.ts";
+import { parseRef } from "../parser/service_ref.ts";
+import type { Surroundings } from "../environment.ts";
+import { awaitResponse, withAgent } from "../client/with_agent.ts";
 
 export type MoveFlags = ChangeFlags & {
   readonly to?: string;

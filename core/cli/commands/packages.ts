@@ -1,16 +1,16 @@
 import { commonNamespace, defaultNamespace } from "../../base/mod.ts";
 import type { PackageView } from "../../api/mod.ts";
-import type { NamespaceFlags, OutputFlags } from "../flags.ts";
-import { painter, tableColumnsMax } from "../render/colour.ts";
+import type { NamespaceFlags, OutputFlags } from "../parser/flags.ts";
+import { painter, tableColumnsMax } from "../render/terminal/style.ts";
 import { type Listing, printData } from "../render/output.ts";
 import { printProblems } from "../render/problems.ts";
-import { table } from "../render/table.ts";
+import { table } from "../render/table/table.ts";
 import { ago } from "../render/times.ts";
-import { showRows } from "../show_rows.ts";
-import type { Surroundings } from "../surroundings.ts";
-import { uploadFolder, uploadPlugin, uploadTemplate } from "../upload.ts";
-import { type AgentFlags, withAgent } from "../with_agent.ts";
-import { withSources } from "../with_sources.ts";
+import { showRows } from "../client/show_rows.ts";
+import type { Surroundings } from "../environment.ts";
+import { uploadFolder, uploadPlugin, uploadTemplate } from "../files/upload.ts";
+import { type AgentFlags, withAgent } from "../client/with_agent.ts";
+import { withSources } from "../client/with_upload.ts";
 
 export type PackageKind = "template" | "profile" | "plugin";
 

@@ -1,17 +1,17 @@
 import { fail, formatDurationMs, formatServiceRef, type ServiceRef } from "../../base/mod.ts";
 import type { RunView } from "../../api/mod.ts";
 import { exitCodes } from "../exit_codes.ts";
-import type { InputFlags, WatchFlags } from "../flags.ts";
-import { showProgress } from "../follow_change.ts";
+import type { InputFlags, WatchFlags } from "../parser/flags.ts";
+import { showProgress } from "../client/follow_change.ts";
 import { formatValue, type Listing, printData, printRows } from "../render/output.ts";
 import { printProblems } from "../render/problems.ts";
 import { ago } from "../render/times.ts";
-import { readInputs } from "../request.ts";
-import type { ChangeFlags, ServiceFlags } from "../service_flags.ts";
-import { parseRef } from "../service_ref.ts";
-import { showRows } from "../show_rows.ts";
-import type { Surroundings } from "../surroundings.ts";
-import { awaitResponse, withAgent } from "../with_agent.ts";
+import { readInputs } from "../client/deploy_request.ts";
+import type { ChangeFlags, ServiceFlags } from "../parser/service_flags.ts";
+import { parseRef } from "../parser/service_ref.ts";
+import { showRows } from "../client/show_rows.ts";
+import type { Surroundings } from "../environment.ts";
+import { awaitResponse, withAgent } from "../client/with_agent.ts";
 
 export type RunFlags = ChangeFlags & InputFlags & {
   readonly parallel?: number;

@@ -1,16 +1,16 @@
 import { fail, formatServiceRef, type Json } from "../../base/mod.ts";
 import type { ServiceDetail, ServiceView } from "../../api/mod.ts";
 import { connectionListing, instanceListing } from "./inventory.ts";
-import type { NamespaceFlags, OutputFlags } from "../flags.ts";
-import { painter, styleOf, tableColumnsMax } from "../render/colour.ts";
+import type { NamespaceFlags, OutputFlags } from "../parser/flags.ts";
+import { painter, styleOf, tableColumnsMax } from "../render/terminal/style.ts";
 import { formatValue, type Listing, printData, printRows } from "../render/output.ts";
 import { printProblems } from "../render/problems.ts";
-import { table } from "../render/table.ts";
+import { table } from "../render/table/table.ts";
 import { ago } from "../render/times.ts";
-import { parseRef } from "../service_ref.ts";
-import { showRows } from "../show_rows.ts";
-import type { Surroundings } from "../surroundings.ts";
-import { type AgentFlags, withAgent } from "../with_agent.ts";
+import { parseRef } from "../parser/service_ref.ts";
+import { showRows } from "../client/show_rows.ts";
+import type { Surroundings } from "../environment.ts";
+import { type AgentFlags, withAgent } from "../client/with_agent.ts";
 
 type Flags = AgentFlags & NamespaceFlags & OutputFlags;
 

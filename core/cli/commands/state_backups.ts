@@ -1,12 +1,12 @@
 import type { StateBackupOutcome } from "../../api/mod.ts";
 import { fail } from "../../base/mod.ts";
 import { exitCodes } from "../exit_codes.ts";
-import type { OutputFlags } from "../flags.ts";
+import type { OutputFlags } from "../parser/flags.ts";
 import { printData } from "../render/output.ts";
 import { ago, soon } from "../render/times.ts";
-import { showRows } from "../show_rows.ts";
-import type { Surroundings } from "../surroundings.ts";
-import { type AgentFlags, explainOldAgent, untilInterrupted, withAgent } from "../with_agent.ts";
+import { showRows } from "../client/show_rows.ts";
+import type { Surroundings } from "../environment.ts";
+import { type AgentFlags, explainOldAgent, untilInterrupted, withAgent } from "../client/with_agent.ts";
 
 export type ScheduleFlags = AgentFlags & OutputFlags & {
   readonly at?: string;

@@ -1,14 +1,14 @@
 import type { BoardView, Client } from "../../api/mod.ts";
-import { withReconnect } from "../past_restarts.ts";
-import { painter, tableColumnsMax } from "../render/colour.ts";
-import type { Surroundings, UserTerminal } from "../surroundings.ts";
-import { fetchDetail } from "../top/detail.ts";
-import { drawAll } from "../top/frame.ts";
-import { keysIn } from "../top/keys.ts";
-import { RefreshScheduler } from "../top/look.ts";
+import { withReconnect } from "../client/reconnect.ts";
+import { painter, tableColumnsMax } from "../render/terminal/style.ts";
+import type { Surroundings, UserTerminal } from "../environment.ts";
+import { fetchDetail } from "./top/detail.ts";
+import { drawAll } from "./top/frame.ts";
+import { keysIn } from "./top/keys.ts";
+import { RefreshScheduler } from "./top/refresh_scheduler.ts";
 import { TopScreen } from "../top/screen.ts";
-import { initialView } from "../top/view.ts";
-import { type AgentFlags, untilInterrupted, withAgent } from "../with_agent.ts";
+import { initialView } from "./top/view.ts";
+import { type AgentFlags, untilInterrupted, withAgent } from "../client/with_agent.ts";
 
 /**
  * Debounces refreshes after events. With a slow agent the delay grows, so that requests take at most 10% of the time.

@@ -1,8 +1,8 @@
 import { formatServiceRef } from "../../base/mod.ts";
 import { type Client, type DataView, typeKinds } from "../../api/mod.ts";
-import type { CliContext } from "../command.ts";
-import { parseRef } from "../service_ref.ts";
-import { withAgentNow } from "../with_agent.ts";
+import type { CliContext } from "../parser/command.ts";
+import { parseRef } from "../parser/service_ref.ts";
+import { withAgentNow } from "../client/with_agent.ts";
 
 /** Completion must feel instant, so a slower agent is treated as unreachable. */
 const timeoutMs = 1_000;

@@ -1,7 +1,7 @@
 import type { Json } from "../../base/mod.ts";
-import { painter, tableColumnsMax } from "./colour.ts";
-import { type Column, table } from "./table.ts";
-import type { Surroundings } from "../surroundings.ts";
+import { painter, tableColumnsMax } from "./terminal/style.ts";
+import { type Column, table } from "./table/table.ts";
+import type { Surroundings } from "../environment.ts";
 
 /** The values of `-o`. */
 export const outputFormats = ["table", "wide", "json", "yaml", "name"] as const;

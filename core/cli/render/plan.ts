@@ -1,6 +1,6 @@
 import { awaitedNames, formatServiceRef } from "../../base/mod.ts";
 import { changedLines, effectTexts, type PlanView } from "../../api/mod.ts";
-import type { Paint } from "./colour.ts";
+import type { Paint } from "./terminal/style.ts";
 
 type HostPlan = PlanView["hosts"][number];
 type Step = HostPlan["steps"][number];

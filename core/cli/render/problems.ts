@@ -1,6 +1,6 @@
 import { formatWhere, type Problem, type SourcePosition } from "../../base/mod.ts";
-import type { Surroundings } from "../surroundings.ts";
-import { type Paint, painter } from "./colour.ts";
+import type { Surroundings } from "../environment.ts";
+import { type Paint, painter } from "./terminal/style.ts";
 
 const problemsMax = 50;
 /** Problems in larger files are printed without a source excerpt. */

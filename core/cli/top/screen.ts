@@ -1,10 +1,10 @@
 import type { BoardView } from "../../api/mod.ts";
-import { lineWidth, type Paint, painter } from "../render/colour.ts";
-import type { Surroundings } from "../surroundings.ts";
-import { aboveMax, drawFrame, type Size } from "./frame.ts";
-import type { Key } from "./keys.ts";
-import { rowsOf, type TopRow } from "./rows.ts";
-import { initialView, press, type TopView } from "./view.ts";
+import { lineWidth, type Paint, painter } from "../render/terminal/style.ts";
+import type { Surroundings } from "../environment.ts";
+import { aboveMax, drawFrame, type Size } from "../commands/top/frame.ts";
+import type { Key } from "../commands/top/keys.ts";
+import { rowsOf, type TopRow } from "../commands/top/rows.ts";
+import { initialView, press, type TopView } from "../commands/top/view.ts";
 
 /** The screen of `khutulun top`. It holds the latest cluster data, the user's view state and the last drawn frame. */
 export class TopScreen {

@@ -1,6 +1,6 @@
 import { joinPath, normalPath } from "../../base/mod.ts";
 import { type ImportFiles, readText } from "../draft/mod.ts";
-import { splitWords } from "./pieces.ts";
+import { splitWords } from "./segments.ts";
 
 const filesMax = 20;
 

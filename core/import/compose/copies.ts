@@ -1,6 +1,6 @@
 import type { YamlNode } from "../../yaml/mod.ts";
 import { NodeDraft } from "../draft/mod.ts";
-import type { ProjectContext } from "./service.ts";
+import type { ProjectContext } from "./service_import.ts";
 import { entriesOf } from "./tree.ts";
 
 /** A part of a compose file that services can inherit from: an anchor such as `x-common: &common`, or a service. */

@@ -1,7 +1,7 @@
 import type { Writable, YamlNode } from "../../yaml/mod.ts";
 import type { TemplatePath } from "../draft/mod.ts";
-import { cpuProperty, sizeProperty, toDuration } from "./running.ts";
-import type { KeyImport, KeyImports, ServiceImport } from "./service.ts";
+import { cpuProperty, sizeProperty, toDuration } from "./runtime.ts";
+import type { KeyImport, KeyImports, ServiceImport } from "./service_import.ts";
 import { entriesOf, get, itemsOf, textOf } from "./tree.ts";
 
 /** Converters for the keys about replicas, placement, updates and GPUs, most of which come from Docker Swarm. */

@@ -2,8 +2,8 @@ import { shellQuote } from "../../base/mod.ts";
 import type { Writable, YamlNode } from "../../yaml/mod.ts";
 import { literal, looksSecret, readText, secretLabel, type TemplatePath } from "../draft/mod.ts";
 import { type Assignment, readDotenv } from "./dotenv.ts";
-import { parseSegments } from "./pieces.ts";
-import type { KeyImports, ServiceImport } from "./service.ts";
+import { parseSegments } from "./segments.ts";
+import type { KeyImports, ServiceImport } from "./service_import.ts";
 import { get, isTrue, itemsOf, namedOf, pairsOf, textOf } from "./tree.ts";
 
 export const environmentKeys: KeyImports = {

@@ -2,8 +2,8 @@ import { shellQuote } from "../../base/mod.ts";
 import type { Writable, YamlNode } from "../../yaml/mod.ts";
 import { literal, secretLabel, type TemplatePath } from "../draft/mod.ts";
 import { copiedFiles } from "./copied_files.ts";
-import { parseSegments } from "./pieces.ts";
-import type { KeyImports, ServiceImport } from "./service.ts";
+import { parseSegments } from "./segments.ts";
+import type { KeyImports, ServiceImport } from "./service_import.ts";
 import { get, pairsOf, textOf } from "./tree.ts";
 
 const pulls: Readonly<Record<string, string>> = {

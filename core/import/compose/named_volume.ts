@@ -1,6 +1,6 @@
 import type { YamlNode } from "../../yaml/mod.ts";
 import { literal, type NodeDraft } from "../draft/mod.ts";
-import type { ServiceImport } from "./service.ts";
+import type { ServiceImport } from "./service_import.ts";
 import { get, isTrue, pairsOf, textOf } from "./tree.ts";
 
 /** Returns the `Directory` node for a named volume, creating the node on first use. */

@@ -1,6 +1,6 @@
 import type { YamlNode } from "../../yaml/mod.ts";
 import type { Draft, NodeDraft, NoteKind, TemplatePath } from "../draft/mod.ts";
-import type { KeyImports, ServiceImport } from "./service.ts";
+import type { KeyImports, ServiceImport } from "./service_import.ts";
 import { entriesOf, get, isTrue, itemsOf, namedOf, textOf } from "./tree.ts";
 
 /** Per-network options and their podman flags. They are converted only if the service is on exactly one network. */

@@ -1,5 +1,5 @@
 import type { Writable, YamlNode } from "../../yaml/mod.ts";
-import type { KeyImport, KeyImports, ServiceImport } from "./service.ts";
+import type { KeyImport, KeyImports, ServiceImport } from "./service_import.ts";
 import { entriesOf, isTrue, itemsOf, pairsOf, textOf } from "./tree.ts";
 
 /** Podman options for resources that a pod's containers share. They are set on the pod if the container is in one. */

@@ -1,6 +1,6 @@
 import type { YamlNode } from "../../yaml/mod.ts";
 import type { Draft, NodeDraft, TemplatePath } from "../draft/mod.ts";
-import type { KeyImports } from "./service.ts";
+import type { KeyImports } from "./service_import.ts";
 import { entriesOf, get, isTrue, itemsOf, namedOf, textOf } from "./tree.ts";
 
 /** Converters for start order (`depends_on`) and optional services (`profiles`). */

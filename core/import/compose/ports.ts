@@ -1,7 +1,7 @@
 import type { Writable, YamlNode } from "../../yaml/mod.ts";
 import type { TemplatePath } from "../draft/mod.ts";
-import { splitOutside } from "./pieces.ts";
-import type { KeyImports, ServiceImport } from "./service.ts";
+import { splitOutside } from "./segments.ts";
+import type { KeyImports, ServiceImport } from "./service_import.ts";
 import { itemsOf, textOf } from "./tree.ts";
 
 /** A published port of a compose service. The strings may contain variables. */

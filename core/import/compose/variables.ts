@@ -1,6 +1,6 @@
 import type { Writable, YamlNode } from "../../yaml/mod.ts";
 import { type Draft, type InputDraft, literal, looksSecret } from "../draft/mod.ts";
-import { parseSegments, type Segment, splitOutside, type VariableReference } from "./pieces.ts";
+import { parseSegments, type Segment, splitOutside, type VariableReference } from "./segments.ts";
 import { entriesOf, get, itemsOf, textOf } from "./tree.ts";
 
 /** Converts the variables of compose files to template inputs. */

@@ -1,11 +1,11 @@
 import { shellQuote } from "../../base/mod.ts";
 import type { Writable, YamlNode } from "../../yaml/mod.ts";
 import { literal, type NodeDraft, type TemplatePath } from "../draft/mod.ts";
-import { splitOutside } from "./pieces.ts";
-import type { KeyImports, ServiceImport } from "./service.ts";
+import { splitOutside } from "./segments.ts";
+import type { KeyImports, ServiceImport } from "./service_import.ts";
 import { get, isTrue, itemsOf, textOf } from "./tree.ts";
 import { volumeNode } from "./named_volume.ts";
-import { hostPath, looksLikeFile, noteMovedDirectory } from "./place_on_host.ts";
+import { hostPath, looksLikeFile, noteMovedDirectory } from "./host_paths.ts";
 
 /** A mount of a compose service. The strings may contain variables. */
 interface Mount {

@@ -2,7 +2,7 @@ import { fail, joinPath, parentOf } from "../../base/mod.ts";
 import type { YamlNode } from "../../yaml/mod.ts";
 import { importProject, mapOf, type Pair } from "../compose/mod.ts";
 import { Draft, type DraftResult, type ImportFiles, type ImportOptions } from "../draft/mod.ts";
-import { unitSectionPairs } from "./around_container.ts";
+import { unitSectionPairs } from "./unit_sections.ts";
 import { list, sectionPairs, text } from "./quadlet.ts";
 import { quadletKeys } from "./quadlet_keys.ts";
 import { imageOf } from "./quadlet_image.ts";

@@ -9,7 +9,7 @@ import {
   projectName,
   SecretNames,
 } from "../draft/mod.ts";
-import { neededUnits } from "./around_container.ts";
+import { neededUnits } from "./unit_sections.ts";
 import { calendarOf } from "./calendar.ts";
 import { execLine } from "./exec_line.ts";
 import { importService } from "./process.ts";

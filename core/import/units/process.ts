@@ -10,7 +10,7 @@ import {
   size,
   type TemplatePath,
 } from "../draft/mod.ts";
-import { restartOf } from "./around_container.ts";
+import { restartOf } from "./unit_sections.ts";
 import { execLine } from "./exec_line.ts";
 import type { Setting, UnitFile } from "./unit_file.ts";
 import { toComposeDuration, unitWords } from "./words.ts";

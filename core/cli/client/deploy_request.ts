@@ -1,0 +1,85 @@
+import { fail, type Json, type JsonObject, ProblemError, type ServiceRef } from "../../base/mod.ts";
+import type { DeployRequest } from "../../api/mod.ts";
+import type { YamlMap, YamlNode } from "../../yaml/mod.ts";
+import type { InputFlags } from "../parser/flags.ts";
+import type { Surroundings } from "../environment.ts";
+import { isPath, type SourceUpload, uploadTemplate } from "../files/upload.ts";
+import { readYamlFile } from "../files/user_files.ts";
+
+/** A deploy request, with the local files that it uploads. */
+export interface SourcedRequest {
+  readonly ref: ServiceRef;
+  readonly body: Omit<DeployRequest, "ref">;
+  readonly source?: SourceUpload;
+}
+
+/** Builds a deploy request from the template argument and the input flags. */
+export async function buildRequest(
+  env: Surroundings,
+  ref: ServiceRef,
+  template: string | undefined,
+  flags: InputFlags,
+): Promise<SourcedRequest> {
+  const inputs = await readInputs(env, flags);
+  const asked = Object.keys(inputs).length > 0 ? { inputs } : {};
+  if (template === undefined) return { ref, body: asked };
+  if (!await isPath(env, template)) {
+    return { ref, body: { ...asked, template: { name: template } } };
+  }
+  const source = await uploadTemplate(env, template);
+  return { ref, body: { ...asked, template: { upload: source.upload } }, source };
+}
+
+/** Template inputs, with the YAML nodes of the inputs that came from a file. */
+export interface LocatedInputs {
+  readonly inputs: JsonObject;
+  readonly inputNodes: ReadonlyMap<string, YamlNode>;
+}
+
+/** Merges the inputs from `--inputs FILE` and `--input`. `--input` takes precedence. */
+export async function readInputs(env: Surroundings, flags: InputFlags): Promise<JsonObject> {
+  return (await readLocatedInputs(env, flags)).inputs;
+}
+
+/** Like `readInputs()`, but also returns source positions for error messages. */
+export async function readLocatedInputs(
+  env: Surroundings,
+  flags: InputFlags,
+): Promise<LocatedInputs> {
+  const inputs: Record<string, Json> = {};
+  const inputNodes = new Map<string, YamlNode>();
+  if (flags.inputs) {
+    const { toJson } = await import("../../yaml/mod.ts");
+    const root = await readInputsFile(env, flags.inputs);
+    if (root) Object.assign(inputs, toJson(root));
+    for (const { key, value } of root?.entries ?? []) {
+      if (key.kind === "scalar") inputNodes.set(String(key.value), value);
+    }
+  }
+  for (const text of flags.input ?? []) {
+    const at = text.indexOf("=");
+    if (at < 1) {
+      fail("CLI_USAGE", {
+        what: `Invalid input "${text}"`,
+        why: "An input is a name, an equals sign, and a value",
+        fix: "Use NAME=VALUE, as --input port=8080",
+      });
+    }
+    inputs[text.slice(0, at)] = text.slice(at + 1);
+    inputNodes.delete(text.slice(0, at));
+  }
+  return { inputs, inputNodes };
+}
+
+/** Reads an inputs file as a YAML map. Returns `undefined` if the file is empty. */
+async function readInputsFile(env: Surroundings, path: string): Promise<YamlMap | undefined> {
+  const value = await readYamlFile(env, path, { what: `Cannot read the inputs file "${path}"` });
+  if (value === undefined || value.kind === "map") return value;
+  throw new ProblemError({
+    code: "CLI_FILE",
+    severity: "error",
+    what: `Cannot read inputs from "${path}": it is not a map`,
+    where: { position: { file: path, line: 1, column: 1 } },
+    fix: "Write one NAME: VALUE on each line",
+  });
+}

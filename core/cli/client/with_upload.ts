@@ -1,0 +1,70 @@
+import { fail, formatBytes } from "../../base/mod.ts";
+import { type Client, ProblemsError, toProblems } from "../../api/mod.ts";
+import { chunkBytes, type PreUpload } from "../files/pack_upload.ts";
+import type { Surroundings } from "../environment.ts";
+import type { SourceUpload } from "../files/upload.ts";
+import { type AgentFlags, withAgent } from "./with_agent.ts";
+
+/**
+ * Like `withAgent()`, for a request with an upload: sends large files first, and maps problems to the user's local
+ * paths.
+ */
+export async function withSources<T>(
+  env: Surroundings,
+  flags: AgentFlags,
+  source: SourceUpload | undefined,
+  action: (client: Client) => Promise<T>,
+): Promise<T> {
+  return await withAgent(env, flags, async (client) => {
+    if (source) await sendPreUploads(env, client, source);
+    try {
+      return await action(client);
+    } catch (error) {
+      if (!source) throw error;
+      throw new ProblemsError(toProblems(error, "run the command").map(source.toLocalPaths));
+    }
+  });
+}
+
+/** Sends an upload's large files, which the agent needs before a request can refer to them. */
+export async function sendPreUploads(
+  env: Surroundings,
+  client: Client,
+  { ahead }: SourceUpload,
+): Promise<void> {
+  for (const file of ahead) await sendFile(env, client, file);
+}
+
+/** Sends a large file in chunks, unless the agent already has the file. */
+async function sendFile(
+  env: Surroundings,
+  client: Client,
+  { name, digest, executable, content: { sizeBytes, readPart } }: PreUpload,
+): Promise<void> {
+  const attempt = crypto.randomUUID();
+  const send = async (offset: number, bytes: Uint8Array) => {
+    const body = { executable, sizeBytes, attempt, offset, base64: bytes.toBase64() };
+    return (await client.call("sendFile", { path: { digest }, body })).receivedBytes;
+  };
+  let sentBytes = await send(0, new Uint8Array()).catch((error) => {
+    if (error instanceof ProblemsError && error.problems[0]?.code === "API_NOT_FOUND") {
+      fail("CLI_FILE", {
+        what: `Cannot send "${name}", which has ${formatBytes(sizeBytes)}`,
+        why: "The agent has an older version, which accepts no large files",
+        fix: "Upgrade the agent first",
+      });
+    }
+    throw error;
+  });
+  if (sentBytes < sizeBytes) env.stderr.write(`send ${name} (${formatBytes(sizeBytes)})\n`);
+  while (sentBytes < sizeBytes) {
+    const piece = await readPart(sentBytes, chunkBytes);
+    if (piece.length === 0) {
+      fail("CLI_FILE", {
+        what: `Cannot send "${name}": the file became shorter meanwhile`,
+        fix: "Retry when no program writes to the file",
+      });
+    }
+    sentBytes = await send(sentBytes, piece);
+  }
+}

@@ -1,0 +1,55 @@
+import { formatServiceRef } from "../../../base/mod.ts";
+import type { Paint } from "../../render/terminal/style.ts";
+import { formatChanges, formatPlan } from "../../render/plan.ts";
+import type { FolderPlan, PlannedService } from "./plan_folder.ts";
+
+/** How to handle services that were removed from the folder: delete them, stop tracking them, or only report them. */
+export type RemovalMode = "prune" | "release" | "stay";
+
+const heads = {
+  create: { mark: "+", style: "green" },
+  update: { mark: "~", style: "yellow" },
+  remove: { mark: "-", style: "red" },
+  unchanged: { mark: "=", style: "dim" },
+} as const;
+
+const removalTexts: Readonly<Record<RemovalMode, string>> = {
+  prune: "has left the folder: delete it, and set its data aside",
+  release: "has left the folder: it keeps running, and is no longer named here",
+  stay: "has left the folder, and keeps running. --prune deletes it, --release forgets it",
+};
+
+/** Formats a folder's plan. With `isWide`, includes the steps on each host. */
+export function formatFolder(
+  { name, services }: FolderPlan,
+  paint: Paint,
+  { leaving, isWide }: { readonly leaving: RemovalMode; readonly isWide: boolean },
+): string {
+  const shown = services.filter(({ change, drift }) => change !== "unchanged" || drift.length > 0);
+  const lines = shown.flatMap((each) => {
+    const { mark, style } = heads[each.change];
+    const words = each.change === "remove" ? removalTexts[leaving] : each.change;
+    return [
+      paint(style, `${mark} ${formatServiceRef(each.ref)}  ${words}`),
+      ...each.drift.map((line) => `    drift: ${line}`),
+      ...formatDetails(each, paint, isWide).map((line) => `  ${line}`),
+    ];
+  });
+  const count = (change: PlannedService["change"]) =>
+    services.filter((each) => each.change === change).length;
+  const sum = count("unchanged") === services.length
+    ? `No changes: ${services.length} ${services.length === 1 ? "service" : "services"} of ` +
+      `folder "${name}" ${services.length === 1 ? "is" : "are"} up to date`
+    : `Folder "${name}": ${count("create")} to create, ${count("update")} to update, ` +
+      `${count("remove")} ${leaving === "prune" ? "to delete" : "left"}, ` +
+      `${count("unchanged")} up to date`;
+  return [...lines, ...lines.length > 0 ? [""] : [], sum]
+    .map((line) => `${line.trimEnd()}\n`).join("");
+}
+
+function formatDetails({ plan }: PlannedService, paint: Paint, isWide: boolean): string[] {
+  if (plan === undefined) return [];
+  if (isWide) return formatPlan(plan, paint, { isWide }).split("\n").slice(2);
+  const changes = plan.service.changes.filter(({ change }) => change !== "unchanged");
+  return changes.length > 0 ? formatChanges(changes, paint) : ["  No instance restarts"];
+}

@@ -1,0 +1,175 @@
+import { type Client, type FolderView, type PlanView, toProblems } from "../../../api/mod.ts";
+import { fail, mapAtOnce, type Problem, type ServiceRef } from "../../../base/mod.ts";
+import type { SourcedRequest } from "../../client/deploy_request.ts";
+import type { Surroundings } from "../../environment.ts";
+import { type SourceUpload, uploadTemplate } from "../../files/upload.ts";
+import { sendPreUploads } from "../../client/with_upload.ts";
+import type { DesiredFolder, DesiredService } from "./read_folder.ts";
+
+/** The planned change for one service of a folder. */
+export interface PlannedService {
+  readonly ref: ServiceRef;
+  /** `remove` means that the folder no longer describes the service. */
+  readonly change: "create" | "update" | "remove" | "unchanged";
+  /** Descriptions of changes that other commands made since the last apply. */
+  readonly drift: readonly string[];
+  readonly request?: SourcedRequest;
+  readonly plan?: PlanView;
+}
+
+export interface FolderPlan {
+  readonly name: string;
+  readonly services: readonly PlannedService[];
+  /** The folder's services as the cluster recorded them at the last apply. */
+  readonly recorded: FolderView["services"];
+  /**
+   * The file that describes each service, by service key: currently (`files`) and at the last apply (`recordedFiles`).
+   */
+  readonly files: Readonly<Record<string, string>>;
+  readonly recordedFiles: Readonly<Record<string, string>>;
+  readonly problems: readonly Problem[];
+}
+
+/** Maximum number of concurrent plan requests. */
+const plansMax = 4;
+
+/** Maximum number of drift entries to list per service. */
+const driftMax = 5;
+
+/** Returns the key under which a folder's record stores a service. */
+export function serviceKey({ namespace, service }: ServiceRef): string {
+  return `${namespace}/${service}`;
+}
+
+/** Plans every service of a folder against the cluster's current state, without changing anything. */
+export async function planFolder(
+  env: Surroundings,
+  client: Client,
+  { name, services: wanted }: DesiredFolder,
+): Promise<FolderPlan> {
+  const folders = await client.call("folders", {});
+  checkOwnership(wanted, folders.filter((each) => each.name !== name));
+  const { services: recorded = {}, files: recordedFiles = {} } =
+    folders.find((each) => each.name === name) ?? {};
+  const views = await client.call("services", { query: {} });
+  const deployed = new Map(
+    views.filter(({ phase }) => phase !== "deleting").map((each) => [serviceKey(each.ref), each]),
+  );
+  const sources = await readSources(env, client, wanted);
+  const problems: Problem[] = [];
+  const planned = await mapAtOnce(wanted, plansMax, async (each): Promise<PlannedService> => {
+    const { ref } = each;
+    const request = deployRequest(each, sources.get(each.template));
+    const plan = await planOne(client, request, { wanted: each, problems });
+    const now = deployed.get(serviceKey(ref));
+    if (now === undefined) {
+      const drift = recorded[serviceKey(ref)] ? ["It was deleted by another command"] : [];
+      return { ref, change: "create", drift, request, plan };
+    }
+    const stopped = (now.stopped ?? []).map(({ instance, by }) =>
+      `${instance} was stopped by ${by}, and stays stopped`
+    );
+    if (plan?.isUpToDate) return { ref, change: "unchanged", drift: stopped };
+    const changed = await describeDrift(client, ref, { left: recorded[serviceKey(ref)], now });
+    return { ref, change: "update", drift: [...changed, ...stopped], request, plan };
+  });
+  const keys = new Set(wanted.map(({ ref }) => serviceKey(ref)));
+  const left = [...deployed].filter(([key]) => key in recorded && !keys.has(key))
+    .map(([, { ref }]): PlannedService => ({ ref, change: "remove", drift: [] }));
+  const unique = new Map(problems.map((each) => [JSON.stringify(each), each]));
+  const files = Object.fromEntries(wanted.map(({ ref, file }) => [serviceKey(ref), file]));
+  return {
+    name,
+    services: [...planned, ...left],
+    recorded,
+    files,
+    recordedFiles,
+    problems: [...unique.values()],
+  };
+}
+
+function checkOwnership(wanted: readonly DesiredService[], others: readonly FolderView[]): void {
+  for (const { ref, position } of wanted) {
+    const other = others.find(({ services }) => serviceKey(ref) in services);
+    if (other === undefined) continue;
+    fail("CLI_FOLDER_CONFLICT", {
+      what: `Service "${serviceKey(ref)}" belongs to the folder "${other.name}"`,
+      where: { position },
+      why: "Two folders would undo each other's changes",
+      fix:
+        `If this is that folder, write name: ${other.name}. Else remove the service there, and ` +
+        "apply that folder with --release",
+    });
+  }
+}
+
+/** Reads each template once, even if several services use it. */
+async function readSources(
+  env: Surroundings,
+  client: Client,
+  wanted: readonly DesiredService[],
+): Promise<ReadonlyMap<string, SourceUpload>> {
+  const sources = new Map<string, SourceUpload>();
+  for (const { template, isRegistered } of wanted) {
+    if (isRegistered || sources.has(template)) continue;
+    const source = await uploadTemplate(env, template);
+    await sendPreUploads(env, client, source);
+    sources.set(template, source);
+  }
+  return sources;
+}
+
+function deployRequest(
+  { ref, template, inputs, scale, isRegistered }: DesiredService,
+  source: SourceUpload | undefined,
+): SourcedRequest {
+  if (isRegistered || !source) {
+    return { ref, body: { template: { name: template }, inputs, scale } };
+  }
+  return { ref, body: { template: { upload: source.upload }, inputs, scale }, source };
+}
+
+/**
+ * Plans one service and appends its problems to `problems`. A problem without a position points to the service's entry
+ * in `services.yaml`.
+ */
+async function planOne(
+  client: Client,
+  { ref, body, source }: SourcedRequest,
+  { wanted, problems }: { readonly wanted: DesiredService; readonly problems: Problem[] },
+): Promise<PlanView | undefined> {
+  const path = { namespace: ref.namespace, name: ref.service };
+  const add = (found: readonly Problem[]) => {
+    for (const each of found.map((one) => source?.toLocalPaths(one) ?? one)) {
+      const what = `${serviceKey(ref)}: ${each.what}`;
+      const position = each.where?.position ?? wanted.position;
+      problems.push({ ...each, what, where: { ...each.where, position } });
+    }
+  };
+  try {
+    const plan = await client.call("plan", { path, body });
+    // An up-to-date service's warnings were already shown when it was deployed.
+    if (!plan.isUpToDate) add(plan.problems);
+    return plan;
+  } catch (error) {
+    const found = toProblems(error, `plan service "${serviceKey(ref)}"`);
+    if (/^(API|STATE)_|^AGENT_ISOLATED$/.test(found[0].code)) throw error;
+    add(found);
+  }
+}
+
+/** Describes the drift of a service: the deploy requests made since the folder was last applied. */
+async function describeDrift(
+  client: Client,
+  ref: ServiceRef,
+  { left, now }: { readonly left: string | undefined; readonly now: { readonly changed: string } },
+): Promise<string[]> {
+  if (left === undefined) return ["It was not deployed from this folder"];
+  if (left === "" || left === now.changed) return [];
+  const path = { namespace: ref.namespace, name: ref.service };
+  const history = await client.call("history", { path });
+  const since = history.slice(history.findLastIndex(({ at }) => at === left) + 1);
+  return since.slice(-driftMax).map(({ at, by, changes }) =>
+    `Changed by ${by} at ${at}${changes.length > 0 ? `: ${changes.join("; ")}` : ""}`
+  );
+}

@@ -1,0 +1,114 @@
+import type { DeployAnswer, InputOf } from "../../../api/mod.ts";
+import { fail, formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
+import { commandLine } from "../../render/command_line.ts";
+import { restoreBackup, type RestoreFlags } from "../backups.ts";
+import { awaitChange } from "../service/deploy.ts";
+import { exitCodes } from "../../exit_codes.ts";
+import { printProblems } from "../../render/problems.ts";
+import { parseRef } from "../../parser/service_ref.ts";
+import type { Surroundings } from "../../environment.ts";
+import { awaitResponse, withAgent } from "../../client/with_agent.ts";
+
+/** Restores data from a set-aside copy or a backup, or starts a service with an empty directory. */
+export async function restoreData(
+  env: Surroundings,
+  flags: RestoreFlags,
+  name: string,
+  directory?: string,
+): Promise<number> {
+  const ref = parseRef(name, flags.namespace);
+  if (flags.backup !== undefined || flags.policy !== undefined || flags.trial) {
+    return await restoreBackup(env, flags, ref, directory);
+  }
+  const path = { namespace: ref.namespace, name: ref.service };
+  const { copy, empty, to } = flags;
+  if (flags.from !== undefined && (directory === undefined || copy !== undefined || empty)) {
+    fail("CLI_USAGE", {
+      what: "Cannot restore from a backup: give one directory, without --copy and --empty",
+      fix: "Usage: khutulun data restore SERVICE DIRECTORY --from BACKUP",
+    });
+  }
+  if ((empty || flags.from !== undefined) && !flags.confirm) {
+    refuseUnconfirmed(env, flags, ref, directory);
+  }
+  const from = flags.from === undefined ? undefined : backupSource(env, flags.from);
+  const body = { directory, copy, to, ...(empty && { empty }), ...(from && { from }) };
+  const response = requestRestore(env, flags, { path, body });
+  // Ctrl-C while a backup is being read cancels the restore before any data changes.
+  const answer = await (from ? response : awaitResponse(env, ref, response));
+  if (answer === undefined) return exitCodes.interrupted;
+  await printProblems(env, answer.problems);
+  return await awaitChange(env, flags, ref, answer, {
+    unchanged: `No changes: the data of "${formatServiceRef(ref)}" is in place`,
+    done: empty
+      ? `Started "${formatServiceRef(ref)}" with an empty ${directory}`
+      : from
+      ? `Restored ${directory} of "${formatServiceRef(ref)}" from "${from.path}"`
+      : `Restored the data of "${formatServiceRef(ref)}"`,
+    continues: "The restore continues in the agents",
+  });
+}
+
+/** Returns the backup source with an absolute path, because the agent does not know the command's working directory. */
+function backupSource(
+  env: Surroundings,
+  path: string,
+): { readonly path: string; readonly id: string } {
+  const parts: string[] = [];
+  for (const part of `${path.startsWith("/") ? "" : env.directory()}/${path}`.split("/")) {
+    if (part === "..") parts.pop();
+    else if (part !== "" && part !== ".") parts.push(part);
+  }
+  return { path: `/${parts.join("/")}`, id: crypto.randomUUID() };
+}
+
+/**
+ * Requests a restore, and repeats the request until the agent has read the backup. Returns `undefined` after Ctrl-C.
+ */
+async function requestRestore(
+  env: Surroundings,
+  flags: RestoreFlags,
+  input: InputOf<"restoreData">,
+): Promise<DeployAnswer | undefined> {
+  const interrupted = new AbortController();
+  const unsubscribe = input.body.from ? env.onInterrupt(() => interrupted.abort()) : () => {};
+  let hasReported = false;
+  try {
+    for (;;) {
+      const answer = await withAgent(
+        env,
+        flags,
+        (client) => client.call("restoreData", input, interrupted.signal),
+      );
+      if (!answer.underway) return answer;
+      if (!hasReported) env.stderr.write("Reading the backup; the service keeps running\n");
+      hasReported = true;
+    }
+  } catch (error) {
+    if (!interrupted.signal.aborted) throw error;
+    env.stderr.write("Nothing was restored: the data is unchanged\n");
+    return undefined;
+  } finally {
+    unsubscribe();
+  }
+}
+
+function refuseUnconfirmed(
+  env: Surroundings,
+  flags: RestoreFlags,
+  ref: ServiceRef,
+  directory = "DIRECTORY",
+): never {
+  const to = flags.to === undefined ? [] : ["--to", flags.to];
+  const source = flags.from === undefined ? ["--empty"] : ["--from", flags.from];
+  const words = ["data", "restore", formatServiceRef(ref), directory, ...source, ...to];
+  fail("CLI_USAGE", {
+    what: flags.from === undefined
+      ? `Cannot start with an empty ${directory} without --confirm`
+      : `Cannot replace the data of ${directory} without --confirm`,
+    why:
+      "The current data is set aside on its host, and kept for 30 days; a host that is down does " +
+      "this when it returns",
+    fix: commandLine(env, flags, ...words, "--confirm"),
+  });
+}

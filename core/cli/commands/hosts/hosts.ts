@@ -1,0 +1,275 @@
+import { fail, formatDurationMs, formatServiceRef, livenessText } from "../../../base/mod.ts";
+import type { HostAnswer, HostChange, HostDetail } from "../../../api/mod.ts";
+import { printHostDryRun } from "../service/dry_run.ts";
+import { formatFacts, instanceListing, percent } from "../inventory.ts";
+import { printPreview } from "./rehearse.ts";
+import { exitCodes } from "../../exit_codes.ts";
+import type { OutputFlags, WaitFlags } from "../../parser/flags.ts";
+import { painter, styleOf, tableColumnsMax } from "../../render/terminal/style.ts";
+import { printData } from "../../render/output.ts";
+import { printProblems } from "../../render/problems.ts";
+import { table } from "../../render/table/table.ts";
+import type { Surroundings } from "../../environment.ts";
+import { type AgentFlags, withAgent } from "../../client/with_agent.ts";
+
+/** The options of every command about one host. */
+export type HostFlags = AgentFlags & OutputFlags;
+
+export type HostChangeFlags = HostFlags & { readonly dryRun?: boolean };
+
+export type DrainFlags = HostChangeFlags & WaitFlags & {
+  readonly withData?: boolean;
+  readonly leaveData?: boolean;
+};
+
+export type LostFlags = HostFlags & { readonly confirm?: boolean };
+
+const pollIntervalMs = 500;
+
+export async function showHost(env: Surroundings, flags: HostFlags, host: string): Promise<void> {
+  const detail = await fetchHost(env, flags, host);
+  if (flags.output === "json" || flags.output === "yaml") {
+    return await printData(env, flags.output, detail);
+  }
+  if (flags.output === "name") return env.stdout.write(`${detail.name}\n`);
+  const paint = painter(env, env.stdout);
+  const { liveness, load, lost, drained, cordoned, labels, facts, placed, restarting } = detail;
+  const word = livenessText(liveness, restarting);
+  const style = styleOf(word);
+  const adminState = lost ? ", lost" : drained ? ", drained" : cordoned ? ", cordoned" : "";
+  const lines = [
+    `${paint("bold", detail.name)} is ${style ? paint(style, word) : word}${adminState}`,
+    `  address  ${detail.address}`,
+    `  agent    ${detail.version}, ${detail.mode} mode, ${
+      detail.systemd === "none" ? "supervision without systemd" : `systemd (${detail.systemd})`
+    }`,
+    ...(load
+      ? [
+        `  load     cpu ${percent(load.cpu)}, memory ${percent(load.memory)}, ` +
+        `fullest disk ${percent(load.disk)}`,
+      ]
+      : []),
+    ...(Object.keys(labels).length > 0 ? [`  labels   ${formatFacts(labels)}`] : []),
+    ...(Object.keys(facts).length > 0 ? [`  facts    ${formatFacts(facts)}`] : []),
+  ];
+  env.stdout.write(`${lines.join("\n")}\n`);
+  if (placed.length === 0) return env.stdout.write("\nNo instances\n");
+  const columns = instanceListing(env).columns.filter((each) =>
+    each.title !== "HOST" && (!each.wide || flags.output === "wide")
+  );
+  env.stdout.write(
+    `\n${paint("bold", "Instances")}\n${table(placed, columns, paint, tableColumnsMax(env))}`,
+  );
+}
+
+export async function labelHost(
+  env: Surroundings,
+  flags: HostChangeFlags,
+  host: string,
+  ...words: readonly string[]
+): Promise<number> {
+  const labels = Object.fromEntries(words.map(parseLabelChange));
+  return await changeHost(env, flags, host, { labels }, "has these labels");
+}
+
+export function cordonHost(
+  env: Surroundings,
+  flags: HostChangeFlags,
+  host: string,
+): Promise<number> {
+  return changeHost(env, flags, host, { cordoned: true }, "is cordoned");
+}
+
+export function uncordonHost(
+  env: Surroundings,
+  flags: HostChangeFlags,
+  host: string,
+): Promise<number> {
+  return changeHost(env, flags, host, { cordoned: false }, "accepts instances");
+}
+
+export async function drainHost(
+  env: Surroundings,
+  flags: DrainFlags,
+  host: string,
+): Promise<number> {
+  const { withData, leaveData } = flags;
+  if (withData && leaveData) {
+    fail("CLI_USAGE", {
+      what: "Cannot use --with-data and --leave-data together",
+      fix: "Leave one of them out",
+    });
+  }
+  await printPreview(env, flags, `When host "${host}" is drained`, {
+    drain: [host],
+    ...(withData && { withData }),
+  });
+  const data = withData ? "move" : leaveData ? "leave" : undefined;
+  const wanted: HostChange = { drained: true, ...(data && { data }) };
+  if (flags.dryRun) return await changeHost(env, flags, host, wanted, "is drained");
+  const answer = await requestHostChange(env, flags, host, wanted);
+  const stays = answer.services.flatMap(({ problems }) =>
+    problems.filter((each) => each.severity === "error")
+  );
+  const left = answer.services.flatMap(({ problems }) =>
+    problems.filter(({ code }) => code === "PLAN_DATA_LEFT")
+  );
+  await printProblems(env, [...stays, ...left]);
+  if (stays.length > 0) return exitCodes.failed;
+  const kept = answer.services.filter(({ problems }) =>
+    problems.some(({ code }) => code === "PLAN_DATA_STAYS")
+  ).map(({ ref }) => formatServiceRef(ref));
+  const hasWaited = flags.wait && await waitUntilEmpty(env, flags, host, kept);
+  const free = kept.length > 0
+    ? `is drained, except for the data of ${kept.join(", ")}`
+    : "is drained";
+  const changed = answer.changed || hasWaited || kept.length > 0;
+  return await reportHostChange(
+    env,
+    flags,
+    { ...answer, changed },
+    flags.wait ? free : "is being drained",
+  );
+}
+
+export async function removeHost(env: Surroundings, flags: HostFlags, host: string): Promise<void> {
+  await printPreview(env, flags, `Without host "${host}"`, { lose: [host], isGivenUp: true });
+  reportDownCheck(env, host);
+  await withAgent(env, flags, (client) => client.call("removeHost", { path: { host } }));
+  env.stdout.write(flags.output === "name" ? `${host}\n` : `Removed host "${host}"\n`);
+}
+
+export async function loseHost(
+  env: Surroundings,
+  flags: LostFlags,
+  host: string,
+): Promise<number> {
+  if (!flags.confirm) {
+    fail("CLI_USAGE", {
+      what: `Cannot mark host "${host}" as lost without --confirm`,
+      why:
+        "Its instances start on other hosts at once. If they still run on this host, they run twice",
+      fix: `Make sure that the host is off, then: khutulun host lost ${host} --confirm`,
+    });
+  }
+  await printPreview(env, flags, `Without host "${host}"`, { lose: [host], isGivenUp: true });
+  reportDownCheck(env, host);
+  const answer = await withAgent(
+    env,
+    flags,
+    (client) => client.call("loseHost", { path: { host } }),
+  );
+  const problems = answer.services.flatMap((each) => each.problems);
+  await printProblems(env, problems);
+  const code = await reportHostChange(env, flags, answer, "is marked as lost");
+  return problems.some((each) => each.severity === "error") ? exitCodes.failed : code;
+}
+
+/** Prints a progress message, because confirming that a host's heartbeat has stopped takes several seconds. */
+function reportDownCheck(env: Surroundings, host: string): void {
+  env.stderr.write(`check that host "${host}" is down\n`);
+}
+
+async function changeHost(
+  env: Surroundings,
+  flags: HostChangeFlags,
+  host: string,
+  wanted: HostChange,
+  done: string,
+): Promise<number> {
+  if (flags.dryRun) {
+    return await printHostDryRun(
+      env,
+      flags,
+      requestHostChange(env, flags, host, { ...wanted, dryRun: true }),
+      done,
+    );
+  }
+  return await reportHostChange(
+    env,
+    flags,
+    await requestHostChange(env, flags, host, wanted),
+    done,
+  );
+}
+
+function requestHostChange(
+  env: Surroundings,
+  flags: AgentFlags,
+  host: string,
+  body: HostChange,
+): Promise<HostAnswer> {
+  return withAgent(env, flags, (client) => client.call("changeHost", { path: { host }, body }));
+}
+
+function fetchHost(env: Surroundings, flags: AgentFlags, host: string): Promise<HostDetail> {
+  return withAgent(env, flags, (client) => client.call("host", { path: { host } }));
+}
+
+async function reportHostChange(
+  env: Surroundings,
+  flags: OutputFlags,
+  answer: HostAnswer,
+  done: string,
+): Promise<number> {
+  if (flags.output === "json" || flags.output === "yaml") {
+    await printData(env, flags.output, answer);
+  } else if (flags.output === "name") env.stdout.write(`${answer.host.name}\n`);
+  else {
+    const unchanged = answer.changed ? "" : " already";
+    env.stdout.write(`Host "${answer.host.name}" ${done}${unchanged}\n`);
+    for (const { ref, generation, changed } of answer.services) {
+      if (!changed) continue;
+      env.stdout.write(`  ${formatServiceRef(ref)} is placed again (generation ${generation})\n`);
+    }
+  }
+  return exitCodes.ok;
+}
+
+/**
+ * Waits until a drained host has no instances, printing the remaining instances as they move. Returns false if the host
+ * was already empty.
+ */
+async function waitUntilEmpty(
+  env: Surroundings,
+  flags: DrainFlags,
+  host: string,
+  kept: readonly string[],
+): Promise<boolean> {
+  const beginMs = env.monotonicMs();
+  let isInterrupted = false;
+  const unsubscribe = env.onInterrupt(() => isInterrupted = true);
+  let lastPrinted = "";
+  try {
+    for (;;) {
+      const all = await fetchHost(env, flags, host);
+      const placed = all.placed.filter(({ ref }) => !kept.includes(formatServiceRef(ref)));
+      if (placed.length === 0) return lastPrinted !== "";
+      const left = placed.map(({ ref, id }) => `${formatServiceRef(ref)}/${id}`).join(", ");
+      if (left !== lastPrinted) env.stderr.write(`Waiting for ${left} to move\n`);
+      lastPrinted = left;
+      if (isInterrupted || env.monotonicMs() - beginMs >= flags.timeout) break;
+      await new Promise((resolve) => setTimeout(resolve, pollIntervalMs));
+    }
+  } finally {
+    unsubscribe();
+  }
+  fail(isInterrupted ? "CLI_INTERRUPTED" : "CLI_TIMEOUT", {
+    what: `Host "${host}" is not drained ${
+      isInterrupted ? "yet" : `after ${formatDurationMs(flags.timeout)}`
+    }`,
+    why: `It still has ${lastPrinted}`,
+    fix: "See: khutulun why NAME. The drain continues in the agents",
+  });
+}
+
+/** Parses `zone=a` (set a label) or `zone-` (remove a label). */
+function parseLabelChange(text: string): [string, string | null] {
+  const at = text.indexOf("=");
+  if (at > 0) return [text.slice(0, at), text.slice(at + 1)];
+  if (at < 0 && /.-$/.test(text)) return [text.slice(0, -1), null];
+  fail("CLI_USAGE", {
+    what: `Invalid label "${text}"`,
+    fix: "Use LABEL=VALUE, or LABEL- to remove a label",
+  });
+}

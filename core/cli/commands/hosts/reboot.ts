@@ -1,0 +1,172 @@
+import type { RebootView } from "../../../api/mod.ts";
+import { fail, formatServiceRef } from "../../../base/mod.ts";
+import { askToConfirm } from "../../render/terminal/prompt.ts";
+import { commandLine } from "../../render/command_line.ts";
+import type { HostChangeFlags } from "./hosts.ts";
+import { printPreview } from "./rehearse.ts";
+import { exitCodes } from "../../exit_codes.ts";
+import type { WaitFlags } from "../../parser/flags.ts";
+import { pause, withReconnect } from "../../client/reconnect.ts";
+import { printData } from "../../render/output.ts";
+import type { Surroundings } from "../../environment.ts";
+import { explainOldAgent, untilInterrupted, withAgent } from "../../client/with_agent.ts";
+
+export type RebootFlags = HostChangeFlags & WaitFlags & {
+  readonly needed?: boolean;
+  readonly withData?: boolean;
+  readonly run?: string;
+  readonly yes?: boolean;
+  readonly status?: boolean;
+  readonly cancel?: boolean;
+};
+
+const pollIntervalMs = 1_000;
+
+const stageTexts = {
+  waiting: "waits for its turn",
+  draining: "is being drained",
+  running: "runs the command",
+  rebooting: "reboots",
+  returning: "accepts instances again",
+  done: "is done",
+} as const;
+
+export async function reboot(
+  env: Surroundings,
+  flags: RebootFlags,
+  ...hosts: readonly string[]
+): Promise<number> {
+  const { needed, run, status, cancel, dryRun, timeout, withData } = flags;
+  if (
+    (status || cancel) &&
+    (status === cancel || hosts.length > 0 || needed || run || dryRun || withData)
+  ) {
+    fail("CLI_USAGE", {
+      what: "Cannot use --status or --cancel with hosts, or with options of a new round",
+      fix: `Use: khutulun host reboot ${status ? "--status" : "--cancel"}`,
+    });
+  }
+  if (status) return await followReboots(env, flags);
+  if (cancel) {
+    const round = await withAgent(env, flags, (client) => client.call("cancelReboot", {}));
+    return await print(env, flags, round, "Canceled the round of reboots");
+  }
+  const body = {
+    ...(hosts.length > 0 && { hosts }),
+    run,
+    ifNeeded: needed,
+    withData,
+    waitMs: timeout,
+  };
+  const begin = (dryRun: boolean) =>
+    withAgent(env, flags, (client) => client.call("beginReboot", { body: { ...body, dryRun } }))
+      .catch(explainOldAgent(withData ? "move data before a reboot" : "reboot hosts"));
+  const planned = await begin(true);
+  if (planned.state === "done") return await print(env, flags, planned, "No host needs a reboot");
+  const plan = await previewReboots(env, flags, planned);
+  if (dryRun) return await print(env, flags, planned, plan);
+  env.stderr.write(`${plan}\n`);
+  if (!flags.yes && !await askToConfirm(env, "Do it?")) {
+    env.stderr.write("Nothing was changed\n");
+    return exitCodes.failed;
+  }
+  const round = await begin(false);
+  return flags.wait
+    ? await followReboots(env, flags)
+    : await print(env, flags, round, continuesMessage(env, flags));
+}
+
+/** Prints a preview of each host's drain, and returns a description of the rolling reboot. */
+async function previewReboots(
+  env: Surroundings,
+  flags: RebootFlags,
+  { hosts, run, ifNeeded, unwell, withData }: RebootView,
+): Promise<string> {
+  const due = hosts.filter(({ stage }) => stage !== "done").map(({ host }) => host);
+  const downtimes: string[] = [];
+  let isHeldByData = false;
+  for (const host of due) {
+    const request = { drain: [host], reboot: true, withData };
+    const instances = await printPreview(env, flags, `While host "${host}" reboots`, request);
+    const down = instances?.filter(({ awayMs }) => awayMs === undefined) ?? [];
+    const names = down.map(({ ref, instance }) => `${formatServiceRef(ref)}/${instance}`);
+    if (instances === undefined) downtimes.push(`The downtime while ${host} reboots is not known`);
+    if (names.length > 0) downtimes.push(`Down until ${host} is back: ${names.join(", ")}`);
+    isHeldByData ||= down.some((each) => each.isHeldByData);
+  }
+  const skipped = hosts.filter(({ stage }) => stage === "done").map(({ host }) => host);
+  const steps = [
+    withData ? "drain with data" : "drain",
+    ...run ? [`run ${run}`] : [],
+    run && ifNeeded ? "reboot if needed" : "reboot",
+    "wait until all is well",
+  ];
+  return [
+    `For ${due.join(", then ")}: ${steps.join(", ")}`,
+    ...downtimes,
+    ...isHeldByData && !withData
+      ? ["To move instances with their data first, add --with-data"]
+      : [],
+    ...withData && due.length > 1
+      ? ["Data that moves to a later host of the round moves again, with the same downtime"]
+      : [],
+    ...skipped.length > 0 ? [`No reboot is needed on ${skipped.join(", ")}`] : [],
+    ...unwell.length > 0 ? [`Not well now, and not waited for: ${unwell.join(", ")}`] : [],
+  ].join("\n");
+}
+
+/** Prints the progress of a rolling reboot until it finishes, reconnecting if the agent restarts. */
+async function followReboots(env: Surroundings, flags: RebootFlags): Promise<number> {
+  const lastPrinted = new Map<string, string>();
+  let round: RebootView | undefined;
+  const printProgress = ({ hosts }: RebootView) => {
+    for (const { host, stage, note } of hosts) {
+      const line = `${host} ${stageTexts[stage]}${note ? `: ${note}` : ""}\n`;
+      if ((stage !== "waiting" || note) && lastPrinted.get(host) !== line) env.stderr.write(line);
+      lastPrinted.set(host, line);
+    }
+  };
+  await untilInterrupted(
+    env,
+    (signal) =>
+      withReconnect(env, flags, signal, async ({ client, markConnected: answered }) => {
+        for (; !signal.aborted; await pause(pollIntervalMs, signal)) {
+          round = await client.call("reboot", {}, signal);
+          answered();
+          printProgress(round);
+          if (round.state !== "running" || !flags.wait) return;
+        }
+      }),
+  );
+  if (round === undefined || round.state === "running") {
+    if (round && !flags.wait) return await print(env, flags, round, continuesMessage(env, flags));
+    env.stderr.write(`${continuesMessage(env, flags)}\n`);
+    return exitCodes.interrupted;
+  }
+  const { state, why, fix, hosts } = round;
+  if (state === "stopped") {
+    fail("AGENT_REBOOT", { what: "The round of reboots has stopped", why, fix });
+  }
+  const count = hosts.filter(({ note }) => note === "rebooted").length;
+  const end = state === "done" ? "all is well" : "the round was canceled";
+  await print(env, flags, round, `Rebooted ${count} of ${hosts.length} hosts; ${end}`);
+  return state === "done" ? exitCodes.ok : exitCodes.failed;
+}
+
+function continuesMessage(env: Surroundings, flags: RebootFlags): string {
+  const line = (flag: string) => commandLine(env, flags, "host", "reboot", flag);
+  return `The round continues in the agents. To follow it: ${line("--status")}. To end it: ` +
+    line("--cancel");
+}
+
+async function print(
+  env: Surroundings,
+  { output }: RebootFlags,
+  round: RebootView,
+  text: string,
+): Promise<number> {
+  if (output === "json" || output === "yaml") await printData(env, output, round);
+  else if (output === "name") env.stdout.write(round.hosts.map(({ host }) => `${host}\n`).join(""));
+  else env.stdout.write(`${text}\n`);
+  return exitCodes.ok;
+}

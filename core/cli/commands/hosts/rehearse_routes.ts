@@ -1,0 +1,96 @@
+import { isDnsLabel } from "../../../base/mod.ts";
+import type { AddedHost } from "../../../api/mod.ts";
+import { command } from "../../parser/command.ts";
+import type { RehearseFlags } from "./rehearse.ts";
+import { hostNames, packageNames } from "../../completion/live_names.ts";
+import {
+  inputFlag,
+  inputsFlag,
+  namespaceFlag,
+  outputFlag,
+  parseBytes,
+  parseLabel,
+  rootFlag,
+  switchFlag,
+} from "../../parser/flags.ts";
+
+const hostFlag = {
+  kind: "parsed",
+  parse: parseLabel,
+  proposeCompletions: hostNames,
+  optional: true,
+  variadic: true,
+  placeholder: "HOST",
+} as const;
+
+/** `khutulun rehearse`: simulates losing, draining or adding hosts. */
+export const rehearseCommand = command<RehearseFlags, []>({
+  brief: "Show where instances would go if hosts were lost, drained or added",
+  usage: [
+    "[--lose HOST]... [--drain HOST]... [--add NAME:cpus=8,memory=32GiB,LABEL=VALUE]...",
+    "--lose each",
+  ],
+  details: [
+    "Nothing is changed. With --lose each, hosts are lost one at a time: a line for each. If an",
+    "instance finds no place, the exit code is 1. The service of --template is named after its file",
+    "or folder; a service of that name is replaced.",
+  ].join(" "),
+  load: async () => (await import("./rehearse.ts")).rehearse,
+  parameters: {
+    flags: {
+      root: rootFlag,
+      namespace: namespaceFlag,
+      output: outputFlag,
+      lose: { ...hostFlag, brief: "Lose this host, as in a power cut (repeatable)" },
+      drain: { ...hostFlag, brief: "Drain this host (repeatable)" },
+      add: {
+        kind: "parsed",
+        parse: parseAdded,
+        optional: true,
+        variadic: true,
+        placeholder: "HOST",
+        brief: "Add a host with this name, room and labels (repeatable)",
+      },
+      template: {
+        kind: "parsed",
+        parse: String,
+        optional: true,
+        proposeCompletions: packageNames("template"),
+        placeholder: "TEMPLATE",
+        brief: "Deploy this template first: a registered one, a file or a folder",
+      },
+      input: inputFlag,
+      inputs: inputsFlag,
+      memory: switchFlag(
+        "Count the memory that programs have used at most, if their template sets none",
+      ),
+      ask: switchFlag("Ask each host for what it lacks, such as commands"),
+    },
+    aliases: { n: "namespace", o: "output", i: "input" },
+  },
+});
+
+/** Parses the value of `--add`: `NAME:cpus=8,memory=32GiB,LABEL=VALUE`. */
+function parseAdded(text: string): AddedHost {
+  const at = text.indexOf(":");
+  const name = at < 0 ? text : text.slice(0, at);
+  if (!isDnsLabel(name)) throw new SyntaxError(`"${name}" is not a name for a host: ${form}`);
+  const labels: Record<string, string> = {};
+  let room: Pick<AddedHost, "cpus" | "memoryBytes"> = {};
+  for (const part of at < 0 ? [] : text.slice(at + 1).split(",")) {
+    const [, key, value] = /^([^=]+)=(.*)$/.exec(part) ?? [];
+    if (key === undefined) throw new SyntaxError(`"${part}" says nothing of a host: ${form}`);
+    if (key === "cpus") room = { ...room, cpus: parseCpus(value) };
+    else if (key === "memory") room = { ...room, memoryBytes: parseBytes(value) };
+    else labels[key] = value;
+  }
+  return { name, ...room, ...(Object.keys(labels).length > 0 && { labels }) };
+}
+
+const form = "use NAME:cpus=8,memory=32GiB,LABEL=VALUE";
+
+function parseCpus(text: string): number {
+  const cpus = /^\d{1,6}(\.\d+)?$/.test(text) ? Number(text) : 0;
+  if (cpus > 0) return cpus;
+  throw new SyntaxError(`"${text}" is not a number of processors: use cpus=8`);
+}

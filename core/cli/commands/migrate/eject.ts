@@ -1,0 +1,52 @@
+import type { EjectAnswer } from "../../../api/mod.ts";
+import { formatServiceRef } from "../../../base/mod.ts";
+import { reportChange } from "../service/deploy.ts";
+import { exitCodes } from "../../exit_codes.ts";
+import type { OutputFlags, WaitFlags } from "../../parser/flags.ts";
+import { printData } from "../../render/output.ts";
+import type { ServiceFlags } from "../../parser/service_flags.ts";
+import { parseRef } from "../../parser/service_ref.ts";
+import type { Surroundings } from "../../environment.ts";
+import { awaitResponse, withAgent } from "../../client/with_agent.ts";
+
+export type EjectFlags = ServiceFlags & OutputFlags & WaitFlags & {
+  readonly confirm?: boolean;
+  readonly dryRun?: boolean;
+};
+
+/** Stops managing a service, and lists the units, directories and ports that remain on its hosts. */
+export async function eject(env: Surroundings, flags: EjectFlags, name: string): Promise<number> {
+  const ref = parseRef(name, flags.namespace);
+  const path = { namespace: ref.namespace, name: ref.service };
+  const { confirm, dryRun } = flags;
+  const answer = await awaitResponse(
+    env,
+    ref,
+    withAgent(env, flags, (client) => client.call("eject", { path, body: { confirm, dryRun } })),
+  );
+  const isTable = flags.output === "table" || flags.output === "wide";
+  if (dryRun) {
+    if (flags.output === "json" || flags.output === "yaml") {
+      await printData(env, flags.output, answer);
+    } else env.stdout.write(formatLeftovers(answer, "would keep"));
+    return exitCodes.ok;
+  }
+  const isAway = answer.left.some((each) => each.isAway);
+  const code = await reportChange(env, { ...flags, wait: flags.wait && !isAway }, ref, answer, {
+    unchanged: `No changes: "${formatServiceRef(ref)}" is already being ejected`,
+    done: `Ejected "${formatServiceRef(ref)}"`,
+  });
+  if (code === exitCodes.ok && isTable) env.stdout.write(formatLeftovers(answer, "keeps"));
+  return code;
+}
+
+function formatLeftovers({ left }: EjectAnswer, keeps: string): string {
+  const lines = left.flatMap(({ host, isAway, paths, ports, units }) => [
+    `Host "${host}" ${keeps}, for its administrator to look after:`,
+    ...units.map((each) => `  unit       ${each}`),
+    ...paths.map((each) => `  directory  ${each}`),
+    ...ports.map((each) => `  port       ${each}, free for other services`),
+    ...isAway ? ["  It is down. The service stays in the state until it is back and lets go"] : [],
+  ]);
+  return lines.length === 0 ? "" : `${lines.join("\n")}\n`;
+}

@@ -1,0 +1,165 @@
+import { fail, normalPath, parentOf, shellQuote } from "../../../base/mod.ts";
+import type { ImportFiles, ImportResult, Note } from "../../../import/mod.ts";
+import { exitCodes } from "../../exit_codes.ts";
+import { type Paint, painter } from "../../render/terminal/style.ts";
+import { printData } from "../../render/output.ts";
+import type { Surroundings } from "../../environment.ts";
+import { awaitWrite } from "../../files/user_files.ts";
+
+export interface ImportFlags {
+  readonly to?: string;
+  readonly env?: string;
+  readonly project?: string;
+  readonly secret?: readonly (readonly [variable: string, secret: string])[];
+  readonly inPlace?: boolean;
+  readonly replace?: boolean;
+  readonly strict?: boolean;
+  readonly output: "text" | "json" | "yaml";
+}
+
+/** The path that means standard output. */
+const standardOutput = "-";
+
+export async function importTemplate(
+  env: Surroundings,
+  flags: ImportFlags,
+  ...paths: string[]
+): Promise<number> {
+  const { importFiles } = await import("../../../import/mod.ts");
+  const files = importFileAccess(env);
+  const result = await importFiles(files, paths.map((path) => normalPath(path) || "."), {
+    folder: files.absolute(parentOf(flags.to ?? "") || (flags.to?.startsWith("/") ? "/" : ".")),
+    secrets: new Map(flags.secret ?? []),
+    inPlace: flags.inPlace ?? false,
+    ...(flags.project !== undefined && { project: flags.project }),
+    ...(flags.env !== undefined && { env: flags.env }),
+  });
+  const { project, template, nodes, notes, inputs, settings } = result;
+  const path = flags.to ?? `${project}.yaml`;
+  const isRefused = flags.strict === true && notes.some(({ kind }) => kind === "lost");
+  // With JSON or YAML on stdout, the template becomes a field of that document.
+  const isEmbedded = path === standardOutput && flags.output !== "text";
+  if (!isRefused && !isEmbedded) {
+    if (flags.replace && path !== standardOutput) await replace(env, path, template);
+    else {await writeNew(
+        env,
+        path,
+        template,
+        "Replace it with --replace, or name another one with --to",
+      );}
+  }
+  if (flags.output !== "text") {
+    const file = isRefused || path === standardOutput ? null : path;
+    await printData(env, flags.output, {
+      file,
+      service: project,
+      nodes,
+      inputs,
+      settings,
+      notes,
+      ...(isEmbedded && !isRefused && { template }),
+    });
+  } else report(env, result, path, isRefused);
+  return isRefused ? exitCodes.input : exitCodes.ok;
+}
+
+/** Writes the template to a new file, and fails if the file exists. */
+export async function writeNew(
+  env: Surroundings,
+  path: string,
+  template: string,
+  fix = "Remove it, or name another one with --to",
+): Promise<void> {
+  if (path === standardOutput) return env.stdout.write(template);
+  if (await env.files.stat(path)) {
+    fail("CLI_FILE", {
+      what: `Cannot write "${path}"`,
+      why: "The file exists already, and is not overwritten",
+      fix,
+    });
+  }
+  await awaitWrite(path, env.files.write(path, template));
+}
+
+/** Overwrites an existing template, but refuses to overwrite any other file, such as the imported compose file. */
+async function replace(env: Surroundings, path: string, template: string): Promise<void> {
+  const info = await env.files.stat(path);
+  if (info?.kind === "file") {
+    const before = new TextDecoder().decode(await env.files.read(path));
+    if (!/^tosca_definitions_version\s*:/m.test(before)) {
+      fail("CLI_FILE", {
+        what: `Cannot replace "${path}"`,
+        why: "It is not a template",
+        fix: "Name another file with --to",
+      });
+    }
+  }
+  await awaitWrite(path, env.files.write(path, template));
+}
+
+function importFileAccess(env: Surroundings): ImportFiles {
+  return {
+    read: async (path) =>
+      (await env.files.stat(path))?.kind === "file" ? await env.files.read(path) : undefined,
+    kind: async (path) => (await env.files.stat(path))?.kind,
+    isPrivate: async (path) => (await env.files.stat(path))?.isPrivate ?? false,
+    list: async (path) =>
+      (await env.files.stat(path))?.kind === "directory" ? await env.files.list(path) : [],
+    absolute: (path) =>
+      normalPath(path.startsWith("/") ? path : `${env.directory()}/${path}`) || "/",
+  };
+}
+
+/** Prints a summary of the import and its notes. Uses stderr if the template goes to stdout. */
+function report(env: Surroundings, result: ImportResult, path: string, isRefused: boolean): void {
+  const out = path === standardOutput ? env.stderr : env.stdout;
+  const paint = painter(env, out);
+  const { project, notes, inputs } = result;
+  const nodes = Object.entries(result.nodes).map(([type, count]) =>
+    counted(count, type.toLowerCase())
+  );
+  const head = isRefused ? "Nothing was written" : path === standardOutput ? project : path;
+  out.write(`${head}: ${nodes.join(", ")}. ${summarizeNotes(notes)}\n`);
+  const lines = notes.map((note) =>
+    formatNote({ ...note, file: note.file.split("/").at(-1)! }, paint)
+  );
+  if (lines.length > 0) out.write(`\n${lines.join("")}`);
+  if (result.settings > 0) {
+    const [are, stay] = result.settings === 1 ? ["is", "stays"] : ["are", "stay"];
+    out.write(
+      `\n${counted(result.settings, "setting")} that ${are} commented out ${stay} behind\n`,
+    );
+  }
+  if (isRefused || path === standardOutput) return;
+  const given = inputs.map((name) => ` --input ${name}=…`).join("");
+  out.write(`\nNext: ${env.program} service plan ${project} ${shellQuote(path)}${given}\n`);
+}
+
+function summarizeNotes(notes: readonly Note[]): string {
+  const count = (kind: Note["kind"]) => notes.filter((note) => note.kind === kind).length;
+  const [decide, differs, lost] = [count("decide"), count("differs"), count("lost")];
+  const things = (number: number) => number === 1 ? "1 thing is" : `${number} things are`;
+  return [
+    decide === 0 ? "Nothing is left to decide" : `${things(decide)} yours to decide`,
+    differs === 0 ? "nothing is different" : `${differs} ${differs === 1 ? "is" : "are"} different`,
+    lost === 0 ? "nothing was lost" : `${lost} ${lost === 1 ? "was" : "were"} lost`,
+  ].join(", ");
+}
+
+const colours = { decide: "yellow", differs: "cyan", lost: "red" } as const;
+
+function formatNote(note: Note, paint: Paint): string {
+  const { kind, file, line, services, what, fix } = note;
+  const about = services.length > 0 ? `${services.join(", ")}: ` : "";
+  const head = `  ${paint(colours[kind], kind)}${" ".repeat(9 - kind.length)}`;
+  return `${head}${file}:${line}  ${about}${what}\n${fix ? `${" ".repeat(11)}${fix}\n` : ""}`;
+}
+
+const plurals: Readonly<Record<string, string>> = {
+  directory: "directories",
+  process: "processes",
+};
+
+function counted(count: number, noun: string): string {
+  return `${count} ${count === 1 ? noun : plurals[noun] ?? `${noun}s`}`;
+}

@@ -1,0 +1,64 @@
+import { fail } from "../../../base/mod.ts";
+import { command } from "../../parser/command.ts";
+import type { ImportFlags } from "./import.ts";
+import { switchFlag, textFlag } from "../../parser/flags.ts";
+
+/** `khutulun import`, which works without an agent. */
+export const importCommand = command<ImportFlags, string[]>({
+  brief: "Turn compose files, quadlets or systemd units into a template",
+  details:
+    "Several compose files are laid over each other. Nothing is deployed, and no file is overwritten without --replace. What you have to decide, " +
+    "what differs and what is lost is listed with its line, and stands as a comment in the template.",
+  load: async () => (await import("./import.ts")).importTemplate,
+  parameters: {
+    flags: {
+      to: textFlag(
+        "FILE",
+        "Write the template to this file, or to standard output with - (default: PROJECT.yaml)",
+      ),
+      env: textFlag(
+        "FILE",
+        "Read values of variables from this file (default: .env beside the compose file)",
+      ),
+      project: textFlag("NAME", "Name the service (default: the name in the file, or its folder)"),
+      secret: {
+        kind: "parsed",
+        parse: parseSecret,
+        optional: true,
+        variadic: true,
+        placeholder: "VARIABLE=SECRET",
+        brief:
+          "Take the value of a variable from a secret; VARIABLE_FILE gets the path of a file with it",
+      },
+      inPlace: switchFlag("Keep directories beside the compose file where they are"),
+      replace: switchFlag("Replace the template if it exists; your changes to it are lost"),
+      strict: switchFlag("Write nothing and exit with 3 if something would be lost"),
+      output: {
+        kind: "enum",
+        values: ["text", "json", "yaml"],
+        default: "text",
+        brief: "Output format",
+      },
+    },
+    aliases: { o: "output" },
+    positional: {
+      kind: "array",
+      minimum: 1,
+      parameter: {
+        parse: String,
+        placeholder: "FILE",
+        brief: "Compose file, quadlet or unit",
+      },
+    },
+  },
+});
+
+function parseSecret(text: string): readonly [string, string] {
+  const [, variable, secret] = /^([^=]+)=([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?)$/.exec(text) ?? [];
+  if (variable !== undefined) return [variable, secret];
+  return fail("CLI_USAGE", {
+    what: `Invalid secret "${text}"`,
+    why: "It is VARIABLE=SECRET; the name of a secret is lower-case letters, digits and dashes",
+    fix: "Write, for example, --secret POSTGRES_PASSWORD=shop-db",
+  });
+}

@@ -1,0 +1,208 @@
+import { deepEqual, equal, match } from "node:assert/strict";
+import { type CliWorld, runInMemory } from "../../../../tests/support/fake_surroundings.ts";
+
+const compose = `services:
+  db:
+    image: postgres:17
+    environment:
+      POSTGRES_PASSWORD: \${DB_PASSWORD}
+    volumes: ["./db:/var/lib/postgresql/data"]
+  web:
+    image: registry.example.org/web:\${TAG:-1}
+    colour: blue
+`;
+const world: CliWorld = {
+  files: { "shop/compose.yaml": compose, "shop/.env": "DB_PASSWORD=hunter2\nTAG=2\n" },
+};
+
+Deno.test("import writes a template, and prints each note with its source line", async () => {
+  const { code, stdout, stderr, written } = await runInMemory(
+    ["import", "shop/compose.yaml"],
+    world,
+  );
+  deepEqual([code, stderr, [...written.keys()]], [0, "", ["shop.yaml"]]);
+  equal(
+    stdout,
+    `shop.yaml: 2 containers, 1 directory, 1 network. 1 thing is yours to decide, 1 is different, 1 was lost
+
+  decide   compose.yaml:5  db: POSTGRES_PASSWORD looks like a secret, and would be readable in the state
+           khutulun secret set shop-db, then import again with --replace --secret POSTGRES_PASSWORD=shop-db
+  differs  compose.yaml:6  db: ./db is below /srv/shop now, no longer beside the compose file; --in-place keeps the old place
+  lost     compose.yaml:9  web: "colour" has no place in a template
+
+Next: khutulun service plan shop shop.yaml --input DB_PASSWORD=…
+`,
+  );
+  const template = written.get("shop.yaml")!;
+  match(template, /TAG: \{ type: string, default: "2" \}/);
+  equal(template.includes("hunter2"), false, "a password beside the compose file stays there");
+});
+
+Deno.test("import --secret supplies a variable from a secret, as a value or as a file", async () => {
+  const args = ["import", "shop/compose.yaml", "--to", "-", "--in-place", "--secret"];
+  const value = await runInMemory([...args, "POSTGRES_PASSWORD=shop-db"], world);
+  match(value.stdout, /secret_values: \{ POSTGRES_PASSWORD: shop-db \}/);
+  match(value.stdout, /path: \/home\/ann\/shop\/db/);
+  match(
+    value.stderr,
+    /^shop: 2 containers.* Nothing is left to decide, nothing is different, 1 was lost/,
+  );
+  const byVariable = await runInMemory([...args, "DB_PASSWORD=shop-db"], world);
+  match(byVariable.stdout, /secret_values: \{ POSTGRES_PASSWORD: shop-db \}/);
+  const file = await runInMemory([...args, "POSTGRES_PASSWORD_FILE=shop-db"], world);
+  match(file.stdout, /secrets: \{ POSTGRES_PASSWORD_FILE: shop-db \}/);
+  const misspelt = await runInMemory([...args, "POSTGRES_PASSWRD=shop-db"], world);
+  deepEqual([misspelt.code, misspelt.stdout], [3, ""]);
+  match(misspelt.stderr, /Did you mean "POSTGRES_PASSWORD"\?/);
+  equal((await runInMemory([...args, "POSTGRES_PASSWORD"], world)).code, 2);
+});
+
+Deno.test("import --secret also applies to the variables of systemd units", async () => {
+  const files = { "x.service": "[Service]\nEnvironment=API_TOKEN=abcdef\nExecStart=/usr/bin/x\n" };
+  const told = await runInMemory(["import", "x.service", "--to", "-"], { files });
+  match(told.stderr, /--secret API_TOKEN=x-api-token/);
+  const taken = ["import", "x.service", "--to", "-", "--secret", "API_TOKEN=x-api-token"];
+  match(
+    (await runInMemory(taken, { files })).stdout,
+    /secret_values: \{ API_TOKEN: x-api-token \}/,
+  );
+});
+
+Deno.test("import does not overwrite files, and with --strict writes nothing if a setting cannot be converted", async () => {
+  const files = { ...world.files, "shop.yaml": "mine" };
+  const there = await runInMemory(["import", "shop/compose.yaml"], { ...world, files });
+  deepEqual([there.code, [...there.written.keys()]], [3, []]);
+  match(there.stderr, /The file exists already, and is not overwritten/);
+  match(there.stderr, /--replace/);
+  const other = await runInMemory(["import", "shop/compose.yaml", "--replace"], {
+    ...world,
+    files,
+  });
+  deepEqual([other.code, other.written.size], [3, 0], "what is no template is not replaced");
+  const template = { ...world.files, "shop.yaml": "tosca_definitions_version: tosca_2_0\n" };
+  const again = ["import", "shop/compose.yaml", "--replace", "--secret", "DB_PASSWORD=shop-db"];
+  const replaced = await runInMemory(again, { ...world, files: template });
+  match(replaced.written.get("shop.yaml")!, /POSTGRES_PASSWORD: shop-db/);
+  const strict = await runInMemory(["import", "shop/compose.yaml", "--strict"], world);
+  deepEqual([strict.code, [...strict.written.keys()]], [3, []]);
+  match(strict.stdout, /^Nothing was written: .* 1 was lost/);
+  const found = await runInMemory(["import", "shop/compose.yaml", "--strict", "-o", "json"], world);
+  const told = JSON.parse(found.stdout);
+  deepEqual([found.code, told.file, told.service, told.inputs], [3, null, "shop", ["DB_PASSWORD"]]);
+  deepEqual(told.notes.at(-1), {
+    kind: "lost",
+    file: "shop/compose.yaml",
+    line: 9,
+    services: ["web"],
+    what: '"colour" has no place in a template',
+  });
+});
+
+Deno.test("tosca validate suggests the import command if it is given a compose file", async () => {
+  const file = await runInMemory(["tosca", "validate", "shop/compose.yaml"], world);
+  deepEqual([file.code, file.stderr.match(/what:/g)?.length], [3, 1]);
+  match(file.stderr, /It is a compose file\n.*khutulun import FILE/);
+  const folder = await runInMemory(["tosca", "validate", "shop"], world);
+  deepEqual([folder.code, /khutulun import shop\/compose.yaml/.test(folder.stderr)], [3, true]);
+});
+
+Deno.test("import merges several compose files, and reads variable values from --env", async () => {
+  const files = {
+    "compose.yaml": "services: { web: { image: 'a/b:${TAG}', ports: ['80:80'] } }",
+    "compose.override.yaml": "services: { web: { command: run } }",
+    "more/other.yaml": "services: { web: { command: walk, user: '${USER_ID}' } }",
+    "values": "TAG=5\nUSER_ID=7\n",
+  };
+  const world = { files, directory: "/srv/shop" };
+  const usual = await runInMemory(["import", "compose.yaml", "--to", "-"], world);
+  match(usual.stdout, /command: \[run\]/);
+  const both = ["import", "compose.yaml", "more/other.yaml", "--env", "values", "--to", "-"];
+  const layered = await runInMemory([...both, "--project", "other"], world);
+  match(layered.stdout, /USER_ID: \{ type: string, default: "7" \}[^]*command: \[walk\]/);
+  match(layered.stderr, /^other: /);
+  const missing = await runInMemory(["import", "compose.yaml", "--env", "nowhere"], world);
+  deepEqual([missing.code, missing.written.size], [3, 0]);
+});
+
+const web = "services:\n  web:\n    image: a/b:1\n";
+
+Deno.test("import reports exactly one problem for an invalid file", async () => {
+  const files: Record<string, string> = {
+    tabs: "services:\n\tweb:\n\t\timage: a\n",
+    one: "web:\n  image: nginx\n",
+    empty: "",
+    blank: "\n\n",
+    comment: "# nothing yet\n",
+    list: "- a\n- b\n",
+    text: "hello",
+    none: "services: {}\n",
+    wrong: "services: [web]\n",
+    open: 'services: { web: { image: "a }\n',
+    template: "tosca_definitions_version: tosca_2_0\n",
+    zeros: "\u0000\u0001\u0002",
+    large: `${web}# ${"x".repeat(1_100_000)}`,
+    aliases: `a: &a x\nb: [ ${"*a, ".repeat(10_001)} ]\n${web}`,
+    laughs: `x-a: &a [${"x,".repeat(100)}]\nx-b: &b [${"*a,".repeat(100)}]\nx-c: [${
+      "*b,".repeat(100)
+    }]\n${web}`,
+    "folder/compose.yaml": web,
+  };
+  const expected: Record<string, RegExp> = {
+    tabs: /tabs:2:1: YAML_SYNTAX[^]*Indent with blanks/,
+    one: /version 1, which has no "services"/,
+    empty: /It is empty/,
+    blank: /It is empty/,
+    comment: /It is no compose file/,
+    list: /It is no compose file/,
+    text: /It is no compose file/,
+    none: /It has no services/,
+    wrong: /It has no services/,
+    open: /YAML_SYNTAX[^]*Close the quote/,
+    template: /It is a template already/,
+    zeros: /It is no text: it has zero bytes/,
+    large: /It has 1\.1 MB, and 1\.0 MB are read/,
+    aliases: /more than 10000 aliases/,
+    laughs: /expand to more than 200000 values/,
+    folder: /khutulun import folder\/compose\.yaml/,
+    nowhere: /There is no such file/,
+  };
+  for (const [name, pattern] of Object.entries(expected)) {
+    const { code, stdout, stderr, written } = await runInMemory(["import", name], { files });
+    deepEqual([name, code, stdout, written.size], [name, 3, "", 0]);
+    match(stderr, pattern, name);
+    equal(stderr.match(/^ {2}what:/gm)?.length, 1, `${name}: ${stderr}`);
+  }
+});
+
+Deno.test("the output of import matches the examples in the manual", async () => {
+  for (const [page, name] of [["import", "wiki"], ["getting-started", "notes"]]) {
+    const text = await Deno.readTextFile(new URL(`../../../../docs/${page}.md`, import.meta.url));
+    const path = `${name}/compose.yaml`;
+    const [, file] = /```yaml\n(services:\n[^]*?)```/.exec(text)!;
+    const [, shown] = new RegExp(`khutulun import ${path}\n([^]*?)\n\n(?! {4})`).exec(text)!;
+    const [, values = ""] = /`notes\/\.env`:\n\n```sh\n([^]*?)```/.exec(text) ?? [];
+    const files = { [path]: file, [`${name}/.env`]: values };
+    const found = await runInMemory(["import", path], { files });
+    const expected = shown.replaceAll(/^ {4}/gm, "").split("\n\nh1# ")[0];
+    equal(found.stdout, `${expected}\n`);
+  }
+});
+
+Deno.test("import accepts CRLF line endings, a byte order mark and UTF-16", async () => {
+  const wide = new Uint8Array([
+    0xff,
+    0xfe,
+    ...new Uint8Array(Uint16Array.from(web, (each) => each.charCodeAt(0)).buffer),
+  ]);
+  const plain = await runInMemory(["import", "web", "--to", "-"], { files: { web } });
+  for (
+    const [text, bytes] of [[web.replaceAll("\n", "\r\n")], [`\uFEFF${web}`], ["", wide]] as const
+  ) {
+    const files = { web: text || " " };
+    const found = await runInMemory(["import", "web", "--to", "-"], {
+      files,
+      ...(bytes && { bytes: { web: bytes } }),
+    });
+    deepEqual([found.code, found.stdout], [0, plain.stdout]);
+  }
+});

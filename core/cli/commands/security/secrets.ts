@@ -1,0 +1,155 @@
+import { defaultNamespace, fail, formatServiceRef } from "../../../base/mod.ts";
+import type { SecretView } from "../../../api/mod.ts";
+import { askHidden } from "../../render/terminal/prompt.ts";
+import { commandLine } from "../../render/command_line.ts";
+import type { NamespaceFlags, QueryFlags } from "../../parser/flags.ts";
+import { type Listing, printData, printRows } from "../../render/output.ts";
+import { showRows } from "../../client/show_rows.ts";
+import type { Surroundings } from "../../environment.ts";
+import { readFile } from "../../files/user_files.ts";
+import { withAgent } from "../../client/with_agent.ts";
+
+export type SecretFlags = QueryFlags & NamespaceFlags;
+
+export type SecretSetFlags = SecretFlags & {
+  readonly file?: string;
+  readonly host?: readonly string[];
+};
+
+export type SecretShowFlags = SecretFlags & { readonly reveal?: boolean };
+
+/** Above the agent's size limit for secrets. Stops reading early if a huge file is piped in by mistake. */
+const valueBytesMax = 64 * 1_024;
+
+/** Stores a secret. The value comes from stdin or a file, because other users can read command-line arguments. */
+export async function setSecret(
+  env: Surroundings,
+  { file, host, ...flags }: SecretSetFlags,
+  name: string,
+): Promise<void> {
+  const value = file === undefined
+    ? withoutLineBreak(await typedOrPiped(env, name))
+    : await readValue(env, file);
+  if (value.length === 0) {
+    fail("CLI_USAGE", {
+      what: `Cannot store the secret "${name}": its value is empty`,
+      fix:
+        `Pass the value on standard input or with --file: khutulun secret set ${name} --file FILE`,
+    });
+  }
+  const body = { base64: value.toBase64(), ...(host && host.length > 0 && { only: [...host] }) };
+  const view = await withAgent(
+    env,
+    flags,
+    (client) => client.call("setSecret", { path: pathOf(flags, name), body }),
+  );
+  await printSecret(env, flags, view);
+}
+
+/** Prints a secret, and the commands that restart the instances that have an earlier value. */
+async function printSecret(env: Surroundings, flags: SecretFlags, view: SecretView): Promise<void> {
+  await printRows(env, flags.output, [view], listing);
+  const { namespace, outdated } = view;
+  if (outdated === undefined || (flags.output !== "table" && flags.output !== "wide")) return;
+  const commands = outdated.map(({ service, instances }) => {
+    const name = formatServiceRef({ namespace, service });
+    return `  ${commandLine(env, flags, "service", "restart", name, ...instances)}\n`;
+  });
+  env.stderr.write(
+    `These instances started with an earlier value. To restart them:\n${commands.join("")}`,
+  );
+}
+
+export async function listSecrets(env: Surroundings, flags: SecretFlags): Promise<void> {
+  const query = { namespace: flags.namespace };
+  await showRows(env, flags, (client) => client.call("secrets", { query }), listing);
+}
+
+export async function showSecret(
+  env: Surroundings,
+  { reveal, ...flags }: SecretShowFlags,
+  name: string,
+): Promise<void> {
+  const path = pathOf(flags, name);
+  if (reveal) {
+    const { base64 } = await withAgent(
+      env,
+      flags,
+      (client) => client.call("revealSecret", { path }),
+    );
+    return env.stdout.writeBytes(Uint8Array.fromBase64(base64));
+  }
+  const query = { namespace: path.namespace };
+  const all = await withAgent(env, flags, (client) => client.call("secrets", { query }));
+  const view = all.find((each) => each.name === name) ?? fail("TRUST_SECRET_UNKNOWN", {
+    what: `There is no secret "${path.namespace}/${name}"`,
+    fix: "See them: khutulun secret list",
+  });
+  if (flags.output === "json" || flags.output === "yaml") {
+    return await printData(env, flags.output, view);
+  }
+  await printSecret(env, flags, view);
+}
+
+export async function removeSecret(
+  env: Surroundings,
+  flags: SecretFlags,
+  name: string,
+): Promise<void> {
+  const path = pathOf(flags, name);
+  await withAgent(env, flags, (client) => client.call("removeSecret", { path }));
+  env.stdout.write(`Removed secret "${path.namespace}/${name}"\n`);
+}
+
+function pathOf({ namespace = defaultNamespace }: SecretFlags, name: string) {
+  return { namespace, name };
+}
+
+function typedOrPiped(env: Surroundings, name: string): Promise<Uint8Array> {
+  return env.terminal === undefined
+    ? readInput(env, name)
+    : askHidden(env, `Value of the secret "${name}" (it is not shown): `);
+}
+
+async function readInput(env: Surroundings, name: string): Promise<Uint8Array> {
+  const chunks: Uint8Array[] = [];
+  let length = 0;
+  for await (const chunk of env.stdin()) {
+    length += chunk.length;
+    if (length > valueBytesMax) tooLarge(name);
+    chunks.push(chunk);
+  }
+  return new Uint8Array(await new Blob(chunks as Uint8Array<ArrayBuffer>[]).arrayBuffer());
+}
+
+async function readValue(env: Surroundings, path: string): Promise<Uint8Array> {
+  const info = await env.files.stat(path);
+  if (info?.kind === "file" && info.sizeBytes > valueBytesMax) tooLarge(path);
+  const value = await readFile(env, path);
+  return value.length > valueBytesMax ? tooLarge(path) : value;
+}
+
+/** Strips the trailing line break that `echo` and editors add. */
+function withoutLineBreak(value: Uint8Array): Uint8Array {
+  return value.at(-1) === 10 ? value.subarray(0, value.at(-2) === 13 ? -2 : -1) : value;
+}
+
+function tooLarge(name: string): never {
+  fail("CLI_FILE", {
+    what: `Cannot store "${name}" as a secret: it is larger than ${valueBytesMax} bytes`,
+    fix: "Encrypt large files yourself, and store only their key as a secret",
+  });
+}
+
+const listing: Listing<SecretView> = {
+  plural: "secrets",
+  name: (row) => row.name,
+  columns: [
+    { title: "NAMESPACE", of: (row) => row.namespace },
+    { title: "SECRET", of: (row) => row.name },
+    { title: "GENERATION", of: (row) => String(row.generation) },
+    { title: "SET", of: (row) => row.at },
+    { title: "BY", of: (row) => row.by },
+    { title: "HOSTS", of: (row) => row.hosts.join(", ") },
+  ],
+};

@@ -1,0 +1,305 @@
+import { fail, formatDurationMs, formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
+import type { DeployAnswer, SavedPlan } from "../../../api/mod.ts";
+import { reportSetAsideData } from "../data.ts";
+import { printDryRun } from "./dry_run.ts";
+import { fetchPlan, printPlan } from "./plan.ts";
+import { exitCodes } from "../../exit_codes.ts";
+import type { InputFlags, OutputFlags, WaitFlags } from "../../parser/flags.ts";
+import { followChange } from "../../client/follow_change.ts";
+import { formatValue, printData } from "../../render/output.ts";
+import { printProblems } from "../../render/problems.ts";
+import { buildRequest, type SourcedRequest } from "../../client/deploy_request.ts";
+import type { PlannedFlags, RolloutFlags, ServiceFlags } from "../../parser/service_flags.ts";
+import { parseRef } from "../../parser/service_ref.ts";
+import type { Surroundings } from "../../environment.ts";
+import { readFile } from "../../files/user_files.ts";
+import { awaitResponse, withAgent } from "../../client/with_agent.ts";
+import { withSources } from "../../client/with_upload.ts";
+
+export type DeployFlags = ServiceFlags & InputFlags & OutputFlags & WaitFlags & RolloutFlags & {
+  readonly confirm?: boolean;
+  readonly dryRun?: boolean;
+  readonly plan?: string;
+};
+
+export type UpdateFlags = PlannedFlags & InputFlags & RolloutFlags & { readonly confirm?: boolean };
+
+export type DeleteFlags = PlannedFlags & {
+  readonly forget?: readonly string[];
+  readonly purge?: boolean;
+  readonly confirm?: boolean;
+};
+
+export async function deployService(
+  env: Surroundings,
+  flags: DeployFlags,
+  name: string,
+  template?: string,
+): Promise<number> {
+  const ref = parseRef(name, flags.namespace);
+  const plan = flags.plan === undefined ? undefined : await readPlan(env, flags.plan, ref);
+  if (plan && (template !== undefined || flags.input || flags.inputs)) {
+    fail("CLI_USAGE", {
+      what: "Cannot use a template or inputs together with --plan",
+      why: "The plan contains its own template and inputs",
+      fix: "Leave them out, or save a new plan",
+    });
+  }
+  const turns = rolloutOptions(flags);
+  const built: SourcedRequest = plan
+    ? { ref, body: { template: plan.request.template, inputs: plan.request.inputs } }
+    : await buildRequest(env, ref, template, flags);
+  const hasRolloutOptions = Object.keys(turns).length > 0;
+  const request = { ...built, body: { ...built.body, ...(hasRolloutOptions && { turns }) } };
+  if (flags.dryRun) {
+    return await printPlan(env, flags, await fetchPlan(env, flags, request), request);
+  }
+  const path = { namespace: ref.namespace, name: ref.service };
+  const body = { ...request.body, ...(plan && { plan }), ...confirmField(flags) };
+  const answer = await awaitResponse(
+    env,
+    ref,
+    withSources(env, flags, request.source, (client) => client.call("deploy", { path, body })),
+  );
+  await printProblems(
+    env,
+    answer.problems.map((each) => request.source ? request.source.toLocalPaths(each) : each),
+  );
+  return await awaitChange(env, flags, ref, answer, {
+    unchanged: `No changes: "${
+      formatServiceRef(ref)
+    }" is up to date (generation ${answer.generation})`,
+    continues: "The deploy continues in the agent",
+    undo: undoCommand(ref, answer),
+  });
+}
+
+/** Runs a rolling update of an existing service to a newer template or different inputs. */
+export async function updateService(
+  env: Surroundings,
+  flags: UpdateFlags,
+  name: string,
+  template?: string,
+): Promise<number> {
+  const ref = parseRef(name, flags.namespace);
+  const path = { namespace: ref.namespace, name: ref.service };
+  const newest = template ??
+    (await withAgent(env, flags, (client) => client.call("service", { path }))).template;
+  const request = await buildRequest(env, ref, newest, flags);
+  const body = { ...request.body, update: rolloutOptions(flags) };
+  if (flags.dryRun) {
+    return await printPlan(env, flags, await fetchPlan(env, flags, { ...request, body }), request);
+  }
+  const confirmed = { ...body, ...confirmField(flags) };
+  const answer = await awaitResponse(
+    env,
+    ref,
+    withSources(
+      env,
+      flags,
+      request.source,
+      (client) => client.call("deploy", { path, body: confirmed }),
+    ),
+  );
+  return await reportChange(env, flags, ref, answer, {
+    ...request,
+    undo: undoCommand(ref, answer),
+  });
+}
+
+/** Returns the request's `confirm` field only if it is set, because older agents reject the field. */
+export function confirmField({ confirm }: { readonly confirm?: boolean }): { confirm?: true } {
+  return confirm ? { confirm } : {};
+}
+
+/** Converts the rolling update flags to request fields, omitting flags that were not given. */
+function rolloutOptions({ parallel, pause, minUptime, rollback }: RolloutFlags) {
+  return {
+    ...(parallel !== undefined && { parallel }),
+    ...(pause !== undefined && { pauseMs: pause }),
+    ...(minUptime !== undefined && { minUptimeMs: minUptime }),
+    ...(rollback !== undefined && { rollback }),
+  };
+}
+
+export async function scaleService(
+  env: Surroundings,
+  flags: PlannedFlags,
+  name: string,
+  ...counts: readonly string[]
+): Promise<number> {
+  const ref = parseRef(name, flags.namespace);
+  const path = { namespace: ref.namespace, name: ref.service };
+  const scale = Object.fromEntries(counts.map(parseScale));
+  if (flags.dryRun) {
+    const request = { ref, body: { scale } };
+    return await printPlan(env, flags, await fetchPlan(env, flags, request), request);
+  }
+  const answer = await awaitResponse(
+    env,
+    ref,
+    withAgent(env, flags, (client) => client.call("deploy", { path, body: { scale } })),
+  );
+  return await reportChange(env, flags, ref, answer);
+}
+
+export async function restartService(
+  env: Surroundings,
+  flags: PlannedFlags,
+  name: string,
+  ...instances: readonly string[]
+): Promise<number> {
+  const ref = parseRef(name, flags.namespace);
+  const path = { namespace: ref.namespace, name: ref.service };
+  const { dryRun } = flags;
+  const body = { instances: [...instances], ...(dryRun && { dryRun }) };
+  const response = withAgent(env, flags, (client) => client.call("restart", { path, body }));
+  if (dryRun) return await printDryRun(env, flags, ref, response);
+  return await reportChange(env, flags, ref, await awaitResponse(env, ref, response));
+}
+
+/** Returns the command that undoes a deploy: delete for a new service, rollback for a changed one, else `undefined`. */
+export function undoCommand(
+  ref: ServiceRef,
+  { generation, changed }: DeployAnswer,
+): string | undefined {
+  if (generation === 1) return `khutulun service delete ${formatServiceRef(ref)}`;
+  return changed ? `khutulun service rollback ${formatServiceRef(ref)}` : undefined;
+}
+
+/** Prints the problems of a service change, then waits for the change to complete. */
+export async function reportChange(
+  env: Surroundings,
+  flags: ServiceFlags & OutputFlags & WaitFlags,
+  ref: ServiceRef,
+  answer: DeployAnswer,
+  { source, undo, done, unchanged }: Partial<Pick<SourcedRequest, "source">> & {
+    readonly undo?: string;
+    /** Override the messages for a completed change and for no change. */
+    readonly done?: string;
+    readonly unchanged?: string;
+  } = {},
+): Promise<number> {
+  const { problems, generation } = answer;
+  await printProblems(env, problems.map((each) => source ? source.toLocalPaths(each) : each));
+  return await awaitChange(env, flags, ref, answer, {
+    unchanged: unchanged ??
+      `No changes: "${formatServiceRef(ref)}" is up to date (generation ${generation})`,
+    continues: "The change continues in the agents",
+    ...(done !== undefined && { done }),
+    ...(undo !== undefined && { undo }),
+  });
+}
+
+/** Parses `NODE=COUNT`, such as `web=3`. */
+function parseScale(text: string): [string, number] {
+  const found = /^([^=]+)=(\d{1,6})$/.exec(text);
+  if (found) return [found[1], Number(found[2])];
+  fail("CLI_USAGE", {
+    what: `Invalid number of instances "${text}"`,
+    fix: "Use NODE=COUNT, as web=3",
+  });
+}
+
+export async function deleteService(
+  env: Surroundings,
+  flags: DeleteFlags,
+  name: string,
+): Promise<number> {
+  const ref = parseRef(name, flags.namespace);
+  const path = { namespace: ref.namespace, name: ref.service };
+  const { confirm, dryRun, forget, purge } = flags;
+  const query = { forget: forget && [...forget], purge, confirm, dryRun };
+  const response = withAgent(env, flags, (client) => client.call("delete", { path, query }));
+  if (dryRun) return await printDryRun(env, flags, ref, response);
+  const answer = await awaitResponse(env, ref, response);
+  await printProblems(env, answer.problems);
+  const code = await awaitChange(env, flags, ref, answer, {
+    unchanged: `No changes: "${formatServiceRef(ref)}" is already being deleted`,
+    done: `Deleted "${formatServiceRef(ref)}"`,
+    continues: "The deletion continues in the agent",
+  });
+  const isTable = flags.output === "table" || flags.output === "wide";
+  if (code === exitCodes.ok && flags.wait && isTable) await reportSetAsideData(env, flags, ref);
+  return code;
+}
+
+interface ChangeMessages {
+  readonly unchanged: string;
+  /** The success message. By default, it states whether the service is ready. */
+  readonly done?: string;
+  readonly continues: string;
+  /** Monotonic start time, if the work began before the agent's response. */
+  readonly beganMs?: number;
+  readonly undo?: string;
+}
+
+/** Waits for a service change to complete (unless `--no-wait`), prints the result and returns the exit code. */
+export async function awaitChange(
+  env: Surroundings,
+  flags: ServiceFlags & OutputFlags & WaitFlags,
+  ref: ServiceRef,
+  answer: DeployAnswer,
+  messages: ChangeMessages,
+): Promise<number> {
+  const startMs = messages.beganMs ?? env.monotonicMs();
+  const problems = [...answer.problems];
+  const ended = flags.wait
+    ? await followChange(env, flags, ref, { ...answer, problems })
+    : "not waited";
+  const log = (text: string) => env.stderr.write(`${text}\n`);
+  if (ended === "interrupted") {
+    const watch = `khutulun event list ${formatServiceRef(ref)} --watch`;
+    log(`${messages.continues}. To follow it: ${watch}`);
+    if (messages.undo) log(`To undo it: ${messages.undo}`);
+    return exitCodes.interrupted;
+  }
+  if (flags.output === "json" || flags.output === "yaml") {
+    const { plan: _, request: _request, ...shown } = answer;
+    await printData(env, flags.output, { ...shown, problems });
+  } else if (flags.output === "name") {
+    env.stdout.write(`${formatServiceRef(ref)}\n`);
+  } else if (!answer.changed) env.stdout.write(`${messages.unchanged}\n`);
+  else if (ended === "not waited") env.stdout.write(`${messages.continues}\n`);
+  else {
+    const took = formatDurationMs(env.monotonicMs() - startMs);
+    const done = messages.done ??
+      `"${formatServiceRef(ref)}" is ${ended === "waiting" ? "not fully ready" : "ready"}`;
+    env.stdout.write(`${done} (generation ${answer.generation}, ${took})\n`);
+    if (messages.undo) env.stdout.write(await fetchOutputs(env, flags, ref));
+  }
+  return exitCodes.ok;
+}
+
+/** Fetches the service's outputs, formatted for display after a deploy. */
+async function fetchOutputs(
+  env: Surroundings,
+  flags: ServiceFlags,
+  ref: ServiceRef,
+): Promise<string> {
+  const path = { namespace: ref.namespace, name: ref.service };
+  const outputs = await withAgent(env, flags, (client) => client.call("outputs", { path }));
+  return Object.entries(outputs).map(([name, value]) => `  ${name}: ${formatValue(value)}\n`).join(
+    "",
+  );
+}
+
+async function readPlan(env: Surroundings, path: string, ref: ServiceRef): Promise<SavedPlan> {
+  const words = {
+    what: `Cannot read the plan "${path}"`,
+    fix: "Save a new plan: khutulun service plan NAME TEMPLATE --save FILE",
+  };
+  const bytes = await readFile(env, path, words);
+  let plan: SavedPlan;
+  try {
+    plan = JSON.parse(new TextDecoder().decode(bytes));
+    if (typeof plan.digest !== "string" || !plan.ref || !plan.request) throw new Error();
+  } catch {
+    fail("CLI_FILE", { ...words, why: "The file is not a plan, or is incomplete" });
+  }
+  if (formatServiceRef(plan.ref) === formatServiceRef(ref)) return plan;
+  fail("CLI_USAGE", {
+    what: `Cannot deploy "${formatServiceRef(ref)}" with the plan "${path}"`,
+    why: `The plan is for service "${formatServiceRef(plan.ref)}"`,
+  });
+}

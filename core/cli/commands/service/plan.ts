@@ -1,0 +1,104 @@
+import { hasErrors } from "../../../base/mod.ts";
+import { exitCodeOf, type PlanView } from "../../../api/mod.ts";
+import type { InputFlags, OutputFlags } from "../../parser/flags.ts";
+import { painter } from "../../render/terminal/style.ts";
+import { printData } from "../../render/output.ts";
+import { formatPlan } from "../../render/plan.ts";
+import { printProblems } from "../../render/problems.ts";
+import { buildRequest, type SourcedRequest } from "../../client/deploy_request.ts";
+import type { ServiceFlags } from "../../parser/service_flags.ts";
+import { parseRef } from "../../parser/service_ref.ts";
+import type { Surroundings } from "../../environment.ts";
+import { awaitWrite } from "../../files/user_files.ts";
+import { withSources } from "../../client/with_upload.ts";
+
+export type PlanFlags = ServiceFlags & InputFlags & OutputFlags & { readonly save?: string };
+
+export async function planService(
+  env: Surroundings,
+  flags: PlanFlags,
+  name: string,
+  template?: string,
+): Promise<number> {
+  const request = await buildRequest(env, parseRef(name, flags.namespace), template, flags);
+  const plan = await fetchPlan(env, flags, request);
+  const code = await printPlan(env, flags, plan, request);
+  if (flags.save !== undefined && code === 0) {
+    const text = `${JSON.stringify(plan.saved, null, 2)}\n`;
+    await awaitWrite(flags.save, env.files.write(flags.save, text));
+    env.stderr.write(
+      `Saved the plan. To deploy it: khutulun service deploy ${name} --plan ${flags.save}\n`,
+    );
+  }
+  return code;
+}
+
+export async function scriptService(
+  env: Surroundings,
+  flags: ServiceFlags & InputFlags,
+  name: string,
+  template?: string,
+): Promise<void> {
+  const { ref, body, source } = await buildRequest(
+    env,
+    parseRef(name, flags.namespace),
+    template,
+    flags,
+  );
+  const path = { namespace: ref.namespace, name: ref.service };
+  const { script } = await withSources(
+    env,
+    flags,
+    source,
+    (client) => client.call("script", { path, body }),
+  );
+  env.stdout.write(script);
+}
+
+/** Requests a plan from the agent. Positions in problems are mapped to the user's local paths. */
+export async function fetchPlan(
+  env: Surroundings,
+  flags: ServiceFlags,
+  { ref, body, source }: SourcedRequest,
+): Promise<PlanView> {
+  const path = { namespace: ref.namespace, name: ref.service };
+  return await withSources(
+    env,
+    flags,
+    source,
+    (client) => client.call("plan", { path, body }),
+  );
+}
+
+/** Prints a plan in the `-o` format, along with its problems. Returns the exit code. */
+export async function printPlan(
+  env: Surroundings,
+  flags: OutputFlags,
+  plan: PlanView,
+  { source }: SourcedRequest,
+): Promise<number> {
+  const problems = allProblems(plan).map((each) => source ? source.toLocalPaths(each) : each);
+  await printProblems(env, problems);
+  if (flags.output === "json" || flags.output === "yaml") {
+    const { saved: _, ...shown } = plan; // omit the uploaded files
+    await printData(env, flags.output, shown);
+  } else if (flags.output === "name") {
+    const changed = plan.service.changes.filter((each) => each.change !== "unchanged");
+    env.stdout.write(changed.map((each) => `${each.id}\n`).join(""));
+  } else if (!hasErrors(problems)) {
+    env.stdout.write(
+      formatPlan(plan, painter(env, env.stdout), { isWide: flags.output === "wide" }),
+    );
+  }
+  return exitCodeOf(problems);
+}
+
+/** Collects a plan's problems without duplicates: the agent may report a problem for both a part and the whole plan. */
+function allProblems(plan: PlanView) {
+  const all = [
+    ...plan.problems,
+    ...plan.service.problems,
+    ...plan.hosts.flatMap((host) => host.problems),
+  ];
+  return [...new Map(all.map((each) => [JSON.stringify(each), each])).values()];
+}

@@ -1,0 +1,89 @@
+import type { Receiver } from "../../../api/mod.ts";
+import { command, group } from "../../parser/command.ts";
+import type { AddAlertFlags } from "../alerts.ts";
+import { outputFlag, type OutputFlags, parseLabel, rootFlag, textFlag } from "../../parser/flags.ts";
+import type { AgentFlags } from "../../client/with_agent.ts";
+
+const listParameters = {
+  flags: { root: rootFlag, output: outputFlag },
+  aliases: { o: "output" },
+} as const;
+const receiverName = {
+  kind: "tuple",
+  parameters: [{ parse: parseLabel, placeholder: "NAME", brief: "Name of the receiver" }],
+} as const;
+
+const add = command<AddAlertFlags, [string]>({
+  brief: "Add a receiver of alerts, or replace it",
+  details: [
+    "It is told when a problem that cluster status shows has begun, lasts, and has ended. Any host may",
+    "send, so each needs the command or sendmail, or a way to the webhook. A command gets the message on",
+    "standard input, and its first line in KHUTULUN_SUBJECT.",
+  ].join(" "),
+  load: async () => (await import("../alerts.ts")).addReceiver,
+  parameters: {
+    ...listParameters,
+    flags: {
+      ...listParameters.flags,
+      command: textFlag("COMMAND", "Run this line with sh"),
+      mail: { ...textFlag("ADDRESS", "Send mail with sendmail (repeatable)"), variadic: true },
+      from: textFlag("ADDRESS", "With --mail: use this sender"),
+      webhook: textFlag("URL", "Post to this address"),
+      webhookSecret: {
+        ...textFlag("SECRET", "Post to the address that is the value of this secret"),
+        parse: parseLabel,
+      },
+      tokenSecret: {
+        ...textFlag("SECRET", "Send the value of this secret to the webhook as a bearer token"),
+        parse: parseLabel,
+      },
+      tokenHeader: textFlag("NAME", "With --token-secret: send the bare token in this header"),
+      form: {
+        kind: "enum",
+        values: ["json", "slack", "ntfy", "alertmanager"],
+        optional: true,
+        brief: "Post in this form (default: by the address, else json)",
+      },
+      quiet: {
+        ...textFlag("HOURS", "Hold messages back at these times, as 22:00-07:00 or '22-7 UTC'"),
+        parse: parseQuiet,
+      },
+    },
+    positional: receiverName,
+  },
+});
+
+export const alertRoutes = group({
+  brief: "Be told of problems by mail, webhook or a command",
+  routes: {
+    add,
+    list: command<AgentFlags & OutputFlags, []>({
+      brief: "List receivers, and whether messages reach them",
+      load: async () => (await import("../alerts.ts")).listReceivers,
+      parameters: listParameters,
+    }),
+    test: command<AgentFlags, [string]>({
+      brief: "Send a test message from this host",
+      load: async () => (await import("../alerts.ts")).testReceiver,
+      parameters: { flags: { root: rootFlag }, positional: receiverName },
+    }),
+    remove: command<AgentFlags, [string]>({
+      brief: "Remove a receiver",
+      load: async () => (await import("../alerts.ts")).removeReceiver,
+      parameters: { flags: { root: rootFlag }, positional: receiverName },
+    }),
+  },
+});
+
+/** Parses quiet hours such as `22:00-07:00`. The time zone defaults to that of the machine that runs the command. */
+function parseQuiet(text: string): NonNullable<Receiver["quiet"]> {
+  const time = "([01]?\\d|2[0-4])(?::([0-5]\\d))?";
+  const found = new RegExp(`^${time}-${time}(?: +(\\S+))?$`).exec(text.trim());
+  if (!found) throw new SyntaxError(`"${text}" is not a span of the day: use 22:00-07:00`);
+  const minuteOf = (hour: string, minute = "0") => Number(hour) % 24 * 60 + Number(minute);
+  return {
+    from: minuteOf(found[1], found[2]),
+    to: minuteOf(found[3], found[4]),
+    zone: found[5] ?? new Intl.DateTimeFormat().resolvedOptions().timeZone,
+  };
+}

@@ -1,0 +1,132 @@
+import type { Connection } from "../../../api/mod.ts";
+import { fail } from "../../../base/mod.ts";
+import { commandLine } from "../../render/command_line.ts";
+import type { DashboardOptions, SshSession, Surroundings } from "../../environment.ts";
+import { type AgentFlags, untilInterrupted, withAgent } from "../../client/with_agent.ts";
+
+export interface DashboardFlags extends AgentFlags {
+  readonly port?: number;
+  readonly open: boolean;
+  readonly listen?: string;
+  readonly behindProxy?: string;
+}
+
+/** The default port behind a proxy or an SSH tunnel. */
+const defaultPort = 8_321;
+
+/** Serves the dashboard to the user's browser until Ctrl-C. */
+export async function openDashboard(env: Surroundings, flags: DashboardFlags): Promise<void> {
+  const options = listenOptions(flags);
+  const { host, cluster, role } = await withAgent(
+    env,
+    flags,
+    (client) => client.call("status", {}),
+  );
+  const connection = env.connect(flags.root);
+  try {
+    await checkPages(connection, host);
+    if (flags.listen !== undefined && role !== "reader") refuseFullAccess(env, flags);
+    const printNextUrl = () =>
+      flags.listen !== undefined && printUrl(env, "For another device:", server.invite());
+    const server = await env.serveDashboard(connection, { ...options, onEntered: printNextUrl });
+    try {
+      const address = server.invite();
+      printUrl(env, `Dashboard of cluster "${cluster.name}":`, address);
+      const session = await env.sshSession();
+      env.stderr.write(formatHint(env, flags, address, session));
+      await untilInterrupted(env, (signal) => waitForExit(signal, session));
+    } finally {
+      await server.close();
+    }
+  } finally {
+    connection.close();
+  }
+}
+
+/** Prints the label to stderr and only the URL to stdout, so that scripts can capture the URL. */
+function printUrl(env: Surroundings, what: string, address: string): void {
+  env.stderr.write(`${what}\n`);
+  env.stdout.write(`${address}\n`);
+}
+
+function listenOptions(
+  { port, listen, behindProxy }: DashboardFlags,
+): Pick<DashboardOptions, "at" | "proxy"> {
+  if ((listen === undefined) !== (behindProxy === undefined)) {
+    fail("CLI_USAGE", {
+      what: "The options --listen and --behind-proxy belong together",
+      why: "Browsers on other machines need TLS, which a proxy before the dashboard speaks",
+      fix: "Usage: khutulun --context NAME dashboard --listen ADDRESS --behind-proxy https://NAME",
+    });
+  }
+  if (listen !== undefined) {
+    return { at: { host: listen, port: port ?? defaultPort }, proxy: behindProxy };
+  }
+  return port === undefined ? {} : { at: { host: "127.0.0.1", port } };
+}
+
+function refuseFullAccess(env: Surroundings, { listen, behindProxy }: DashboardFlags): never {
+  const retryCommand = commandLine(
+    { ...env, context: "wall" },
+    {},
+    ...["dashboard", "--listen", listen!, "--behind-proxy", behindProxy!],
+  );
+  fail("CLI_USAGE", {
+    what: "Cannot show the dashboard to other devices with full access",
+    why: "Whoever holds such a device could change the cluster",
+    fix: `Use a read-only context: khutulun context create wall --read-only, then ${retryCommand}`,
+  });
+}
+
+/** Fails if the agent has no dashboard. The agent serves the pages itself, so that they match its API version. */
+async function checkPages(connection: Connection, host: string): Promise<void> {
+  const answer = await connection.fetch("/", { method: "GET" });
+  await answer.body?.cancel();
+  if (answer.ok) return;
+  fail("AGENT_HOST_OLDER", {
+    what: `The agent of host "${host}" has no dashboard`,
+    where: { host },
+    why: "It runs an older version of Khutulun, or a checkout in which the pages are not built",
+    fix:
+      "Copy this executable there, and run khutulun install with it; in a checkout, run deno task build",
+  });
+}
+
+function formatHint(
+  env: Surroundings,
+  { open, port, listen }: DashboardFlags,
+  address: string,
+  session: SshSession | undefined,
+): string {
+  if (listen !== undefined) return "Each address lets one device in. Press Ctrl-C to end\n";
+  const isOpened = open && env.openBrowser(address);
+  if (isOpened) return "It opens in your browser. Press Ctrl-C to end\n";
+  const hint = "The address lets one browser in. Press Ctrl-C to end\n";
+  if (session === undefined || port !== undefined) return hint;
+  return `${hint}To open it on the machine from which you came, run there: ${
+    tunnelCommand(env, session)
+  }\n`;
+}
+
+/** Returns the `ssh -L` command that opens this host's dashboard from the SSH client's machine, as the same user. */
+function tunnelCommand(env: Surroundings, { address }: SshSession): string {
+  const sudo = env.env("SUDO_USER");
+  const command = commandLine(env, {}, "dashboard", "--port", String(defaultPort));
+  return [
+    // sudo needs a terminal to ask for a password.
+    ...["ssh", ...(sudo ? ["-t"] : []), "-L", `${defaultPort}:127.0.0.1:${defaultPort}`],
+    ...[`${sudo ?? env.env("USER") ?? "root"}@${address}`, ...(sudo ? ["sudo"] : []), command],
+  ].join(" ");
+}
+
+/**
+ * Waits for Ctrl-C or the end of the SSH session. Otherwise the command would outlive the session and keep its port.
+ */
+async function waitForExit(signal: AbortSignal, session: SshSession | undefined): Promise<void> {
+  const left = Promise.withResolvers<void>();
+  signal.addEventListener("abort", () => left.resolve(), { once: true });
+  if (signal.aborted) return;
+  const stop = session?.onEnd(() => left.resolve());
+  await left.promise;
+  stop?.();
+}

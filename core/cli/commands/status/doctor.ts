@@ -1,0 +1,26 @@
+import { exitCodes } from "../../exit_codes.ts";
+import type { OutputFlags } from "../../parser/flags.ts";
+import { printRows } from "../../render/output.ts";
+import type { Surroundings } from "../../environment.ts";
+import { type AgentFlags, withAgent } from "../../client/with_agent.ts";
+
+/** Runs the agent's diagnostic checks. Exits with 1 if a check failed, for use in scripts. */
+export async function doctor(env: Surroundings, flags: AgentFlags & OutputFlags): Promise<number> {
+  const findings = await withAgent(env, flags, (client) => client.call("doctor", {}));
+  await printRows(env, flags.output, findings, {
+    plural: "checks",
+    name: (row) => row.check,
+    columns: [
+      { title: "CHECK", of: (row) => row.check },
+      { title: "STATUS", of: (row) => row.status },
+      { title: "MESSAGE", of: (row) => row.message },
+      { title: "FIX", wide: true, sparse: true, of: (row) => row.fix ?? "" },
+    ],
+  });
+  if (flags.output === "table") {
+    const fixable = findings.filter((each) => each.fix && each.status !== "ok");
+    const lines = fixable.map((each) => `To fix "${each.check}": ${each.fix}\n`);
+    if (lines.length > 0) env.stdout.write(`\n${lines.join("")}`);
+  }
+  return findings.some((each) => each.status === "failed") ? exitCodes.failed : exitCodes.ok;
+}

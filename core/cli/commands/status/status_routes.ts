@@ -1,0 +1,97 @@
+import { command, group } from "../../parser/command.ts";
+import { subjectNames } from "../../completion/live_names.ts";
+import {
+  namespaceFlag,
+  type NamespaceFlags,
+  outputFlag,
+  type OutputFlags,
+  type QueryFlags,
+  rootFlag,
+  watchFlag,
+  type WatchFlags,
+} from "../../parser/flags.ts";
+import { optionalService, watchedService } from "../../parser/service_flags.ts";
+import type { AgentFlags } from "../../client/with_agent.ts";
+
+const listFlags = {
+  flags: { root: rootFlag, output: outputFlag },
+  aliases: { o: "output" },
+} as const;
+
+const watchedFlags = {
+  flags: { ...listFlags.flags, watch: watchFlag },
+  aliases: { ...listFlags.aliases, w: "watch" },
+} as const;
+
+type WatchedFlags = QueryFlags & WatchFlags;
+
+const instanceList = command<WatchedFlags & NamespaceFlags, [string?]>({
+  brief: "List instances with their host and phase",
+  load: async () => (await import("../inventory.ts")).listInstances,
+  parameters: { ...watchedService, positional: optionalService },
+});
+
+export const instanceRoutes = group({
+  brief: "List instances: the running copies of nodes",
+  routes: { list: instanceList },
+});
+
+const connectionList = command<WatchedFlags & NamespaceFlags, [string?]>({
+  brief: "List connections between instances",
+  load: async () => (await import("../inventory.ts")).listConnections,
+  parameters: { ...watchedService, positional: optionalService },
+});
+
+export const connectionRoutes = group({
+  brief: "List connections between instances",
+  routes: { list: connectionList },
+});
+
+export const namespaceRoutes = group({
+  brief: "List namespaces of services and packages",
+  routes: {
+    list: command<WatchedFlags, []>({
+      brief: "List namespaces",
+      load: async () => (await import("../inventory.ts")).listNamespaces,
+      parameters: watchedFlags,
+    }),
+  },
+});
+
+export const clusterStatusCommand = command<QueryFlags, []>({
+  brief: "Show hosts, services and problems of the cluster",
+  load: async () => (await import("../cluster_status.ts")).showCluster,
+  parameters: listFlags,
+});
+
+export const whyCommand = command<AgentFlags & NamespaceFlags & OutputFlags, [string]>({
+  brief: "Explain the phase of a service, instance or connection, and how to fix problems",
+  load: async () => (await import("./why.ts")).why,
+  parameters: {
+    flags: { ...listFlags.flags, namespace: namespaceFlag },
+    aliases: { ...listFlags.aliases, n: "namespace" },
+    positional: {
+      kind: "tuple",
+      parameters: [{
+        parse: String,
+        proposeCompletions: subjectNames,
+        placeholder: "NAME",
+        brief: "Service, instance or connection",
+      }],
+    },
+  },
+});
+
+export const doctorCommand = command<QueryFlags, []>({
+  brief: "Check this host and the state directory",
+  load: async () => (await import("./doctor.ts")).doctor,
+  parameters: listFlags,
+});
+
+export const topCommand = command<AgentFlags, []>({
+  brief: "Show hosts, problems and services in this terminal, until q or Ctrl-C",
+  details:
+    "j and k or the arrows choose a row, Enter explains it, and / filters by name, phase or host.",
+  load: async () => (await import("../top.ts")).top,
+  parameters: { flags: { root: rootFlag } },
+});

@@ -1,0 +1,222 @@
+import { exitCodeOf } from "../../../api/mod.ts";
+import {
+  didYouMean,
+  fail,
+  formatPosition,
+  joinPath,
+  normalPath,
+  parentOf,
+} from "../../../base/mod.ts";
+import type { ArtifactFile, SourceFiles } from "../../../tosca/mod.ts";
+import type { InputFlags } from "../../parser/flags.ts";
+import { isPackage, openPackage } from "../../files/archives.ts";
+import { withProfiles } from "./registered_profiles.ts";
+import { isUrl, RemoteFiles } from "../../files/remote_files.ts";
+import { printData } from "../../render/output.ts";
+import { printProblems } from "../../render/problems.ts";
+import { readLocatedInputs } from "../../client/deploy_request.ts";
+import type { Surroundings } from "../../environment.ts";
+import { findTemplate } from "../../files/upload.ts";
+
+export type CompileFlags = InputFlags & {
+  readonly output: "json" | "yaml";
+  readonly format: "clout" | "puccini";
+};
+
+export interface ValidateFlags {
+  readonly output: "text" | "json" | "yaml";
+}
+
+export interface GraphFlags extends InputFlags {
+  readonly format: "dot" | "mermaid" | "svg";
+}
+
+export async function validateTemplate(
+  env: Surroundings,
+  flags: ValidateFlags,
+  path: string,
+): Promise<number> {
+  const entry = path === standardInput ? path : await findTemplate(env, path);
+  const { validate } = await import("../../../tosca/mod.ts");
+  const sources = await compilerSources(env, entry);
+  const { value, problems } = await withProfiles(
+    env,
+    sources,
+    (each) => validate({ ...each, findArtifact: (path) => findArtifact(each.files, path) }),
+  );
+  const code = exitCodeOf(problems);
+  if (flags.output !== "text") {
+    await printData(env, flags.output, { valid: code === 0, summary: value ?? null, problems });
+    return code;
+  }
+  await printProblems(env, problems);
+  if (code === 0 && value) {
+    const parts = [
+      counted(value.files, "file"),
+      counted(value.nodes, "node"),
+      counted(value.relationships, "relationship"),
+    ];
+    const name = entry === standardInput ? "standard input" : entry;
+    env.stdout.write(`${name} is valid: ${parts.join(", ")}\n`);
+  }
+  return code;
+}
+
+export async function compileTemplate(
+  env: Surroundings,
+  flags: CompileFlags,
+  path: string,
+): Promise<number> {
+  const entry = path === standardInput ? path : await findTemplate(env, path);
+  const inputs = await readLocatedInputs(env, flags);
+  const { compile, toPucciniClout } = await import("../../../tosca/mod.ts");
+  const sources = { ...await compilerSources(env, entry), ...inputs };
+  const { value, problems } = await withProfiles(env, sources, compile);
+  await printProblems(env, problems);
+  if (value && flags.format === "puccini") {
+    const { flatten } = await import("../../../clout/mod.ts");
+    const { writeYaml } = await import("../../../yaml/mod.ts");
+    const tree = toPucciniClout(flatten(value));
+    const text = flags.output === "yaml"
+      ? writeYaml(tree)
+      : `${JSON.stringify(tree, (_, each) => typeof each === "bigint" ? Number(each) : each, 2)}\n`;
+    env.stdout.write(text);
+  } else if (value) {
+    const { cloutToJson } = await import("../../../clout/mod.ts");
+    await printData(env, flags.output, cloutToJson(value));
+  }
+  return exitCodeOf(problems);
+}
+
+export async function drawTemplate(
+  env: Surroundings,
+  flags: GraphFlags,
+  path: string,
+): Promise<number> {
+  const entry = path === standardInput ? path : await findTemplate(env, path);
+  const inputs = await readLocatedInputs(env, flags);
+  const { compile, toDot, toMermaid, toSvg } = await import("../../../tosca/mod.ts");
+  const sources = { ...await compilerSources(env, entry), ...inputs };
+  const { value, problems } = await withProfiles(env, sources, compile);
+  await printProblems(env, problems);
+  const draw = { dot: toDot, mermaid: toMermaid, svg: toSvg }[flags.format];
+  if (value) env.stdout.write(draw(value));
+  return exitCodeOf(problems);
+}
+
+export async function explainTemplate(
+  env: Surroundings,
+  flags: InputFlags,
+  path: string,
+  node: string,
+): Promise<number> {
+  const entry = path === standardInput ? path : await findTemplate(env, path);
+  const inputs = await readLocatedInputs(env, flags);
+  const { explain } = await import("../../../tosca/mod.ts");
+  const sources = { ...await compilerSources(env, entry), ...inputs };
+  const { value: { nodes, templates }, problems } = await withProfiles(
+    env,
+    sources,
+    (each) => explain(each, node),
+  );
+  await printProblems(env, problems);
+  if (!nodes) {
+    if (exitCodeOf(problems) !== 0) return exitCodeOf(problems);
+    fail("CLI_FILE", {
+      what: `Cannot explain "${node}": "${entry}" has no such node template`,
+      why: `It has ${templates.map((each) => `"${each}"`).join(", ")}`,
+      fix: didYouMean(node, templates) ?? "Name one of them",
+    });
+  }
+  const { formatToscaValue } = await import("./format_value.ts");
+  for (const { id, types, values } of nodes) {
+    env.stdout.write(`${id}: ${types[0]}\n`);
+    for (const each of values) {
+      const shown = each.value === undefined ? "not known" : formatToscaValue(each.value);
+      const place = each.position ? `, ${formatPosition(each.position)}` : "";
+      env.stdout.write(`  ${each.path} = ${shown}\n    ${each.origin}${place}\n`);
+      if (each.expression) env.stdout.write(`    as ${each.expression}\n`);
+    }
+  }
+  return exitCodeOf(problems);
+}
+
+/** Returns the compiler's sources: access to the template and its neighbouring files, and the built-in profiles. */
+async function compilerSources(env: Surroundings, entry: string) {
+  const { findProfiles } = await import("../../../tosca/mod.ts");
+  const profiles = [...await env.profiles()].flatMap(([name, files]) =>
+    findProfiles(files, { prefix: `${name}/` })
+  );
+  if (entry === standardInput) return { files: await pipedFiles(env), entry, profiles };
+  const remote = new RemoteFiles(env);
+  const failure = (path: string) => remote.failure(path);
+  if (await isPackage(env, entry)) {
+    const { files: inside, entry: root, others } = await openPackage(env, remote, entry);
+    const files: typeof inside = {
+      ...inside,
+      read: async (path) =>
+        await inside.read(path) ?? (isUrl(path) ? await remote.read(path) : undefined),
+      failure: (path) => inside.failure?.(path) ?? failure(path),
+    };
+    const substitutes = others.map((each) => ({ files, entry: each }));
+    return { files, entry: root, substitutes, profiles };
+  }
+  if (isUrl(entry)) {
+    await remote.require(entry);
+    return { files: { read: (path: string) => remote.read(path), failure }, entry, profiles };
+  }
+  const folder = parentOf(entry);
+  const at = (path: string) => normalPath(joinPath(folder, path));
+  const isFile = async (path: string) => (await env.files.stat(at(path)))?.kind === "file";
+  return {
+    files: {
+      read: async (path: string) => {
+        if (isUrl(path)) return await remote.read(path);
+        return await isFile(path) ? await env.files.read(at(path)) : undefined;
+      },
+      label: (path: string) => isUrl(path) ? path : at(path),
+      failure,
+    },
+    entry: entry.slice(folder === "" ? 0 : folder.length + 1),
+    profiles,
+  };
+}
+
+/** Looks up an artifact for validation. Remote artifacts are assumed to exist; only a deploy downloads them. */
+async function findArtifact(files: SourceFiles, path: string): Promise<ArtifactFile | undefined> {
+  if (isUrl(path)) return {};
+  const bytes = await files.read(path);
+  return bytes && { pieces: () => [bytes] };
+}
+
+/** The path that means standard input. */
+const standardInput = "-";
+const pipedBytesMax = 64 * 1024 * 1024;
+
+/** Reads a template from stdin. Its imports are resolved against the working directory. */
+async function pipedFiles(env: Surroundings) {
+  const chunks: Uint8Array<ArrayBuffer>[] = [];
+  let length = 0;
+  for await (const chunk of env.stdin()) {
+    chunks.push(Uint8Array.from(chunk));
+    length += chunk.length;
+    if (length > pipedBytesMax) {
+      fail("CLI_FILE", {
+        what: "Cannot read the template from standard input",
+        why: `It is larger than ${pipedBytesMax >> 20} MiB`,
+        fix: "Give the path of the file",
+      });
+    }
+  }
+  const piped = new Uint8Array(await new Blob(chunks).arrayBuffer());
+  const isFile = async (path: string) => (await env.files.stat(path))?.kind === "file";
+  return {
+    read: async (path: string) =>
+      path === standardInput ? piped : await isFile(path) ? await env.files.read(path) : undefined,
+    label: (path: string) => path === standardInput ? "standard input" : path,
+  };
+}
+
+function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? "" : "s"}`;
+}

@@ -1,0 +1,331 @@
+import {
+  fail,
+  fetchedPath,
+  formatBytes,
+  joinPath,
+  normalPath,
+  parentOf,
+  privateFilesName,
+  type Problem,
+  shellQuote,
+} from "../../base/mod.ts";
+import type { Upload } from "../../api/mod.ts";
+import {
+  checkContents,
+  type Content,
+  largeBytesMin,
+  type PackedFile,
+  packFiles,
+  type PreUpload,
+} from "./pack_upload.ts";
+import {
+  archiveBytesMax,
+  isPackage,
+  openPackage,
+  readFolder,
+  unpackPackage,
+} from "./archives.ts";
+import { isUrl, RemoteFiles } from "./remote_files.ts";
+import type { Surroundings } from "../environment.ts";
+import { noSuchPath, readFile } from "./user_files.ts";
+
+/** Files prepared for upload to the agent. */
+export interface SourceUpload {
+  readonly upload: Upload;
+  /** Large files that must be sent before the request. */
+  readonly ahead: readonly PreUpload[];
+  /** Maps a problem's positions from paths inside the package to the user's local paths. */
+  readonly toLocalPaths: (problem: Problem) => Problem;
+}
+
+/** Whether a template argument is a path rather than the name of a registered template. */
+export async function isPath(env: Surroundings, word: string): Promise<boolean> {
+  return word.includes("/") || /\.ya?ml$/.test(word) || await env.files.stat(word) !== undefined;
+}
+
+/**
+ * Collects a template, its imports and its artifacts for upload, but no other files from its folder.
+ *
+ * References are found by scanning the YAML, without compiling it. An invalid template is therefore uploaded too, and
+ * the agent's compiler reports its problems.
+ */
+export async function uploadTemplate(env: Surroundings, path: string): Promise<SourceUpload> {
+  const remote = new RemoteFiles(env);
+  if (await isPackage(env, path)) {
+    const archive = await openPackage(env, remote, path);
+    checkArchive([...archive.members.values()].map((each) => each.sizeBytes));
+    return await packContents(await unpackPackage(archive, path), archive.entry);
+  }
+  const fetched = new Map<string, Content>();
+  if (isUrl(path)) {
+    fetched.set(path, await remote.require(path));
+    await fetchImports(env, remote, fetched, fetched);
+    await fetchArtifacts(env, remote, fetched, fetched);
+    return await packContents(byPackagePath(fetched), fetchedPath(path));
+  }
+  const entry = normalPath(await findTemplate(env, path));
+  const found = new Map<string, Content>();
+  const waiting = [entry];
+  while (waiting.length > 0) {
+    const file = waiting.pop()!;
+    if (found.has(file)) continue;
+    const content = await contentOf(env, file);
+    found.set(file, content);
+    checkContents(found);
+    if (!/\.ya?ml$/.test(file) || !(content instanceof Uint8Array)) continue;
+    for (const name of await filesNamedIn(content, file)) {
+      const target = normalPath(joinPath(parentOf(file), name));
+      if ((await env.files.stat(target))?.kind === "file") waiting.push(target);
+    }
+  }
+  await fetchImports(env, remote, found, fetched);
+  await fetchArtifacts(env, remote, new Map([...found, ...fetched]), fetched);
+  return await packFolder(env, found, entry, undefined, byPackagePath(fetched));
+}
+
+/**
+ * Downloads remote imports recursively, because the agent does not download files. A failed download is reported and
+ * skipped; the compiler then points to the import.
+ */
+async function fetchImports(
+  env: Surroundings,
+  remote: RemoteFiles,
+  from: ReadonlyMap<string, Content>,
+  fetched: Map<string, Content>,
+): Promise<void> {
+  const { importedUrls } = await import("./imported_urls.ts");
+  const waiting = [...from].flatMap(([file, content]) =>
+    content instanceof Uint8Array ? importedUrls(content, file) : []
+  );
+  for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
+    const { url, root } = next;
+    if (fetched.has(url)) continue;
+    const bytes = await remote.read(url);
+    if (!bytes) {
+      reportFailedFetch(env, remote, url);
+      continue;
+    }
+    fetched.set(url, bytes);
+    checkContents(fetched);
+    waiting.push(...importedUrls(bytes, url, root).filter((each) => !fetched.has(each.url)));
+  }
+}
+
+/** Downloads remote artifacts, and any files that a remote template refers to by relative path. */
+async function fetchArtifacts(
+  env: Surroundings,
+  remote: RemoteFiles,
+  from: ReadonlyMap<string, Content>,
+  fetched: Map<string, Content>,
+): Promise<void> {
+  const { artifactUrls } = await import("./imported_urls.ts");
+  for (const [file, bytes] of [...from]) {
+    if (!/\.ya?ml$/i.test(file) || !(bytes instanceof Uint8Array)) continue;
+    const named = new Set(artifactUrls(bytes, file));
+    const beside = isUrl(file) ? await filesNamedIn(bytes, file) : [];
+    for (const url of new Set([...named, ...[...beside].map((each) => new URL(each, file).href)])) {
+      const found = fetched.has(url) ? undefined : await remote.readAny(url);
+      if (found) fetched.set(url, found);
+      else if (named.has(url) && !fetched.has(url)) reportFailedFetch(env, remote, url);
+    }
+  }
+}
+
+function reportFailedFetch(env: Surroundings, remote: RemoteFiles, url: string): void {
+  env.stderr.write(`cannot fetch ${url}: ${remote.failure(url)}\n`);
+}
+
+/** Re-keys downloaded files from their URLs to their paths in the package. */
+function byPackagePath(fetched: ReadonlyMap<string, Content>): ReadonlyMap<string, Content> {
+  return new Map([...fetched].map(([url, bytes]) => [fetchedPath(url), bytes]));
+}
+
+/** Builds an upload from files that have no local path, such as the contents of an archive. */
+async function packContents(
+  contents: ReadonlyMap<string, Content>,
+  entry: string,
+): Promise<SourceUpload> {
+  const { files, ahead } = await packFiles(
+    new Map([...contents].map(([path, content]) => [path, { content, executable: false }])),
+  );
+  return { upload: { files, entry }, ahead, toLocalPaths: (problem) => problem };
+}
+
+/** Reads a file into memory, or returns a chunked reader if the file is large. */
+export async function contentOf(env: Surroundings, path: string): Promise<Content> {
+  const sizeBytes = (await env.files.stat(path))?.sizeBytes ?? 0;
+  if (sizeBytes < largeBytesMin || /\.ya?ml$/i.test(path)) return await readFile(env, path);
+  const readPart = (offset: number, length: number) => env.files.readPart(path, offset, length);
+  return { sizeBytes, readPart };
+}
+
+/** Limits an archive's unpacked size, because archives are unpacked in memory. */
+function checkArchive(sizes: readonly number[]): void {
+  const bytes = sizes.reduce((sum, each) => sum + each, 0);
+  if (bytes <= archiveBytesMax) return;
+  fail("CLI_FILE", {
+    what: `Cannot upload the archive: it holds ${formatBytes(bytes)}`,
+    why: `Archives are read into memory, up to ${formatBytes(archiveBytesMax)}`,
+    fix: "Unpack it, and give the path of the template: large files are then sent in pieces",
+  });
+}
+
+/** Collects a profile's whole folder for upload, except hidden files. A single file is handled like a template. */
+export async function uploadFolder(env: Surroundings, path: string): Promise<SourceUpload> {
+  const info = await env.files.stat(path);
+  if (info?.kind === "file") return await uploadTemplate(env, path);
+  if (!info) noSuchPath(path);
+  const found = await readFolder(env, normalPath(path));
+  if (found.size === 0) {
+    fail("CLI_FILE", { what: `Cannot upload "${path}": it contains no files` });
+  }
+  return await packFolder(env, found, undefined, normalPath(path));
+}
+
+/** Resolves a path to a template: the file itself, or the only template in the folder. */
+export async function findTemplate(env: Surroundings, path: string): Promise<string> {
+  if (isUrl(path) || await isPackage(env, path)) return path;
+  const info = await env.files.stat(path);
+  if (!info) noSuchPath(path);
+  if (info.kind === "file") return path;
+  const templates: string[] = [];
+  let compose: string | undefined;
+  for (const name of await env.files.list(path)) {
+    if (!/\.ya?ml$/.test(name)) continue;
+    const file = joinPath(path, name);
+    const text = new TextDecoder().decode(await env.files.read(file));
+    if (/^service_template\s*:/m.test(text)) templates.push(file);
+    else if (/^services\s*:/m.test(text)) compose ??= file;
+  }
+  if (templates.length === 1) return templates[0];
+  fail("CLI_FILE", {
+    what: templates.length === 0
+      ? `Cannot find a service template in "${path}"`
+      : `Cannot choose a service template in "${path}": there are ${templates.length}`,
+    why: templates.length === 0
+      ? `No YAML file in the folder has the key "service_template"`
+      : `These files have the key "service_template": ${templates.join(", ")}`,
+    fix: templates.length === 0 && compose !== undefined
+      ? `Make a template of the compose file: khutulun import ${shellQuote(compose)}`
+      : "Give the path of the file",
+  });
+}
+
+/** TOSCA keys whose values, at any depth, may be file paths (TOSCA 2.0, sections 6.8, 12.4 and 15.3). */
+const fileKeys = new Set([
+  "imports",
+  "url",
+  "file",
+  "artifacts",
+  "implementation",
+  "primary",
+  "dependencies",
+]);
+
+async function filesNamedIn(bytes: Uint8Array, file: string): Promise<Set<string>> {
+  const { parseYaml, stringOf } = await import("../../yaml/mod.ts");
+  type Node = NonNullable<ReturnType<typeof parseYaml>["value"]>;
+  const names = new Set<string>();
+  const visit = (node: Node, isFilePlace: boolean): void => {
+    if (node.kind === "list") node.items.forEach((item) => visit(item, isFilePlace));
+    else if (node.kind === "map") {
+      for (const { key, value } of node.entries) {
+        visit(value, isFilePlace || fileKeys.has(stringOf(key) ?? ""));
+      }
+    } else if (isFilePlace && typeof node.value === "string" && isRelative(node.value)) {
+      names.add(node.value);
+    }
+  };
+  const { value } = parseYaml(new TextDecoder().decode(bytes), file);
+  if (value) visit(value, false);
+  return names;
+}
+
+function isRelative(text: string): boolean {
+  return text !== "" && !text.startsWith("/") && !/^[a-z][a-z0-9+.-]*:/i.test(text) &&
+    !/[\n\0]/.test(text);
+}
+
+/** Builds an upload from local files. The package's root defaults to their deepest common folder. */
+export async function packFolder(
+  env: Surroundings,
+  found: ReadonlyMap<string, Content>,
+  entry: string | undefined,
+  folder?: string,
+  fetched: ReadonlyMap<string, Content> = new Map(),
+): Promise<SourceUpload> {
+  const root = folder ?? commonFolder([...found.keys()]);
+  const inside = (path: string) => root === "" ? path : path.slice(root.length + 1);
+  const contents = new Map<string, PackedFile>();
+  const privatePaths: string[] = [];
+  for (const [path, content] of [...found].sort(([a], [b]) => a < b ? -1 : 1)) {
+    const { executable = false, isPrivate = false } = await env.files.stat(path) ?? {};
+    contents.set(inside(path), { content, executable });
+    if (isPrivate && path !== entry) privatePaths.push(`${inside(path)}\n`);
+  }
+  if (privatePaths.length > 0) {
+    const content = new TextEncoder().encode(privatePaths.join(""));
+    contents.set(privateFilesName, { content, executable: false });
+  }
+  for (const [path, content] of fetched) contents.set(path, { content, executable: false });
+  const { files, ahead } = await packFiles(contents);
+  return {
+    upload: { files, ...(entry !== undefined && { entry: inside(entry) }) },
+    ahead,
+    toLocalPaths: function atHome(problem): Problem {
+      const position = problem.where?.position;
+      const isOurs = position !== undefined && Object.hasOwn(files, position.file);
+      return {
+        ...problem,
+        ...(isOurs && {
+          where: {
+            ...problem.where,
+            position: { ...position, file: joinPath(root, position.file) },
+          },
+        }),
+        ...(problem.cause && { cause: atHome(problem.cause) }),
+      };
+    },
+  };
+}
+
+/** Returns the deepest folder that contains all paths, without a trailing slash. The working directory is `""`. */
+function commonFolder(paths: readonly string[]): string {
+  let common = parentOf(paths[0]);
+  for (const path of paths) {
+    while (common !== "" && !path.startsWith(`${common}/`)) common = parentOf(common);
+  }
+  const isOutside = paths.some((path) => path.startsWith("../"));
+  if (common === "" && isOutside) {
+    fail("CLI_FILE", {
+      what: "Cannot upload the template: it needs files above the working directory",
+      why: paths.filter((path) => path.startsWith("../")).join(", "),
+      fix:
+        "Run the command in the folder that contains all of them, or give the absolute path of the template",
+    });
+  }
+  return common;
+}
+
+/** The files of a built plugin. Sources and build output in the same folder are not uploaded. */
+const pluginFiles = ["plugin.yaml", "plugin.wasm"] as const;
+
+/** Collects a plugin's two files for upload. `path` is the plugin's folder or one of the two files. */
+export async function uploadPlugin(env: Surroundings, path: string): Promise<SourceUpload> {
+  const info = await env.files.stat(path) ?? noSuchPath(path);
+  const named = normalPath(path);
+  const isPart = pluginFiles.some((name) => `/${named}`.endsWith(`/${name}`));
+  if (info.kind === "file" && !isPart) return await uploadFolder(env, path);
+  const folder = info.kind === "file" ? parentOf(named) : named;
+  const found = new Map<string, Content>();
+  for (const name of pluginFiles) {
+    const file = joinPath(folder, name);
+    if ((await env.files.stat(file))?.kind === "file") found.set(file, await contentOf(env, file));
+  }
+  if (found.size > 0) return await packFolder(env, found, undefined, folder);
+  fail("CLI_FILE", {
+    what: `Cannot register "${path}" as a plugin`,
+    why: `It has neither a file "${pluginFiles[0]}" nor "${pluginFiles[1]}"`,
+    fix: "Give the folder that contains both",
+  });
+}

@@ -1,0 +1,118 @@
+import {
+  type BaseArgs,
+  buildCommand,
+  buildRouteMap,
+  type Command,
+  type CommandContext,
+  type RouteMap,
+  type TypedCommandParameters,
+} from "@stricli/core";
+import { exitCodeOf, toProblems } from "../../api/mod.ts";
+import { printProblems } from "../render/problems.ts";
+import type { Surroundings } from "../environment.ts";
+import { commandHelp, groupHelp } from "./help.ts";
+import { usageOf, type UsageParameters } from "../usage.ts";
+
+/** The context that the argument parser passes to a command. */
+export interface CliContext extends CommandContext {
+  readonly env: Surroundings;
+  /** During shell completion: the words before the word being completed. */
+  readonly typed?: readonly string[];
+  /** Set when the command has finished. */
+  exitCode?: number;
+}
+
+/** A command's implementation. It returns the exit code, which defaults to 0. Thrown problems are printed. */
+export type Action<Flags, Args extends BaseArgs> = (
+  env: Surroundings,
+  flags: Flags,
+  ...args: Args
+) => Promise<number | void>;
+
+/**
+ * Declares a command. `load` imports the implementation only when the command runs, which keeps start-up fast. `usage`
+ * is derived from the parameters by default.
+ */
+export function command<
+  Flags extends Readonly<Partial<Record<keyof Flags, unknown>>>,
+  Args extends BaseArgs,
+>(parts: {
+  readonly brief: string;
+  readonly details?: string;
+  readonly usage?: readonly string[];
+  readonly load: () => Promise<Action<Flags, Args>>;
+  readonly parameters: TypedCommandParameters<Flags, Args, CliContext>;
+}): Command<CliContext> {
+  const usage = parts.usage ?? [usageOf(parts.parameters as UsageParameters)];
+  const built = buildCommand<Flags, Args, CliContext>({
+    docs: { brief: parts.brief },
+    parameters: parts.parameters,
+    loader: async () => {
+      const action = await parts.load();
+      return async function (this: CliContext, flags: Flags, ...args: Args) {
+        this.exitCode = await runAction(
+          this.env,
+          () => action(this.env, flags, ...args),
+        );
+      };
+    },
+  });
+  const usagesOf = (prefix: readonly string[]) =>
+    usage.map((line) => [...prefix, line].join(" ").trimEnd());
+  return {
+    ...built,
+    formatUsageLine: ({ prefix }) => usagesOf(prefix).join("\n"),
+    formatHelp: ({ prefix }) => {
+      const usages = usagesOf(prefix.slice(1));
+      return commandHelp({ ...parts, usages }, parts.parameters as UsageParameters);
+    },
+  };
+}
+
+/** Declares a group of subcommands. `hidden` subcommands are meant for scripts and are left out of the help. */
+export function group<const Routes extends Record<string, RoutingTarget>>(parts: {
+  readonly brief: string;
+  readonly details?: string;
+  readonly routes: Routes;
+  readonly hidden?: Partial<Record<keyof Routes & string, boolean>>;
+}): RouteMap<CliContext> {
+  const { brief, details, routes, hidden } = parts;
+  const built = buildRouteMap<keyof Routes & string, CliContext>({
+    docs: { brief, fullDescription: details, hideRoute: hidden },
+    routes,
+  });
+  return {
+    ...built,
+    formatUsageLine: ({ prefix }) => `${prefix.join(" ")} COMMAND`,
+    formatHelp: (args) => {
+      const [, ...prefix] = args.prefix;
+      const shown = built.getAllEntries().filter((each) => !each.hidden).map((each) => ({
+        name: each.name["convert-camel-to-kebab"],
+        target: each.target,
+      }));
+      const usages = prefix.length === 0 ? ["[--context NAME] COMMAND"] : shown.flatMap(
+        ({ name, target }) =>
+          target.formatUsageLine({ ...args, prefix: [...prefix, name] }).split("\n"),
+      );
+      return groupHelp(
+        { brief, details, usages },
+        shown.map(({ name, target }) => ({ name, brief: target.brief })),
+      );
+    },
+  };
+}
+
+type RoutingTarget = Command<CliContext> | RouteMap<CliContext>;
+
+async function runAction(
+  it: Surroundings,
+  action: () => Promise<number | void>,
+): Promise<number> {
+  try {
+    return await action() ?? 0;
+  } catch (error) {
+    const problems = toProblems(error, "run the command");
+    await printProblems(it, problems);
+    return exitCodeOf(problems);
+  }
+}

@@ -1,0 +1,79 @@
+import type { UsageFlag, UsageParameters } from "../usage.ts";
+
+/** The text of a command's or group's help. Lines are not wrapped yet; `wrapText` does that. */
+export interface HelpParts {
+  /** Usage lines without the program name, such as `service show NAME`. */
+  readonly usages: readonly string[];
+  readonly brief: string;
+  /** The longer description, in paragraphs. */
+  readonly details?: string;
+}
+
+/** Options that nearly every command takes. The help lists them last. */
+const commonOptions = ["namespace", "output", "root"];
+
+export function commandHelp(
+  parts: HelpParts,
+  { flags = {}, aliases = {}, positional }: UsageParameters,
+): string {
+  const letters = Object.entries(aliases);
+  const specific = Object.entries(flags).filter(([name]) => !commonOptions.includes(name));
+  const others = commonOptions.flatMap((name) =>
+    name in flags ? [[name, flags[name]] as const] : []
+  );
+  const options = [...specific, ...others].map(([name, flag]): Row => {
+    const letter = letters.find(([, each]) => each === name)?.[0];
+    return [`${letter ? `-${letter}, ` : "    "}${formatOption(name, flag)}`, describeFlag(flag)];
+  });
+  const given = positional?.kind === "tuple"
+    ? positional.parameters
+    : positional === undefined
+    ? []
+    : [positional.parameter];
+  const args = given.filter(({ placeholder }) => placeholder !== wordPlaceholder)
+    .map(({ placeholder = "", brief = "" }): Row => [placeholder, brief]);
+  return head(parts) + section("ARGUMENTS", args) + section("OPTIONS", [...options, helpRow]);
+}
+
+export function groupHelp(
+  parts: HelpParts,
+  commands: readonly { readonly name: string; readonly brief: string }[],
+): string {
+  const rows = commands.map(({ name, brief }): Row => [name, brief]);
+  return head(parts) + section("COMMANDS", rows) + section("OPTIONS", [helpRow]);
+}
+
+/** Placeholder for arguments that only the usage line describes. The ARGUMENTS section omits them. */
+export const wordPlaceholder = "WORD";
+
+type Row = readonly [string, string];
+const helpRow: Row = ["-h, --help", "Print this help"];
+
+function head({ usages, brief, details }: HelpParts): string {
+  const usage = usages.map((each) => `  khutulun ${each}`.trimEnd());
+  return ["USAGE", ...usage, "", brief, ...(details ? ["", details] : []), ""].join("\n");
+}
+
+function section(title: string, rows: readonly Row[]): string {
+  if (rows.length === 0) return "";
+  const width = Math.max(...rows.map(([first]) => first.length));
+  return `\n${title}\n${
+    rows.map(([first, text]) => `  ${first.padEnd(width)}  ${text}\n`).join("")
+  }`;
+}
+
+function formatOption(name: string, { kind, placeholder, withNegated = true }: UsageFlag): string {
+  const word = name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
+  if (kind === "boolean") return withNegated ? `--[no-]${word}` : `--${word}`;
+  return `--${word} ${placeholder ?? (kind === "enum" ? "FORMAT" : "VALUE")}`;
+}
+
+/** Returns an option's description, with its allowed values and its default. */
+function describeFlag({ kind, brief = "", values = [], default: defaultValue }: UsageFlag): string {
+  if (kind === "enum") {
+    const words = values.map((each) => each === defaultValue ? `${each} (default)` : each);
+    return `${brief}: ${words.slice(0, -1).join(", ")} or ${words.at(-1)}`;
+  }
+  if (defaultValue === undefined) return brief;
+  return `${brief} (default${kind === "boolean" ? "" : `: ${defaultValue}`})`;
+}

@@ -1,0 +1,40 @@
+import { visibleLine } from "../../../base/mod.ts";
+import type { Progress } from "../../../api/mod.ts";
+import type { Surroundings } from "../../environment.ts";
+import { painter } from "./style.ts";
+
+/**
+ * The escape sequence that clears the current line. It is written as bytes, because `write` escapes control sequences.
+ */
+const clearLine = new TextEncoder().encode("\r\x1b[K");
+
+/** Shows progress on stderr: one line that is redrawn on a terminal, or one line per update in a pipe. */
+export class ProgressView {
+  readonly #env: Surroundings;
+  #isDrawn = false;
+
+  constructor(env: Surroundings) {
+    this.#env = env;
+  }
+
+  show(progress: Progress): void {
+    const { stderr } = this.#env;
+    const { kind, done, total, message } = progress;
+    const text = visibleLine(kind === "step" ? `[${done}/${total}] ${message}` : message);
+    if (!stderr.isTerminal) {
+      stderr.write(`${text}\n`);
+      return;
+    }
+    const paint = painter(this.#env, stderr);
+    const line = [...text].slice(0, Math.max(20, stderr.columns() - 1)).join("");
+    stderr.writeBytes(clearLine);
+    stderr.write(paint("dim", line));
+    this.#isDrawn = true;
+  }
+
+  /** Erases the progress line, so that further output starts on an empty line. */
+  clear(): void {
+    if (this.#isDrawn) this.#env.stderr.writeBytes(clearLine);
+    this.#isDrawn = false;
+  }
+}
