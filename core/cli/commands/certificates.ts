@@ -7,7 +7,12 @@ import type { ChangeFlags } from "../parser/service_flags.ts";
 import { listScope, parseRef } from "../parser/service_ref.ts";
 import { showRows } from "../client/show_rows.ts";
 import type { Surroundings } from "../environment.ts";
-import { type AgentFlags, explainOldAgent, untilInterrupted, withAgent } from "../client/with_agent.ts";
+import {
+  type AgentFlags,
+  explainOldAgent,
+  untilInterrupted,
+  withAgent,
+} from "../client/with_agent.ts";
 
 const pollIntervalMs = 500;
 

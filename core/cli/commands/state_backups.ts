@@ -6,7 +6,12 @@ import { printData } from "../render/output.ts";
 import { ago, soon } from "../render/times.ts";
 import { showRows } from "../client/show_rows.ts";
 import type { Surroundings } from "../environment.ts";
-import { type AgentFlags, explainOldAgent, untilInterrupted, withAgent } from "../client/with_agent.ts";
+import {
+  type AgentFlags,
+  explainOldAgent,
+  untilInterrupted,
+  withAgent,
+} from "../client/with_agent.ts";
 
 export type ScheduleFlags = AgentFlags & OutputFlags & {
   readonly at?: string;

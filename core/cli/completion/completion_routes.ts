@@ -23,8 +23,7 @@ export function completionRoutes(buildParser: () => Application<CliContext>): Ro
       words: command<NoFlags, string[]>({
         brief: "Print proposals for the last word, for completion scripts",
         usage: ["-- WORD..."],
-        load: async () =>
-          (await import("./completion.ts")).printCompletions(buildParser()),
+        load: async () => (await import("./completion.ts")).printCompletions(buildParser()),
         parameters: {
           positional: {
             kind: "array",

@@ -18,13 +18,7 @@ import {
   packFiles,
   type PreUpload,
 } from "./pack_upload.ts";
-import {
-  archiveBytesMax,
-  isPackage,
-  openPackage,
-  readFolder,
-  unpackPackage,
-} from "./archives.ts";
+import { archiveBytesMax, isPackage, openPackage, readFolder, unpackPackage } from "./archives.ts";
 import { isUrl, RemoteFiles } from "./remote_files.ts";
 import type { Surroundings } from "../environment.ts";
 import { noSuchPath, readFile } from "./user_files.ts";

@@ -1,5 +1,11 @@
 import { Client } from "../../../api/mod.ts";
-import { fail, formatDurationMs, type Problem, ProblemError, shareLines } from "../../../base/mod.ts";
+import {
+  fail,
+  formatDurationMs,
+  type Problem,
+  ProblemError,
+  shareLines,
+} from "../../../base/mod.ts";
 import { formatEffect } from "../../render/plan.ts";
 import type { InstalledAgent, PlannedStep, SeedOptions, Surroundings } from "../../environment.ts";
 

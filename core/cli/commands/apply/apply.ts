@@ -13,7 +13,12 @@ import { painter } from "../../render/terminal/style.ts";
 import { printData } from "../../render/output.ts";
 import { printProblems } from "../../render/problems.ts";
 import type { Surroundings } from "../../environment.ts";
-import { type AgentFlags, explainOldAgent, untilInterrupted, withAgent } from "../../client/with_agent.ts";
+import {
+  type AgentFlags,
+  explainOldAgent,
+  untilInterrupted,
+  withAgent,
+} from "../../client/with_agent.ts";
 
 export type ApplyFlags = AgentFlags & OutputFlags & {
   readonly dryRun?: boolean;

@@ -1,4 +1,10 @@
-import { defaultNamespace, fail, formatServiceRef, hasErrors, isDnsLabel } from "../../../base/mod.ts";
+import {
+  defaultNamespace,
+  fail,
+  formatServiceRef,
+  hasErrors,
+  isDnsLabel,
+} from "../../../base/mod.ts";
 import {
   type AddedHost,
   exitCodeOf,
@@ -12,12 +18,7 @@ import type { InputFlags, NamespaceFlags, OutputFlags } from "../../parser/flags
 import { lineWidth, painter, tableColumnsMax } from "../../render/terminal/style.ts";
 import { type Listing, printData, printRows } from "../../render/output.ts";
 import { printProblems } from "../../render/problems.ts";
-import {
-  formatDowntime,
-  formatRehearsal,
-  isUnplaced,
-  rehearsalTitle,
-} from "./format_rehearsal.ts";
+import { formatDowntime, formatRehearsal, isUnplaced, rehearsalTitle } from "./format_rehearsal.ts";
 import { buildRequest, type SourcedRequest } from "../../client/deploy_request.ts";
 import type { Surroundings } from "../../environment.ts";
 import { type AgentFlags, explainOldAgent, withAgent } from "../../client/with_agent.ts";

@@ -1,4 +1,10 @@
-import { buildPlugin, type FileTree, kitFiles, languageOf, newProject } from "../../../author/mod.ts";
+import {
+  buildPlugin,
+  type FileTree,
+  kitFiles,
+  languageOf,
+  newProject,
+} from "../../../author/mod.ts";
 import { fail, formatBytes, joinPath, normalPath, parentOf } from "../../../base/mod.ts";
 import type { Surroundings } from "../../environment.ts";
 import { awaitWrite } from "../../files/user_files.ts";

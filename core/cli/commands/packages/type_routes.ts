@@ -2,7 +2,13 @@ import { typeKinds } from "../../../api/mod.ts";
 import { command, group } from "../../parser/command.ts";
 import type { TypeFlags } from "./types.ts";
 import { typeNames } from "../../completion/live_names.ts";
-import { namespaceFlag, outputFlag, rootFlag, watchFlag, type WatchFlags } from "../../parser/flags.ts";
+import {
+  namespaceFlag,
+  outputFlag,
+  rootFlag,
+  watchFlag,
+  type WatchFlags,
+} from "../../parser/flags.ts";
 
 const flags = {
   root: rootFlag,

@@ -1,7 +1,13 @@
 import type { Receiver } from "../../../api/mod.ts";
 import { command, group } from "../../parser/command.ts";
 import type { AddAlertFlags } from "../alerts.ts";
-import { outputFlag, type OutputFlags, parseLabel, rootFlag, textFlag } from "../../parser/flags.ts";
+import {
+  outputFlag,
+  type OutputFlags,
+  parseLabel,
+  rootFlag,
+  textFlag,
+} from "../../parser/flags.ts";
 import type { AgentFlags } from "../../client/with_agent.ts";
 
 const listParameters = {

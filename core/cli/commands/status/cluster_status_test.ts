@@ -1,6 +1,10 @@
 import assert from "node:assert/strict";
 import type { CauseView } from "../../../api/mod.ts";
-import { fakeAgent, type FakeAnswers, serveInMemory } from "../../../../tests/support/fake_agent.ts";
+import {
+  fakeAgent,
+  type FakeAnswers,
+  serveInMemory,
+} from "../../../../tests/support/fake_agent.ts";
 import { runInMemory } from "../../../../tests/support/fake_surroundings.ts";
 
 const status = await fakeAgent().cluster();

@@ -79,7 +79,7 @@ Deno.test("press() moves the selection, opens and closes a row, and quits on q o
   assert.equal(after("\x1b[F")?.selected, keys[2]);
   const opened = after("j\rjjjjjjjjk");
   assert.deepEqual([opened?.opened?.row.key, opened?.opened?.above], [keys[1], 4]);
-  assert.deepEqual(after("q", opened), { ...initialView, chosen: keys[1] });
+  assert.deepEqual(after("q", opened), { ...initialView, selected: keys[1] });
   assert.equal(after("qq", opened), undefined);
   assert.equal(after("\x03", opened), undefined);
 });
