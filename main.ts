@@ -167,7 +167,7 @@ function contextConnection(name: string): Connection {
     if (text === undefined) {
       return fail("TRUST_CONTEXT_UNKNOWN", {
         what: `There is no context "${name}"`,
-        fix: "See them: khutulun context list",
+        fix: "To list them: khutulun context list",
       });
     }
     const { openContext } = await import("./core/wiring/contexts.ts");

@@ -19,7 +19,7 @@ const pluginLanguages = ["assemblyscript", "go", "javascript", "rust"] as const;
 /** Commands for plugin authors. They work without an agent. */
 export const authorRoutes = {
   new: command<NewFlags, [string]>({
-    brief: "Begin a plugin: a folder with a working example, its test and a kit",
+    brief: "Create a plugin: a folder with a working example, a test and the plugin kit",
     load: async () => (await import("./commands/packages/plugin_project.ts")).newPlugin,
     parameters: {
       flags: {
@@ -50,7 +50,7 @@ export const authorRoutes = {
   test: command<TestFlags, [string?]>({
     brief: "Test a plugin on recorded hosts, without an agent",
     details:
-      "Plays the cases of each *.test.yaml in the plugin's folder: what the plugin may find on a host, and the steps that it has to answer. Then tests what every plugin has to do. Steps are not carried out.",
+      "Runs the test cases in each *.test.yaml file in the plugin's folder. A case describes a host's state and the steps that the plugin must return. Also checks the rules that every plugin must follow. The steps are not executed.",
     load: async () => (await import("./commands/packages/test_plugin.ts")).testPlugin,
     parameters: {
       flags: {
@@ -60,10 +60,10 @@ export const authorRoutes = {
           variadic: true,
           optional: true,
           placeholder: "FILE",
-          brief: "Play these cases instead (repeatable)",
+          brief: "Run the cases in this file instead (repeatable)",
         },
         record: switchFlag(
-          "First write into cases that have no host what the plugin finds on this machine",
+          "First record this machine's state into the cases that describe no host",
         ),
       },
       positional: folderArgument,

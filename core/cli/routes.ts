@@ -103,7 +103,7 @@ export const routes = group({
         flags: {
           output: outputFlag,
           licences: switchFlag(
-            "Print the licences of the program and of all that it contains instead",
+            "Print the licences of the program and its bundled software instead",
           ),
         },
         aliases: { o: "output" },

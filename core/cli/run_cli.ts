@@ -123,7 +123,7 @@ function parserMessages(env: Surroundings, args: readonly string[]): Application
 /** Describes an invalid option before the command name, where only `--context` is allowed. */
 function unknownOption(input: string): string {
   return input.split("=")[0] === "--context"
-    ? "The option --context needs a value, and stands before the command"
+    ? "The option --context needs a value, and must come before the command"
     : `There is no option "${input}"`;
 }
 

@@ -568,7 +568,7 @@ Deno.test("host drain waits until the host is empty, and lists the remaining ins
   assert.equal(drained.stderr, "Waiting for hello/web-0 to move\n");
   assert.equal(
     drained.stdout,
-    `Host "alpha" is drained\n  hello is placed again (generation 3)\n`,
+    `Host "alpha" is drained\n  hello was rescheduled (generation 3)\n`,
   );
   left.push(shown.placed, shown.placed);
   let nowMs = 0;

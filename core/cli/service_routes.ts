@@ -77,7 +77,7 @@ const deploy = command<DeployFlags, [string, string?]>({
     "template needs are uploaded: the template, its imports and its artifacts. Without TEMPLATE, the",
     "service keeps its template, and inputs that you do not set keep their values. With TEMPLATE,",
     "they get their defaults.",
-    "New instances start at once. Running instances change in turn; if one fails or does not stay up,",
+    "New instances start at once. Running instances get a rolling update; if one fails or does not stay up,",
     "the service rolls back automatically. Options override the Update policies of the template.",
   ].join(" "),
   load: async () => (await import("./commands/service/deploy.ts")).deployService,
@@ -139,7 +139,7 @@ const scale = command<PlannedFlags, [string, ...string[]]>({
 });
 
 const rollback = command<RollbackFlags, [string]>({
-  brief: "Deploy an earlier request again",
+  brief: "Roll back to an earlier deploy request",
   details: [
     "This creates a new generation with the template, inputs and plugins of that request. Without",
     "--to, it deploys the newest request that differs from the current one.",
@@ -197,7 +197,7 @@ const remove = command<DeleteFlags, [string]>({
         brief: "Do not wait for this host, because it will not return (repeatable)",
       },
       purge: switchFlag("Delete its data too, permanently"),
-      confirm: switchFlag("Delete it though other services connect to it"),
+      confirm: switchFlag("Delete the service even if other services connect to it"),
       dryRun: dryRunFlag,
       wait: waitFlag,
       timeout: timeoutFlag,
@@ -382,15 +382,15 @@ const forgetFlag = {
   optional: true,
   variadic: true,
   placeholder: "HOST",
-  brief: "Skip what this host was to do, because it will not return (repeatable)",
+  brief: "Skip the tasks of this host, because it will not return (repeatable)",
 } as const;
 
 const run = command<RunFlags, [string, string, ...string[]]>({
-  brief: "Run an operation of instances, or a workflow, once",
+  brief: "Run an instance operation or a workflow once",
   usage: ["NAME WHAT [INSTANCE...]"],
   details: [
-    "WHAT is INTERFACE.OPERATION, or a workflow of the template. An operation runs at all instances that",
-    "have a script for it, or at those given. Each host runs the scripts of its instances. Ctrl-C leaves the run going. To list runs: khutulun service runs NAME",
+    "WHAT is INTERFACE.OPERATION, or a workflow of the template. An operation runs on all instances that",
+    "have a script for it, or on the given instances. Each host runs the scripts of its instances. Ctrl-C does not stop the run. To list runs: khutulun service runs NAME",
   ].join(" "),
   load: async () => (await import("./commands/run.ts")).runOperation,
   parameters: {
@@ -403,11 +403,11 @@ const run = command<RunFlags, [string, string, ...string[]]>({
         parse: parsePositive,
         optional: true,
         placeholder: "COUNT",
-        brief: "Run an operation at this many instances at a time (default: all)",
+        brief: "Run an operation on this many instances at a time (default: all)",
       },
       forget: forgetFlag,
       dryRun: { ...dryRunFlag, brief: "Show what would run where, and run nothing" },
-      wait: { ...waitFlag, brief: "Wait until the run is over" },
+      wait: { ...waitFlag, brief: "Wait until the run has finished" },
       timeout: { ...timeoutFlag, default: "1h" },
     },
     aliases: { ...serviceOutputAliases, i: "input" },
@@ -474,7 +474,7 @@ export const serviceRoutes = group({
     start,
     restart,
     history: command<ServiceFlags & OutputFlags & WatchFlags, [string]>({
-      brief: "List the requests for a service, oldest first",
+      brief: "List the deploy requests of a service, oldest first",
       load: async () => (await import("./commands/history.ts")).showHistory,
       parameters: { ...watchedService, positional: serviceName },
     }),

@@ -15,11 +15,11 @@ const programs = ["podman", "busybox"];
 export async function playContainers(session: Session, systemd: string): Promise<void> {
   const lacking = systemd === "none" ? "systemd" : await firstMissing(programs);
   if (lacking !== undefined) {
-    return say(`Left out: a container beside a process. It needs ${lacking}, which is not here`);
+    return say(`Skipping the container example: it needs ${lacking}, which is not available`);
   }
   say(
-    "Run a container beside a process. Its image is made of this machine's busybox: no registry\n" +
-      "is asked",
+    "Run a container next to a process. Its image is built from this machine's busybox, so no\n" +
+      "registry is needed",
   );
   const folder = `${session.directory}/hello-container`;
   try {
@@ -31,11 +31,11 @@ export async function playContainers(session: Session, systemd: string): Promise
     const { url } = await session.ask("service", "output", service);
     await session.fetchPage(url);
   } catch (error) {
-    say(`Left out: the rest about the container. ${(error as Error).message}`);
+    say(`Skipping the rest of the container example: ${(error as Error).message}`);
   }
   const services = await session.read("service", "list", "-o", "name");
   if (!services.split("\n").includes(service)) return;
-  say("Delete it with its container and the image");
+  say("Delete the service with its container and image");
   await session.show("service", "delete", service);
 }
 

@@ -34,7 +34,7 @@ export async function playDemo({ program, keep, prepare }: DemoOptions): Promise
     if (keep) return printNextSteps(session, url);
     await cleanUp(session);
     const seconds = Math.round((performance.now() - startMs) / 100) / 10;
-    console.log(`\nThe demo is complete, in ${seconds} s. Nothing of it is left on this machine.`);
+    console.log(`\nThe demo is complete, in ${seconds} s. It left nothing on this machine.`);
     return 0;
   } catch (error) {
     console.error(`\nThe demo failed: ${(error as Error).message}`);
@@ -83,7 +83,7 @@ async function run(session: Session): Promise<string> {
   );
   check(touched.length === 1 && touched[0].id === "web-0", "the plan touches web-0 alone");
   await session.show("service", "deploy", service, "--input", greeting);
-  check((await session.fetchPage(url)).includes("Good morning"), "the page says the new greeting");
+  check((await session.fetchPage(url)).includes("Good morning"), "the page shows the new greeting");
 
   say("Kill the web server: it restarts automatically");
   const pid = await pidOf(session, "web-0");

@@ -75,7 +75,7 @@ export class Session {
     this.#agent.status.then(({ code }) => ended = code);
     this.#agent.unref();
     await this.until("the agent answers", async () => {
-      if (ended !== undefined) throw new Error(`The agent ended with ${ended}`);
+      if (ended !== undefined) throw new Error(`The agent exited with code ${ended}`);
       return (await this.#run(["namespace", "list"])).code === 0;
     });
     if (this.isShown) await Deno.stdout.write(await Deno.readFile(this.agentLog));
@@ -93,7 +93,7 @@ export class Session {
       stdin: "null",
     }).spawn().status;
     await this.#whileOpen();
-    if (code !== 0) throw new Error(`khutulun ${shellLine(args)} ended with ${code}`);
+    if (code !== 0) throw new Error(`khutulun ${shellLine(args)} exited with code ${code}`);
   }
 
   /** Prints and runs any other command. Throws if the command fails. */
@@ -108,7 +108,7 @@ export class Session {
     await Deno.stdout.write(stdout);
     await Deno.stdout.write(stderr);
     await this.#whileOpen();
-    if (code !== 0) throw new Error(`${shellLine(argv)} ended with ${code}`);
+    if (code !== 0) throw new Error(`${shellLine(argv)} exited with code ${code}`);
     return new TextDecoder().decode(stdout);
   }
 
@@ -117,7 +117,9 @@ export class Session {
   async ask(...args: string[]): Promise<any> {
     const { code, stdout, stderr } = await this.#run([...args, "-o", "json"]);
     await this.#whileOpen();
-    if (code !== 0) throw new Error(`khutulun ${shellLine(args)} ended with ${code}:\n${stderr}`);
+    if (code !== 0) {
+      throw new Error(`khutulun ${shellLine(args)} exited with code ${code}:\n${stderr}`);
+    }
     return JSON.parse(stdout);
   }
 
@@ -135,7 +137,9 @@ export class Session {
   async read(...args: string[]): Promise<string> {
     const { code, stdout, stderr } = await this.#run(args);
     await this.#whileOpen();
-    if (code !== 0) throw new Error(`khutulun ${shellLine(args)} ended with ${code}:\n${stderr}`);
+    if (code !== 0) {
+      throw new Error(`khutulun ${shellLine(args)} exited with code ${code}:\n${stderr}`);
+    }
     return stdout;
   }
 
@@ -143,7 +147,9 @@ export class Session {
   async until(what: string, condition: () => Promise<boolean>): Promise<void> {
     const deadline = performance.now() + waitMsMax;
     while (!await condition()) {
-      if (performance.now() > deadline) throw new Error(`Not within a minute: ${what}`);
+      if (performance.now() > deadline) {
+        throw new Error(`Timed out after one minute waiting until ${what}`);
+      }
       await new Promise((resolve) => setTimeout(resolve, 100));
     }
   }

@@ -59,7 +59,7 @@ function chooseImporter(paths: readonly string[]): Import {
     fail("IMPORT_FORM", {
       what: `Cannot import ${paths.map((path) => `"${path}"`).join(", ")} together`,
       why: "They are of different kinds: compose files, quadlets, units",
-      fix: "Import those of each kind with a command of their own",
+      fix: "Run a separate import for each kind of file",
     });
   }
   const [others] = found;
@@ -74,7 +74,7 @@ function rejectEnvFile(importOthers: Import): Import {
     if (options.env === undefined) return await importOthers(files, paths, options);
     fail("IMPORT_OPTION", {
       what: `Cannot use the values in "${options.env}" for "${paths[0]}"`,
-      why: "Only compose files have variables that take them",
+      why: "Only compose files use variables from an env file",
       fix: "Leave out --env",
     });
   };

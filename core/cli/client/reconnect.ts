@@ -74,6 +74,6 @@ export async function pause(durationMs: number, signal: AbortSignal): Promise<vo
 export function connectionReporter(env: Surroundings): ConnectionListener {
   return (why) =>
     env.stderr.write(
-      why === undefined ? "The agent answers again\n" : `${why}. Waiting for the agent\n`,
+      why === undefined ? "Reconnected to the agent\n" : `${why}. Waiting for the agent\n`,
     );
 }

@@ -64,7 +64,7 @@ function watchView<Row>(env: Surroundings, { output }: OutputFlags, listing: Lis
     },
     say: (why: string | undefined) => {
       if (why === undefined) return;
-      const note = wrapText(`${why}. Showing its last answer`, lineWidth(env, env.stdout));
+      const note = wrapText(`${why}. Showing the last known state`, lineWidth(env, env.stdout));
       live.show(`${last}\n${note}\n`);
     },
   };

@@ -86,7 +86,7 @@ Deno.test("--watch reports an unreachable agent, and resumes when the agent retu
     two,
   ]]);
   assert.deepEqual([code, stdout], [0, "one\ntwo\none\n"]);
-  assert.equal(stderr, "None is running. Waiting for the agent\nThe agent answers again\n");
+  assert.equal(stderr, "None is running. Waiting for the agent\nReconnected to the agent\n");
   const never = await watch("service list --watch", ["away"]);
   assert.deepEqual([never.code, never.stdout], [6, ""]);
 });
@@ -228,7 +228,7 @@ Deno.test("service deploy does not mistake an agent restart for a completed depl
   });
   assert.deepEqual([code, isSettled], [0, true], stderr);
   assert.match(stdout, /^"hello" is ready/);
-  assert.match(stderr, /Waiting for the agent\nThe agent answers again\n$/);
+  assert.match(stderr, /Waiting for the agent\nReconnected to the agent\n$/);
 });
 
 Deno.test("host list --watch in a pipe does not reprint a host if only its load changes", async () => {

@@ -111,7 +111,7 @@ export function explainOldAgent(action: string): (error: unknown) => never {
     if (!isUnknown && problem?.code !== "API_NOT_FOUND") throw error;
     fail("API_NOT_FOUND", {
       what: `The agent cannot ${action}`,
-      why: "It has an older version",
+      why: "The agent runs an older version of Khutulun",
       fix: "Upgrade it: khutulun install",
     });
   };

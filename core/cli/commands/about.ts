@@ -34,7 +34,11 @@ export async function printVersion(
 async function printLicences(env: Surroundings, output: OutputFlags["output"]): Promise<void> {
   const what = "Cannot print the licences";
   if (output !== "table") {
-    fail("CLI_USAGE", { what, why: "They are text", fix: "Leave out --output" });
+    fail("CLI_USAGE", {
+      what,
+      why: "The licences are only available as plain text",
+      fix: "Leave out --output",
+    });
   }
   const text = await env.licences();
   if (text === undefined) {

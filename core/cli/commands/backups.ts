@@ -47,7 +47,7 @@ const progressMessages = {
   makeBackup: ["Making the backup", "The backup continues in the agent"],
   tryBackup: [
     "Reading the backup; the service keeps running",
-    "The trial ends; nothing is changed",
+    "The trial restore was canceled; nothing was changed",
   ],
   restoreBackup: ["Reading the backup; the data is unchanged so far", "Nothing was restored"],
 } as const;
@@ -61,7 +61,7 @@ export async function listBackups(
   const since = (at: string | undefined) => at ? `${ago(at, env.nowMs())} ago` : "never";
   await showRows(env, flags, (client) => client.call("backups", { query }), {
     plural: "backups",
-    emptyHint: `To make some, add a policy to a template: ${env.program} type show Backup`,
+    emptyHint: `To create backups, add a policy to a template: ${env.program} type show Backup`,
     name: (row) => `${formatServiceRef(row.ref)} ${row.directory}`,
     key: (row) => `${formatServiceRef(row.ref)} ${row.directory} ${row.policy}`,
     columns: [
@@ -97,7 +97,9 @@ export async function createDataBackup(
   if (outcome === undefined) return exitCodes.interrupted;
   if (outcome.results.length === 0) env.stderr.write("There are no files to back up yet\n");
   for (const { directory, to } of outcome.results.filter(({ isOnSameDisk }) => isOnSameDisk)) {
-    env.stderr.write(`Warning: "${to}" is on the disk of ${directory}, and is lost with it\n`);
+    env.stderr.write(
+      `Warning: "${to}" is on the same disk as ${directory}, so a disk failure would destroy both\n`,
+    );
   }
   for (const warning of new Set(outcome.results.flatMap((each) => each.warning ?? []))) {
     env.stderr.write(`Warning: ${warning}\n`);
@@ -159,7 +161,7 @@ function checkFlags(env: Surroundings, flags: RestoreFlags, subject: readonly st
   const { backup, policy, to, trial, from, copy, empty, confirm } = flags;
   if ((from ?? copy ?? empty) !== undefined || backup === undefined && !trial) {
     fail("CLI_USAGE", {
-      what: "Cannot tell what to restore",
+      what: "Cannot determine which backup to restore",
       fix: "Use --backup NAME or --trial, without --from, --copy and --empty",
     });
   }

@@ -24,7 +24,7 @@ export async function listCertificates(
   const query = listScope(flags, service);
   await showRows(env, flags, (client) => client.call("certificates", { query }), {
     plural: "certificates",
-    emptyHint: `To make one, add a node to a template: ${env.program} type show Certificate`,
+    emptyHint: `To create one, add a node to a template: ${env.program} type show Certificate`,
     name: (row) => `${formatServiceRef(row.ref)} ${row.node}`,
     comparable: ({ next: _, ...row }) => row,
     columns: [

@@ -62,7 +62,9 @@ function formatCauses(env: Surroundings, causes: readonly CauseView[], isWide: b
   const paint = painter(env, env.stdout);
   const shown = isWide ? causes : causes.slice(0, causesMax);
   const { length } = causes;
-  const many = `${numbers[length] ?? length} ${length === 1 ? "thing needs" : "things need"} you`;
+  const many = `${numbers[length] ?? length} ${
+    length === 1 ? "problem needs" : "problems need"
+  } attention`;
   const more = length > shown.length
     ? `\n… and ${length - shown.length} more: ${env.program} cluster status -o wide\n`
     : "";

@@ -1,11 +1,12 @@
 import { didYouMean, fail, formatDurationMs } from "../../base/mod.ts";
-import { type Context, formatContext, isContextName, parseContext } from "../context.ts";
-import type { OutputFlags, QueryFlags, WatchFlags } from "../parser/flags.ts";
-import { type Listing, printRows } from "../render/output.ts";
 import { showRows } from "../client/show_rows.ts";
+import { type AgentFlags, withAgent } from "../client/with_agent.ts";
+import { type Context, formatContext, isContextName, parseContext } from "../context.ts";
 import type { Surroundings } from "../environment.ts";
 import { awaitWrite, readFile } from "../files/user_files.ts";
-import { type AgentFlags, withAgent } from "../client/with_agent.ts";
+import type { OutputFlags, QueryFlags, WatchFlags } from "../parser/flags.ts";
+import { formatCount } from "../render/count.ts";
+import { type Listing, printRows } from "../render/output.ts";
 
 export type ContextCreateFlags = AgentFlags & {
   readonly ttl: number;
@@ -33,7 +34,7 @@ export async function createContext(
   if (pem !== undefined && to !== undefined) {
     fail("CLI_USAGE", {
       what: "Cannot use --pem and --to together",
-      fix: "Leave one of them out",
+      fix: "Use only one of these options",
     });
   }
   // The private key never leaves this machine: the agent receives only a certificate signing request.
@@ -157,7 +158,7 @@ async function readContext(env: Surroundings, name: string): Promise<Context> {
   const names = await env.contexts.list();
   return fail("TRUST_CONTEXT_UNKNOWN", {
     what: `There is no context "${name}"`,
-    fix: didYouMean(name, names) ?? "See them: khutulun context list",
+    fix: didYouMean(name, names) ?? "To list them: khutulun context list",
   });
 }
 
@@ -174,7 +175,7 @@ function formatExpiry(notAfterMs: number, nowMs: number): string {
   const leftMs = notAfterMs - nowMs;
   if (leftMs <= 0) return "expired";
   return leftMs > dayMs
-    ? `in ${Math.floor(leftMs / dayMs)} days`
+    ? `in ${formatCount(Math.floor(leftMs / dayMs), "day")}`
     : `in ${formatDurationMs(Math.ceil(leftMs / 60_000) * 60_000)}`;
 }
 

@@ -1,13 +1,14 @@
 import type { Client, JobRunView, JobView } from "../../api/mod.ts";
 import { fail, formatDurationMs, formatServiceRef } from "../../base/mod.ts";
+import { showRows } from "../client/show_rows.ts";
+import { type AgentFlags, untilInterrupted, withAgent } from "../client/with_agent.ts";
+import type { Surroundings } from "../environment.ts";
 import type { NamespaceFlags, OutputFlags, WatchFlags } from "../parser/flags.ts";
-import { printData } from "../render/output.ts";
-import { ago } from "../render/times.ts";
 import type { ServiceFlags } from "../parser/service_flags.ts";
 import { listScope, parseRef } from "../parser/service_ref.ts";
-import { showRows } from "../client/show_rows.ts";
-import type { Surroundings } from "../environment.ts";
-import { type AgentFlags, untilInterrupted, withAgent } from "../client/with_agent.ts";
+import { formatCount } from "../render/count.ts";
+import { printData } from "../render/output.ts";
+import { ago } from "../render/times.ts";
 
 export type JobListFlags = AgentFlags & NamespaceFlags & OutputFlags & WatchFlags;
 
@@ -30,7 +31,7 @@ export async function listJobs(
   await showRows(env, flags, (client) => client.call("jobs", { query }), {
     plural: "jobs",
     emptyHint:
-      `To make one, set "schedule" of a node in a template: ${env.program} type show Process`,
+      `To create one, set "schedule" on a node in a template: ${env.program} type show Process`,
     name: (row) => `${formatServiceRef(row.ref)} ${row.job}`,
     columns: [
       { title: "SERVICE", of: (row) => formatServiceRef(row.ref) },
@@ -90,11 +91,11 @@ export async function runJob(
     if (begun === "interrupted") return 130;
     if (begun === undefined) {
       env.stderr.write(
-        `${asked.job} has not begun on host "${asked.host}" yet. It begins as soon as it can; see: khutulun why ${service}\n`,
+        `${asked.job} has not started on host "${asked.host}" yet. It starts as soon as possible; see: khutulun why ${service}\n`,
       );
       if (!flags.wait) return 0;
     } else if (isTextOutput(flags)) {
-      env.stdout.write(`Run ${begun.number} of ${asked.job} has begun on host "${asked.host}"\n`);
+      env.stdout.write(`Run ${begun.number} of ${asked.job} has started on host "${asked.host}"\n`);
     }
     if (!flags.wait) {
       if (begun && !isTextOutput(flags)) await printData(env, dataFormat(flags), begun);
@@ -106,13 +107,13 @@ export async function runJob(
       withinMs: flags.timeout,
     });
     if (ended === "interrupted") {
-      env.stderr.write(`It runs on. To cancel it: khutulun job cancel ${name}\n`);
+      env.stderr.write(`The job keeps running. To cancel it: khutulun job cancel ${name}\n`);
       return 130;
     }
     if (ended === undefined) {
       fail("CLI_TIMEOUT", {
-        what: `${asked.job} has not ended after ${formatDurationMs(flags.timeout)}`,
-        fix: `It runs on. See: khutulun job history ${name}`,
+        what: `${asked.job} has not finished after ${formatDurationMs(flags.timeout)}`,
+        fix: `The job keeps running. See: khutulun job history ${name}`,
       });
     }
     if (isTextOutput(flags)) {
@@ -147,7 +148,7 @@ export async function cancelJob(
     env.stdout.write(
       ended
         ? `Run ${run.number} of ${job}: ${formatResult(ended)}\n`
-        : `Run ${run.number} of ${job} is being ended: it may take its stop_timeout\n`,
+        : `Run ${run.number} of ${job} is being stopped, which can take up to its stop_timeout\n`,
     );
   });
 }
@@ -209,14 +210,14 @@ function formatRunNotes({ why, leftOut, repeats, canceledBy }: JobRunView): stri
     why,
     canceledBy && `Canceled by ${canceledBy}`,
     repeats !== undefined && `Repeats run ${repeats}`,
-    leftOut !== undefined && `Stands for ${leftOut} more that were due`,
+    leftOut !== undefined && `Covers ${formatCount(leftOut, "missed run")}`,
   ];
   return notes.filter(Boolean).join(". ");
 }
 
 function formatNextRun({ next, isStopped, schedule }: JobView, nowMs: number): string {
   if (isStopped) return "stopped";
-  if (next === undefined) return schedule === "once" ? "at a new version" : "";
+  if (next === undefined) return schedule === "once" ? "at the next version" : "";
   return `in ${formatDurationMs(Math.max(1_000, Date.parse(next) - nowMs))}`;
 }
 

@@ -35,7 +35,7 @@ export async function showLogs(
   if (run !== undefined && (instance === undefined || since !== undefined)) {
     fail("CLI_USAGE", {
       what: instance === undefined
-        ? "Cannot tell which job's run is meant"
+        ? "Cannot use --run without the name of a job"
         : "--run and --since cannot be used together",
       fix: `Usage: khutulun service logs ${name} ${instance ?? "JOB"} --run ${run}`,
     });

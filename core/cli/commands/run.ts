@@ -186,7 +186,7 @@ async function followRun(
   if (end === "interrupted") return "interrupted";
   if (end === "timeout") {
     fail("CLI_TIMEOUT", {
-      what: `Run ${id} of service "${formatServiceRef(ref)}" is not over after ${
+      what: `Run ${id} of service "${formatServiceRef(ref)}" has not finished after ${
         formatDurationMs(flags.timeout)
       }`,
       fix: `The run continues in the agents. ${followHint(ref, id)}`,

@@ -1,17 +1,18 @@
 import type { StateBackupOutcome } from "../../api/mod.ts";
 import { fail } from "../../base/mod.ts";
-import { exitCodes } from "../exit_codes.ts";
-import type { OutputFlags } from "../parser/flags.ts";
-import { printData } from "../render/output.ts";
-import { ago, soon } from "../render/times.ts";
 import { showRows } from "../client/show_rows.ts";
-import type { Surroundings } from "../environment.ts";
 import {
   type AgentFlags,
   explainOldAgent,
   untilInterrupted,
   withAgent,
 } from "../client/with_agent.ts";
+import type { Surroundings } from "../environment.ts";
+import { exitCodes } from "../exit_codes.ts";
+import type { OutputFlags } from "../parser/flags.ts";
+import { formatCount } from "../render/count.ts";
+import { printData } from "../render/output.ts";
+import { ago, soon } from "../render/times.ts";
 
 export type ScheduleFlags = AgentFlags & OutputFlags & {
   readonly at?: string;
@@ -48,7 +49,9 @@ export async function scheduleBackups(
   if (outcome === undefined) return exitCodes.interrupted;
   if (output === "json" || output === "yaml") await printData(env, output, view);
   else if (output === "name") env.stdout.write(`${view.host}\n`);
-  else env.stdout.write(`${describe(outcome)}\nSchedule: ${schedule}; keeps ${keep} backups\n`);
+  else {env.stdout.write(
+      `${describe(outcome)}\nSchedule: ${schedule}; keeps ${formatCount(keep, "backup")}\n`,
+    );}
   return exitCodes.ok;
 }
 

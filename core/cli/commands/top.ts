@@ -76,7 +76,7 @@ async function refreshLoop(
   },
 ): Promise<void> {
   const onConnectionChange = (why: string | undefined) =>
-    screen.setWarning(why && `${why}. Showing its last answer`);
+    screen.setWarning(why && `${why}. Showing the last known state`);
   await withReconnect(env, flags, signal, async ({ client, markConnected: answered }) => {
     const listening = new AbortController();
     listen(client, AbortSignal.any([signal, listening.signal]), () => scheduler.onEvent());

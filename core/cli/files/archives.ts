@@ -99,6 +99,6 @@ function checkFolder(path: string, sizes: readonly number[]): void {
   if (bytes <= archiveBytesMax) return;
   fail("CLI_FILE", {
     what: `Cannot upload the folder "${path}": it holds more than ${formatBytes(archiveBytesMax)}`,
-    fix: "Give the path of the file that it begins with: then only what that names is uploaded",
+    fix: "Give the path of the main file, so that only the files it refers to are uploaded",
   });
 }

@@ -71,7 +71,7 @@ export function checkContents(contents: ReadonlyMap<string, Content>): void {
 function checkBounds(bytes: number, files: number): void {
   if (bytes <= requestBytesMax && files <= filesMax) return;
   fail("CLI_FILE", {
-    what: `Cannot upload this: it needs ${
+    what: `Cannot upload the package: it has ${
       files > filesMax
         ? `more than ${filesMax} files`
         : `more than ${formatBytes(requestBytesMax)} in small files`

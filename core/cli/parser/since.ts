@@ -15,8 +15,8 @@ export function parseSince(text: string, nowMs: number): string {
     fail("CLI_USAGE", {
       what: `Invalid time "${text}" for --since`,
       why: atMs === undefined
-        ? "It is neither a duration nor a time"
-        : `It is in the future: now it is ${new Date(nowMs).toISOString()}`,
+        ? "The value is neither a duration nor a time"
+        : `The time is in the future: the current time is ${new Date(nowMs).toISOString()}`,
       fix: `Use a form such as ${sinceForms}`,
     });
   }

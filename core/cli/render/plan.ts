@@ -1,5 +1,6 @@
 import { awaitedNames, formatServiceRef } from "../../base/mod.ts";
 import { changedLines, effectTexts, type PlanView } from "../../api/mod.ts";
+import { formatCount } from "./count.ts";
 import type { Paint } from "./terminal/style.ts";
 
 type HostPlan = PlanView["hosts"][number];
@@ -66,9 +67,7 @@ function formatDowntime(changes: readonly Change[], paint: Paint): string[] {
 function formatHost(host: HostPlan, paint: Paint, isWide: boolean): string[] {
   const count = host.steps.length;
   const lines = [
-    count === 0
-      ? `No changes on ${host.host}`
-      : `On ${host.host}, ${count} ${count === 1 ? "step" : "steps"}:`,
+    count === 0 ? `No changes on ${host.host}` : `On ${host.host}, ${formatCount(count, "step")}:`,
   ];
   const numberWidth = String(count).length;
   host.steps.forEach((step, at) => {

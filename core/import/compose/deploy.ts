@@ -23,7 +23,11 @@ export const deployKeys: KeyImports = {
 
   runtime(service, value) {
     if (textOf(value) === "nvidia") return addGpus(service, value);
-    service.addNote("lost", value, `runtime "${textOf(value)}": podman has one for all containers`);
+    service.addNote(
+      "lost",
+      value,
+      `runtime "${textOf(value)}": podman uses one runtime for all containers`,
+    );
   },
 };
 
@@ -114,7 +118,11 @@ const deploySubkeys: KeyImports = {
 
   // Khutulun uses the same settings for a rollback as for an update.
   rollback_config: (service, value) =>
-    service.addNote("differs", value, "a rollback goes the way of an update"),
+    service.addNote(
+      "differs",
+      value,
+      "rollback_config is ignored: a rollback uses the settings of update_config",
+    ),
 
   placement(service, value) {
     const hosts: string[] = [];
@@ -129,7 +137,7 @@ const deploySubkeys: KeyImports = {
       else {service.addNote(
           "lost",
           item,
-          `the constraint "${textOf(item)}": hosts are chosen by name and by label`,
+          `the constraint "${textOf(item)}": only == on a host name or label is supported`,
         );}
     }
     const max = textOf(get(value, "max_replicas_per_node"));
@@ -159,7 +167,7 @@ const deploySubkeys: KeyImports = {
     service.addNote(
       "lost",
       value,
-      "deploy.labels: they are of the Swarm service, and no container has them",
+      "deploy.labels: these labels belong to the Swarm service, not to its containers",
     );
   },
 };
@@ -179,14 +187,14 @@ function leaveNetworks(service: ServiceImport, value: YamlNode): void {
   service.addNote(
     "differs",
     value,
-    "it runs on each host, and so on no network of one host: others are reached by their ports",
+    "the service runs on every host, so it cannot join a single-host network: it must use other services' published ports",
   );
 }
 
 function replicas(service: ServiceImport, value: YamlNode): TemplatePath | void {
   const count = service.context.variables.integer(textOf(value) ?? "", value);
   if (count === undefined) {
-    return service.addNote("lost", value, `${textOf(value)} replicas: that is no number`);
+    return service.addNote("lost", value, `${textOf(value)} replicas: the value is not a number`);
   }
   if (count === 1) return;
   if (count === 0) {
@@ -211,7 +219,7 @@ function addGpus(service: ServiceImport, value: YamlNode): TemplatePath {
   service.addNote(
     "decide",
     value,
-    "it gets all graphics processors, by the name that NVIDIA's toolkit gives them",
+    "the container gets all GPUs, through the device name that the NVIDIA Container Toolkit defines",
     {
       place,
       fix: "On each host: nvidia-ctk cdi generate --output=/etc/cdi/nvidia.yaml",

@@ -28,7 +28,7 @@ export const environmentKeys: KeyImports = {
         place = await environmentFile(service, item, path);
         service.context.draft.recordOrigin(item, place);
       } else if (!/^false$/i.test(textOf(get(item, "required")) ?? "")) {
-        const what = "is not there: without its settings the service may not be what it was";
+        const what = "is missing: without its variables the service may behave differently";
         service.addNote("decide", item, what, { item: name });
       }
     }
@@ -85,7 +85,7 @@ function setVariable(
     service.addNote(
       "decide",
       at,
-      `${name} looks like a secret, and would be readable in the state`,
+      `${name} looks like a secret, and would be stored unencrypted in the cluster state`,
       {
         place,
         fix: secrets.adviceFor(service.name, name, value ?? uses.join()),
@@ -96,7 +96,7 @@ function setVariable(
   if (text === undefined && value === undefined) {
     service.addNote("decide", at, `${name} comes from the shell in which compose runs`, {
       place,
-      fix: `Give it with --input ${name}=…`,
+      fix: `Set it with --input ${name}=…`,
     });
   }
   return place;
@@ -113,7 +113,7 @@ function variableNames(text: string): readonly string[] {
 function hostEnvFile(service: ServiceImport, item: YamlNode, path: string): TemplatePath {
   const before = service.node.properties.get("environment_files") as Writable[] | undefined;
   const place = service.set("environment_files", [...before ?? [], literal(path)]);
-  const what = "is read on each host that runs it: it has to be there";
+  const what = "must exist on every host that runs the service";
   service.addNote("differs", item, what, { place, item: path });
   return place;
 }
@@ -141,7 +141,7 @@ async function environmentFile(
     service.addNote(
       "decide",
       item,
-      `looks like a secret in ${path}, and would be readable in the state`,
+      `looks like a secret in ${path}, and would be stored unencrypted in the cluster state`,
       {
         place,
         item: name,
@@ -212,7 +212,7 @@ function mountSecret(
   const place = service.node.at("properties", "secrets", names[0]);
   service.context.draft.recordOrigin(at, place);
   if (users.length === 0 && path !== `/run/secrets/${secret}`) {
-    const what = `the secret is at /run/secrets/${secret} in the container, no longer at ${path}`;
+    const what = `the secret is at /run/secrets/${secret} in the container instead of ${path}`;
     service.addNote("differs", at, what, { place });
   }
   if (given === undefined) {
@@ -257,11 +257,11 @@ function mountConfig(
   const there = `/srv/${service.context.options.project}/${name}`;
   files.set(target, literal(there));
   const isWritten = get(config, "content") !== undefined;
-  const whose = isTrue(get(config, "external")) ? "one of another project" : "no file here";
-  const what = `config "${name}" is ${whose}: the container gets ${there} of its host`;
+  const whose = isTrue(get(config, "external")) ? "external" : "not available as a file";
+  const what = `config "${name}" is ${whose}: the container mounts ${there} from its host`;
   service.addNote("decide", config ?? at, what, {
     place,
-    fix: isWritten ? 'Write its "content" to that file' : "Put it there",
+    fix: isWritten ? 'Write its "content" to that file' : "Create that file on the host",
   });
   return place;
 }

@@ -36,10 +36,10 @@ export async function noteMovedDirectory(
     : `mkdir -p ${home}; cp -a ${shellQuote(path)} ${shellQuote(there)}`;
   const before = source.startsWith("~")
     ? "in your home directory"
-    : "beside the compose file; --in-place keeps the old place";
-  service.addNote("differs", item, `is below ${home} now, no longer ${before}`, {
+    : "next to the compose file; --in-place keeps the current path";
+  service.addNote("differs", item, `is now under ${home} instead of ${before}`, {
     item: source,
     place: directories.get(`path ${there}`)?.at(),
-    ...(isFull && { fix: `Copy what is in it: ${copy}` }),
+    ...(isFull && { fix: `Copy the contents: ${copy}` }),
   });
 }

@@ -49,7 +49,7 @@ export const imageKeys: KeyImports = {
     if (policy === "build") return;
     const pull = pulls[policy] ?? (/^(daily|weekly|every_)/.test(policy) ? "always" : undefined);
     if (pull === undefined) {
-      return service.addNote("lost", value, `there is no pull_policy "${policy}" here`);
+      return service.addNote("lost", value, `pull_policy "${policy}" is not supported`);
     }
     if (pull !== "missing") return service.set("pull", pull);
   },
@@ -65,7 +65,7 @@ export function noteUnpinnedImage(
   const now = service.context.variables.evaluate(text) ?? text.replaceAll(/\$\{[^}]*\}/g, "x");
   const last = now.split("/").at(-1)!;
   if (/[:@]/.test(last) && !last.endsWith(":latest")) return;
-  const what = "the image has no version: each host takes what is newest on its first day";
+  const what = "the image has no pinned version, so hosts may pull different versions";
   service.addNote("decide", value, what, { place });
 }
 
@@ -131,7 +131,7 @@ function manualBuild(service: ServiceImport, value: YamlNode): TemplatePath {
   service.addNote(
     "decide",
     value,
-    `the image is built from "${folder}", and a template brings no folders`,
+    `the image is built from "${folder}", but a template cannot include a build folder`,
     {
       place,
       fix: `Build it on the hosts that run it: ${words.join(" ")}`,

@@ -89,7 +89,7 @@ export async function importProject(
 async function importService(service: ServiceImport, keys: KeyImports): Promise<void> {
   const { context: { draft, jobs, links, pods, networks }, node, definition, name } = service;
   if (definition.kind !== "map") {
-    service.addNote("lost", definition, "it is no map of settings");
+    service.addNote("lost", definition, "the service is not a map of settings");
     return;
   }
   const pod = pods.get(name);
@@ -109,12 +109,12 @@ async function importService(service: ServiceImport, keys: KeyImports): Promise<
     if (isEmpty || key.startsWith("x-")) continue;
     const place = await keys[key]?.(service, value);
     draft.recordOrigin(at, place ?? node.at());
-    if (!keys[key]) service.addNote("lost", at, `"${key}" has no place in a template`);
+    if (!keys[key]) service.addNote("lost", at, `"${key}" is not supported in a template`);
   }
   if (!node.properties.has("image") && !node.artifacts.has("containerfile")) {
-    service.addNote("decide", definition, "it has no image", {
+    service.addNote("decide", definition, "the service has no image", {
       place: node.at(),
-      fix: "Give it one",
+      fix: "Set the image property",
     });
   }
   // Other containers use the service's name rather than its pod's name, so add an alias.

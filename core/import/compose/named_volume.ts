@@ -30,10 +30,11 @@ function applyDefinition(
     service.addNote(
       "decide",
       volume,
-      `volume "${name}" is shared with other projects, and is a directory of this service now`,
+      `volume "${name}" is external, but becomes a directory that belongs to this service`,
       {
         place,
-        fix: "To have what is in it, copy it there, or give the directory the path where it is",
+        fix:
+          "To keep its data, copy the data to the directory, or set the directory's path to the volume's location",
       },
     );
   }
@@ -41,7 +42,7 @@ function applyDefinition(
     service.addNote(
       "lost",
       volume,
-      `volume "${name}" is of driver "${driver}": it is a directory on the host now`,
+      `volume "${name}" uses driver "${driver}", but becomes a plain directory on the host`,
       { place },
     );
   }
@@ -70,7 +71,7 @@ function mountOptions(
     return;
   }
   if (type === "tmpfs") {
-    service.addNote("lost", volume, "a volume in memory is a directory on the disk now", {
+    service.addNote("lost", volume, "the tmpfs volume becomes a directory on disk", {
       place: node.at(),
     });
     return;

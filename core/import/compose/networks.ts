@@ -40,7 +40,7 @@ export const networkKeys: KeyImports = {
       service.addNote(
         "differs",
         value,
-        "it has the network of its host: no port is reserved for it",
+        "the container uses the host's network, so its ports are not reserved",
         {
           place,
         },
@@ -80,7 +80,9 @@ export function addAliases(service: ServiceImport, names: readonly string[]): vo
     outside.properties.set("aliases", [...before, ...new Set(more)]);
     return;
   }
-  const what = `the name ${more.join(", ")}: across hosts it is called ${outside.name} alone`;
+  const what = `alias ${
+    more.join(", ")
+  }: on a network that spans hosts, only the name ${outside.name} resolves`;
   service.addNote("lost", service.definition, what, { place: outside.at() });
 }
 
@@ -140,7 +142,7 @@ export function makeNetworks(
       continue;
     }
     if (networks.size === 1 && node.properties.size === 0) {
-      draft.remarks.push([node.at(), "all on it are on one host, and call each other by name"]);
+      draft.remarks.push([node.at(), "members run on one host, and reach each other by name"]);
     }
   }
   return networks;
@@ -160,19 +162,23 @@ function applyDefinition(draft: Draft, written: YamlNode, name: string, node: No
       if (subnet && !subnet.includes("$")) node.properties.set("subnet", subnet);
       else addNote("lost", at, `addresses of network "${name}": podman chooses them`);
     } else if (key === "external" && (isTrue(value) || value.kind === "map")) {
-      const what =
-        `network "${name}" is shared with other projects, and belongs to this service alone now`;
+      const what = `network "${name}" is external, but becomes private to this service`;
       addNote(
         "decide",
         at,
         what,
-        "Containers of other services are reached by ports of their hosts",
+        "Reach containers of other services through their published ports",
       );
     } else if (key === "driver" && text === "overlay") {
       node.properties.set("across_hosts", true);
       const what =
-        `network "${name}" spans hosts: its subnet has to be free, and nothing on it is encrypted`;
-      addNote("decide", at, what, "Containers find those by name that they depend on");
+        `network "${name}" spans hosts: its subnet must be unused, and its traffic is not encrypted`;
+      addNote(
+        "decide",
+        at,
+        what,
+        "A container can resolve only the names of containers that it depends on",
+      );
     } else if (
       !["name", "external", "internal", "attachable", "labels"].includes(key) &&
       !/^(bridge|default)$/.test(text ?? "")

@@ -10,7 +10,9 @@ export const orderKeys: KeyImports = {
     for (const { name, value: more, at } of namedOf(value)) {
       if (!service.context.services.has(name)) {
         const isNeeded = !/^false$/i.test(textOf(get(more, "required")) ?? "");
-        if (isNeeded) service.addNote("lost", at, `it waits for "${name}", which was not imported`);
+        if (isNeeded) {
+          service.addNote("lost", at, `the dependency on "${name}", which was not imported`);
+        }
         continue;
       }
       place = service.node.require("dependency", name);
@@ -22,15 +24,17 @@ export const orderKeys: KeyImports = {
         service.addNote(
           "differs",
           at,
-          `it waits until "${name}" runs, as the check of its image is not known here`,
+          `the service waits only until "${name}" runs, because the health check in its image cannot be imported`,
           {
             place,
-            fix: "For more, write a HealthCheck policy",
+            fix: "To wait for readiness, add a HealthCheck policy",
           },
         );
       }
       if (isTrue(get(more, "restart"))) {
-        service.addNote("differs", at, `it does not restart with "${name}"`, { place });
+        service.addNote("differs", at, `the service does not restart when "${name}" restarts`, {
+          place,
+        });
       }
     }
     return place;
@@ -45,7 +49,7 @@ export const orderKeys: KeyImports = {
       inputs.set(first, {
         type: "integer",
         default: 0,
-        description: `1 runs what is in profile "${first}"`,
+        description: `Set to 1 to run the services of profile "${first}"`,
       });
     }
     service.node.count = { $get_input: first };
@@ -54,7 +58,7 @@ export const orderKeys: KeyImports = {
       service.addNote(
         "differs",
         value,
-        `it runs with profile "${first}" alone, and not with ${more.join(", ")}`,
+        `only profile "${first}" enables the service, not ${more.join(", ")}`,
         { place },
       );
     }

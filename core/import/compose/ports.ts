@@ -117,7 +117,7 @@ function publishUnreserved(
   service.addNote(
     "differs",
     item,
-    "is published by podman alone: no port is reserved, and a deploy does not see that it is taken",
+    "is published directly by podman: the port is not reserved, so a deploy cannot detect conflicts",
     {
       place,
       item: `"${text}"`,

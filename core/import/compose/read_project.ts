@@ -56,7 +56,7 @@ class ProjectReader {
         what: `Cannot import "${paths[0]}"`,
         where: { position: positionOf(services ?? root!) },
         why: "It has no services",
-        fix: 'Name the file that has some under "services"',
+        fix: 'Name a compose file that has entries under "services"',
       });
     }
     checkSize(root!, paths[0]);
@@ -82,7 +82,7 @@ class ProjectReader {
     );
     for (const { name, at } of entriesOf(own)) {
       if (sections.includes(name) || /^(include|name|version|x-.*)$/.test(name)) continue;
-      this.draft.addNote("lost", { at, what: `"${name}" has no place in a template` });
+      this.draft.addNote("lost", { at, what: `"${name}" is not supported in a template` });
     }
     for (const item of itemsOf(get(own, "include"))) {
       for (const { name, at } of entriesOf(item)) {
@@ -113,7 +113,7 @@ class ProjectReader {
     const own = mapOf(entriesOf(service).filter((each) => each.name !== "extends"), service);
     const target = textOf(extending) ?? textOf(get(extending, "service")) ?? name;
     const named = get(extending, "file");
-    const file = named ? this.#inside(path, named, "the file of a service that is extended") : path;
+    const file = named ? this.#inside(path, named, "the file named by extends") : path;
     const key = `${file}\n${target}`;
     const base = file && !above.includes(key) && get(await this.#root(file), "services", target);
     if (!base) {
@@ -121,8 +121,8 @@ class ProjectReader {
         this.draft.addNote("lost", {
           at: extending,
           service: name,
-          what: `it extends "${target}", which ${
-            above.includes(key) ? "extends it" : "is not there"
+          what: `the service extends "${target}", which ${
+            above.includes(key) ? "forms a cycle" : "does not exist"
           }`,
         });
       }
@@ -146,8 +146,9 @@ class ProjectReader {
     if (isInside && !/^\w+:|\$/.test(name)) return path;
     this.draft.addNote("lost", {
       at: node,
-      what: `${noun}, "${name}", was not read: only files in the folder of the compose file are`,
-      fix: "Copy it there, and import again",
+      what:
+        `${noun}, "${name}", was not read, because it is outside the folder of the compose file`,
+      fix: "Copy the file into that folder, and import again",
     });
     return undefined;
   }
@@ -181,7 +182,7 @@ function rootOf(text: string, path: string): YamlNode {
   const broken = problems.find(({ code }) => code !== "YAML_TAG");
   if (broken) throw new ProblemError(broken);
   const fix = "Name a compose file, a quadlet or a unit";
-  if (value?.kind !== "map") fail("IMPORT_FORM", { what, why: "It is no compose file", fix });
+  if (value?.kind !== "map") fail("IMPORT_FORM", { what, why: "It is not a compose file", fix });
   const keys = entriesOf(value);
   if (keys.some(({ name }) => sections.includes(name) || name === "include")) return value;
   const where = { position: positionOf(value) };
@@ -190,17 +191,17 @@ function rootOf(text: string, path: string): YamlNode {
     fail("IMPORT_FORM", { what, where, why: "It is a template already", fix });
   }
   if (value.get("apiVersion")) {
-    fail("IMPORT_FORM", { what, where, why: "It is a manifest of Kubernetes", fix });
+    fail("IMPORT_FORM", { what, where, why: "It is a Kubernetes manifest", fix });
   }
   if (keys.some(({ value }) => get(value, "image") ?? get(value, "build"))) {
     fail("IMPORT_FORM", {
       what,
       where,
       why: 'It is a compose file of version 1, which has no "services"',
-      fix: 'Write "services:" on a line above, and indent the rest by two blanks',
+      fix: 'Write "services:" on a line above, and indent the rest by two spaces',
     });
   }
-  fail("IMPORT_FORM", { what, where, why: 'It is no compose file: it has no "services"', fix });
+  fail("IMPORT_FORM", { what, where, why: 'It is not a compose file: it has no "services"', fix });
 }
 
 /** Limits the expanded size of the YAML, because nested aliases can make a small file huge. */
@@ -212,7 +213,7 @@ function checkSize(root: YamlNode, path: string): void {
       fail("IMPORT_LIMIT", {
         what: `Cannot import "${path}"`,
         why: `Its aliases expand to more than ${limits.valuesMax} values`,
-        fix: "Replace aliases of aliases by what they stand for",
+        fix: "Replace nested aliases with their values",
       });
     }
     if (node.kind === "list") waiting.push(...node.items);

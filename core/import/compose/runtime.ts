@@ -33,7 +33,8 @@ export const runtimeKeys: KeyImports = {
         `${reader} reads labels through the socket of the container engine`,
         {
           place,
-          fix: "Without that socket, say the same in its own configuration",
+          fix:
+            "If you do not mount that socket, move these settings to the program's own configuration",
         },
       );
     }
@@ -87,7 +88,7 @@ function retries(
   if (/^(no|false)$/.test(policy)) return;
   const place = service.set("retries", most > 0 ? most : defaultRetries);
   if (most > 0) return place;
-  const what = `others wait for its end: it is tried ${defaultRetries} times more where it fails`;
+  const what = `other services wait for this job, so it is retried at most ${defaultRetries} times`;
   service.addNote("differs", value, what, { place });
   return place;
 }
@@ -129,7 +130,7 @@ function quantity(property: string, read: (text: string) => Writable | undefined
     service.addNote(
       "lost",
       value,
-      `"${given}" for ${property.replaceAll("_", " ")}: it cannot be read`,
+      `"${given}" for ${property.replaceAll("_", " ")}: the value is invalid`,
     );
   };
 }
@@ -167,7 +168,7 @@ function healthcheck(service: ServiceImport, value: YamlNode): TemplatePath | vo
     service.addNote(
       "lost",
       value,
-      "a health check without a command: the image's own is not known here",
+      "the health check has no command, and the one in the image cannot be imported",
     );
     return;
   }

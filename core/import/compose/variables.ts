@@ -76,7 +76,7 @@ export class Variables {
       this.draft.addNote("differs", {
         at,
         service,
-        what: `${names.join(", ")} was a variable, and is "${value}" now`,
+        what: `${names.join(", ")} cannot be an input here, so the value is fixed as "${value}"`,
       });
     }
     return value;
@@ -95,7 +95,8 @@ export class Variables {
     const value = this.#valueOf(use) ?? "";
     this.draft.addNote("differs", {
       at,
-      what: `\${${use.name}${use.operator}…} depended on ${use.name}, and is "${value}" now`,
+      what:
+        `\${${use.name}${use.operator}…} no longer depends on ${use.name}: the value is fixed as "${value}"`,
     });
     return value;
   }
@@ -124,15 +125,15 @@ export class Variables {
       this.draft.addNote("decide", {
         at,
         place: ["inputs", name],
-        what: `${name} looks like a secret, and its value was left where it is`,
-        fix: `Give it with --input ${name}=…, or keep it in a secret`,
+        what: `${name} looks like a secret, so its value was not copied to the template`,
+        fix: `Set it with --input ${name}=…, or keep it in a secret`,
       });
     } else if (input.default === undefined && !operator && !this.reported.has(name)) {
       this.draft.addNote("decide", {
         at,
         place: ["inputs", name],
-        what: `${name} has no value. Compose would take an empty text`,
-        fix: `Give it with --input ${name}=…`,
+        what: `${name} has no value. Compose would use an empty string`,
+        fix: `Set it with --input ${name}=…`,
       });
     }
   }
@@ -145,9 +146,8 @@ export class Variables {
     else if (input.default !== given) {
       this.draft.addNote("differs", {
         at,
-        what:
-          `${use.name} is "${value}" here where it is not given, and "${input.default}" above: ` +
-          "the template has one default for both",
+        what: `${use.name} defaults to "${value}" here but to "${input.default}" above: ` +
+          "the template uses the first default for both",
       });
     }
   }

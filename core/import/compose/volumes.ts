@@ -86,10 +86,10 @@ function mountEngineSocket(service: ServiceImport, item: YamlNode, target: strin
   service.addNote(
     "decide",
     item,
-    "it commands the container engine, as root: podman answers in place of Docker",
+    "the container controls the container engine as root, and gets podman's socket instead of Docker's",
     {
       place,
-      fix: "Where that is wanted: systemctl enable --now podman.socket",
+      fix: "To allow this: systemctl enable --now podman.socket",
     },
   );
   return place;
@@ -142,7 +142,7 @@ async function relativeMount(
   if (kind === "file") return fileOf(service, mounted, there);
   if (kind === undefined && looksLikeFile.test(source)) {
     const place = fileOf(service, mounted, there);
-    const what = `is not there: the container gets ${there} of its host`;
+    const what = `is missing: the container mounts ${there} from its host`;
     service.addNote("decide", item, what, { place, item: source });
     return place;
   }
@@ -166,7 +166,7 @@ function file(service: ServiceImport, item: YamlNode, mounted: Mount, path: stri
     service.addNote(
       "decide",
       item,
-      `has the name of another file of this container, and cannot come with the template: its host needs ${source}`,
+      `has the same name as another file of this container, so it cannot be uploaded: the host must provide ${source}`,
       {
         place,
         item: path,
@@ -190,7 +190,7 @@ function mountWritableFile(
     service.addNote(
       "differs",
       item,
-      `is ${there} now, and stays on its host; --in-place keeps the old place`,
+      `is now the host file ${there}; --in-place keeps the current path`,
       {
         place,
         item: path,
@@ -239,7 +239,11 @@ function mountDirectory(
   const inside = service.context.variables.text(target, item);
   const subpath = get(item, "volume", "subpath");
   if (subpath) {
-    service.addNote("lost", subpath, "a part of a volume cannot be mounted alone: the whole is");
+    service.addNote(
+      "lost",
+      subpath,
+      "volume subpaths are not supported: the whole volume is mounted",
+    );
   }
   service.node.require("directory", node.name, {
     ...(inside !== node.properties.get("path") && { inside }),

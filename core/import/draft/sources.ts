@@ -78,7 +78,7 @@ export async function readText(files: ImportFiles, path: string): Promise<string
   if (bytes.length > limits.bytesMax) {
     fail("IMPORT_LIMIT", {
       what,
-      why: `It has ${formatBytes(bytes.length)}, and ${formatBytes(limits.bytesMax)} are read`,
+      why: `It has ${formatBytes(bytes.length)}, but the limit is ${formatBytes(limits.bytesMax)}`,
       fix: "Check that it is the right file, or split it",
     });
   }
@@ -93,7 +93,7 @@ function textOf(bytes: Uint8Array, what: string): string {
   if (!isTextFile(bytes) && !isWide) {
     fail("IMPORT_FILE", {
       what,
-      why: "It is no text: it has zero bytes",
+      why: "It is not a text file: it contains NUL bytes",
       fix: "Name a compose file, a quadlet or a unit",
     });
   }

@@ -26,7 +26,7 @@ export async function importQuadlets(
     fail("IMPORT_FORM", {
       what: `Cannot import "${paths[0]}"`,
       why: "It has no container",
-      fix: "Name a .container file, or a pod that has some beside it",
+      fix: "Name a .container file, or a .pod file with .container files in the same folder",
     });
   }
   const set = new QuadletSet(reader, options.inPlace);

@@ -83,13 +83,13 @@ function importUnit(
   importService({ draft, unit, node, secrets, isJob });
   for (const [name, setting] of neededUnits(unit)) {
     if (names.has(name)) draft.recordOrigin(setting.at, node.require("dependency", name));
-    else addNote("lost", setting, `it waits for "${name}", which was not imported`);
+    else addNote("lost", setting, `the dependency on "${name}", which was not imported`);
   }
   startLimit(draft, unit, node);
   for (const key of unit.keys("Unit")) {
     const last = unit.last("Unit", key);
     if (last && !handledUnitKeys.test(key)) {
-      addNote("lost", last, `${key}=${last.value}: a process has no conditions`);
+      addNote("lost", last, `${key}=${last.value}: this [Unit] setting is not supported`);
     }
   }
   const path = reader.files.absolute(unit.path);
@@ -104,8 +104,8 @@ function replace(draft: Draft, node: NodeDraft, { name }: UnitFile, at: Setting[
     service: name,
     place: node.at("properties", "replaces"),
     item: `${name}.service`,
-    what: "is stopped for good when the template first starts on its host",
-    fix: 'Leave "replaces" out where both are to run',
+    what: "is stopped permanently when the imported service first starts on its host",
+    fix: 'To run both, remove "replaces"',
   });
 }
 
@@ -123,7 +123,7 @@ function unscheduled(draft: Draft, node: NodeDraft, unit: UnitFile): void {
     at: boot.at,
     service: unit.name,
     place: node.at("properties", "schedule"),
-    what: "it ran at each start of its host, and runs once for each version now",
+    what: "the unit ran at every boot, but the job runs once for each deployed version",
   });
 }
 
@@ -139,7 +139,7 @@ function schedule(draft: Draft, node: NodeDraft, timer: UnitFile): void {
     node.properties.set("schedule", literal(first.value));
     draft.recordOrigin(first.at, place);
     for (const each of more) {
-      addNote("lost", each, `OnCalendar=${each.value}: a job has one calendar`);
+      addNote("lost", each, `OnCalendar=${each.value}: a job supports only one schedule`);
     }
   }
   for (const key of timer.keys("Timer")) {
@@ -153,8 +153,8 @@ function schedule(draft: Draft, node: NodeDraft, timer: UnitFile): void {
       addNote(
         "differs",
         last,
-        `it runs by the clock, ${calendar}, and not ${last.value} after the last time`,
+        `the job runs on the schedule ${calendar} instead of ${last.value} after its last run`,
       );
-    } else addNote("lost", last, `${key}=${last.value}: a job runs by a calendar`);
+    } else addNote("lost", last, `${key}=${last.value}: a job supports only calendar schedules`);
   }
 }

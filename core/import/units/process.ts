@@ -38,14 +38,14 @@ const keys: Readonly<Record<string, KeyImport>> = {
     const place = it.node.at("properties", "command");
     it.node.properties.set("command", words.map(literal));
     if (all.length > 1) {
-      addNote(it, "lost", last, `of ${all.length} commands only the last one is run`, place);
+      addNote(it, "lost", last, `only the last of ${all.length} commands is run`, place);
     }
     if (/[-+!]/.test(prefix)) {
       addNote(
         it,
         "lost",
         last,
-        `the "${prefix}" before the command: it has the rights of the process, and may not fail`,
+        `the "${prefix}" command prefix: the command runs with the process's privileges, and a failure is not ignored`,
         place,
       );
     }
@@ -60,14 +60,22 @@ const keys: Readonly<Record<string, KeyImport>> = {
         it,
         "decide",
         last,
-        "it goes to the background, where it is not watched",
+        "the program forks into the background, where it cannot be supervised",
         undefined,
         fix,
       );
       return;
     }
-    const what = "it is ready as soon as it runs, and not when it says so";
-    addNote(it, "differs", last, what, undefined, "For more, write a HealthCheck policy");
+    const what =
+      "the process counts as ready as soon as it runs, without waiting for its readiness notification";
+    addNote(
+      it,
+      "differs",
+      last,
+      what,
+      undefined,
+      "To wait for readiness, add a HealthCheck policy",
+    );
   },
 
   Environment(it, _last, all) {
@@ -94,7 +102,7 @@ const keys: Readonly<Record<string, KeyImport>> = {
         service: it.unit.name,
         place,
         item: value.slice(1),
-        what: "has to be there: the process does not start without it",
+        what: "must exist: the process does not start if the file is missing",
       });
     }
     return place;
@@ -103,7 +111,7 @@ const keys: Readonly<Record<string, KeyImport>> = {
   WorkingDirectory(it, last) {
     const path = last.value.replace(/^-/, "");
     if (path.startsWith("/")) return set(it, "working_directory", literal(path));
-    addNote(it, "lost", last, `WorkingDirectory=${last.value}: it takes an absolute path`);
+    addNote(it, "lost", last, `WorkingDirectory=${last.value}: only absolute paths are supported`);
   },
 
   User: (it, last) => set(it, "user", literal(last.value)),
@@ -117,7 +125,7 @@ const keys: Readonly<Record<string, KeyImport>> = {
       it,
       "differs",
       last,
-      "it is tried 3 times more where it fails, and not until it succeeds",
+      "the job is retried at most 3 times instead of until it succeeds",
       place,
     );
     return place;
@@ -161,7 +169,7 @@ function setVariable(
       at,
       place,
       service: it.unit.name,
-      what: `${name} looks like a secret, and would be readable in the state`,
+      what: `${name} looks like a secret, and would be stored unencrypted in the cluster state`,
       fix: it.secrets.adviceFor(it.unit.name, name, value),
     });
   }
@@ -195,7 +203,7 @@ function copyToSettings(it: ProcessImport, key: string, all: readonly Setting[])
       it,
       "lost",
       last,
-      `${all.length - 1} of ${all.length} lines ${key}=: a template has one`,
+      `${all.length - 1} of ${all.length} lines ${key}=: a template supports only one`,
       place,
     );
   }
@@ -221,7 +229,7 @@ function memory(it: ProcessImport, last: Setting): TemplatePath | void {
   const amount = size(last.value);
   if (amount !== undefined) return set(it, "memory_limit", amount);
   if (last.value !== "infinity") {
-    addNote(it, "lost", last, `${last.key}=${last.value}: it takes an amount`);
+    addNote(it, "lost", last, `${last.key}=${last.value}: only absolute sizes are supported`);
   }
 }
 

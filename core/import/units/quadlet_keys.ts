@@ -25,7 +25,7 @@ export const quadletKeys: KeyImports = {
     const command = textOf(value) ?? "";
     const place = service.set("image", /--tag (\S+)/.exec(command)![1]);
     service.set("pull", "never");
-    service.addNote("decide", value, "the image is built by a quadlet of its own", {
+    service.addNote("decide", value, "the image is built by a separate .build quadlet", {
       place,
       fix: `Build it on the hosts that run it: ${command}`,
     });
@@ -41,7 +41,7 @@ export const quadletKeys: KeyImports = {
     const paths = itemsOf(value).map((item) => textOf(item)!);
     const place = service.set("environment_files", paths.map(literal));
     for (const path of paths) {
-      service.addNote("differs", value, "is read on each host that runs it: it has to be there", {
+      service.addNote("differs", value, "must exist on every host that runs the service", {
         place,
         item: path,
       });
@@ -71,11 +71,11 @@ export const quadletKeys: KeyImports = {
     service.addNote(
       "decide",
       value,
-      "is stopped for good when the template first starts on its host",
+      "is stopped permanently when the imported service first starts on its host",
       {
         place,
         item: textOf(value),
-        fix: 'Leave "replaces" out where both are to run',
+        fix: 'To run both, remove "replaces"',
       },
     );
     return place;
@@ -110,7 +110,7 @@ function secret(service: ServiceImport, item: YamlNode): TemplatePath {
     service.addNote(
       "differs",
       item,
-      `the secret is at /run/secrets/${label} in the container, no longer at ${path}`,
+      `the secret is at /run/secrets/${label} in the container instead of ${path}`,
       { place },
     );
   }

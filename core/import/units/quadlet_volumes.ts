@@ -50,7 +50,8 @@ export class QuadletVolumes {
       this.reader.draft.addNote("differs", {
         at,
         item: stem,
-        what: "begins empty, without what podman has in its volume; --in-place keeps the old place",
+        what:
+          "is initially empty, because the podman volume's data is not copied; --in-place keeps the current path",
       });
       return [];
     }

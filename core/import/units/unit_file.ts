@@ -92,7 +92,7 @@ export class UnitReader {
       if (known[letter] === undefined) {
         this.draft.addNote("lost", {
           at,
-          what: `${specifier}, which systemd replaces in units alone`,
+          what: `${specifier}, a specifier that only systemd can expand`,
         });
       }
       return known[letter] ?? specifier;

@@ -56,7 +56,8 @@ export const installCommand = command<InstalledFlags & { readonly names?: boolea
       names: {
         kind: "boolean",
         optional: true,
-        brief: "Instead of an upgrade, have programs on this host resolve DNS names of services",
+        brief:
+          "Enable or disable DNS resolution of service names on this host, instead of upgrading",
       },
     },
   },

@@ -56,7 +56,7 @@ export async function apply(env: Surroundings, flags: ApplyFlags, path: string):
     });
     if (ended === "done") return code;
     env.stderr.write(
-      "Changes that were asked for continue in the agents. Apply again for the rest\n",
+      "Changes that were already submitted continue in the agents. Run apply again for the remaining services\n",
     );
     return exitCodes.interrupted;
   });
@@ -73,7 +73,7 @@ function checkFlags({ watch, yes, dryRun, check, prune, release, confirm }: Appl
   if (prune && release) {
     fail("CLI_USAGE", {
       what: "Cannot use --prune and --release together",
-      fix: "Leave one of them out",
+      fix: "Use only one of these options",
     });
   }
   if (watch && (!yes || dryRun || check)) {

@@ -4,10 +4,10 @@ import { outputFlag, parseTimeout, rootFlag, switchFlag, timeoutFlag } from "../
 import { dryRunFlag } from "../../parser/service_flags.ts";
 
 export const applyCommand = command<ApplyFlags, [string]>({
-  brief: "Make services as the files services.yaml in a folder describe them",
+  brief: "Create and update services to match the services.yaml files in a folder",
   details: [
-    "Shows one plan for all services, and asks. Changes that were made by other commands since the last",
-    "apply are named, and undone. A service that has left the folder is named, and deleted only with",
+    "Shows one plan for all services and asks for confirmation. Changes made by other commands since the last",
+    "apply are reported and reverted. A service that was removed from the folder is reported, but deleted only with",
     "--prune; its data is set aside. Deleting all services of a file, or most of the folder, also needs",
     "--confirm.",
   ].join(" "),
@@ -17,20 +17,22 @@ export const applyCommand = command<ApplyFlags, [string]>({
       root: rootFlag,
       output: outputFlag,
       dryRun: dryRunFlag,
-      check: switchFlag("Like --dry-run, but end with exit code 1 if anything differs"),
-      yes: switchFlag("Do not ask"),
-      prune: switchFlag("Delete services that have left the folder"),
+      check: switchFlag("Like --dry-run, but exit with 1 if any service would change"),
+      yes: switchFlag("Do not ask for confirmation"),
+      prune: switchFlag("Delete services that were removed from the folder"),
       confirm: switchFlag(
         "Confirm deleting many services, or leaving an instance without its data",
       ),
-      release: switchFlag("Keep services that have left the folder, and stop naming them"),
+      release: switchFlag(
+        "Keep services that were removed from the folder, and stop tracking them",
+      ),
       watch: switchFlag("Keep applying the folder until Ctrl-C; needs --yes"),
       every: {
         kind: "parsed",
         parse: parseTimeout,
         default: "30s",
         placeholder: "DURATION",
-        brief: "With --watch: pause this long between two looks",
+        brief: "With --watch: check the folder at this interval",
       },
       timeout: timeoutFlag,
     },

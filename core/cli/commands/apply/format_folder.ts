@@ -1,7 +1,8 @@
 import { formatServiceRef } from "../../../base/mod.ts";
-import type { Paint } from "../../render/terminal/style.ts";
-import { formatChanges, formatPlan } from "../../render/plan.ts";
 import type { FolderPlan, PlannedService } from "./plan_folder.ts";
+import { formatCount } from "../../render/count.ts";
+import { formatChanges, formatPlan } from "../../render/plan.ts";
+import type { Paint } from "../../render/terminal/style.ts";
 
 /** How to handle services that were removed from the folder: delete them, stop tracking them, or only report them. */
 export type RemovalMode = "prune" | "release" | "stay";
@@ -14,9 +15,10 @@ const heads = {
 } as const;
 
 const removalTexts: Readonly<Record<RemovalMode, string>> = {
-  prune: "has left the folder: delete it, and set its data aside",
-  release: "has left the folder: it keeps running, and is no longer named here",
-  stay: "has left the folder, and keeps running. --prune deletes it, --release forgets it",
+  prune: "was removed from the folder: delete it, and set its data aside",
+  release: "was removed from the folder: it keeps running, and is no longer tracked",
+  stay:
+    "was removed from the folder, and keeps running. --prune deletes it, --release stops tracking it",
 };
 
 /** Formats a folder's plan. With `isWide`, includes the steps on each host. */
@@ -38,7 +40,7 @@ export function formatFolder(
   const count = (change: PlannedService["change"]) =>
     services.filter((each) => each.change === change).length;
   const sum = count("unchanged") === services.length
-    ? `No changes: ${services.length} ${services.length === 1 ? "service" : "services"} of ` +
+    ? `No changes: ${formatCount(services.length, "service")} of ` +
       `folder "${name}" ${services.length === 1 ? "is" : "are"} up to date`
     : `Folder "${name}": ${count("create")} to create, ${count("update")} to update, ` +
       `${count("remove")} ${leaving === "prune" ? "to delete" : "left"}, ` +

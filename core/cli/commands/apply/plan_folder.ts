@@ -97,7 +97,7 @@ function checkOwnership(wanted: readonly DesiredService[], others: readonly Fold
       where: { position },
       why: "Two folders would undo each other's changes",
       fix:
-        `If this is that folder, write name: ${other.name}. Else remove the service there, and ` +
+        `If this is the same folder, set name: ${other.name}. Otherwise remove the service from the other folder, and ` +
         "apply that folder with --release",
     });
   }

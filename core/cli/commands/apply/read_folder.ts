@@ -136,7 +136,7 @@ class FolderReader {
     const path = isAbsolute ? word : normalPath(joinPath(parentOf(file), word)) || ".";
     const exists = isUrl(word) || await this.#env.files.stat(path) !== undefined;
     if (!exists && /\/|\.ya?ml$/.test(word)) {
-      const fix = `Write the path as seen from ${file}`;
+      const fix = `Write the path relative to ${file}`;
       return this.#addProblem(positionOf(written), `There is no file or folder "${path}"`, fix);
     }
     const inputs = described.get("inputs");
@@ -155,7 +155,7 @@ class FolderReader {
     const written = root.get("name");
     if (written) return this.#label(written, "name");
     const fix =
-      "Add a line such as name: home. By it the cluster knows the services of this folder";
+      "Add a line such as name: home. The cluster uses the name to track the services of this folder";
     this.#addProblem(positionOf(root), "The folder has no name", fix);
     return "";
   }

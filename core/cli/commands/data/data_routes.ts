@@ -53,7 +53,7 @@ const restore = command<RestoreFlags, [string, string?]>({
     "aside, so that you can undo a restore with another one.",
     "If the host with the data will not return, --empty --to HOST starts without data on another host.",
     "If the old host does return, its data is set aside there.",
-    "--backup takes one that a Backup policy has made, also on another host: the way out when a host is gone.",
+    "--backup restores a backup made by a Backup policy, even to another host. Use it if a host is lost.",
     "--from takes a folder or a tar file on the host that the data is restored to. If a backup cannot",
     "be read completely, nothing changes.",
   ].join(" "),
@@ -64,7 +64,9 @@ const restore = command<RestoreFlags, [string, string?]>({
       copy: copyFlag,
       backup: textFlag("NAME", "Restore this backup of a policy, or latest; needs --confirm"),
       policy: textFlag("POLICY", "With --backup: read from this policy (default: the first)"),
-      trial: switchFlag("Only restore the backup beside the running service, and check it"),
+      trial: switchFlag(
+        "Test the backup: restore it to a separate directory and check it, without affecting the service",
+      ),
       from: textFlag("BACKUP", "Folder or tar file to restore; needs DIRECTORY and --confirm"),
       empty: switchFlag("Start without data; needs DIRECTORY and --confirm"),
       to: {
@@ -122,9 +124,9 @@ const exportCommand = command<ExportFlags, [string, string]>({
 });
 
 const backup = command<BackupFlags, [string, string?]>({
-  brief: "Back up the data of a service now, as its Backup policies say",
+  brief: "Back up the data of a service now, according to its Backup policies",
   details:
-    "Programs that use it may be stopped meanwhile. For the policy: khutulun type show Backup",
+    "Programs that use the data may be stopped during the backup. For the policy: khutulun type show Backup",
   load: async () => (await import("../backups.ts")).createDataBackup,
   parameters: {
     flags: {

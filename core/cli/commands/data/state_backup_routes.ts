@@ -7,7 +7,10 @@ const keepMax = 10_000;
 
 const listed = { flags: { root: rootFlag, output: outputFlag }, aliases: { o: "output" } } as const;
 
-const directory = argument("DIR", "Directory for the backups, on the host that answers");
+const directory = argument(
+  "DIR",
+  "Directory for the backups, on the host whose agent runs the command",
+);
 
 export const stateBackupRoutes = group({
   brief: "Back up the shared state",
@@ -20,7 +23,7 @@ export const stateBackupRoutes = group({
     schedule: command<ScheduleFlags, [string]>({
       brief: "Back up the shared state now and on a schedule",
       details: "Each host has its own schedule, and this command replaces the schedule of the " +
-        "host that answers. A backup that fails raises an alert.",
+        "host whose agent runs it. A backup that fails raises an alert.",
       load: async () => (await import("../state_backups.ts")).scheduleBackups,
       parameters: {
         ...listed,

@@ -1,7 +1,8 @@
 import { formatDurationMs, formatMemory, formatServiceRef } from "../../../base/mod.ts";
 import type { RehearsalRequest, RehearsalView } from "../../../api/mod.ts";
-import type { Paint } from "../../render/terminal/style.ts";
+import { formatCount } from "../../render/count.ts";
 import { type Column, table } from "../../render/table/table.ts";
+import type { Paint } from "../../render/terminal/style.ts";
 
 type Row = RehearsalView["instances"][number];
 type HostRow = RehearsalView["hosts"][number];
@@ -60,7 +61,7 @@ function instanceColumns(rows: readonly Row[]): readonly Column<Row>[] {
     { title: "INSTANCE", of: ({ instance }) => instance },
     { title: "FROM", sparse: true, of: ({ from }) => isOne ? "" : from ?? "" },
     { title: "TO", of: (row) => [...row.to, ...isUnsure(row) ? ["none"] : []].join(" or ") },
-    { title: "AWAY", of: formatDowntime },
+    { title: "DOWN", of: formatDowntime },
     { title: "WHY", of: ({ why }) => why },
   ];
 }
@@ -84,7 +85,9 @@ function formatSummary({ instances, shortages }: RehearsalView): string {
     `${number}${at > 0 ? "" : number === 1 ? " instance" : " instances"} ${fate}`
   );
   const would = shortages.map((each) =>
-    `. ${formatShortage(each)} more on ${each.host} would do for "${formatServiceRef(each.ref)}"`
+    `. ${formatShortage(each)} more on ${each.host} would make room for "${
+      formatServiceRef(each.ref)
+    }"`
   );
   return `${parts.join("; ")}${would.join("")}`;
 }
@@ -106,7 +109,7 @@ function formatDependents(instances: readonly Row[], paint: Paint): string {
 function formatShortage({ cpus, memoryBytes }: RehearsalView["shortages"][number]): string {
   const amount = round(cpus);
   return [
-    ...cpus > 0 ? [`${amount} ${amount === 1 ? "processor" : "processors"}`] : [],
+    ...cpus > 0 ? [formatCount(amount, "processor")] : [],
     ...memoryBytes > 0 ? [`${formatMemory(memoryBytes)} of memory`] : [],
   ].join(" and ");
 }

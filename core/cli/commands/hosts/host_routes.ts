@@ -79,34 +79,34 @@ const lost = command<LostFlags, [string]>({
 });
 
 const reboot = command<RebootFlags, string[]>({
-  brief: "Reboot hosts one after the other, and stop at the first that is not well",
+  brief: "Reboot hosts one at a time, and stop if a host does not recover",
   details: [
-    "Rehearses each drain, and asks. Then each host is drained, runs the command, reboots, and accepts",
-    "instances again; the next one begins when all is well. Instances that fit nowhere else stay, and",
-    "are down meanwhile; so are instances with data, unless you give --with-data. The agents carry it",
-    "out: Ctrl-C does not stop the reboots.",
+    "Previews each drain and asks for confirmation. Then each host is drained, runs the command, reboots, and accepts",
+    "instances again; the next host starts when all services are healthy. Instances that fit on no other host stay, and",
+    "are down during the reboot; so are instances with data, unless you give --with-data. The agents run the",
+    "reboots, so Ctrl-C does not stop them.",
   ].join(" "),
   load: async () => (await import("./reboot.ts")).reboot,
   parameters: {
     flags: {
       ...changeFlags,
-      needed: switchFlag("Reboot only hosts whose updates wait for it"),
-      run: textFlag("COMMAND", "First run this line with sh on each host, such as an upgrade"),
+      needed: switchFlag("Reboot only hosts with updates that require a reboot"),
+      run: textFlag("COMMAND", "First run this shell command on each host, such as an upgrade"),
       withData: switchFlag("Move instances with data too, and copy their data"),
-      yes: switchFlag("Do not ask"),
-      status: switchFlag("Follow the round that is under way, or show the last one"),
-      cancel: switchFlag("End the round, and undo its drain"),
+      yes: switchFlag("Do not ask for confirmation"),
+      status: switchFlag("Follow the current rolling reboot, or show the last one"),
+      cancel: switchFlag("Cancel the rolling reboot, and undo its current drain"),
       wait: waitFlag,
       timeout: {
         ...timeoutFlag,
         default: "20m",
-        brief: "Stop the round if a drain, command, reboot or recovery takes longer",
+        brief: "Stop the rolling reboot if a drain, command, reboot or recovery takes longer",
       },
     },
     aliases: { ...aliases, y: "yes" },
     positional: {
       kind: "array",
-      parameter: { ...hostParameter, brief: "Hosts, in their order (default: all)" },
+      parameter: { ...hostParameter, brief: "Hosts, in reboot order (default: all)" },
     },
   },
 });

@@ -97,7 +97,7 @@ export async function drainHost(
   if (withData && leaveData) {
     fail("CLI_USAGE", {
       what: "Cannot use --with-data and --leave-data together",
-      fix: "Leave one of them out",
+      fix: "Use only one of these options",
     });
   }
   await printPreview(env, flags, `When host "${host}" is drained`, {
@@ -220,7 +220,7 @@ async function reportHostChange(
     env.stdout.write(`Host "${answer.host.name}" ${done}${unchanged}\n`);
     for (const { ref, generation, changed } of answer.services) {
       if (!changed) continue;
-      env.stdout.write(`  ${formatServiceRef(ref)} is placed again (generation ${generation})\n`);
+      env.stdout.write(`  ${formatServiceRef(ref)} was rescheduled (generation ${generation})\n`);
     }
   }
   return exitCodes.ok;

@@ -1,15 +1,16 @@
 import type { RebootView } from "../../../api/mod.ts";
 import { fail, formatServiceRef } from "../../../base/mod.ts";
-import { askToConfirm } from "../../render/terminal/prompt.ts";
-import { commandLine } from "../../render/command_line.ts";
+import { pause, withReconnect } from "../../client/reconnect.ts";
+import { explainOldAgent, untilInterrupted, withAgent } from "../../client/with_agent.ts";
 import type { HostChangeFlags } from "./hosts.ts";
 import { printPreview } from "./rehearse.ts";
+import type { Surroundings } from "../../environment.ts";
 import { exitCodes } from "../../exit_codes.ts";
 import type { WaitFlags } from "../../parser/flags.ts";
-import { pause, withReconnect } from "../../client/reconnect.ts";
+import { commandLine } from "../../render/command_line.ts";
+import { formatCount } from "../../render/count.ts";
 import { printData } from "../../render/output.ts";
-import type { Surroundings } from "../../environment.ts";
-import { explainOldAgent, untilInterrupted, withAgent } from "../../client/with_agent.ts";
+import { askToConfirm } from "../../render/terminal/prompt.ts";
 
 export type RebootFlags = HostChangeFlags & WaitFlags & {
   readonly needed?: boolean;
@@ -42,14 +43,15 @@ export async function reboot(
     (status === cancel || hosts.length > 0 || needed || run || dryRun || withData)
   ) {
     fail("CLI_USAGE", {
-      what: "Cannot use --status or --cancel with hosts, or with options of a new round",
+      what:
+        "Cannot combine --status or --cancel with hosts or with options that start a rolling reboot",
       fix: `Use: khutulun host reboot ${status ? "--status" : "--cancel"}`,
     });
   }
   if (status) return await followReboots(env, flags);
   if (cancel) {
     const round = await withAgent(env, flags, (client) => client.call("cancelReboot", {}));
-    return await print(env, flags, round, "Canceled the round of reboots");
+    return await print(env, flags, round, "Canceled the rolling reboot");
   }
   const body = {
     ...(hosts.length > 0 && { hosts }),
@@ -99,7 +101,7 @@ async function previewReboots(
     withData ? "drain with data" : "drain",
     ...run ? [`run ${run}`] : [],
     run && ifNeeded ? "reboot if needed" : "reboot",
-    "wait until all is well",
+    "wait until all services are healthy",
   ];
   return [
     `For ${due.join(", then ")}: ${steps.join(", ")}`,
@@ -108,10 +110,10 @@ async function previewReboots(
       ? ["To move instances with their data first, add --with-data"]
       : [],
     ...withData && due.length > 1
-      ? ["Data that moves to a later host of the round moves again, with the same downtime"]
+      ? ["Data that moves to a host that reboots later moves a second time, with the same downtime"]
       : [],
     ...skipped.length > 0 ? [`No reboot is needed on ${skipped.join(", ")}`] : [],
-    ...unwell.length > 0 ? [`Not well now, and not waited for: ${unwell.join(", ")}`] : [],
+    ...unwell.length > 0 ? [`Already unhealthy, so not waited for: ${unwell.join(", ")}`] : [],
   ].join("\n");
 }
 
@@ -145,17 +147,24 @@ async function followReboots(env: Surroundings, flags: RebootFlags): Promise<num
   }
   const { state, why, fix, hosts } = round;
   if (state === "stopped") {
-    fail("AGENT_REBOOT", { what: "The round of reboots has stopped", why, fix });
+    fail("AGENT_REBOOT", { what: "The rolling reboot has stopped", why, fix });
   }
   const count = hosts.filter(({ note }) => note === "rebooted").length;
-  const end = state === "done" ? "all is well" : "the round was canceled";
-  await print(env, flags, round, `Rebooted ${count} of ${hosts.length} hosts; ${end}`);
+  const end = state === "done" ? "all services are healthy" : "the rolling reboot was canceled";
+  await print(
+    env,
+    flags,
+    round,
+    `Rebooted ${count} of ${formatCount(hosts.length, "host")}; ${end}`,
+  );
   return state === "done" ? exitCodes.ok : exitCodes.failed;
 }
 
 function continuesMessage(env: Surroundings, flags: RebootFlags): string {
   const line = (flag: string) => commandLine(env, flags, "host", "reboot", flag);
-  return `The round continues in the agents. To follow it: ${line("--status")}. To end it: ` +
+  return `The rolling reboot continues in the agents. To follow it: ${
+    line("--status")
+  }. To cancel it: ` +
     line("--cancel");
 }
 

@@ -192,9 +192,9 @@ const lossListing: Listing<HostLoss> = {
       title: "MOVE",
       of: ({ view }) => String(view.instances.filter((each) => !isUnplaced(each)).length),
     },
-    { title: "AWAY AT MOST", of: ({ view }) => longestDowntime(view) },
+    { title: "MAX DOWNTIME", of: ({ view }) => longestDowntime(view) },
     {
-      title: "FIND NO PLACE",
+      title: "CANNOT BE PLACED",
       of: ({ view }) => view.instances.filter(isUnplaced).map(nameOf).join(", "),
     },
   ],

@@ -31,8 +31,8 @@ export const rehearseCommand = command<RehearseFlags, []>({
     "--lose each",
   ],
   details: [
-    "Nothing is changed. With --lose each, hosts are lost one at a time: a line for each. If an",
-    "instance finds no place, the exit code is 1. The service of --template is named after its file",
+    "Nothing is changed. With --lose each, the loss of each host is simulated separately. If an",
+    "instance cannot be placed, the exit code is 1. The service of --template is named after its file",
     "or folder; a service of that name is replaced.",
   ].join(" "),
   load: async () => (await import("./rehearse.ts")).rehearse,
@@ -41,7 +41,7 @@ export const rehearseCommand = command<RehearseFlags, []>({
       root: rootFlag,
       namespace: namespaceFlag,
       output: outputFlag,
-      lose: { ...hostFlag, brief: "Lose this host, as in a power cut (repeatable)" },
+      lose: { ...hostFlag, brief: "Simulate a sudden failure of this host (repeatable)" },
       drain: { ...hostFlag, brief: "Drain this host (repeatable)" },
       add: {
         kind: "parsed",
@@ -49,7 +49,7 @@ export const rehearseCommand = command<RehearseFlags, []>({
         optional: true,
         variadic: true,
         placeholder: "HOST",
-        brief: "Add a host with this name, room and labels (repeatable)",
+        brief: "Add a host with this name, capacity and labels (repeatable)",
       },
       template: {
         kind: "parsed",
@@ -62,9 +62,9 @@ export const rehearseCommand = command<RehearseFlags, []>({
       input: inputFlag,
       inputs: inputsFlag,
       memory: switchFlag(
-        "Count the memory that programs have used at most, if their template sets none",
+        "Use each program's peak memory usage if its template reserves no memory",
       ),
-      ask: switchFlag("Ask each host for what it lacks, such as commands"),
+      ask: switchFlag("Check each host for missing requirements, such as commands"),
     },
     aliases: { n: "namespace", o: "output", i: "input" },
   },
@@ -74,12 +74,12 @@ export const rehearseCommand = command<RehearseFlags, []>({
 function parseAdded(text: string): AddedHost {
   const at = text.indexOf(":");
   const name = at < 0 ? text : text.slice(0, at);
-  if (!isDnsLabel(name)) throw new SyntaxError(`"${name}" is not a name for a host: ${form}`);
+  if (!isDnsLabel(name)) throw new SyntaxError(`"${name}" is not a valid host name: ${form}`);
   const labels: Record<string, string> = {};
   let room: Pick<AddedHost, "cpus" | "memoryBytes"> = {};
   for (const part of at < 0 ? [] : text.slice(at + 1).split(",")) {
     const [, key, value] = /^([^=]+)=(.*)$/.exec(part) ?? [];
-    if (key === undefined) throw new SyntaxError(`"${part}" says nothing of a host: ${form}`);
+    if (key === undefined) throw new SyntaxError(`"${part}" is not a KEY=VALUE pair: ${form}`);
     if (key === "cpus") room = { ...room, cpus: parseCpus(value) };
     else if (key === "memory") room = { ...room, memoryBytes: parseBytes(value) };
     else labels[key] = value;

@@ -25,7 +25,7 @@ Deno.test("rehearse shows which instances move, which cannot be placed, and each
   assert.match(stdout, /\n {2}build +web-0 +- +until alpha is back +It has 1\.5 /);
   assert.match(
     stdout,
-    /\n1 instance would move; 1 cannot be placed\. 0\.5 processors more on bravo would do for "build"\n/,
+    /\n1 instance would move; 1 cannot be placed\. 0\.5 processors more on bravo would make room for "build"\n/,
   );
   assert.match(stdout, /\n {2}alpha +3 of 4 +- +1\.0 GiB of 8\.0 GiB +-\n/);
 });

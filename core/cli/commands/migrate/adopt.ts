@@ -111,7 +111,7 @@ function formatAdoptionPlan(found: FoundService, ref: ServiceRef, path: string):
   const from = found.package === undefined ? "" : ` is from package ${found.package}, and`;
   const ports = [...namedPorts(found)];
   const files = unit === undefined
-    ? "and gets a unit, with which it starts at boot"
+    ? "and it gets a systemd unit that starts it at boot"
     : "and its files stay as they are";
   const nodes = [
     unit === undefined ? `Unit "${ref.service}" around the container` : `Unit "${ref.service}"`,
@@ -123,10 +123,12 @@ function formatAdoptionPlan(found: FoundService, ref: ServiceRef, path: string):
     ...ports.length === 0 ? [] : [
       `Reserve ${ports.map(([, key]) => key).join(", ")} on ${host} for ${ref.service}-0`,
     ],
-    "Take note that it was there before: deleting the service will not stop it",
+    "Record the program as adopted: deleting the service will not stop it",
   ];
   return [
-    `${unit ?? `Container ${container}`}${from} runs since ${formatMinute(since)} as pid ${pid}. ` +
+    `${unit ?? `Container ${container}`}${from} has been running since ${
+      formatMinute(since)
+    } as pid ${pid}. ` +
     `It will not be restarted, ${files}`,
     "",
     ...steps.map((each, at) => `  ${at + 1}. ${each}`),
@@ -149,9 +151,9 @@ async function reportAdopted(
   const now = await withAgent(env, flags, (client) => client.call("found", { path }));
   const how = now.pid === pid
     ? `still runs as pid ${pid}`
-    : `runs as pid ${now.pid}, before ${pid}`;
+    : `now runs as pid ${now.pid} instead of ${pid}`;
   env.stdout.write(
-    `It ${how}. It belongs to ${host}: a drain leaves it, a failover waits. ` +
-      `To give it back: khutulun eject ${formatServiceRef(ref)}\n`,
+    `The program ${how}. It is pinned to ${host}: neither a drain nor a failover moves it. ` +
+      `To undo the adoption: khutulun eject ${formatServiceRef(ref)}\n`,
   );
 }

@@ -13,8 +13,8 @@ import {
 export const adoptCommand = command<AdoptFlags, [string]>({
   brief: "Take over a systemd unit or podman container of this host, without a restart",
   details: [
-    "Shows what will be done, and asks. The service gets a template, which you can edit and deploy",
-    "like any other. The files of the unit stay as they are. To give it back: khutulun eject NAME",
+    "Shows a plan and asks for confirmation. The service gets a template, which you can edit and deploy",
+    "like any other. The unit's files are not changed. To undo the adoption: khutulun eject NAME",
   ].join(" "),
   load: async () => (await import("./adopt.ts")).adopt,
   parameters: {
@@ -28,7 +28,7 @@ export const adoptCommand = command<AdoptFlags, [string]>({
         brief: "Name the service (default: the name of the unit or container)",
       },
       to: textFlag("FILE", "Write the template to this file (default: SERVICE.yaml)"),
-      yes: switchFlag("Do not ask"),
+      yes: switchFlag("Do not ask for confirmation"),
       dryRun: dryRunFlag,
       timeout: timeoutFlag,
     },
@@ -45,16 +45,16 @@ export const adoptCommand = command<AdoptFlags, [string]>({
 });
 
 export const ejectCommand = command<EjectFlags, [string]>({
-  brief: "Take a service out of Khutulun, and leave it on its hosts as it runs",
+  brief: "Stop managing a service, and leave it running on its hosts",
   details: [
     "Units, files, directories and secrets stay on the hosts and work without Khutulun, also after a",
-    "reboot. The answer lists what each host keeps. A host that is down lets go when it is back.",
+    "reboot. The output lists them for each host. A host that is down releases the service when it returns.",
   ].join(" "),
   load: async () => (await import("./eject.ts")).eject,
   parameters: {
     flags: {
       ...serviceOutputFlags,
-      confirm: switchFlag("Eject it though other services connect to it"),
+      confirm: switchFlag("Eject the service even if other services connect to it"),
       dryRun: dryRunFlag,
       wait: waitFlag,
       timeout: timeoutFlag,

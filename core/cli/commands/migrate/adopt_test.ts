@@ -11,7 +11,10 @@ Deno.test("adopt prints its plan, and proceeds only after confirmation", async (
   const asked = ["adopt", "nginx.service"];
   const refused = await runInMemory(asked, { ...world(), typed: "n\n" });
   deepEqual([refused.code, refused.stdout, refused.written.size], [0, "", 0]);
-  match(refused.stderr, /^nginx.service is from package nginx, and runs since .* as pid 87\. /);
+  match(
+    refused.stderr,
+    /^nginx.service is from package nginx, and has been running since .* as pid 87\. /,
+  );
   match(refused.stderr, /2\. Reserve tcp\/80 on alpha for nginx-0\n.*\nDo it\? \[y\/N\] Nothing/s);
   for (const [typed, ...more] of [["y\n"], [undefined, "--yes"]] as const) {
     const { code, stderr, stdout, written } = await runInMemory([
@@ -24,7 +27,7 @@ Deno.test("adopt prints its plan, and proceeds only after confirmation", async (
       ...(typed !== undefined && { typed }),
     });
     deepEqual([code, [...written.keys()]], [0, ["front.yaml"]], stderr);
-    match(stdout, /It still runs as pid 87\. .*khutulun eject front\n$/);
+    match(stdout, /The program still runs as pid 87\. .*khutulun eject front\n$/);
   }
 });
 
@@ -61,7 +64,7 @@ Deno.test("eject lists the units, directories and ports that remain on each host
   equal(code, 0);
   equal(
     stdout,
-    `Host "alpha" would keep, for its administrator to look after:
+    `Host "alpha" would keep these resources, no longer managed by Khutulun:
   unit       khutulun.hello.web-0.service
   directory  /srv/hello
   port       tcp/8080, free for other services

@@ -42,11 +42,13 @@ export async function eject(env: Surroundings, flags: EjectFlags, name: string):
 
 function formatLeftovers({ left }: EjectAnswer, keeps: string): string {
   const lines = left.flatMap(({ host, isAway, paths, ports, units }) => [
-    `Host "${host}" ${keeps}, for its administrator to look after:`,
+    `Host "${host}" ${keeps} these resources, no longer managed by Khutulun:`,
     ...units.map((each) => `  unit       ${each}`),
     ...paths.map((each) => `  directory  ${each}`),
     ...ports.map((each) => `  port       ${each}, free for other services`),
-    ...isAway ? ["  It is down. The service stays in the state until it is back and lets go"] : [],
+    ...isAway
+      ? ["  The host is down. The service stays listed until the host returns and releases it"]
+      : [],
   ]);
   return lines.length === 0 ? "" : `${lines.join("\n")}\n`;
 }

@@ -1,10 +1,11 @@
 import { fail, normalPath, parentOf, shellQuote } from "../../../base/mod.ts";
 import type { ImportFiles, ImportResult, Note } from "../../../import/mod.ts";
-import { exitCodes } from "../../exit_codes.ts";
-import { type Paint, painter } from "../../render/terminal/style.ts";
-import { printData } from "../../render/output.ts";
 import type { Surroundings } from "../../environment.ts";
+import { exitCodes } from "../../exit_codes.ts";
 import { awaitWrite } from "../../files/user_files.ts";
+import { formatCount } from "../../render/count.ts";
+import { printData } from "../../render/output.ts";
+import { type Paint, painter } from "../../render/terminal/style.ts";
 
 export interface ImportFlags {
   readonly to?: string;
@@ -89,7 +90,7 @@ async function replace(env: Surroundings, path: string, template: string): Promi
     if (!/^tosca_definitions_version\s*:/m.test(before)) {
       fail("CLI_FILE", {
         what: `Cannot replace "${path}"`,
-        why: "It is not a template",
+        why: "The existing file is not a template",
         fix: "Name another file with --to",
       });
     }
@@ -116,7 +117,7 @@ function report(env: Surroundings, result: ImportResult, path: string, isRefused
   const paint = painter(env, out);
   const { project, notes, inputs } = result;
   const nodes = Object.entries(result.nodes).map(([type, count]) =>
-    counted(count, type.toLowerCase())
+    formatCount(count, type.toLowerCase())
   );
   const head = isRefused ? "Nothing was written" : path === standardOutput ? project : path;
   out.write(`${head}: ${nodes.join(", ")}. ${summarizeNotes(notes)}\n`);
@@ -125,10 +126,7 @@ function report(env: Surroundings, result: ImportResult, path: string, isRefused
   );
   if (lines.length > 0) out.write(`\n${lines.join("")}`);
   if (result.settings > 0) {
-    const [are, stay] = result.settings === 1 ? ["is", "stays"] : ["are", "stay"];
-    out.write(
-      `\n${counted(result.settings, "setting")} that ${are} commented out ${stay} behind\n`,
-    );
+    out.write(`\nDropped ${formatCount(result.settings, "commented-out setting")}\n`);
   }
   if (isRefused || path === standardOutput) return;
   const given = inputs.map((name) => ` --input ${name}=…`).join("");
@@ -138,11 +136,10 @@ function report(env: Surroundings, result: ImportResult, path: string, isRefused
 function summarizeNotes(notes: readonly Note[]): string {
   const count = (kind: Note["kind"]) => notes.filter((note) => note.kind === kind).length;
   const [decide, differs, lost] = [count("decide"), count("differs"), count("lost")];
-  const things = (number: number) => number === 1 ? "1 thing is" : `${number} things are`;
   return [
-    decide === 0 ? "Nothing is left to decide" : `${things(decide)} yours to decide`,
-    differs === 0 ? "nothing is different" : `${differs} ${differs === 1 ? "is" : "are"} different`,
-    lost === 0 ? "nothing was lost" : `${lost} ${lost === 1 ? "was" : "were"} lost`,
+    `${formatCount(decide, "setting")} ${decide === 1 ? "needs" : "need"} your decision`,
+    `${differs} ${differs === 1 ? "behaves" : "behave"} differently`,
+    `${lost} could not be converted`,
   ].join(", ");
 }
 
@@ -153,13 +150,4 @@ function formatNote(note: Note, paint: Paint): string {
   const about = services.length > 0 ? `${services.join(", ")}: ` : "";
   const head = `  ${paint(colours[kind], kind)}${" ".repeat(9 - kind.length)}`;
   return `${head}${file}:${line}  ${about}${what}\n${fix ? `${" ".repeat(11)}${fix}\n` : ""}`;
-}
-
-const plurals: Readonly<Record<string, string>> = {
-  directory: "directories",
-  process: "processes",
-};
-
-function counted(count: number, noun: string): string {
-  return `${count} ${count === 1 ? noun : plurals[noun] ?? `${noun}s`}`;
 }

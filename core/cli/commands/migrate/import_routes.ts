@@ -7,8 +7,8 @@ import { switchFlag, textFlag } from "../../parser/flags.ts";
 export const importCommand = command<ImportFlags, string[]>({
   brief: "Turn compose files, quadlets or systemd units into a template",
   details:
-    "Several compose files are laid over each other. Nothing is deployed, and no file is overwritten without --replace. What you have to decide, " +
-    "what differs and what is lost is listed with its line, and stands as a comment in the template.",
+    "Several compose files are merged in order. Nothing is deployed, and no file is overwritten without --replace. Settings that need your decision, " +
+    "behave differently or cannot be converted are listed with their source lines, and added to the template as comments.",
   load: async () => (await import("./import.ts")).importTemplate,
   parameters: {
     flags: {
@@ -28,11 +28,13 @@ export const importCommand = command<ImportFlags, string[]>({
         variadic: true,
         placeholder: "VARIABLE=SECRET",
         brief:
-          "Take the value of a variable from a secret; VARIABLE_FILE gets the path of a file with it",
+          "Take the value of a variable from a secret; VARIABLE_FILE gets the path of a file with the value",
       },
-      inPlace: switchFlag("Keep directories beside the compose file where they are"),
+      inPlace: switchFlag(
+        "Keep data directories at their current paths instead of moving them to /srv",
+      ),
       replace: switchFlag("Replace the template if it exists; your changes to it are lost"),
-      strict: switchFlag("Write nothing and exit with 3 if something would be lost"),
+      strict: switchFlag("Write nothing and exit with 3 if a setting cannot be converted"),
       output: {
         kind: "enum",
         values: ["text", "json", "yaml"],

@@ -23,12 +23,12 @@ Deno.test("import writes a template, and prints each note with its source line",
   deepEqual([code, stderr, [...written.keys()]], [0, "", ["shop.yaml"]]);
   equal(
     stdout,
-    `shop.yaml: 2 containers, 1 directory, 1 network. 1 thing is yours to decide, 1 is different, 1 was lost
+    `shop.yaml: 2 containers, 1 directory, 1 network. 1 setting needs your decision, 1 behaves differently, 1 could not be converted
 
-  decide   compose.yaml:5  db: POSTGRES_PASSWORD looks like a secret, and would be readable in the state
+  decide   compose.yaml:5  db: POSTGRES_PASSWORD looks like a secret, and would be stored unencrypted in the cluster state
            khutulun secret set shop-db, then import again with --replace --secret POSTGRES_PASSWORD=shop-db
-  differs  compose.yaml:6  db: ./db is below /srv/shop now, no longer beside the compose file; --in-place keeps the old place
-  lost     compose.yaml:9  web: "colour" has no place in a template
+  differs  compose.yaml:6  db: ./db is now under /srv/shop instead of next to the compose file; --in-place keeps the current path
+  lost     compose.yaml:9  web: "colour" is not supported in a template
 
 Next: khutulun service plan shop shop.yaml --input DB_PASSWORD=…
 `,
@@ -45,7 +45,7 @@ Deno.test("import --secret supplies a variable from a secret, as a value or as a
   match(value.stdout, /path: \/home\/ann\/shop\/db/);
   match(
     value.stderr,
-    /^shop: 2 containers.* Nothing is left to decide, nothing is different, 1 was lost/,
+    /^shop: 2 containers.* 0 settings need your decision, 0 behave differently, 1 could not be converted/,
   );
   const byVariable = await runInMemory([...args, "DB_PASSWORD=shop-db"], world);
   match(byVariable.stdout, /secret_values: \{ POSTGRES_PASSWORD: shop-db \}/);
@@ -85,7 +85,7 @@ Deno.test("import does not overwrite files, and with --strict writes nothing if 
   match(replaced.written.get("shop.yaml")!, /POSTGRES_PASSWORD: shop-db/);
   const strict = await runInMemory(["import", "shop/compose.yaml", "--strict"], world);
   deepEqual([strict.code, [...strict.written.keys()]], [3, []]);
-  match(strict.stdout, /^Nothing was written: .* 1 was lost/);
+  match(strict.stdout, /^Nothing was written: .* 1 could not be converted/);
   const found = await runInMemory(["import", "shop/compose.yaml", "--strict", "-o", "json"], world);
   const told = JSON.parse(found.stdout);
   deepEqual([found.code, told.file, told.service, told.inputs], [3, null, "shop", ["DB_PASSWORD"]]);
@@ -94,7 +94,7 @@ Deno.test("import does not overwrite files, and with --strict writes nothing if 
     file: "shop/compose.yaml",
     line: 9,
     services: ["web"],
-    what: '"colour" has no place in a template',
+    what: '"colour" is not supported in a template',
   });
 });
 
@@ -152,15 +152,15 @@ Deno.test("import reports exactly one problem for an invalid file", async () => 
     one: /version 1, which has no "services"/,
     empty: /It is empty/,
     blank: /It is empty/,
-    comment: /It is no compose file/,
-    list: /It is no compose file/,
-    text: /It is no compose file/,
+    comment: /It is not a compose file/,
+    list: /It is not a compose file/,
+    text: /It is not a compose file/,
     none: /It has no services/,
     wrong: /It has no services/,
     open: /YAML_SYNTAX[^]*Close the quote/,
     template: /It is a template already/,
-    zeros: /It is no text: it has zero bytes/,
-    large: /It has 1\.1 MB, and 1\.0 MB are read/,
+    zeros: /It is not a text file: it contains NUL bytes/,
+    large: /It has 1\.1 MB, but the limit is 1\.0 MB/,
     aliases: /more than 10000 aliases/,
     laughs: /expand to more than 200000 values/,
     folder: /khutulun import folder\/compose\.yaml/,

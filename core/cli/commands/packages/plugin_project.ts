@@ -21,14 +21,14 @@ export async function newPlugin(env: Surroundings, flags: NewFlags, path: string
   if (update) return await updateKit(env, folder);
   if (language === undefined) {
     fail("CLI_USAGE", {
-      what: "Cannot begin a plugin without its language",
-      fix: "Add one, such as --language go",
+      what: "Cannot create a plugin without --language",
+      fix: "Add the option, such as --language go",
     });
   }
   const files = newProject(await kitOf(env, language), folder.slice(folder.lastIndexOf("/") + 1));
   if (await env.files.stat(folder) !== undefined) {
     fail("CLI_FILE", {
-      what: `Cannot begin a plugin in "${folder}"`,
+      what: `Cannot create a plugin in "${folder}"`,
       why: "It exists already, and is not overwritten",
       fix: "Choose another name, or bring its kit up to date: add --update",
     });
@@ -36,7 +36,7 @@ export async function newPlugin(env: Surroundings, flags: NewFlags, path: string
   await writeFiles(env, folder, files);
   const name = folder.slice(folder.lastIndexOf("/") + 1);
   env.stdout.write([
-    `Made the plugin "${name}", which keeps a directory. Change it to what you need\n`,
+    `Created the plugin "${name}", an example that manages a directory. Adapt it to your needs\n`,
     `\nNext:\n  cd ${folder}\n`,
     ...[
       "plugin build",

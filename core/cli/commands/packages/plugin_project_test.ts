@@ -36,7 +36,7 @@ Deno.test("plugin new inserts the plugin's name into the example's manifests, an
   const { files, workbench } = author(noTool);
   const run = await runInMemory(["plugin", "new", "my/cabin", "-l", "go"], { workbench });
   assert.equal(run.code, 0, run.stderr);
-  assert.match(run.stdout, /^Made the plugin "cabin".*\n[^]*cd my\/cabin\n/);
+  assert.match(run.stdout, /^Created the plugin "cabin".*\n[^]*cd my\/cabin\n/);
   const text = (path: string) => files.readText(`/home/ann/my/cabin/${path}`);
   assert.match(await text("plugin.yaml"), /^name: cabin$/m);
   assert.match(await text("profile.yaml"), /org\.example\.cabin:1\.0/);

@@ -1,11 +1,12 @@
 import { Bench, type CaseResult, loadPlugin, readCases, recordInto } from "../../../author/mod.ts";
 import { fail, type Json } from "../../../base/mod.ts";
 import { writeYaml } from "../../../yaml/mod.ts";
-import { exitCodes } from "../../exit_codes.ts";
-import { painter } from "../../render/terminal/style.ts";
-import { formatProblem } from "../../render/problems.ts";
 import type { Surroundings } from "../../environment.ts";
+import { exitCodes } from "../../exit_codes.ts";
 import { awaitWrite, readFile } from "../../files/user_files.ts";
+import { formatCount } from "../../render/count.ts";
+import { formatProblem } from "../../render/problems.ts";
+import { painter } from "../../render/terminal/style.ts";
 
 export interface TestFlags {
   readonly cases?: readonly string[];
@@ -30,8 +31,8 @@ export async function testPlugin(
       const recording = await recordInto(text, readCases(text, path), bench, workbench);
       ({ text } = recording);
       if (recording.recorded > 0) await awaitWrite(path, env.files.write(path, text));
-      const calls = recording.recorded === 1 ? "1 call" : `${recording.recorded} calls`;
-      env.stderr.write(`Recorded the host of ${calls} in "${path}"\n`);
+      const calls = formatCount(recording.recorded, "call");
+      env.stderr.write(`Recorded the host's state for ${calls} in "${path}"\n`);
     }
     env.stdout.write(`${path}\n`);
     for (const result of await bench.play(readCases(text, path))) {

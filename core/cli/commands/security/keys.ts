@@ -29,7 +29,7 @@ export async function rotateAuthority(
 ): Promise<void> {
   if (!flags.confirm) {
     fail("CLI_USAGE", {
-      what: "Cannot replace the authority without --confirm",
+      what: "Cannot replace the certificate authority without --confirm",
       why:
         "All contexts and join tokens stop working. New ones are created on a host of the cluster",
       fix: commandLine(env, flags, "cluster", "authority", "rotate", "--confirm"),
@@ -41,8 +41,8 @@ export async function rotateAuthority(
   if (output === "json" || output === "yaml") return await printData(env, output, view);
   if (output === "name") return env.stdout.write(`${view.fingerprint}\n`);
   env.stdout.write(
-    `All hosts have the new authority, valid until ${view.until}, and a new gossip key\n` +
-      "Create contexts again, and back up the directory trust of a host again\n",
+    `All hosts have the new certificate authority, valid until ${view.until}, and a new gossip key\n` +
+      "Create new contexts, and make a new backup of one host's trust directory\n",
   );
 }
 

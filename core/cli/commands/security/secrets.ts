@@ -83,7 +83,7 @@ export async function showSecret(
   const all = await withAgent(env, flags, (client) => client.call("secrets", { query }));
   const view = all.find((each) => each.name === name) ?? fail("TRUST_SECRET_UNKNOWN", {
     what: `There is no secret "${path.namespace}/${name}"`,
-    fix: "See them: khutulun secret list",
+    fix: "To list them: khutulun secret list",
   });
   if (flags.output === "json" || flags.output === "yaml") {
     return await printData(env, flags.output, view);

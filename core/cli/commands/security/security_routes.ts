@@ -55,7 +55,7 @@ export const tokenRoutes = group({
   brief: "Manage join tokens for new hosts",
   routes: {
     create: command<TokenFlags, []>({
-      brief: "Create a join token, and print it this one time",
+      brief: "Create a join token, which is shown only once",
       load: async () => (await import("./tokens.ts")).createToken,
       parameters: {
         flags: {
@@ -96,11 +96,11 @@ export const keyRoutes = group({
 });
 
 export const authorityRoutes = group({
-  brief: "Manage the certificate authority by which hosts and contexts know each other",
+  brief: "Manage the certificate authority (CA) that authenticates hosts and contexts",
   routes: {
     rotate: command<QueryFlags & { readonly confirm?: boolean }, []>({
-      brief: "Replace the authority on all hosts, or resume an interrupted rotation",
-      details: "All hosts have to be up. Services do not notice.",
+      brief: "Replace the CA on all hosts, or resume an interrupted rotation",
+      details: "All hosts must be up. Services are not affected.",
       load: async () => (await import("./keys.ts")).rotateAuthority,
       parameters: {
         ...plain,
@@ -117,11 +117,11 @@ export const contextRoutes = group({
   brief: "Manage access to remote clusters",
   routes: {
     create: command<ContextCreateFlags, [string]>({
-      brief: "Create a certificate and key for a person",
+      brief: "Create a context: a certificate and key for remote access",
       details:
         "Without --to, the context is added to the contexts of this user. With --to, copy the file to the " +
         "other machine as safely as a private key, and add it there: khutulun context add FILE. With --pem, " +
-        "other programs such as Prometheus and curl can use it; files from before are replaced.",
+        "other programs such as Prometheus and curl can use it; existing files are replaced.",
       load: async () => (await import("../contexts.ts")).createContext,
       parameters: {
         flags: {
@@ -262,13 +262,13 @@ export const certificateRoutes = group({
   details: "To give a program one: khutulun type show Certificate",
   routes: {
     list: command<QueryFlags & WatchFlags & NamespaceFlags, [string?]>({
-      brief: "List certificates with their names, end and next renewal",
+      brief: "List certificates with their names, expiry and next renewal",
       load: async () => (await import("../certificates.ts")).listCertificates,
       parameters: { ...watchedService, positional: optionalService },
     }),
     renew: certificateRenew,
     authority: command<AgentFlags, []>({
-      brief: "Print the certificate of the cluster's own authority, for clients to trust",
+      brief: "Print the cluster's CA certificate, for clients to trust",
       load: async () => (await import("../certificates.ts")).printAuthority,
       parameters: { flags: { root: rootFlag } },
     }),

@@ -9,7 +9,7 @@ import { printProblems } from "../../render/problems.ts";
 import type { Surroundings } from "../../environment.ts";
 import { explainOldAgent } from "../../client/with_agent.ts";
 
-const dryRunAction = "show this change before it is made";
+const dryRunAction = "preview this change with --dry-run";
 
 /** Prints the plan from the agent's response to a dry run of a service change. */
 export async function printDryRun(

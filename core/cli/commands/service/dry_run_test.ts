@@ -55,7 +55,7 @@ Deno.test("--dry-run fails with advice to upgrade if the agent is too old to sup
     assert.notEqual(code, 0);
     assert.match(
       stderr,
-      /cannot show this change before.*\n.*older version\n.*install/,
+      /cannot preview this change with --dry-run\n.*older version of Khutulun\n.*install/,
     );
   }
 });

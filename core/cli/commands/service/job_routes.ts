@@ -24,7 +24,7 @@ const jobOfService = {
 } as const;
 
 export const jobRoutes = group({
-  brief: "Run jobs: instances that end, and run at times, once or when asked",
+  brief: "Manage jobs: instances that run to completion on a schedule, once or on demand",
   routes: {
     list: command<JobListFlags, [string?]>({
       brief: "List jobs with their last and next run",
@@ -38,7 +38,7 @@ export const jobRoutes = group({
       brief: "Run a job now",
       details: [
         "The job runs with its own retries and time limit. Its schedule stays as it is. With --wait, the",
-        "command ends with the run, and fails if the run fails.",
+        "command waits for the run to finish, and fails if the run fails.",
       ].join(" "),
       load: async () => (await actions()).runJob,
       parameters: {

@@ -23,7 +23,7 @@ Deno.test("job run --wait waits for the run, and fails if the run fails", async 
   assert.deepEqual([good.code, good.stderr], [0, ""]);
   assert.match(
     good.stdout,
-    /^Run 17 of backup has begun .*\nRun 17 of backup: succeeded after 2m\n$/,
+    /^Run 17 of backup has started .*\nRun 17 of backup: succeeded after 2m\n$/,
   );
   const bad = await runWith("failed");
   assert.equal(bad.code, 1);

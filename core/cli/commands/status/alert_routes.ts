@@ -20,10 +20,10 @@ const receiverName = {
 } as const;
 
 const add = command<AddAlertFlags, [string]>({
-  brief: "Add a receiver of alerts, or replace it",
+  brief: "Add or replace an alert receiver",
   details: [
-    "It is told when a problem that cluster status shows has begun, lasts, and has ended. Any host may",
-    "send, so each needs the command or sendmail, or a way to the webhook. A command gets the message on",
+    "The receiver is notified when a problem in cluster status starts, persists or ends. Any host may send",
+    "alerts, so every host needs the command, sendmail or access to the webhook. A command gets the message on",
     "standard input, and its first line in KHUTULUN_SUBJECT.",
   ].join(" "),
   load: async () => (await import("../alerts.ts")).addReceiver,
@@ -31,12 +31,12 @@ const add = command<AddAlertFlags, [string]>({
     ...listParameters,
     flags: {
       ...listParameters.flags,
-      command: textFlag("COMMAND", "Run this line with sh"),
+      command: textFlag("COMMAND", "Run this shell command"),
       mail: { ...textFlag("ADDRESS", "Send mail with sendmail (repeatable)"), variadic: true },
       from: textFlag("ADDRESS", "With --mail: use this sender"),
-      webhook: textFlag("URL", "Post to this address"),
+      webhook: textFlag("URL", "Post alerts to this URL"),
       webhookSecret: {
-        ...textFlag("SECRET", "Post to the address that is the value of this secret"),
+        ...textFlag("SECRET", "Post alerts to the URL stored in this secret"),
         parse: parseLabel,
       },
       tokenSecret: {
@@ -48,10 +48,10 @@ const add = command<AddAlertFlags, [string]>({
         kind: "enum",
         values: ["json", "slack", "ntfy", "alertmanager"],
         optional: true,
-        brief: "Post in this form (default: by the address, else json)",
+        brief: "Webhook payload format (default: detected from the URL, or else json)",
       },
       quiet: {
-        ...textFlag("HOURS", "Hold messages back at these times, as 22:00-07:00 or '22-7 UTC'"),
+        ...textFlag("HOURS", "Delay alerts during these hours, such as 22:00-07:00 or '22-7 UTC'"),
         parse: parseQuiet,
       },
     },
@@ -60,11 +60,11 @@ const add = command<AddAlertFlags, [string]>({
 });
 
 export const alertRoutes = group({
-  brief: "Be told of problems by mail, webhook or a command",
+  brief: "Send alerts about problems by mail, webhook or a command",
   routes: {
     add,
     list: command<AgentFlags & OutputFlags, []>({
-      brief: "List receivers, and whether messages reach them",
+      brief: "List alert receivers and their delivery status",
       load: async () => (await import("../alerts.ts")).listReceivers,
       parameters: listParameters,
     }),
@@ -85,7 +85,7 @@ export const alertRoutes = group({
 function parseQuiet(text: string): NonNullable<Receiver["quiet"]> {
   const time = "([01]?\\d|2[0-4])(?::([0-5]\\d))?";
   const found = new RegExp(`^${time}-${time}(?: +(\\S+))?$`).exec(text.trim());
-  if (!found) throw new SyntaxError(`"${text}" is not a span of the day: use 22:00-07:00`);
+  if (!found) throw new SyntaxError(`"${text}" is not a time range: use 22:00-07:00`);
   const minuteOf = (hour: string, minute = "0") => Number(hour) % 24 * 60 + Number(minute);
   return {
     from: minuteOf(found[1], found[2]),

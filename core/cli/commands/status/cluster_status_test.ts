@@ -40,7 +40,7 @@ Deno.test("cluster status shows the problems that need attention first", async (
     `Cluster test is degraded: 1 of 1 hosts alive, 1 of 1 services ready
   Host "bravo" is cordoned
 
-One thing needs you
+One problem needs attention
 
 mailer of shop has failed on bravo
   It ended with exit code 3
@@ -67,7 +67,7 @@ Deno.test("cluster status truncates the lists of a large cluster, unless -o wide
     })),
   };
   const text = await show("cluster status", many);
-  assert.match(text, /\n12 things need you\n/);
+  assert.match(text, /\n12 problems need attention\n/);
   assert.match(text, /\n… and 7 more: khutulun cluster status -o wide\n/);
   assert.match(text, /\n… and 288 more: khutulun host list\n/);
   assert.match(

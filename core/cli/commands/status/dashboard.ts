@@ -54,8 +54,8 @@ function listenOptions(
 ): Pick<DashboardOptions, "at" | "proxy"> {
   if ((listen === undefined) !== (behindProxy === undefined)) {
     fail("CLI_USAGE", {
-      what: "The options --listen and --behind-proxy belong together",
-      why: "Browsers on other machines need TLS, which a proxy before the dashboard speaks",
+      what: "The options --listen and --behind-proxy must be used together",
+      why: "Browsers on other machines need TLS, which a reverse proxy must provide",
       fix: "Usage: khutulun --context NAME dashboard --listen ADDRESS --behind-proxy https://NAME",
     });
   }
@@ -73,7 +73,7 @@ function refuseFullAccess(env: Surroundings, { listen, behindProxy }: DashboardF
   );
   fail("CLI_USAGE", {
     what: "Cannot show the dashboard to other devices with full access",
-    why: "Whoever holds such a device could change the cluster",
+    why: "Anyone with access to such a device could change the cluster",
     fix: `Use a read-only context: khutulun context create wall --read-only, then ${retryCommand}`,
   });
 }
@@ -98,12 +98,12 @@ function formatHint(
   address: string,
   session: SshSession | undefined,
 ): string {
-  if (listen !== undefined) return "Each address lets one device in. Press Ctrl-C to end\n";
+  if (listen !== undefined) return "Each URL logs in one device. Press Ctrl-C to stop\n";
   const isOpened = open && env.openBrowser(address);
-  if (isOpened) return "It opens in your browser. Press Ctrl-C to end\n";
-  const hint = "The address lets one browser in. Press Ctrl-C to end\n";
+  if (isOpened) return "The dashboard opens in your browser. Press Ctrl-C to stop\n";
+  const hint = "The URL logs in one browser. Press Ctrl-C to stop\n";
   if (session === undefined || port !== undefined) return hint;
-  return `${hint}To open it on the machine from which you came, run there: ${
+  return `${hint}To open the dashboard on your local machine, run this there: ${
     tunnelCommand(env, session)
   }\n`;
 }

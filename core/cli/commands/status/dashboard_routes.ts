@@ -5,9 +5,9 @@ import { parseCount, rootFlag, textFlag } from "../../parser/flags.ts";
 export const dashboardCommand = command<DashboardFlags, []>({
   brief: "Open the dashboard in a browser, until Ctrl-C",
   details:
-    "The printed address lets one browser in. Over SSH, from your machine: ssh -L 8321:127.0.0.1:8321 HOST " +
+    "The printed URL logs in one browser. Over SSH, from your machine: ssh -L 8321:127.0.0.1:8321 HOST " +
     "khutulun dashboard --port 8321. For a phone or a screen on a wall, use a read-only context with --listen " +
-    "and --behind-proxy; each device gets an address of its own.",
+    "and --behind-proxy; each device gets its own URL.",
   load: async () => (await import("./dashboard.ts")).openDashboard,
   parameters: {
     flags: {

@@ -36,7 +36,7 @@ const eventList = command<
         brief: "Show this many of the newest events (default: 50; with --watch: 0)",
       },
       since: textFlag("TIME", `Show only events since this time, as ${sinceForms}`),
-      summary: switchFlag("Summarize events: those with one cause are one line"),
+      summary: switchFlag("Summarize events, with one line for events that share a cause"),
     },
     aliases: { o: "output", w: "watch", n: "namespace" },
     positional: optionalService,

@@ -91,7 +91,7 @@ export const doctorCommand = command<QueryFlags, []>({
 export const topCommand = command<AgentFlags, []>({
   brief: "Show hosts, problems and services in this terminal, until q or Ctrl-C",
   details:
-    "j and k or the arrows choose a row, Enter explains it, and / filters by name, phase or host.",
+    "j and k or the arrow keys select a row, Enter explains it, and / filters by name, phase or host.",
   load: async () => (await import("../top.ts")).top,
   parameters: { flags: { root: rootFlag } },
 });

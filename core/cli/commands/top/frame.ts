@@ -1,11 +1,11 @@
 import type { BoardHost, BoardView, CauseView } from "../../../api/mod.ts";
 import { livenessText } from "../../../base/mod.ts";
-import type { Paint, Style } from "../../render/terminal/style.ts";
-import { styleOf } from "../../render/terminal/style.ts";
-import { ago } from "../../render/times.ts";
 import { drawLine, inColumns, type Line } from "./line.ts";
 import { rowsOf, selectableRows, type ServiceRow, type TopRows } from "./rows.ts";
 import { selectedIndex, type TopView } from "./view.ts";
+import { formatCount } from "../../render/count.ts";
+import { type Paint, type Style, styleOf } from "../../render/terminal/style.ts";
+import { ago } from "../../render/times.ts";
 
 export interface Scene {
   readonly board: BoardView;
@@ -36,7 +36,7 @@ export function drawFrame(scene: Scene, size: Size, paint: Paint): string[] {
   const { detail, view } = scene;
   const room = Math.max(1, size.rows - frameRows);
   const body = view.opened
-    ? (detail ?? ["Wait for the answer…"]).slice(view.opened.above, view.opened.above + room)
+    ? (detail ?? ["Loading…"]).slice(view.opened.above, view.opened.above + room)
       .map((line) => drawLine([line], size.columns, paint))
     : drawBoard(scene, { ...size, rows: room }, paint);
   const lines = [
@@ -77,7 +77,7 @@ function noteOf({ board, note = board.isolated?.what ?? "" }: Scene): Line {
 function footerOf({ filter, isTyping, opened }: TopView): Line {
   if (isTyping) return [["Filter: ", "bold"], `${filter}_`];
   if (opened) return [["j/k scroll   Esc back", "dim"]];
-  const keys = "j/k choose   Enter why   / filter   q quit";
+  const keys = "j/k select   Enter why   / filter   q quit";
   return filter === "" ? [[keys, "dim"]] : [["Filter: ", "bold"], filter, ["   Esc all", "dim"]];
 }
 
@@ -117,7 +117,7 @@ function drawHosts({ hosts }: TopRows, room: number, { columns, paint }: DrawOpt
   const shown = fitting(hosts, room - 2);
   const titles = ["HOST", "CPU", "MEMORY", "DISK", "STATE"].map((each) => [each, "bold"] as const);
   const lines = inColumns([titles, ...shown.map(hostLine)]).map((line) => ["  ", ...line]);
-  return [...lines, ...moreLine(hosts.length - shown.length, "hosts")]
+  return [...lines, ...moreLine(hosts.length - shown.length, "host")]
     .map((line) => drawLine(line, columns, paint)).concat("");
 }
 
@@ -152,7 +152,7 @@ function drawCauses(
   return [
     [["  PROBLEM", "bold"]] as Line,
     ...lines,
-    ...moreLine(causes.length - shown.length, "problems"),
+    ...moreLine(causes.length - shown.length, "problem"),
   ].map((line) => drawLine(line, columns, paint)).concat("");
 }
 
@@ -179,7 +179,7 @@ function drawServices(
   return [
     ["  ", ...first],
     ...lines.map((line, index) => selectableLine(shown[index].at === chosen, line)),
-    ...moreLine(services.length - shown.length, "services"),
+    ...moreLine(services.length - shown.length, "service"),
   ].map((line) => drawLine(line, columns, paint));
 }
 
@@ -196,8 +196,8 @@ function selectableLine(isChosen: boolean, line: Line): Line {
   ];
 }
 
-function moreLine(count: number, of: string): Line[] {
-  return count > 0 ? [[[`  … and ${count} more ${of}`, "dim"]]] : [];
+function moreLine(count: number, noun: string): Line[] {
+  return count > 0 ? [[[`  … and ${formatCount(count, `more ${noun}`)}`, "dim"]]] : [];
 }
 
 /** Returns the first rows that fit. If rows are cut, reserves one line for the number of omitted rows. */

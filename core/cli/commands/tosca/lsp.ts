@@ -8,7 +8,7 @@ export async function runLanguageServer(env: Surroundings): Promise<number> {
   const { BrokenStream, serveEditor } = await import("../../../lsp/mod.ts");
   if (env.terminal) {
     env.stderr.write(
-      "Waiting for an editor; press Ctrl-C to end. How to set one up is in the manual\n",
+      "Waiting for an editor to connect; press Ctrl-C to stop. The manual explains how to set up an editor\n",
     );
   }
   const remote = new RemoteFiles(env);
@@ -44,7 +44,7 @@ export async function runLanguageServer(env: Surroundings): Promise<number> {
     return await Promise.race([serving, interrupted.promise]);
   } catch (error) {
     if (!(error instanceof BrokenStream)) throw error;
-    env.stderr.write(`Cannot understand the editor: ${error.message}\n`);
+    env.stderr.write(`Invalid message from the editor: ${error.message}\n`);
     return exitCodes.failed;
   } finally {
     unsubscribe();

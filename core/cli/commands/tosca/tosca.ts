@@ -8,15 +8,16 @@ import {
   parentOf,
 } from "../../../base/mod.ts";
 import type { ArtifactFile, SourceFiles } from "../../../tosca/mod.ts";
-import type { InputFlags } from "../../parser/flags.ts";
-import { isPackage, openPackage } from "../../files/archives.ts";
+import { readLocatedInputs } from "../../client/deploy_request.ts";
 import { withProfiles } from "./registered_profiles.ts";
+import type { Surroundings } from "../../environment.ts";
+import { isPackage, openPackage } from "../../files/archives.ts";
 import { isUrl, RemoteFiles } from "../../files/remote_files.ts";
+import { findTemplate } from "../../files/upload.ts";
+import type { InputFlags } from "../../parser/flags.ts";
+import { formatCount } from "../../render/count.ts";
 import { printData } from "../../render/output.ts";
 import { printProblems } from "../../render/problems.ts";
-import { readLocatedInputs } from "../../client/deploy_request.ts";
-import type { Surroundings } from "../../environment.ts";
-import { findTemplate } from "../../files/upload.ts";
 
 export type CompileFlags = InputFlags & {
   readonly output: "json" | "yaml";
@@ -52,9 +53,9 @@ export async function validateTemplate(
   await printProblems(env, problems);
   if (code === 0 && value) {
     const parts = [
-      counted(value.files, "file"),
-      counted(value.nodes, "node"),
-      counted(value.relationships, "relationship"),
+      formatCount(value.files, "file"),
+      formatCount(value.nodes, "node"),
+      formatCount(value.relationships, "relationship"),
     ];
     const name = entry === standardInput ? "standard input" : entry;
     env.stdout.write(`${name} is valid: ${parts.join(", ")}\n`);
@@ -215,8 +216,4 @@ async function pipedFiles(env: Surroundings) {
       path === standardInput ? piped : await isFile(path) ? await env.files.read(path) : undefined,
     label: (path: string) => path === standardInput ? "standard input" : path,
   };
-}
-
-function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }

@@ -35,12 +35,12 @@ export const toscaRoutes = group({
     lsp: command<{ readonly stdio?: boolean }, []>({
       brief: "Run the language server that editors start",
       details:
-        "The page Editors of the manual tells how to set up Neovim, VS Code, Emacs, Helix and Kate.",
+        "The manual's Editors page explains how to set up Neovim, VS Code, Emacs, Helix and Kate.",
       load: async () => (await import("./lsp.ts")).runLanguageServer,
       parameters: {
         flags: {
           stdio: switchFlag(
-            "Speak over standard input and output: the default, which some editors ask for",
+            "Use standard input and output (the default; some editors pass this option)",
           ),
         },
       },

@@ -1,6 +1,7 @@
-import { lineWidth } from "./style.ts";
-import { widthOf } from "../table/fit_widths.ts";
 import type { Surroundings } from "../../environment.ts";
+import { formatCount } from "../count.ts";
+import { widthOf } from "../table/fit_widths.ts";
+import { lineWidth } from "./style.ts";
 
 // deno-lint-ignore no-control-regex -- colours begin with one
 const colour = /\x1b\[[\d;]*m/g;
@@ -43,7 +44,7 @@ function truncate(lines: readonly string[], columns: number, rows: number): read
   if (heightOf(lines, columns) <= rows) return lines;
   let shown = lines.length - 1;
   while (shown > 1 && heightOf(lines.slice(0, shown), columns) >= rows) shown--;
-  return [...lines.slice(0, shown), `… and ${lines.length - shown} more lines`];
+  return [...lines.slice(0, shown), `… and ${formatCount(lines.length - shown, "more line")}`];
 }
 
 function heightOf(lines: readonly string[], columns: number): number {

@@ -5,9 +5,9 @@ import type { Surroundings } from "../../environment.ts";
 export async function askToConfirm(env: Surroundings, question: string): Promise<boolean> {
   if (env.terminal === undefined) {
     fail("CLI_USAGE", {
-      what: "Cannot ask whether to do it",
+      what: "Cannot ask for confirmation",
       why: "Standard input is not a terminal",
-      fix: "Add --yes to do it, or --dry-run to only see it",
+      fix: "Add --yes to proceed, or --dry-run to only show the plan",
     });
   }
   env.stderr.write(`${question} [y/N] `);
@@ -22,7 +22,7 @@ export async function askHidden(env: Surroundings, question: string): Promise<Ui
   try {
     return await readTypedLine(env) ?? fail("CLI_INTERRUPTED", {
       what: "The command was interrupted before a value was typed",
-      why: "Nothing is changed",
+      why: "Nothing was changed",
     });
   } finally {
     show?.();
