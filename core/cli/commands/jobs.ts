@@ -82,7 +82,8 @@ export async function runJob(
   const path = jobPath(flags, service, job);
   return await withAgent(env, flags, async (client) => {
     const { request, ...asked } = await client.call("runJob", { path });
-    const name = `${service} ${asked.job}`;
+    const serviceName = formatServiceRef({ namespace: path.namespace, service: path.name });
+    const name = `${serviceName} ${asked.job}`;
     const begun = await waitForRun(env, client, path, {
       matches: (run) => run.request === request,
       isDone: () => true,
@@ -91,7 +92,7 @@ export async function runJob(
     if (begun === "interrupted") return 130;
     if (begun === undefined) {
       env.stderr.write(
-        `${asked.job} has not started on host "${asked.host}" yet. It starts as soon as possible; see: khutulun why ${service}\n`,
+        `${asked.job} has not started on host "${asked.host}" yet. It starts as soon as possible; see: khutulun why ${serviceName}\n`,
       );
       if (!flags.wait) return 0;
     } else if (isTextOutput(flags)) {

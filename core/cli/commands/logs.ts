@@ -1,5 +1,5 @@
 import { hasPlaceOf, isLogPlace, type LogLine, LogMemory } from "../../api/mod.ts";
-import { fail } from "../../base/mod.ts";
+import { fail, formatServiceRef } from "../../base/mod.ts";
 import { commandLine } from "../render/command_line.ts";
 import { isCountAsNamespace } from "./inventory.ts";
 import { withReconnect } from "../client/reconnect.ts";
@@ -37,7 +37,9 @@ export async function showLogs(
       what: instance === undefined
         ? "Cannot use --run without the name of a job"
         : "--run and --since cannot be used together",
-      fix: `Usage: khutulun service logs ${name} ${instance ?? "JOB"} --run ${run}`,
+      fix: `Usage: khutulun service logs ${formatServiceRef(ref)} ${
+        instance ?? "JOB"
+      } --run ${run}`,
     });
   }
   const query = { instance, lines: flags.lines, since, follow: flags.follow, ...(run && { run }) };

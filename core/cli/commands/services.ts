@@ -51,7 +51,7 @@ export async function showOutputs(
     fail("CLI_NOT_READY", {
       what: `Output "${output}" of service "${formatServiceRef(ref)}" has no value yet`,
       why: `It waits for ${waitsFor}`,
-      fix: `See its progress: khutulun service show ${name}`,
+      fix: `See its progress: khutulun service show ${formatServiceRef(ref)}`,
     });
   }
   if (!Object.hasOwn(outputs, output)) {

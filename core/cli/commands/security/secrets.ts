@@ -33,8 +33,9 @@ export async function setSecret(
   if (value.length === 0) {
     fail("CLI_USAGE", {
       what: `Cannot store the secret "${name}": its value is empty`,
-      fix:
-        `Pass the value on standard input or with --file: khutulun secret set ${name} --file FILE`,
+      fix: `Pass the value on standard input or with --file: ${
+        secretCommand(env, flags, "set", name, "--file", "FILE")
+      }`,
     });
   }
   const body = { base64: value.toBase64(), ...(host && host.length > 0 && { only: [...host] }) };
@@ -83,7 +84,7 @@ export async function showSecret(
   const all = await withAgent(env, flags, (client) => client.call("secrets", { query }));
   const view = all.find((each) => each.name === name) ?? fail("TRUST_SECRET_UNKNOWN", {
     what: `There is no secret "${path.namespace}/${name}"`,
-    fix: "To list them: khutulun secret list",
+    fix: `To list them: ${secretCommand(env, flags, "list")}`,
   });
   if (flags.output === "json" || flags.output === "yaml") {
     return await printData(env, flags.output, view);
@@ -99,6 +100,13 @@ export async function removeSecret(
   const path = pathOf(flags, name);
   await withAgent(env, flags, (client) => client.call("removeSecret", { path }));
   env.stdout.write(`Removed secret "${path.namespace}/${name}"\n`);
+}
+
+/** Formats a `secret` command for a hint, with the namespace of the current command. */
+function secretCommand(env: Surroundings, flags: SecretFlags, ...words: readonly string[]): string {
+  const { namespace = defaultNamespace } = flags;
+  const option = namespace === defaultNamespace ? [] : ["--namespace", namespace];
+  return commandLine(env, flags, "secret", ...words, ...option);
 }
 
 function pathOf({ namespace = defaultNamespace }: SecretFlags, name: string) {

@@ -1,4 +1,4 @@
-import { hasErrors } from "../../../base/mod.ts";
+import { formatServiceRef, hasErrors } from "../../../base/mod.ts";
 import { exitCodeOf, type PlanView } from "../../../api/mod.ts";
 import type { InputFlags, OutputFlags } from "../../parser/flags.ts";
 import { painter } from "../../render/terminal/style.ts";
@@ -27,7 +27,9 @@ export async function planService(
     const text = `${JSON.stringify(plan.saved, null, 2)}\n`;
     await awaitWrite(flags.save, env.files.write(flags.save, text));
     env.stderr.write(
-      `Saved the plan. To deploy it: khutulun service deploy ${name} --plan ${flags.save}\n`,
+      `Saved the plan. To deploy it: khutulun service deploy ${
+        formatServiceRef(request.ref)
+      } --plan ${flags.save}\n`,
     );
   }
   return code;
