@@ -141,6 +141,30 @@ Deno.test("event list --watch prints the events that it missed while the agent w
   assert.deepEqual([code, stdout], [0, "b-1\nb-2\nc-1\n"]);
 });
 
+Deno.test("event list --watch --since first prints the past events since that time", async () => {
+  const [event] = await fakeAgent().events({});
+  const events = [0, 1, 2, 3].map((hour) => ({
+    ...event,
+    id: `b-${hour}`,
+    at: `2026-01-02T0${hour}:00:00.000Z`,
+  }));
+  const watched = async (options: string) => {
+    const agent = fakeAgent({
+      events: () => Promise.resolve(events.slice(0, 3)),
+      async *watchEvents(_filter, signal) {
+        yield events[3];
+        await new Promise((resolve) => signal.addEventListener("abort", resolve, { once: true }));
+      },
+    });
+    const args = `event list --watch -o name ${options}`.trim().split(" ");
+    const world = { connection: serveInMemory(agent), ...interruptOnOutput(/b-3/) };
+    return (await runInMemory(args, world)).stdout;
+  };
+  assert.equal(await watched("--since 2026-01-02T01:00Z"), "b-1\nb-2\nb-3\n");
+  assert.equal(await watched("--since 2026-01-02T01:00Z --limit 1"), "b-2\nb-3\n");
+  assert.equal(await watched(""), "b-3\n");
+});
+
 Deno.test("event list supports --summary and --since", async () => {
   const [event] = await fakeAgent().events({});
   const events = ["01:00", "03:00"].map((time) => ({ ...event, at: `2026-01-02T${time}:00.000Z` }));

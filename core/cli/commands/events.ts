@@ -37,7 +37,7 @@ export async function listEvents(env: Surroundings, flags: Flags, service?: stri
     const range = { limit: limit ?? most, ...(since !== undefined && { after: since }) };
     return await listEventSummaries(env, flags, service, range);
   }
-  if (flags.watch) return await watchEvents(env, flags, scope);
+  if (flags.watch) return await watchEvents(env, flags, scope, since);
   const query = { ...scope, limit: limit ?? (since === undefined ? limitDefault : limitMax) };
   const found = await withAgent(env, flags, (client) => client.call("events", { query }));
   const rows = found.filter(({ at }) => since === undefined || at >= since);
@@ -50,11 +50,12 @@ export async function listEvents(env: Surroundings, flags: Flags, service?: stri
   }
 }
 
-/** Streams events. After a reconnect, first prints the events that were missed. */
+/** Prints the past events that `--since` and `--limit` select, then streams. After a reconnect, catches up first. */
 async function watchEvents(
   env: Surroundings,
   flags: Flags,
   scope: ReturnType<typeof listScope>,
+  since: string | undefined,
 ): Promise<void> {
   const cursor = new EventCursor();
   const print = async (event: Event) => {
@@ -69,18 +70,29 @@ async function watchEvents(
         const first = stream.next();
         first.catch(() => {}); // the loop below rethrows the error
         const { after } = cursor;
-        const query = { ...scope, limit: missedMax, after };
+        const query = { ...scope, limit: since === undefined ? missedMax : limitMax, after };
         const past = await client.call("events", { query }).catch(ignoreUnknownService);
         answered();
-        const shown = after === undefined ? flags.limit ?? 0 : past.length;
+        const shown = after === undefined ? selectBacklog(past, since, flags.limit) : past;
         // The newest past event may also be the first event of the stream.
         for (const event of past) cursor.advance(event);
-        for (const event of past.slice(Math.max(0, past.length - shown))) await print(event);
+        for (const event of shown) await print(event);
         for (let next = await first; !next.done; next = await stream.next()) {
           await print(next.value);
         }
       }),
   );
+}
+
+/** Returns the past events to print before the stream. Without `--since` and `--limit`, there are none. */
+function selectBacklog(
+  past: readonly Event[],
+  since: string | undefined,
+  limit: number | undefined,
+): readonly Event[] {
+  const recent = past.filter(({ at }) => since === undefined || at >= since);
+  const count = limit ?? (since === undefined ? 0 : recent.length);
+  return recent.slice(Math.max(0, recent.length - count));
 }
 
 /** Treats an unknown service as having no events, so that users can watch a service before it is deployed. */

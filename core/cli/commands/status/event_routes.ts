@@ -33,7 +33,8 @@ const eventList = command<
         parse: parseCount,
         optional: true,
         placeholder: "COUNT",
-        brief: "Show this many of the newest events (default: 50; with --watch: 0)",
+        brief:
+          "Show this many of the newest events (default: 50; with --watch: 0; with --since: all)",
       },
       since: textFlag("TIME", `Show only events since this time, as ${sinceForms}`),
       summary: switchFlag("Summarize events, with one line for events that share a cause"),
