@@ -133,7 +133,7 @@ export function formatFacts(facts: JsonObject): string {
 }
 
 /** Strips the profile prefix from a type name. */
-export function shortType(type: string): string {
+function shortType(type: string): string {
   return type.split("::").at(-1)!;
 }
 

@@ -241,7 +241,7 @@ function isRelative(text: string): boolean {
 }
 
 /** Builds an upload from local files. The package's root defaults to their deepest common folder. */
-export async function packFolder(
+async function packFolder(
   env: Surroundings,
   found: ReadonlyMap<string, Content>,
   entry: string | undefined,

@@ -105,14 +105,14 @@ export function group<const Routes extends Record<string, RoutingTarget>>(parts:
 type RoutingTarget = Command<CliContext> | RouteMap<CliContext>;
 
 async function runAction(
-  it: Surroundings,
+  env: Surroundings,
   action: () => Promise<number | void>,
 ): Promise<number> {
   try {
     return await action() ?? 0;
   } catch (error) {
     const problems = toProblems(error, "run the command");
-    await printProblems(it, problems);
+    await printProblems(env, problems);
     return exitCodeOf(problems);
   }
 }

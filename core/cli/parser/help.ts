@@ -44,7 +44,7 @@ export function groupHelp(
 }
 
 /** Placeholder for arguments that only the usage line describes. The ARGUMENTS section omits them. */
-export const wordPlaceholder = "WORD";
+const wordPlaceholder = "WORD";
 
 type Row = readonly [string, string];
 const helpRow: Row = ["-h, --help", "Print this help"];

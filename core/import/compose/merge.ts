@@ -17,7 +17,7 @@ const replacedKeys = new Set(["command", "entrypoint", "test"]);
 /** The YAML tags `!reset` and `!override`, with which a later compose file turns off merging. */
 type MergeTag = "reset" | "override" | undefined;
 
-export function mergeTag(node: YamlNode): MergeTag {
+function mergeTag(node: YamlNode): MergeTag {
   const before = node.source.text.slice(Math.max(0, node.start - 40), node.start);
   const after = node.source.text.slice(node.start, node.start + 12);
   const found = /!(reset|override)\s*$/.exec(before) ?? /^!(reset|override)\b/.exec(after);

@@ -143,7 +143,7 @@ export function cpuProperty(property: string): KeyImport {
   return quantity(property, float);
 }
 
-export function durationProperty(property: string): KeyImport {
+function durationProperty(property: string): KeyImport {
   return quantity(property, toDuration);
 }
 

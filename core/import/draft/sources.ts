@@ -55,7 +55,7 @@ export function projectName(text: string): string {
 }
 
 /** Whether bytes look like text, which has no zero byte. */
-export function isTextFile(bytes: Uint8Array): boolean {
+function isTextFile(bytes: Uint8Array): boolean {
   return !bytes.includes(0);
 }
 

@@ -155,7 +155,7 @@ export function list(items: readonly YamlNode[], at: YamlNode): YamlNode {
   return new YamlList(items, at.source, at.start, at.end);
 }
 
-export function isYes(value: string): boolean {
+function isYes(value: string): boolean {
   return /^(1|yes|true|on)$/i.test(value);
 }
 

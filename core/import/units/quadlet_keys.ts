@@ -82,7 +82,7 @@ export const quadletKeys: KeyImports = {
   },
 };
 
-export function spanText(value: YamlNode): string {
+function spanText(value: YamlNode): string {
   const text = toComposeDuration(textOf(value) ?? "");
   return /^\d+$/.test(text) ? `${text}s` : text;
 }

@@ -21,8 +21,8 @@ export const seedCommand = command<SeedFlags, []>({
   brief: "Run the agent of this host, and create a cluster if the host has none",
   load: async () => {
     const { seedAndInstall, seedInForeground } = await import("./install.ts");
-    return async (it, { install, ...options }) =>
-      install ? await seedAndInstall(it, options) : await seedInForeground(it, options);
+    return async (env, { install, ...options }) =>
+      install ? await seedAndInstall(env, options) : await seedInForeground(env, options);
   },
   parameters: {
     flags: {
@@ -46,8 +46,8 @@ export const installCommand = command<InstalledFlags & { readonly names?: boolea
   brief: "Upgrade the installed agent to this executable; services keep running",
   load: async () => {
     const { installNames, upgradeAgent } = await import("./install.ts");
-    return async (it, { names, ...flags }) =>
-      names === undefined ? await upgradeAgent(it, flags) : await installNames(it, flags, names);
+    return async (env, { names, ...flags }) =>
+      names === undefined ? await upgradeAgent(env, flags) : await installNames(env, flags, names);
   },
   parameters: {
     flags: {
@@ -71,7 +71,7 @@ export const uninstallCommand = command<InstalledFlags, []>({
 
 export const demoCommand = command<{ readonly keep?: boolean }, []>({
   brief: "Run a demo with a cluster of one host in a temporary directory",
-  load: () => Promise.resolve((it, { keep = false }) => it.demo({ keep })),
+  load: () => Promise.resolve((env, { keep = false }) => env.demo({ keep })),
   parameters: {
     flags: {
       keep: switchFlag("Keep the cluster running, and show what to try next"),
