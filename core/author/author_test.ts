@@ -8,7 +8,7 @@ import { Bench, loadPlugin, readCases, recordInto, type Workbench } from "./mod.
 const root = new URL("../..", import.meta.url).pathname;
 const example = `${root}plugin-pdk/assemblyscript/example`;
 
-/** By its source: most tests want the same one. */
+/** Caches compiled plugins by source text, because most tests use the same source. */
 const compiled = new Map<string, Promise<Uint8Array>>();
 
 function compile(source: string): Promise<Uint8Array> {
@@ -17,7 +17,10 @@ function compile(source: string): Promise<Uint8Array> {
   return code;
 }
 
-/** Returns the kit's example with another text in its source, and a machine to record. */
+/**
+ * Runs `check` with the kit's example plugin, optionally after a text replacement in its source, and with a fake
+ * machine.
+ */
 async function withPlugin(
   changed: readonly [string, string] | undefined,
   check: (bench: Bench, workbench: Workbench) => Promise<void>,
@@ -62,14 +65,14 @@ calls:
   steps: ["chmod 750 -- {data}/{name}"]
 `;
 
-Deno.test("docs/plugins.md shows the example as it is", async () => {
+Deno.test("docs/plugins.md contains the current JavaScript example plugin", async () => {
   const page = await Deno.readTextFile(`${root}docs/plugins.md`);
   assert.ok(
     page.includes(await Deno.readTextFile(`${root}plugin-pdk/javascript/example/plugin.js`)),
   );
 });
 
-Deno.test("a wrong step is shown beside the wanted one", async () => {
+Deno.test("a wrong step is reported together with the expected step", async () => {
   await withPlugin(
     ['["chmod", mode, "--", path]', '["chmod", "755", "--", path]'],
     async (bench) => {
@@ -85,7 +88,7 @@ Deno.test("a wrong step is shown beside the wanted one", async () => {
   );
 });
 
-Deno.test("a plugin that needs properties for a removal is told so", async () => {
+Deno.test("a plugin that needs properties to remove an item fails the conformance check", async () => {
   const removal = 'if (seen.mode != "") plan.exec(`remove';
   const needy = `item.properties.at("mode").asText();\n    ${removal}`;
   await withPlugin([removal, needy], async (bench) => {
@@ -96,7 +99,7 @@ Deno.test("a plugin that needs properties for a removal is told so", async () =>
   });
 });
 
-Deno.test("a command that the host does not tell of fails the case, with what to add", async () => {
+Deno.test("a command that is missing from the recorded host fails the case, and the fix shows the entry to add", async () => {
   await withPlugin(undefined, async (bench) => {
     const text = wanted.replace("stat -c", "stat -f");
     const [result, ...others] = await bench.play(readCases(text, "x.test.yaml"));
@@ -106,7 +109,7 @@ Deno.test("a command that the host does not tell of fails the case, with what to
   });
 });
 
-Deno.test("recordInto() writes what a machine says into cases without a host, and leaves the rest", async () => {
+Deno.test("recordInto() adds the machine's responses to cases without a host and preserves the rest of the file", async () => {
   await withPlugin(undefined, async (bench, workbench) => {
     const text = `# of mine
 calls:
@@ -142,7 +145,7 @@ calls:
   });
 });
 
-Deno.test("a mistake in a file of cases is named by its place", () => {
+Deno.test("an invalid case file is rejected with its file name", () => {
   assert.throws(
     () => readCases("calls: [{ verb: make }]", "x.test.yaml"),
     /PLUGIN_CASE.*x\.test\.yaml/,

@@ -9,20 +9,20 @@ import { KnownPlugins } from "./known_plugins.ts";
 import { RecordedHost } from "./recorded_host.ts";
 import type { Workbench } from "./workbench.ts";
 
-/** How one case went: it passed where nothing differs and there is no problem. */
+/** The result of one test case. The case passed if there are no differences and no problem. */
 export interface CaseResult {
   readonly name: string;
   readonly differences: readonly Difference[];
   readonly problem?: Problem;
 }
 
-/** Where a plugin looks: at a host as it was recorded, or at a real one that is being recorded. */
+/** The host that a plugin observes: a recording, or the real machine while it is being recorded. */
 export type SeenHost = Pick<RecordedHost, "files" | "processes" | "services" | "instances">;
 
-/** Lines of a plugin are for its author, who sees them where a case fails. */
+/** Discards the plugin's log lines. */
 const silent = { log: () => {} };
 
-/** Plays cases on one plugin. */
+/** Runs test cases against one plugin. */
 export class Bench {
   readonly #plugin: LoadedPlugin;
   readonly #workbench: Workbench;
@@ -32,17 +32,17 @@ export class Bench {
     this.#workbench = workbench;
   }
 
-  /** Plays every case of a file, then what every plugin has to do on the hosts of these cases. */
+  /** Runs every case of a file, then runs the conformance checks on the hosts of those cases. */
   async play(file: CaseFile): Promise<CaseResult[]> {
     const results: CaseResult[] = [];
     for (const each of file.calls) results.push(await this.#playCase(fillCase(each), file));
-    // Where a call has ended with a problem, each habit would tell of that again.
+    // Skip cases that failed with a problem, because each conformance check would report the same problem.
     const answered = file.calls.filter((_each, at) => results[at].problem === undefined);
     for (const habit of habitsOf(answered)) results.push(await this.#playHabit(habit, file));
     return results;
   }
 
-  /** Calls the plugin as a case says, on any host. */
+  /** Sends the case's request to the plugin, which observes the given host. */
   async call(
     each: Case,
     contract: CaseFile["contract"],
@@ -100,7 +100,7 @@ export class Bench {
   }
 }
 
-/** Returns the case with directories and names where it has words for them. */
+/** Returns the case with placeholders such as `{data}` and `{name}` expanded. */
 export function fillCase(each: Case): Case {
   return fillTexts(each, nameOf(each.items[0]));
 }
@@ -126,7 +126,7 @@ function requestOf({ verb, items, round, facts, options }: Case): PluginRequest 
   };
 }
 
-/** Returns an item of which nothing is known but what the case says. */
+/** Completes a case's partial item with default values. */
 function itemOf(given: GivenItem): Item {
   return {
     kind: "instance",

@@ -2,13 +2,13 @@ import { fail, shellLine } from "../base/mod.ts";
 import { type Language, languageOf } from "./projects.ts";
 import { loadPlugin, type ToolCommand, type Workbench } from "./workbench.ts";
 
-/** How a language is compiled. */
+/** The compiler invocation for a language. */
 interface Compiler {
   readonly argv: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
-  /** The folder in which it leaves the module, as `NAME.wasm`. */
+  /** The folder to which the compiler writes `NAME.wasm`. */
   readonly output: string;
-  /** How to get it. */
+  /** Installation instructions, shown if the compiler is missing. */
   readonly get: string;
 }
 
@@ -41,8 +41,8 @@ const compilers: Readonly<Record<Exclude<Language, "javascript">, Compiler>> = {
 };
 
 /**
- * Compiles the plugin in a folder, an absolute path, and leaves the two files of it in `dist/`. `say` is told the command before
- * it is run. A module that no agent would load is refused here.
+ * Compiles the plugin in `folder` (an absolute path), and writes `plugin.yaml` and `plugin.wasm` to `dist/`.
+ * `printCommand` receives the compiler command before it runs. Rejects a module that an agent would not load.
  */
 export async function buildPlugin(
   folder: string,
@@ -72,7 +72,7 @@ export async function buildPlugin(
   return { name: manifest.name, bytes: bytes.length };
 }
 
-/** JavaScript is not compiled: it is put into the engine of the kit. */
+/** Builds a JavaScript plugin by embedding its source in the kit's engine. No compiler is needed. */
 async function fillEngine(folder: string, { files, fillEngine }: Workbench): Promise<Uint8Array> {
   const [kit, plugin] = await Promise.all(
     ["pdk/kit.js", "plugin.js"].map((name) => files.readText(`${folder}/${name}`)),
@@ -94,7 +94,7 @@ async function compile(
   return await files.readBytes(`${output}/${module}`);
 }
 
-/** Returns the command as its author can type it. */
+/** Formats the compiler invocation as a shell command. */
 function lineOf({ argv, env = {} }: Compiler): string {
   const set = Object.entries(env).map(([name, value]) => `${name}=${value} `);
   return set.join("") + shellLine(argv);

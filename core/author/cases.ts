@@ -16,35 +16,37 @@ import {
 } from "../plugin/mod.ts";
 import { parseData } from "../yaml/mod.ts";
 
-/** What a plugin may find on a host, by what it asks: see `RecordedHost`. */
+/** Recorded host responses, keyed by command, path or URL. See `RecordedHost`. */
 export type HostRecord = Readonly<Record<string, Json>>;
 
-/** One call of a plugin, what it finds, and what it has to answer. What is absent is not compared. */
+/**
+ * A test case: one plugin call, the host's responses, and the expected answer. Omitted expectations are not compared.
+ */
 export interface Case {
   readonly name: string;
   readonly verb: Verb;
   readonly items: readonly GivenItem[];
   readonly options?: JsonObject;
   readonly round: number;
-  /** Absent: nothing was recorded yet. */
+  /** `undefined` if the host has not been recorded yet. */
   readonly host?: HostRecord;
-  /** What is known of the host itself: `distribution`, `architecture`, …. */
+  /** Host facts such as `distribution` and `architecture`. */
   readonly facts: JsonObject;
   readonly peers: readonly PeerHost[];
-  /** Parts of the answers, by item. */
+  /** The expected fields of each item's answer, by item id. */
   readonly answers: Readonly<Record<string, Partial<ItemResponse>>>;
-  /** Each as `service plan` prints it, or parts of the step. */
+  /** The expected steps, each as the text that `service plan` prints or as a subset of the step's fields. */
   readonly steps?: readonly (string | JsonObject)[];
-  /** The code of the problem, or a part of its reason. */
+  /** The expected failure: a problem code, or a substring of the problem's reason. */
   readonly refused?: string;
 }
 
-/** An item as far as the case says; the rest is what an item without it has. */
+/** A partial item from a test case. Omitted fields get default values. */
 export type GivenItem = Pick<Item, "id"> & Partial<Item>;
 
 export interface CaseFile {
   readonly path: string;
-  /** The version of the contract that the plugin is asked by; that of its manifest where absent. */
+  /** The contract version for the calls. Defaults to the version in the plugin's manifest. */
   readonly contract?: ContractVersion;
   readonly calls: readonly Case[];
 }
@@ -59,7 +61,7 @@ const callKeys = [
 ];
 const roundMax = 1_000;
 
-/** Returns the cases of a `*.test.yaml`; a text that is none is thrown as a problem. */
+/** Parses the test cases of a `*.test.yaml` file. Throws a problem if the file is invalid. */
 export function readCases(text: string, path: string): CaseFile {
   const value = parseData(text, path);
   try {

@@ -3,9 +3,9 @@ import type { PluginAnswer } from "../agent/mod.ts";
 import { type Json, type JsonObject, sameJson } from "../base/mod.ts";
 import type { Case } from "./cases.ts";
 
-/** What a plugin answered that the case wants otherwise. */
+/** A mismatch between the expected and the actual answer of a plugin. */
 export interface Difference {
-  /** `steps`, `answers.web-0.phase`. */
+  /** The path of the mismatch, such as `steps` or `answers.web-0.phase`. */
   readonly of: string;
   readonly wanted: Json;
   readonly found: Json;
@@ -16,7 +16,7 @@ export function stepTexts({ steps }: PluginAnswer): string[] {
   return steps.map((step) => effectTexts(step.do).join("\n"));
 }
 
-/** Compares what a case says of the answer; what it does not name may be anything. */
+/** Compares the answer with the case's expectations. Fields that the case omits are ignored. */
 export function differences(each: Case, answer: PluginAnswer): Difference[] {
   if (each.refused !== undefined) {
     return [{ of: "refused", wanted: each.refused, found: "It answered" }];
@@ -44,7 +44,7 @@ function stepDifferences(wanted: NonNullable<Case["steps"]>, answer: PluginAnswe
   return found;
 }
 
-/** A map is compared by the keys that are wanted, anything else as a whole. */
+/** Compares maps by the expected keys only, and other values by deep equality. */
 function compare(wanted: Json, found: Json, of: string, into: Difference[]): void {
   if (isMap(wanted) && isMap(found)) {
     for (const [key, each] of Object.entries(wanted)) {

@@ -5,15 +5,15 @@ import { type Difference, stepTexts } from "./differences.ts";
 
 type Call = (each: Case) => Promise<PluginAnswer>;
 
-/** What every plugin has to do, whatever it is for; it is tried on the hosts of the cases. */
+/** A rule that every plugin must follow. The rule is checked on the recorded hosts of the test cases. */
 export interface Habit {
   readonly name: string;
   readonly cases: readonly Case[];
-  /** Returns what is wrong; what the call throws is wrong too. */
+  /** Returns the violations. An exception from the plugin call also fails the check. */
   readonly check: (each: Case, call: Call) => Promise<readonly Difference[]>;
 }
 
-/** Returns the habits that these cases can show. */
+/** Returns the conformance checks that apply to these test cases. */
 export function habitsOf(cases: readonly Case[]): Habit[] {
   const of = (verb: Case["verb"]) =>
     cases.filter((each) => each.verb === verb && each.refused === undefined && each.host);
@@ -44,13 +44,13 @@ async function sameWithMore(each: Case, call: Call): Promise<Difference[]> {
   );
 }
 
-/** Steps are refused where it may only observe, so that the call alone shows it. */
+/** The invoker rejects steps during `observe`, so a successful call proves that the plugin added none. */
 async function observes(each: Case, call: Call): Promise<Difference[]> {
   await call({ ...each, verb: "observe" });
   return [];
 }
 
-/** An item whose plugin neither changes anything nor says `absent` keeps its service for ever. */
+/** A plugin must add removal steps or report `absent`. Otherwise the item's service could never be deleted. */
 async function removes(each: Case, call: Call): Promise<Difference[]> {
   const items = each.items.map((item) => ({ ...item, want: "absent" as const, properties: {} }));
   const { response, steps } = await call({ ...each, verb: "remove", items });

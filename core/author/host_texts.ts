@@ -1,7 +1,7 @@
 import type { Json, JsonObject } from "../base/mod.ts";
 import type { HostPaths } from "../plugin/mod.ts";
 
-/** The directories of the host that cases are played on. */
+/** The directories of the simulated host on which test cases run. */
 export const paths: HostPaths = {
   units: "/etc/systemd/system",
   unitsLinked: false,
@@ -11,25 +11,25 @@ export const paths: HostPaths = {
   logs: "/var/log/khutulun",
 };
 
-/** Where its items keep files on the share. */
+/** The directory on shared storage in which items keep files. */
 export const keptPath = "/srv/khutulun/kept";
 
-/** What stands for a directory, or for the name of the first item, in cases: `{data}/{name}`. */
+/** Returns the placeholders of test cases with their values: the host's directories and the first item's name. */
 function placesOf(name: string): (readonly [string, string])[] {
   const { units, quadlets = "", data, runtime, logs } = paths;
   const places = { units, quadlets, data, runtime, logs, kept: keptPath, name };
   return Object.entries(places).map(([word, text]) => [`{${word}}`, text] as const);
 }
 
-/** Puts directories and the name of the first item where cases have their words. */
+/** Replaces placeholders such as `{data}` and `{name}` with their values. */
 export function fillTexts<T>(value: T, name: string): T {
   return mapTexts(value as Json, replacing(placesOf(name))) as T;
 }
 
-/** Puts words where directories and the name of the first item are, so that a record says the same for others. */
+/** Replaces directories and the first item's name with placeholders, so that a recording works on other machines. */
 export function wordTexts<T>(value: T, name: string): T {
   const found = placesOf(name).map(([word, text]) => [text, word] as const);
-  // An item's name is within paths: the longest first.
+  // Replace the longest value first, because one value can contain another.
   return mapTexts(value as Json, replacing(found.sort(([a], [b]) => b.length - a.length))) as T;
 }
 

@@ -5,14 +5,15 @@ import type { PluginRuntime } from "../ports/mod.ts";
 import type { HostRecord } from "./cases.ts";
 import { type FileTree, loadPlugin } from "./workbench.ts";
 
-/** Stands in the place of a digest where a plugin has no code, but answers that are recorded. */
+/** The placeholder digest of a stub plugin, which has recorded answers instead of code. */
 const recordedDigest = "recorded";
 
-/** How the answer of another plugin is called in a record. */
+/** Returns the key under which a recording stores another plugin's answer. */
 const answerKey = (plugin: string, verb: string) => `plugin ${plugin} ${verb}`;
 
 /**
- * The plugins that one under test may call: those whose answers the case has, and else the included ones, which look at the same host.
+ * Resolves the plugins that the plugin under test calls. A plugin with recorded answers is stubbed. Otherwise the
+ * built-in plugin runs against the same host.
  */
 export class KnownPlugins implements PluginSource {
   readonly #tested: LoadedPlugin;
@@ -41,7 +42,7 @@ export class KnownPlugins implements PluginSource {
     });
   }
 
-  /** Returns a runtime that answers from the record where it has the answer. */
+  /** Wraps the runtime so that calls to stub plugins return the recorded answers. */
   runtime(real: PluginRuntime): PluginRuntime {
     return {
       call: (module, input, host, limits) => {

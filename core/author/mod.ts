@@ -1,10 +1,10 @@
 /**
- * What the author of a plugin needs before any agent sees it: recorded hosts that it is played on, and new projects.
+ * Tools for plugin authors: creating a project, building it, and testing the plugin without an agent.
  *
- * A case says what a plugin may find on a host, and what it has to answer. It is called as an agent calls it, within its
- * manifest; nothing is ever changed.
+ * A test `Case` holds a request, the host's recorded responses and the expected answer. `CaseRunner` calls the plugin
+ * as an agent would, with the manifest's permissions, but never executes the steps.
  *
- *     const results = await new Bench(plugin, workbench).play(readCases(text, "folder.test.yaml"));
+ *     const results = await new CaseRunner(plugin, environment).run(readCases(text, "folder.test.yaml"));
  */
 export { Bench, type CaseResult } from "./bench.ts";
 export { type Case, type CaseFile, readCases } from "./cases.ts";

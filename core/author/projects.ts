@@ -2,7 +2,7 @@ import { fail } from "../base/mod.ts";
 import { isPluginName } from "../plugin/mod.ts";
 import type { FileTree } from "./workbench.ts";
 
-/** How a language is known by the files of a project, and where the kit is among them. */
+/** For each language, the file that identifies a project and the folder that holds the kit. */
 const languages = {
   assemblyscript: { mark: "plugin.ts", kit: "pdk/" },
   go: { mark: "go.mod", kit: "pdk/" },
@@ -12,10 +12,10 @@ const languages = {
 
 export type Language = keyof typeof languages;
 
-/** What the example is called in its files. */
+/** Matches the example plugin's name in the project's files. */
 const exampleName = /\bfolder\b/g;
 
-/** Returns the language of a project by the names in its folder. */
+/** Detects a project's language from the file names in its folder. */
 export function languageOf(names: readonly string[], folder: string): Language {
   const found = Object.entries(languages).find(([, { mark }]) => names.includes(mark));
   if (found !== undefined) return found[0] as Language;
@@ -27,7 +27,7 @@ export function languageOf(names: readonly string[], folder: string): Language {
   });
 }
 
-/** Returns the files of a new plugin: the example under another name, and the kit. */
+/** Returns the files of a new plugin project: the renamed example and the kit. */
 export function newProject(files: FileTree, name: string): FileTree {
   if (!isPluginName(name)) {
     fail("CLI_USAGE", {
@@ -44,7 +44,7 @@ export function newProject(files: FileTree, name: string): FileTree {
   }));
 }
 
-/** Returns the kit alone: what takes the place of an older one. */
+/** Returns only the kit's files, for upgrading the kit in an existing project. */
 export function kitFiles(files: FileTree, language: Language): FileTree {
   return new Map([...files].filter(([path]) => path.startsWith(languages[language].kit)));
 }

@@ -6,7 +6,7 @@ import { wordTexts } from "./host_texts.ts";
 import { WatchedHost } from "./watched_host.ts";
 import type { Workbench } from "./workbench.ts";
 
-/** A text that takes the place of another one between two offsets. */
+/** A text edit that replaces the range between two offsets. */
 interface Change {
   readonly start: number;
   readonly end: number;
@@ -14,8 +14,8 @@ interface Change {
 }
 
 /**
- * Plays the cases that have no `host` on this machine, and returns the text of their file with what was found, and how many
- * there were. All else in it stays as its author wrote it.
+ * Runs the cases that have no `host` on this machine and records the machine's responses. Returns the updated file text
+ * and the number of recorded cases. The rest of the file is preserved.
  */
 export async function recordInto(
   text: string,
@@ -39,7 +39,7 @@ export async function recordInto(
   return { text: changed, recorded: changes.length };
 }
 
-/** Puts `host` after the verb of a call, in the way in which the call is written. */
+/** Returns the edit that inserts `host` after the call's verb, in the call's YAML style (flow or block). */
 function hostAfterVerb(text: string, call: YamlMap, record: Record<string, Json>): Change {
   const { key, value } = call.entry("verb")!;
   const old = call.entry("host");

@@ -5,25 +5,26 @@ import type { Command, CommandResult, FileInfo } from "../ports/mod.ts";
 import type { HostRecord } from "./cases.ts";
 import { keptPath } from "./host_texts.ts";
 
-/** The key of the instances that a plugin may look up. */
+/** The key under which a recording lists the instances that `lookup` returns. */
 export const instancesKey = "instances";
 
-/** How a request over HTTP is called in a record. */
+/** Returns the key under which a recording stores an HTTP response. */
 export function requestKey(input: { readonly method: string; readonly url: string }): string {
   return `${input.method} ${input.url}`;
 }
 
 /**
- * A host as a case tells of it. Keys are what a plugin asks about:
+ * A fake host that replays a test case's recording. Each key is a command, a path or a request:
  *
- *     "stat -c %a -- /srv": { exit: 0, stdout: "755\n", stderr: "" }
- *     /etc/hostname: { text: "alpha\n", mode: "0644" }
+ *     "stat -c %a -- /srv": { exit: 0, stdout: "755", stderr: "" }
+ *     /etc/hostname: { text: "alpha", mode: "0644" }
  *     /etc/cron.d: { entries: [backup] }
  *     "GET https://example.org/version": { status: 200, body: "7" }
  *     instances: [{ service: shop, id: web-0, … }]
  *
- * A command is written as for a shell, or its words with blanks between them. A file that it does not name is not there. A command that it does not name ends the call, as nobody knows what the host would
- * say; a `lenient` host has no such command.
+ * A command is written with shell quoting, or as its words joined by spaces. An unlisted file does not exist. An
+ * unlisted command fails the call, because its output is unknown. With `isLenient`, such a command is reported as not
+ * found instead.
  */
 export class RecordedHost {
   readonly #record: HostRecord;
@@ -85,7 +86,7 @@ export class RecordedHost {
     return this.#file(path)?.text as string | undefined ?? "";
   }
 
-  /** A directory above something that is there is there too. */
+  /** Returns the metadata of a recorded path. The parent directories of a recorded path exist implicitly. */
   #info(path: string): FileInfo | undefined {
     const file = this.#file(path);
     const isAbove = Object.keys(this.#record).some((each) => each.startsWith(`${path}/`));

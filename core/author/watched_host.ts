@@ -5,12 +5,12 @@ import { keptPath } from "./host_texts.ts";
 import type { Workbench } from "./workbench.ts";
 
 /**
- * This machine, and a record of all that was asked about it. Commands run as whoever asks; those that change something are steps,
- * which are not carried out.
+ * Passes a plugin's observations through to this machine and records the results. Observing commands run as the current
+ * user. Changing commands become steps, which are not executed.
  */
 export class WatchedHost implements SeenHost {
   readonly #machine: Pick<Workbench, "files" | "processes">;
-  /** What was found, as a case has it. */
+  /** The recorded responses, in the format of a case's `host`. */
   readonly record: Record<string, Json> = {};
   readonly instances = [];
   readonly services: HostServices = { kept: () => keptPath };

@@ -5,39 +5,39 @@ import type { Files, PluginRuntime, Processes } from "../ports/mod.ts";
 import { sha256 } from "../store/mod.ts";
 import { parseData } from "../yaml/mod.ts";
 
-/** Path inside a folder → bytes. */
+/** File contents by relative path. */
 export type FileTree = ReadonlyMap<string, Uint8Array>;
 
-/** A command of an author's own tools. */
+/** A command that runs one of the plugin author's tools, such as a compiler. */
 export interface ToolCommand {
   readonly argv: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
-  /** An absolute path. */
+  /** The working directory, as an absolute path. */
   readonly folder: string;
 }
 
-/** What a bench needs of the machine. */
+/** The machine resources that building and testing a plugin need. */
 export interface Workbench {
   readonly runtime: PluginRuntime;
-  /** Calls plugins as an agent does. */
+  /** The class with which the agent calls plugins. */
   readonly Invoker: typeof PluginInvoker;
-  /** Looked at only while a host is recorded. */
+  /** The real file system. Test cases use it only while a host is being recorded. */
   readonly files: Files;
   readonly processes: Processes;
-  /** The included plugins by name: `plugin.yaml` and `plugin.wasm`. */
+  /** The files of the built-in plugins (`plugin.yaml` and `plugin.wasm`), by plugin name. */
   readonly included: ReadonlyMap<string, FileTree>;
-  /** Returns what a new plugin begins with, by language. */
+  /** Returns the starter files of a new plugin project, by language. */
   kits(): Promise<ReadonlyMap<string, FileTree>>;
-  /** Returns the engine for JavaScript with these programs in it. */
+  /** Returns the JavaScript engine module with these scripts embedded. */
   fillEngine(engine: Uint8Array, texts: readonly string[]): Uint8Array;
   /**
-   * Runs a compiler at the author's terminal, with their environment, and returns its exit code; nothing where there is no such
-   * program.
+   * Runs a compiler with the author's terminal and environment. Returns the exit code, or `undefined` if the program is
+   * not installed.
    */
   runTool(command: ToolCommand): Promise<number | undefined>;
 }
 
-/** Returns a plugin that can be called, of the two files that it consists of. `folder` is for messages. */
+/** Loads a plugin from its `plugin.yaml` and `plugin.wasm`. `folder` appears only in error messages. */
 export function loadPlugin(files: FileTree, folder: string): LoadedPlugin {
   const path = `${folder}/plugin.yaml`;
   const what = `Cannot load the plugin in "${folder}"`;

@@ -1,8 +1,6 @@
-/**
- * Reads values of JSON strictly: what is not of the wanted form throws a `ShapeError` with its path.
- */
+/** Strict readers for JSON values. A value of the wrong shape throws a `ShapeError` with the value's path. */
 
-/** A value is not of the form that was wanted: `items[0].phase: must be a text, found a number`. */
+/** A validation error with the path of the invalid value, such as `items[0].phase`. */
 export class ShapeError extends Error {
   override readonly name = "ShapeError";
 
@@ -13,7 +11,7 @@ export class ShapeError extends Error {
 
 export type JsonMap = Record<string, unknown>;
 
-/** Returns the map, after checking that it has no other keys than these. */
+/** Returns the value as a map. If `keys` is given, any other key is rejected. */
 export function readMap(value: unknown, path: string, keys?: readonly string[]): JsonMap {
   if (typeof value !== "object" || value === null || Array.isArray(value)) {
     throw wrong(path, "a map", value);
@@ -42,7 +40,7 @@ export function readBoolean(value: unknown, path: string): boolean {
   return value;
 }
 
-/** Returns an integer within a range, both ends included. */
+/** Returns an integer between `min` and `max`, inclusive. */
 export function readInteger(value: unknown, path: string, min: number, max: number): number {
   if (!Number.isInteger(value)) throw wrong(path, "an integer", value);
   const number = value as number;
@@ -56,7 +54,7 @@ export function readTexts(value: unknown, path: string): string[] {
   return readList(value, path).map((each, index) => readText(each, `${path}[${index}]`));
 }
 
-/** Returns one of a closed list of texts. */
+/** Returns a string that must be among the `allowed` values. */
 export function readOneOf<T extends string>(
   value: unknown,
   path: string,
@@ -73,7 +71,7 @@ export function readTextMap(value: unknown, path: string): Record<string, string
   return map as Record<string, string>;
 }
 
-/** Reads an optional value: nothing where it is absent or null. */
+/** Reads an optional value. Returns `undefined` if the value is missing or null. */
 export function optional<T>(
   value: unknown,
   path: string,
@@ -86,7 +84,7 @@ export function join(path: string, key: string): string {
   return path === "" ? key : `${path}.${key}`;
 }
 
-/** Returns the object without the keys whose value is `undefined`, so that equal effects are equal values. */
+/** Drops keys whose value is `undefined`, so that equivalent effects compare as equal. */
 export function withoutAbsent<T extends object>(value: T): T {
   return Object.fromEntries(Object.entries(value).filter(([, each]) => each !== undefined)) as T;
 }

@@ -1,9 +1,9 @@
 import type { CommandKind, CommandRule } from "./manifest.ts";
 
-/** The longest argument that is given to a regular expression. */
+/** The maximum length of an argument that is matched against a regular expression. */
 const wordLengthMax = 4096;
 
-/** Returns what the first rule that matches the argument vector says it is; nothing where none does. */
+/** Returns the kind of the first rule that matches `argv`, or `undefined` if no rule matches. */
 export function classifyCommand(
   argv: readonly string[],
   rules: readonly CommandRule[],
@@ -36,7 +36,7 @@ function matchesWord(argument: string, word: string): boolean {
   return argument.length <= wordLengthMax && new RegExp(`^(?:${source})$`, "u").test(argument);
 }
 
-/** Returns the regular expression of a word written `/…/`; an absolute path such as `/bin/sh` is none. */
+/** Returns the regular expression in a word of the form `/…/`, or `undefined` for other words such as `/bin/sh`. */
 function expressionOf(word: string): string | undefined {
   return word.length > 2 && word.startsWith("/") && word.endsWith("/")
     ? word.slice(1, -1)
@@ -44,10 +44,10 @@ function expressionOf(word: string): string | undefined {
 }
 
 /**
- * Returns why a word is no word of a rule, or nothing.
+ * Validates one word of a command rule. Returns the error, or `undefined` if the word is valid.
  *
- * Expressions are kept such that no argument can make them slow: no repeated groups, no references back, few
- * repetitions. So they cost at most about the square of an argument's length.
+ * To prevent catastrophic backtracking, regular expressions may have no repeated groups, no backreferences and few
+ * repetitions. Matching then takes at most about quadratic time in the argument's length.
  */
 export function wordProblem(word: string, isLast: boolean): string | undefined {
   if (word === "**") return isLast ? undefined : 'has "**" before the last word';

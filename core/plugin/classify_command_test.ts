@@ -12,12 +12,12 @@ function check(argv: string, expected: string | undefined): void {
   assert.equal(classifyCommand(argv.split(" "), rules.slice(0, 2)), expected, argv);
 }
 
-Deno.test("classifyCommand() takes the first rule whose words all match", () => {
+Deno.test("classifyCommand() returns the kind of the first rule that matches every word", () => {
   check("systemctl show -- a.service b.service", "observe");
   check("systemctl start a.service", "change");
 });
 
-Deno.test("classifyCommand() wants every word to match as a whole", () => {
+Deno.test("classifyCommand() rejects partial matches of a word", () => {
   check("systemctl restart a.service", undefined);
   check("systemctl start --now", undefined);
   check("systemctl start a.service b.service", undefined);
@@ -26,13 +26,13 @@ Deno.test("classifyCommand() wants every word to match as a whole", () => {
   check("systemctl start a.service\n", undefined);
 });
 
-Deno.test("isCommandAllowed() knows rules of its kind alone", () => {
+Deno.test("isCommandAllowed() considers only rules of the given kind", () => {
   assert(isCommandAllowed(["sh"], rules, "attach"));
   assert(!isCommandAllowed(["sh"], rules, "spawn"));
   assert(!isCommandAllowed([], rules, "attach"));
 });
 
-Deno.test("wordProblem() refuses expressions that an argument could make slow", () => {
+Deno.test("wordProblem() rejects regular expressions that could backtrack catastrophically", () => {
   for (const word of ["/(a+)+b/", "/(a|aa)*b/", "/(.)\\1/", "/.*.*.*x/", "/a?a?a?a?a?aaaa/"]) {
     assert.match(wordProblem(word, false) ?? "", /slow/, word);
   }

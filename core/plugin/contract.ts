@@ -2,178 +2,192 @@ import type { Json, JsonObject } from "../base/mod.ts";
 import type { ClaimWanted, Effect, ResourceId, Step, Want } from "../plan/mod.ts";
 
 /**
- * The versions of the contract, the newest last. A manifest names the one it was written for: its plugin is told, and may
- * send, what that version has and nothing else.
+ * The supported contract versions, oldest first. The version in a plugin's manifest determines which fields the plugin
+ * receives and may return.
  */
 export const contractVersions = [1, 2] as const;
 export type ContractVersion = typeof contractVersions[number];
 
 /**
- * What a plugin can be asked.
+ * The operation that a request asks of a plugin.
  *
- * `describe` says what it is; `place` answers hints and claims before a host is chosen; `reconcile` makes the host as
- * wanted; `observe` tells how things are; `remove` takes away; `interact` and `logs` answer a command for `exec` and `logs`.
+ * `describe` returns a description of the plugin. `place` returns placement hints and claims before a host is chosen.
+ * `reconcile` brings the host to the desired state. `observe` reports the current state. `remove` deletes the items.
+ * `interact` and `logs` return the command to run for `exec` and `logs`.
  */
 export type Verb = "describe" | "place" | "reconcile" | "observe" | "remove" | "interact" | "logs";
 
-/** One call: a verb for a batch of items of one service on one host. */
+/** One plugin call: a verb applied to a batch of items of one service on one host. */
 export interface Request {
-  /** The version that the plugin was written for. */
+  /** The contract version in the plugin's manifest. */
   readonly contract: ContractVersion;
   readonly verb: Verb;
   readonly host: HostFacts;
   readonly items: readonly Item[];
-  /** Which call this is, from 0: raised when the plugin answered `again`. */
+  /** The number of this call, from 0. It increases each time the plugin answers `again`. */
   readonly round: number;
   /**
-   * `interact`: what to run (`argv`), whether it is a health check (`check`), which runs again and again, and, since contract
-   * 2, whether it gets a `terminal`; it always has an input, which may be empty. `logs`: how many `lines`, whether to `follow`,
-   * and whether only the program's `own` lines are wanted, without what its manager says of it; since when (`sinceMs`,
-   * milliseconds since 1970), and whether `all` since then are wanted rather than the last `lines`; with `times`, lines that
-   * tell their times, as `command.lines` says. A plugin that knows nothing of these gives its log as always. A plugin-to-plugin
-   * call: what the caller wants.
+   * Options of the verb.
+   *
+   * For `interact`: `argv` is the command, `check` marks a recurring health check, and `terminal` (since contract 2)
+   * requests a terminal. The command always has a standard input, which may be empty.
+   *
+   * For `logs`: `lines` is the number of lines, `follow` streams new lines, and `own` omits the service manager's
+   * messages. `sinceMs` is the start time in milliseconds since 1970, and `all` requests every line since then instead
+   * of the last `lines`. `times` requests timestamps in the format that `command.lines` names. A plugin may ignore
+   * these options.
+   *
+   * For a call from another plugin: any options that the caller passes.
    */
   readonly options?: JsonObject;
 }
 
-/** The host that the call is about, as a plugin may see it. */
+/** The host to which the call applies. */
 export interface HostFacts {
   readonly id: string;
   readonly mode: "system" | "user";
-  /** Which systemd manager runs the host's units; `none` means that the agent supervises by itself. */
+  /** The systemd instance that runs the host's units. `none` means that the agent supervises processes itself. */
   readonly systemd: "system" | "user" | "none";
-  /** The address under which other hosts reach it. */
+  /** The address at which other hosts reach this host. */
   readonly address: string;
   readonly paths: HostPaths;
-  /** The other hosts of the cluster by id, those that are down too. Since contract 2. */
+  /** The other hosts of the cluster, sorted by id, including hosts that are down. Since contract 2. */
   readonly peers?: readonly PeerHost[];
-  /** Anything else known of the host (`kernel`, `architecture`, `distribution`, `cpus`, …). */
+  /** Other host facts, such as `kernel`, `architecture`, `distribution` and `cpus`. */
   readonly facts: JsonObject;
 }
 
-/** Another host of the cluster, and where the others reach it. */
+/** Another host of the cluster, with its address. */
 export interface PeerHost {
   readonly id: string;
   readonly address: string;
 }
 
-/** Directories on the host, all absolute, all relocated by `--root`. */
+/** Absolute paths of directories on the host. `--root` relocates all of them. */
 export interface HostPaths {
-  /** Unit files. */
+  /** The directory for systemd unit files. */
   readonly units: string;
-  /** Whether the service manager does not look in `units` by itself, so that units have to be linked into it. */
+  /** Whether `units` is outside systemd's search path, so that each unit must be linked with `systemctl link`. */
   readonly unitsLinked: boolean;
-  /** Files of containers, of which podman's generator makes units; absent where it does not look there. Since contract 2. */
+  /** The directory for podman quadlet files. Absent if podman's generator would not read it. Since contract 2. */
   readonly quadlets?: string;
   /**
-   * Files that live as long as their instance: unpacked artifacts, rendered files. The agent has made it; the others may not be there
-   * before something is written in them.
+   * The directory for files that last as long as their instance, such as unpacked artifacts and rendered files. The
+   * agent creates this directory. The other directories may not exist until a file is written to them.
    */
   readonly data: string;
-  /** Pid files, sockets: gone after a boot. */
+  /** The directory for pid files and sockets. A reboot empties it. */
   readonly runtime: string;
-  /** Logs of processes that the agent supervises by itself. */
+  /** The directory for logs of processes that the agent supervises without systemd. */
   readonly logs: string;
   /**
-   * On the share: what an item has below its own name (`<kept>/<item.name>/…`) is there wherever the item is, and is deleted when
-   * the item is removed from its service. Every host reads it: secrets are there as ciphertext. Since contract 2.
+   * A directory on shared storage. Files under `<kept>/<item.name>/` follow the item to any host, and are deleted when
+   * the item is removed from its service. Every host can read the directory, so secrets must be stored encrypted. Since
+   * contract 2.
    */
   readonly kept?: string;
 }
 
-/** One instance, or one side of one edge. */
+/** The unit of work for a plugin: one instance, or one side of an edge. */
 export interface Item {
-  /** `web-0`, or `client-0.server.0` (source instance, requirement, index). */
+  /**
+   * An instance id such as `web-0`, or an edge id such as `client-0.server.0` (source instance, requirement, index).
+   */
   readonly id: string;
   readonly kind: "instance" | "edge";
   readonly side?: "source" | "target";
-  /**
-   * The name for whatever is made of the item: `khutulun.shop.web-0`. Safe in a file name and as a unit name's stem.
-   */
+  /** The base name for the item's resources, such as `khutulun.shop.web-0`. Safe in file names and unit names. */
   readonly name: string;
   readonly namespace: string;
   readonly service: string;
   readonly epoch: number;
-  /** Nearest first, as in `clout/`. */
+  /** The item's type and its ancestors, most specific first. */
   readonly types: readonly string[];
   readonly want: Want;
   readonly revision: number;
   /**
-   * Every call in them is evaluated; integers beyond 2^53 come as decimal strings. With `place` some may wait for what is known
-   * later: then entries of maps are missing, and those of lists are empty texts.
+   * The property values, with all function calls evaluated. Integers above 2^53 are decimal strings. During `place`,
+   * some values may not be known yet: such map entries are omitted, and such list entries are empty strings.
    */
   readonly properties: JsonObject;
   readonly attributes: JsonObject;
   /**
-   * Which of them are the template's own, though the profile has the names with another meaning: told to plugins for types of
-   * templates. One for types of the profile gets no such values.
+   * Names of properties that the template's own type defines, although the profile uses the same names with another
+   * meaning. Only plugins for a template's own types receive these properties.
    */
   readonly own?: readonly string[];
-  /** Keys of the claims it holds, by the name asked for: `{"port": "23456"}`. */
+  /** The keys of the item's claims, by claim name: `{"port": "23456"}`. */
   readonly claims: Readonly<Record<string, string>>;
   readonly capabilities: Readonly<
     Record<string, { properties: JsonObject; attributes: JsonObject }>
   >;
   readonly artifacts: Readonly<Record<string, ItemArtifact>>;
   readonly relations: readonly Relation[];
-  /** What the ledger says the item already has on this host. */
+  /** The resources that the item owns on this host, according to the agent's ledger. */
   readonly owned: readonly ResourceId[];
-  /** What comes before its start where a service manager starts it by itself: at a boot, or after it has ended. */
+  /** Prerequisites for starts that systemd performs without the agent: at boot, or after the program exits. */
   readonly boot?: BootNeeds;
-  /** The operations of its node that are scripts, by interface and name: `standard.create`. Since contract 2. */
+  /**
+   * The node's script operations, keyed by interface and operation name, such as `standard.create`. Since contract 2.
+   */
   readonly operations?: Readonly<Record<string, ItemOperation>>;
-  /** It is to go from here because another host has it now. Since contract 2. */
+  /** Whether the item is being removed from this host because it has moved to another host. Since contract 2. */
   readonly isMoved?: boolean;
 }
 
-/** A script that a node's interface has for an operation. */
+/** The script that implements an operation of a node's interface. */
 export interface ItemOperation {
-  /** Types of the interface, nearest first. */
+  /** The interface's type and its ancestors, most specific first. */
   readonly types: readonly string[];
-  /** What is run, then the files that it needs beside it. */
+  /** The script, followed by the files that it depends on. */
   readonly files: readonly Pick<ItemArtifact, "path" | "digest" | "fileName">[];
   readonly inputs: JsonObject;
-  /** Of the files and the inputs. */
+  /** A digest of the files and the inputs. */
   readonly digest: string;
 }
 
-/** What a unit has to say so that its program starts by itself as the agent would start it. */
+/** The prerequisites that a unit must declare, so that systemd can start the program safely without the agent. */
 export interface BootNeeds {
-  /** Whether it waits at a boot until the agent has looked whether it may run here: it has data or secrets. */
+  /**
+   * Whether the unit must wait at boot until the agent confirms that it may run here. Set if the item has data or
+   * secrets.
+   */
   readonly isChecked?: boolean;
-  /** Directories that it uses: their file systems are mounted first. */
+  /** Directories whose file systems must be mounted before the program starts. */
   readonly mounts?: readonly string[];
-  /** A shell script to be run before each start, with the agent's rights: the program is not started where it fails. */
+  /**
+   * A shell script that runs before each start, with the agent's privileges. If the script fails, the program is not
+   * started.
+   */
   readonly script?: string;
 }
 
-/** An artifact whose bytes are in the state directory. */
+/** An artifact that is stored in the state directory. */
 export interface ItemArtifact {
   readonly types: readonly string[];
   readonly path: string;
   readonly digest: string;
-  /** The file's own name. */
+  /** The artifact's file name, without a directory. */
   readonly fileName: string;
   /**
-   * Where the item's plugin puts it on the host: `<paths.data>/<item.name>/<fileName>`; of an archive that is unpacked, the folder
-   * with what was in it. It is what `$get_artifact` gives in the item's properties, so a command line that names an artifact names
-   * this path.
+   * The path to which the plugin copies the artifact: `<paths.data>/<item.name>/<fileName>`. For an archive, the folder
+   * into which it is unpacked. `$get_artifact` returns this path in the item's properties.
    */
   readonly hostPath: string;
   readonly properties: JsonObject;
 }
 
 /**
- * An edge as its item sees it: outgoing for `source`, incoming for `target`.
+ * An edge from the item's point of view: outgoing if `side` is `source`, incoming if it is `target`.
  *
- * An item of kind `edge` has exactly one, itself: `other` is the instance at the far end of it.
+ * An item of kind `edge` has exactly one relation, which is the edge itself.
  */
 export interface Relation {
   readonly side: "source" | "target";
   readonly requirement: string;
   readonly index: number;
   readonly types: readonly string[];
-  /** The instance at the other end, and what is known of it. */
+  /** The instance at the other end of the edge. */
   readonly other: {
     readonly id: string;
     readonly host: string;
@@ -181,14 +195,19 @@ export interface Relation {
     readonly types: readonly string[];
     readonly properties: JsonObject;
     readonly attributes: JsonObject;
-    /** The other end's own outgoing relations, one level deep: enough to find the port that a server reserved. */
+    /**
+     * The other instance's outgoing relations, one level deep. This is enough to find the port that a server reserved.
+     */
     readonly relations?: readonly Relation[];
   };
   readonly properties: JsonObject;
   readonly attributes: JsonObject;
 }
 
-/** An instance as others see it: what is planned for the items' own service, what the state says of another. */
+/**
+ * An instance that `lookup` returns. It comes from the current plan for the items' own service, and from the stored
+ * state for other services.
+ */
 export interface SeenInstance {
   readonly service: string;
   readonly node: string;
@@ -196,63 +215,63 @@ export interface SeenInstance {
   readonly host: string;
   readonly address: string;
   readonly want: Want;
-  /** Nearest first. */
+  /** The instance's type and its ancestors, most specific first. */
   readonly types: readonly string[];
-  /** As far as they are known. */
+  /** The property values that are known so far. */
   readonly properties: JsonObject;
   readonly attributes: JsonObject;
 }
 
-/** How an item is. `ready` is what others wait for. */
+/** The status of an item. Dependent items wait until the item is `ready`. */
 export type Phase = "pending" | "starting" | "ready" | "degraded" | "failed" | "stopped" | "absent";
 
-/** What a plugin answers, apart from the steps that it appended. */
+/** A plugin's response. Steps are not part of it: the plugin adds steps by calling host functions. */
 export interface Response {
   readonly items: readonly ItemResponse[];
 }
 
 /**
- * How lines tell their times: `timed` begins each with one (RFC 3339, or `-` where it is not known) and a blank, as `docker
- * logs --timestamps` does; `journal` is what `journalctl --output=json` prints.
+ * The timestamp format of log lines. With `timed`, each line starts with an RFC 3339 time (or `-` if unknown) and a
+ * space, as in `docker logs --timestamps`. `journal` is the output of `journalctl --output=json`.
  */
 export type TimedLines = "timed" | "journal";
 
 export interface ItemResponse {
   readonly id: string;
   readonly phase?: Phase;
-  /** A sentence for people where the phase is not `ready`. */
+  /** A message for users that explains why the phase is not `ready`. */
   readonly why?: string;
-  /** What to do about that, where its plugin can say more than to read the log. Since contract 2; before, `fix` in `data`. */
+  /** Advice for fixing the problem, beyond reading the log. Since contract 2. In contract 1, set `fix` in `data`. */
   readonly fix?: string;
-  /** How what ran has ended, in a sentence, and with which exit code where it had one; `ended` in `data`. */
+  /** How the program exited: a message, and the exit code if there is one. A plugin sends this as `ended` in `data`. */
   readonly ended?: { readonly how: string; readonly exitCode?: number };
   /**
-   * Observed attributes; they replace those of the same name. `place` is asked again once the claims are tentative, and
-   * then gives the attributes that follow from the placement alone (a port, an address, a path), so that whatever is
-   * injected elsewhere is known before anything runs.
+   * Observed attributes, which replace stored attributes of the same name. `place` is called a second time with
+   * tentative claims. It then returns the attributes that follow from the placement alone (a port, an address, a path),
+   * so that other instances can use these values before anything runs.
    */
   readonly attributes?: JsonObject;
-  /** What the item has on this host now. */
+  /** The resources that the item currently owns on this host. */
   readonly owned?: readonly ResourceId[];
-  /** `place`: claims that the instance needs wherever it lands. */
+  /** For `place`: the claims that the instance needs on any host. */
   readonly claims?: readonly ClaimWanted[];
-  /** `place`: a requirement on the host that a placer checks (commands that must exist). */
+  /** For `place`: commands that must be installed on the chosen host. */
   readonly needsCommands?: readonly string[];
-  /** `interact`, `logs`: the command to attach to. */
+  /** For `interact` and `logs`: the command that the agent runs and attaches the user to. */
   readonly command?: {
     argv: readonly string[];
     env?: Readonly<Record<string, string>>;
     cwd?: string;
-    /** `logs`, where `times` were wanted: how its lines tell them; they are texts alone where this is absent. */
+    /** For `logs` with `times`: the timestamp format of the output. If absent, the lines have no timestamps. */
     lines?: TimedLines;
   };
-  /** Call again: at once after the steps ran, or after a pause. Shown in a plan as "after that". */
+  /** Requests another call, either right after the steps have run or after a delay. */
   readonly again?: true | { readonly afterMs: number };
-  /** `describe` and plugin-to-plugin answers. */
+  /** Free-form data for `describe` and for answers to other plugins. */
   readonly data?: Json;
 }
 
-/** The part of a step that a plugin writes with a changing host function; the runtime adds the rest. */
+/** The fields of a step that a plugin passes to a changing host function. The runtime fills in the other fields. */
 export interface StepHeader {
   readonly key: string;
   readonly item: string;
@@ -260,18 +279,19 @@ export interface StepHeader {
   readonly needs?: readonly string[];
   readonly owns?: readonly ResourceId[];
   readonly gate?: Step["gate"];
-  /** See `Step`. Since contract 2. */
+  /** A shared resource. The step runs only if no other item on the host owns this resource. Since contract 2. */
   readonly sole?: ResourceId;
-  /** See `Step`. Since contract 2. */
+  /** Advice for the user if the step fails. Since contract 2. */
   readonly fix?: string;
   readonly timeoutMs?: number;
 }
 
 /**
- * Inputs of the host functions, by name, in module `extism:host/user`. All take and return JSON.
+ * The inputs of the host functions in module `extism:host/user`, by function name. All functions take and return JSON.
  *
- * Observing ones run at once. Changing ones need a `step` header, append a step and return `{}`; after the first of
- * them, observing is refused for the rest of the call. `exec` is one or the other as the manifest classifies its argv.
+ * Observing functions run immediately. Changing functions need a `step` header, append a step to the plan and return
+ * `{}`. After the first step, observing is rejected for the rest of the call. The manifest's command rules determine
+ * whether an `exec` call observes or changes.
  */
 export interface HostFunctionInputs {
   exec: {
@@ -279,19 +299,22 @@ export interface HostFunctionInputs {
     env?: Readonly<Record<string, string>>;
     cwd?: string;
     stdin?: string;
-    /** Of an observing command; a changing one has it in its step. */
+    /** The timeout of an observing command. A changing command has its timeout in `step`. */
     timeoutMs?: number;
-    /** Of a changing command. */
+    /** For a changing command: the exit codes that count as success. */
     okExit?: readonly number[];
-    /** Of a changing command; see `ExecEffect`. */
+    /** For a changing command: allows batching with commands that differ only in the last argument. */
     joinable?: boolean;
-    /** Of a changing command; see `ExecEffect`. Since contract 2. */
+    /** For a changing command: runs it in the background, for up to two hours. Since contract 2. */
     lasting?: boolean;
-    /** Of a changing command; see `ExecEffect`. Since contract 2. */
+    /**
+     * For a changing command: marks it as atomic, so the item does not own the step's resources if it fails. Since
+     * contract 2.
+     */
     whole?: boolean;
     step?: StepHeader;
   };
-  /** With `digestOnly` the file may be larger, and its digest comes instead of its text. */
+  /** With `digestOnly`, returns the file's digest instead of its text, and accepts larger files. */
   read_file: { path: string; digestOnly?: boolean };
   list_dir: { path: string };
   write_file: { step: StepHeader } & Extract<Effect, { write: unknown }>["write"];
@@ -301,8 +324,8 @@ export interface HostFunctionInputs {
   call_plugin: {
     plugin: string;
     /**
-     * Each item names one of the caller's own by `id`, and says what is different about it; identity, epoch and
-     * ledger stay the caller's item's.
+     * Each entry names one of the caller's items by `id`, and lists the fields to override. The item's identity, epoch
+     * and owned resources cannot be overridden.
      */
     request: {
       verb: Verb;
@@ -311,8 +334,8 @@ export interface HostFunctionInputs {
     };
   };
   /**
-   * Asks for instances: of the items' own service, or of the service named, in the same namespace (`*`: of all of them).
-   * `type` is a type's full name; subtypes are found too. How far a plugin sees is in its manifest.
+   * Finds instances in the items' own service, or in the named service of the same namespace (`*` for all services).
+   * `type` is a full type name, and also matches subtypes. The manifest's `sees` limits the scope.
    */
   lookup: { service?: string; node?: string; type?: string };
   http: {
@@ -324,21 +347,21 @@ export interface HostFunctionInputs {
   };
   log: { level: "debug" | "info" | "warning" | "error"; message: string };
   /**
-   * A message `ID: WHY` with the id of an item refuses that item: its template or its host does not allow it. Others tell of a mistake
-   * in the plugin. `fix`, which is since contract 2, says what a user can do about it.
+   * Aborts the call. A message of the form `ITEM_ID: REASON` rejects that item, because its template or its host is
+   * unsuitable. Any other message reports a bug in the plugin. `fix` (since contract 2) is advice for the user.
    */
   panic: { message: string; fix?: string };
 }
 
-/** What the observing host functions return. */
+/** The results of the observing host functions. */
 export interface HostFunctionOutputs {
   exec: { exit?: number; failure?: string; stdout: string; stderr: string };
   read_file: {
     exists: boolean;
     kind?: "file" | "directory" | "symlink" | "other";
-    /** Of a file. */
+    /** The content, if the path is a file. */
     text?: string;
-    /** Of a file, where `digestOnly` was asked: `sha256:…` */
+    /** The digest (`sha256:…`), if the path is a file and `digestOnly` was set. */
     digest?: string;
     mode?: string;
     modifiedMs?: number;
@@ -346,7 +369,7 @@ export interface HostFunctionOutputs {
   };
   list_dir: { exists: boolean; entries: readonly string[] };
   call_plugin: Response;
-  /** By service and id. What it says is as of the call: a plugin that depends on it answers `again`. */
+  /** Sorted by service and id. The result is a snapshot: to see later changes, a plugin must answer `again`. */
   lookup: { instances: readonly SeenInstance[] };
   http: { status?: number; body?: string; failure?: string };
 }

@@ -1,6 +1,6 @@
 import type { HostFunctionInputs } from "./contract.ts";
 
-/** Every host function by name, as guests import them from `extism:host/user`. */
+/** The names of all host functions that plugins can import from `extism:host/user`. */
 export const hostFunctionNames: readonly HostFunctionName[] = [
   "exec",
   "read_file",
@@ -20,12 +20,12 @@ export type HostFunctionName = keyof HostFunctionInputs;
 
 const changing: ReadonlySet<string> = new Set(["write_file", "remove_file", "spawn", "end"]);
 
-/** Whether a call of a host function appends a step, and so returns `{}` whatever the host is like. */
+/** Whether a host function call appends a step. Such a call always returns `{}`, regardless of the host's state. */
 export function appendsStep(name: string, input: Uint8Array): boolean {
   if (name !== "exec") return changing.has(name);
   try {
     return JSON.parse(new TextDecoder().decode(input)).step !== undefined;
   } catch {
-    return false; // who serves it says what is wrong with it
+    return false; // The host function's handler reports the invalid input.
   }
 }

@@ -2,7 +2,8 @@ import type { ServiceRef } from "../base/mod.ts";
 import type { ContractVersion } from "./contract.ts";
 
 /**
- * What a plugin declares of itself in `plugin.yaml`: what it realises and how far it reaches. Deny by default.
+ * A plugin's `plugin.yaml`: the types that it implements and the permissions that it needs. Anything not listed is
+ * denied.
  *
  *     name: tcp
  *     version: 0.1.0
@@ -13,7 +14,8 @@ import type { ContractVersion } from "./contract.ts";
  *     - observe: [ss, -Hlntup]
  *     limits: {deadline: 5 s, memory: 16 MiB}
  *
- * This is declared reach, shown and compared when a plugin is registered. It is not a jail: who may write a unit may run code.
+ * The permissions are shown and compared when a plugin is registered. They are not a sandbox: a plugin that may write a
+ * systemd unit can run any code.
  */
 export interface Manifest {
   readonly name: string;
@@ -21,35 +23,35 @@ export interface Manifest {
   readonly contract: ContractVersion;
   readonly description?: string;
   readonly realises: {
-    /** Node types; subtypes are included. The plugin of the nearest type wins. */
+    /** Node types, including their subtypes. If several plugins match a node, the most specific type wins. */
     readonly nodes: readonly string[];
-    /** Relationship types, with the side on which the plugin acts. */
+    /** Relationship types, each with the side of the edge that the plugin handles. */
     readonly edges: readonly { readonly type: string; readonly side: "source" | "target" }[];
   };
-  /** In order: the first that an argument vector matches says what it is. */
+  /** The allowed commands. The first rule that matches a command determines the command's kind. */
   readonly commands: readonly CommandRule[];
-  /** Names of variables that it may set in the environment of commands. */
+  /** The environment variables that the plugin may set for commands. */
   readonly environment: readonly string[];
-  /** What it may read besides what it may write; see `PathPatterns`. */
+  /** Patterns of paths that the plugin may read, in addition to those in `writes`. See `PathPatterns`. */
   readonly reads: readonly string[];
   readonly writes: readonly string[];
-  /** Plugins it may call. */
+  /** Other plugins that this plugin may call. */
   readonly calls: readonly string[];
-  /** `host:port` it may reach by `http`; `*` for any part. */
+  /** The `host:port` addresses that the plugin may access with `http`. `*` matches any host or port. */
   readonly reaches: readonly string[];
-  /** Whose instances it may look up: those of the items' own service, or of all services of the namespace. */
+  /** The scope of `lookup`: the items' own service, or all services of the namespace. */
   readonly sees?: "service" | "namespace";
-  /** The program that answers in place of `plugin.wasm`: the instance of this node on the host that asks. Since contract 2. */
+  /** The node whose instance on the calling host serves the plugin, instead of `plugin.wasm`. Since contract 2. */
   readonly servedBy?: { readonly ref: ServiceRef; readonly node: string };
   readonly limits: { readonly deadlineMs: number; readonly memoryBytesMax: number };
 }
 
 /**
- * One pattern of an argument vector: words that must be equal, `*` for any one word, `**` (last) for any rest, and
- * `/…/` for a word that matches a regular expression as a whole.
+ * A command pattern. A plain word matches itself, `*` matches any one argument, a final `**` matches all remaining
+ * arguments, and `/…/` is a regular expression that must match a whole argument.
  *
- * `observe` runs at once, `change` becomes a step, `spawn` is a process that the agent supervises by itself, `attach`
- * is answered to `exec` and `logs` and run for the person who asked.
+ * An `observe` command runs immediately, and a `change` command becomes a step. `spawn` starts a process that the agent
+ * supervises. An `attach` command is returned for `exec` and `logs`, and runs for the requesting user.
  */
 export interface CommandRule {
   readonly kind: CommandKind;

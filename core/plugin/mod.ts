@@ -1,9 +1,8 @@
 /**
- * The contract with plugins: what they are told, what they may answer, what they may reach.
+ * The plugin contract: `Request` and `Response`, the host functions, and the `Manifest` with a plugin's permissions.
  *
- * No runtime is here, and no input or output: calling a plugin is the business of `agent/plugins/`, running its code
- * that of `platform/extism/`. What comes from a plugin is read strictly: a value of another form is refused, never
- * turned into a default.
+ * This module does no I/O. The agent invokes plugins, and `platform/extism/` runs their code. All data from a plugin is
+ * validated strictly: an invalid value is rejected, never replaced with a default.
  */
 export {
   optional,

@@ -1,28 +1,29 @@
 import type { ContractVersion, HostPaths } from "./contract.ts";
 
-/** Directories of the host that a pattern may begin with. */
+/** The host directories that a pattern may start with, such as `{data}`. */
 const variables = ["units", "data", "runtime", "logs"] as const;
-/** Those that contract 2 has besides. */
+/** The directory variables that contract 2 adds. */
 const addedVariables = ["quadlets", "kept"] as const;
 
-/** What a path matched: where its free part begins. */
+/** A matched path, split at the pattern's first wildcard. */
 export interface PathMatch {
-  /** The part that the manifest fixes: it may lead through symbolic links. */
+  /** The literal prefix from the manifest, which may contain symbolic links. */
   readonly fixed: string;
-  /** The names below it, which may not. */
+  /** The path segments after the prefix, which must not be symbolic links. */
   readonly rest: readonly string[];
 }
 
 /**
- * The path patterns of a manifest, for one host and the items of one call.
+ * Matches paths against a manifest's patterns, for one host and the items of one call.
  *
- * `*` stands for anything within a name, `**` for one name or more; `{units}`, `{data}`, `{runtime}`, `{logs}`,
- * `{quadlets}` and `{kept}` at the beginning are the host's directories, `{name}` is the name of one of the items.
+ * `*` matches any characters within a segment, and `**` matches one or more segments. A leading `{units}`, `{data}`,
+ * `{runtime}`, `{logs}`, `{quadlets}` or `{kept}` is that directory of the host. `{name}` matches the name of any of
+ * the items.
  */
 export class PathPatterns {
   readonly #patterns: readonly string[];
   readonly #compile: (pattern: string) => Compiled;
-  /** Made by the first look that comes so far: most calls of plugins touch no file, or one. */
+  /** Patterns are compiled lazily, because most plugin calls access at most one file. */
   readonly #compiled: Compiled[] = [];
 
   constructor(patterns: readonly string[], paths: HostPaths, names: readonly string[]) {
@@ -30,7 +31,7 @@ export class PathPatterns {
     this.#compile = (pattern) => compile(pattern, paths, names);
   }
 
-  /** Returns how the path matches; nothing where it does not, or where it is no plain absolute path. */
+  /** Returns the match, or `undefined` if no pattern matches or the path is not absolute and normalized. */
   match(path: string): PathMatch | undefined {
     if (!isPlainPath(path)) return undefined;
     const segments = path.slice(1).split("/");
@@ -45,13 +46,13 @@ export class PathPatterns {
   }
 }
 
-/** Whether a path is absolute and has no empty, `.` or `..` names: it means what it says. */
+/** Whether a path is absolute and normalized, with no empty, `.` or `..` segments. */
 export function isPlainPath(path: string): boolean {
   if (!path.startsWith("/") || path.length > 4096 || path.includes("\0")) return false;
   return path.slice(1).split("/").every((each) => each !== "" && each !== "." && each !== "..");
 }
 
-/** Returns why a text is no pattern, or nothing. */
+/** Validates a path pattern. Returns the error, or `undefined` if the pattern is valid. */
 export function patternProblem(pattern: string, contract: ContractVersion): string | undefined {
   const known: readonly string[] = contract === 1 ? variables : [...variables, ...addedVariables];
   const [first, ...others] = pattern.split("/");
@@ -71,14 +72,14 @@ export function patternProblem(pattern: string, contract: ContractVersion): stri
 
 interface Compiled {
   readonly fixed: readonly string[];
-  /** What the rest must match, made by the first path that gets so far. */
+  /** Lazily compiles the regular expression for the part of the path after the literal prefix. */
   readonly free: (() => RegExp) | undefined;
 }
 
 function compile(pattern: string, paths: HostPaths, names: readonly string[]): Compiled {
   const [first, ...others] = pattern.split("/");
   const start = first === "" ? "/" : paths[first.slice(1, -1) as keyof HostPaths];
-  // This host, or these items, have no such directory: no path is below it.
+  // The directory is not available for this host or these items, so the pattern matches no path.
   if (typeof start !== "string") return { fixed: [""], free: undefined };
   const segments = [...start.split("/").filter(Boolean), ...others];
   const at = segments.findIndex((each) => /\*|\{name\}/.test(each));

@@ -16,7 +16,7 @@ function check(pattern: string, path: string, expected: boolean): void {
   assert.equal(patterns.match(path) !== undefined, expected, `${pattern} ${path}`);
 }
 
-Deno.test("match() knows the host's directories, and the names of items alone", () => {
+Deno.test("match() expands host directories and matches {name} only against the items' names", () => {
   check("{units}/{name}.service", "/etc/systemd/system/web-0.service", true);
   check("{units}/{name}.service", "/etc/systemd/system/sshd.service", false);
   check("{units}/{name}.service", "/etc/systemd/system/web-0xservice", false);
@@ -29,20 +29,20 @@ Deno.test("match() knows the host's directories, and the names of items alone", 
   check("/etc/hosts", "/etc/hosts", true);
 });
 
-Deno.test("match() finds nothing below a directory that the host does not have", () => {
+Deno.test("match() matches no path under a directory that the host does not have", () => {
   check("{quadlets}/{name}.container", "/web-0.container", false);
   const patterns = new PathPatterns(["{quadlets}/*"], { ...paths, quadlets: "/q" }, []);
   assert(patterns.match("/q/web-0.container") && !patterns.match("/web-0.container"));
 });
 
-Deno.test("match() refuses a path that does not mean what it says", () => {
+Deno.test("match() rejects relative and non-normalized paths", () => {
   for (const path of ["/proc/1/../2/stat", "proc/1/stat", "/proc//stat", "/proc/./stat"]) {
     check("/proc/**", path, false);
   }
   assert(!isPlainPath("/a\0b") && !isPlainPath("/a/") && isPlainPath("/a/..b"));
 });
 
-Deno.test("match() tells which part may not lead through links", () => {
+Deno.test("match() splits the path into the literal prefix and the wildcard segments", () => {
   const patterns = new PathPatterns(["{data}/{name}/*"], paths, ["web-0"]);
   assert.deepEqual(patterns.match("/var/lib/khutulun/data/web-0/x"), {
     fixed: "/var/lib/khutulun/data",
@@ -50,7 +50,7 @@ Deno.test("match() tells which part may not lead through links", () => {
   });
 });
 
-Deno.test("match() never leaves the directory of a pattern", () => {
+Deno.test("match() never accepts a path outside the pattern's directory", () => {
   const patterns = new PathPatterns(["{data}/**"], paths, []);
   const name = fc.constantFrom("..", ".", "", "a", "data", "var", "lib", "khutulun", "etc");
   fc.assert(fc.property(fc.array(name, { maxLength: 8 }), (names) => {
@@ -60,13 +60,13 @@ Deno.test("match() never leaves the directory of a pattern", () => {
   }));
 });
 
-Deno.test("patternProblem() refuses what would mean something else than it seems to", () => {
+Deno.test("patternProblem() rejects relative, non-normalized and ambiguous patterns", () => {
   for (const pattern of ["etc/x", "{home}/x", "/a/../b", "/a//b", "/a/{units}", "/a/b**"]) {
     assert.notEqual(patternProblem(pattern, 1), undefined, pattern);
   }
 });
 
-Deno.test("match() knows the directory on the share for plugins of contract 2, where there is one", () => {
+Deno.test("{kept} needs contract 2, and matches only if the host has that directory", () => {
   assert.notEqual(patternProblem("{kept}/{name}/*", 1), undefined);
   assert.notEqual(patternProblem("{quadlets}/{name}.container", 1), undefined);
   assert.equal(patternProblem("{kept}/{name}/*", 2), undefined);

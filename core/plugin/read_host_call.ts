@@ -17,25 +17,22 @@ import type { ContractVersion, HostFunctionInputs, Item, StepHeader, Verb } from
 import type { HostFunctionName } from "./host_functions.ts";
 import { readResource } from "./resource.ts";
 
-/** How long a step or an observing command may take at most. */
+/** The maximum timeout of a step or an observing command. */
 const stepTimeoutMsMax = 600_000;
 
-/** How long a lasting command may take. */
+/** The maximum timeout of a background (`lasting`) command. */
 export const lastingMsMax = 2 * 3_600_000;
 
 export const verbs: readonly Verb[] = [
   ...["describe", "place", "reconcile", "observe", "remove", "interact", "logs"] as const,
 ];
 
-/** A host function call, with its name, so that `switch` knows its input. */
+/** A host function call as a discriminated union, so that a `switch` on `name` narrows `input`. */
 export type HostCall = {
   [Name in HostFunctionName]: { readonly name: Name; readonly input: HostFunctionInputs[Name] };
 }[HostFunctionName];
 
-/**
- * Returns a host function call, after checking that its input is of the form that this version of the contract has. Throws a
- * `ShapeError`.
- */
+/** Validates a host function's input against the given contract version. Throws a `ShapeError` if it is invalid. */
 export function readHostCall(
   name: HostFunctionName,
   value: unknown,
@@ -112,7 +109,7 @@ const inputKeys: Record<HostFunctionName, readonly string[]> = {
   panic: ["message"],
 };
 
-/** What calls may have since contract 2. */
+/** The input keys that contract 2 adds. */
 const addedKeys: Partial<Record<HostFunctionName, readonly string[]>> = {
   exec: ["lasting", "whole"],
   panic: ["fix"],

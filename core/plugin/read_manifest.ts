@@ -21,16 +21,16 @@ import { wordProblem } from "./classify_command.ts";
 import { commandKinds, type CommandRule, type Manifest } from "./manifest.ts";
 import { patternProblem } from "./path_patterns.ts";
 
-/** The limits of a plugin that names none. */
+/** The limits that apply if the manifest sets none. */
 const defaultLimits = { deadlineMs: 10_000, memoryBytesMax: 64 * 1024 * 1024 } as const;
 
 const deadlineMsMax = 10 * 60_000;
 const memoryBytesLimit = 1024 * 1024 * 1024;
 
 /**
- * Returns the manifest that a parsed `plugin.yaml` holds, with every problem in it.
+ * Validates a parsed `plugin.yaml`, and returns the manifest or all problems found.
  *
- * `file` is what the problems call it. A contract of another version is a problem of its own (`PLUGIN_CONTRACT`).
+ * `file` names the manifest in problems. An unsupported contract version is reported as `PLUGIN_CONTRACT`.
  */
 export function readManifest(value: unknown, file: string): Outcome<Manifest | undefined> {
   const problems: Problem[] = [];
@@ -77,7 +77,7 @@ export function readManifest(value: unknown, file: string): Outcome<Manifest | u
   return { value: problems.length > 0 ? undefined : manifest, problems };
 }
 
-/** How each key is written: a person may have the program alone, without its sources. */
+/** An example of each manifest key for error messages, because the user may not have the documentation at hand. */
 const examples = {
   name: "name: notes",
   version: "version: 0.1.0",
@@ -213,7 +213,7 @@ function isKnown(contract: number): contract is ContractVersion {
   return contractVersions.some((each) => each === contract);
 }
 
-/** The problem of a plugin for a version of the contract that is not known here. */
+/** Returns the problem for a plugin that needs an unsupported contract version. */
 function wrongContract(name: string, contract: number): Problem {
   const newest = contractVersions.at(-1)!;
   return problem("PLUGIN_CONTRACT", {

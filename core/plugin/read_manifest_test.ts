@@ -9,7 +9,7 @@ function problemsOf(value: unknown): [string, string][] {
   ) => [each.code, each.where?.path ?? ""]);
 }
 
-Deno.test("readManifest() denies by default", () => {
+Deno.test("readManifest() grants no permissions by default", () => {
   const { value, problems } = readManifest(minimal, "plugin.yaml");
   assert.deepEqual(problems, []);
   assert.deepEqual([value!.commands, value!.reads, value!.writes, value!.calls, value!.reaches], [
@@ -53,7 +53,7 @@ Deno.test("readManifest() reports every problem with its path", () => {
   assert.deepEqual(problemsOf([]), [["PLUGIN_MANIFEST", ""]]);
 });
 
-Deno.test("readManifest() shows how to write what it cannot read", () => {
+Deno.test("readManifest() shows a valid example in the fix for an invalid key", () => {
   const fixOf = (parts: Record<string, unknown>) =>
     readManifest({ ...minimal, ...parts }, "plugin.yaml").problems[0].fix;
   assert.match(fixOf({ commands: ["stat"] })!, /example: commands: \[\{ observe: \[stat, /);
@@ -63,7 +63,7 @@ Deno.test("readManifest() shows how to write what it cannot read", () => {
   );
 });
 
-Deno.test("readManifest() refuses misspelt keys and another contract", () => {
+Deno.test("readManifest() rejects misspelled keys and unsupported contract versions", () => {
   assert.deepEqual(problemsOf({ ...minimal, comands: [] }), [["PLUGIN_MANIFEST", "comands"]]);
   assert.deepEqual(problemsOf({ ...minimal, contract: 3 }), [["PLUGIN_CONTRACT", ""]]);
   assert.deepEqual(problemsOf({ ...minimal, contract: 2 }), []);

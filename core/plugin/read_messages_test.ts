@@ -7,7 +7,7 @@ import { readHostCall } from "./read_host_call.ts";
 import { readManifest } from "./read_manifest.ts";
 import { readResponse } from "./read_response.ts";
 
-/** Values that are nearly of the right form: known keys, with anything under them. */
+/** Contract keys for generating nearly valid messages, which have known keys but arbitrary values. */
 const keys = [
   ...["items", "id", "phase", "claims", "want", "key", "range", "command", "argv", "again"],
   ...["afterMs", "step", "path", "mode", "text", "artifact", "owns", "request", "verb", "env"],
@@ -29,7 +29,7 @@ function check(read: () => unknown): void {
   }
 }
 
-Deno.test("readers of messages take or refuse any value, and never stumble", () => {
+Deno.test("message readers accept any value or reject it with a ShapeError, and never crash", () => {
   fc.assert(fc.property(value, (each) => {
     check(() => readResponse(each, "observe", ["web-0"], 2));
     for (const name of hostFunctionNames) {
@@ -39,7 +39,7 @@ Deno.test("readers of messages take or refuse any value, and never stumble", () 
   }));
 });
 
-Deno.test("readResponse() gives back what is of the right form", () => {
+Deno.test("readResponse() returns a valid response unchanged", () => {
   const response = {
     items: [{
       id: "web-0",
@@ -58,7 +58,7 @@ Deno.test("readResponse() gives back what is of the right form", () => {
   assert.deepEqual(readResponse(response, "reconcile", ["web-0"], 2), response);
 });
 
-Deno.test("readResponse() takes a fix of the first contract from what is free there: older agents refuse the key", () => {
+Deno.test("readResponse() reads a contract 1 fix from data, because older agents reject a top-level fix", () => {
   const failed = { id: "web-0", phase: "failed" };
   const read = (answer: object) => readResponse({ items: [answer] }, "observe", ["web-0"], 1);
   const data = { fix: "Log in" };
@@ -66,7 +66,7 @@ Deno.test("readResponse() takes a fix of the first contract from what is free th
   assert.throws(() => read({ ...failed, fix: "Log in" }), /fix/);
 });
 
-Deno.test("readHostCall() takes what contract 2 has gained from its plugins alone", () => {
+Deno.test("readHostCall() accepts contract 2 fields only from contract 2 plugins", () => {
   const step = { key: "pull", item: "web-0", why: "pull the image", timeoutMs: 3_600_000 };
   const pull = { argv: ["podman", "pull", "web"], lasting: true, whole: true, step };
   assert.deepEqual(readHostCall("exec", pull, 2).input, pull);

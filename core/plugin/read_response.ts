@@ -29,14 +29,14 @@ const phases: readonly Phase[] = [
 
 const timed: readonly TimedLines[] = ["timed", "journal"];
 
-/** Verbs whose answer must speak of every item. */
+/** Verbs whose response must include every requested item. */
 const completeVerbs: readonly Verb[] = ["reconcile", "observe", "remove"];
 
 const againAfterMsMax = 3_600_000;
 
 /**
- * Returns a plugin's response, after checking that it is of the contract's form and speaks of the items that it was
- * asked about: of each at most once, and of all where the verb asks for that. Throws a `ShapeError`.
+ * Validates a plugin's response. Each requested item may appear at most once, and must appear if the verb is in
+ * `completeVerbs`. Throws a `ShapeError` if the response is invalid.
  */
 export function readResponse(
   value: unknown,
@@ -66,8 +66,8 @@ const itemKeys = [
 ];
 
 /**
- * An agent that knows the first contract alone refuses keys that are newer. So a plugin of that contract says in `data`, which is free,
- * what would have one.
+ * Validates one item's answer. A contract 1 plugin sends newer fields inside `data`, because agents that support only
+ * contract 1 reject unknown keys.
  */
 function readItemResponse(
   value: unknown,

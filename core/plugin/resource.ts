@@ -6,7 +6,7 @@ const kinds = [
   ...["machine", "domain", "mount", "rule", "other"],
 ];
 
-/** Returns a resource's name, after checking that its kind is one of the closed list. */
+/** Validates a resource id of the form `KIND:NAME` against the known kinds. */
 export function readResource(value: unknown, path: string): ResourceId {
   const text = readText(value, path);
   const colon = text.indexOf(":");

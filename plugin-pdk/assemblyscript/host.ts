@@ -1,6 +1,7 @@
 /**
- * The host functions, typed. Observing ones answer at once; changing ones are methods of `Step` and append it to the
- * plan: the host executes it after the plugin has answered. After the first step of a call nothing may be observed.
+ * Typed wrappers for the observing host functions, which return immediately. Changing host functions are methods of
+ * `Step`: they append a step, which the agent executes after the plugin returns. After the first step, observing is not
+ * allowed.
  */
 import {
   hostCallPlugin,
@@ -15,14 +16,14 @@ import { parseJson } from "./json_parser";
 import { storeText, takeText } from "./kernel";
 import { SeenInstance } from "./messages";
 
-/** How an observing command ended. */
+/** The result of an observing command. */
 export class ExecResult {
   constructor(
-    /** The exit code; -1 where there is none, see `failure`. */
+    /** The exit code, or -1 if there is none (see `failure`). */
     readonly exit: i32,
     readonly stdout: string,
     readonly stderr: string,
-    /** Why there is no exit code: `not-found`, `not-executable`, `timeout`; empty where there is one. */
+    /** Why there is no exit code: `not-found`, `not-executable` or `timeout`. Empty if the command exited. */
     readonly failure: string,
   ) {}
 
@@ -31,7 +32,7 @@ export class ExecResult {
   }
 }
 
-/** Runs an observing command and returns how it ended; it has 10 seconds unless told. */
+/** Runs an observing command and returns its result. The default timeout is 10 seconds. */
 export function exec(argv: string[], timeoutMs: i32 = 0): ExecResult {
   const input = Json.object().set("argv", Json.texts(argv));
   if (timeoutMs > 0) input.set("timeoutMs", Json.number(timeoutMs));
@@ -44,17 +45,17 @@ export function exec(argv: string[], timeoutMs: i32 = 0): ExecResult {
   );
 }
 
-/** A file that was read. */
+/** The result of `readFile`. */
 export class ReadFile {
   constructor(
     readonly text: string,
-    /** As chmod(1) takes it: `0644`. */
+    /** The octal file mode, such as `0644`. */
     readonly mode: string,
     readonly modifiedMs: f64,
   ) {}
 }
 
-/** Returns a file's text and mode; nothing where there is no file. */
+/** Returns a file's text and mode, or `null` if the file does not exist. */
 export function readFile(path: string): ReadFile | null {
   const input = Json.object().setText("path", path);
   const output = parseJson(takeText(hostReadFile(storeText(input.toString()))));
@@ -66,14 +67,14 @@ export function readFile(path: string): ReadFile | null {
   );
 }
 
-/** Returns the digest of a file (`sha256:…`); empty where there is no file. */
+/** Returns a file's digest (`sha256:…`), or an empty string if the file does not exist. */
 export function digestFile(path: string): string {
   const input = Json.object().setText("path", path).set("digestOnly", Json.boolean(true));
   const output = parseJson(takeText(hostReadFile(storeText(input.toString()))));
   return output.textOr("digest", "");
 }
 
-/** Returns the names in a directory, sorted; nothing where there is no directory. */
+/** Returns a directory's sorted entries, or `null` if the directory does not exist. */
 export function listDirectory(path: string): string[] | null {
   const input = Json.object().setText("path", path);
   const output = parseJson(takeText(hostListDir(storeText(input.toString()))));
@@ -81,8 +82,8 @@ export function listDirectory(path: string): string[] | null {
 }
 
 /**
- * Asks another plugin, and returns its response. Each item is an object with the `id` of one of our own items and
- * what is different about it (`properties`, `types`, `want`); the host fills in the rest from our item.
+ * Calls another plugin and returns its response. Each item is an object with the `id` of one of the caller's items and
+ * the fields to override (`properties`, `types`, `want`). The agent copies the other fields from the caller's item.
  */
 export function callPlugin(
   plugin: string,
@@ -96,18 +97,18 @@ export function callPlugin(
   return parseJson(takeText(hostCallPlugin(storeText(input.toString()))));
 }
 
-/** What to look up; what is empty is not asked for. */
+/** The filter for `lookup`. Empty fields are ignored. */
 export class Query {
-  /** Another service of the namespace, or `*` for all of them; empty for the items' own. */
+  /** Another service in the namespace, or `*` for all services. If empty, the items' own service. */
   service: string = "";
   node: string = "";
-  /** A type's full name; subtypes are found too. */
+  /** A full type name, which also matches subtypes. */
   type: string = "";
 }
 
 /**
- * Returns instances, by service and id, as they are at this moment: answer `again` to look at them anew. The manifest's
- * `sees` says how far a plugin sees.
+ * Returns a snapshot of the matching instances, sorted by service and id. Answer `again` to see later changes. The
+ * manifest's `sees` limits the scope.
  */
 export function lookup(query: Query): SeenInstance[] {
   const input = Json.object();
@@ -121,7 +122,7 @@ export function lookup(query: Query): SeenInstance[] {
   return instances;
 }
 
-/** Says something in the agent's log. */
+/** Writes a message to the agent's log. */
 export function log(level: string, message: string): void {
   const input = Json.object().setText("level", level).setText("message", message);
   takeText(hostLog(storeText(input.toString())));

@@ -1,8 +1,8 @@
 /**
- * What a plugin imports: Extism's kernel (memory outside of ours, input and output) and Khutulun's host functions.
+ * The plugin's WebAssembly imports: the Extism kernel (host memory, input and output) and Khutulun's host functions.
  *
- * A host function takes the block with its input, as JSON, and returns the block with its output. This file stands
- * apart because the formatter does not know decorators on functions.
+ * A host function takes a memory block with its JSON input, and returns a block with its output. The imports have their
+ * own file because the formatter cannot parse decorators on functions.
  */
 
 @external("extism:host/env", "input_length")

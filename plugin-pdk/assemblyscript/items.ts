@@ -13,45 +13,47 @@ import { Plugin, serve } from "./plugin";
 import { Step } from "./step";
 
 /**
- * A plugin in four parts: `look` at the host, `tell` how an item is, `make` it as wanted, `remove` it. The kit looks for all items
- * before it takes the first step, as the contract wants it.
+ * Base class for simple plugins. Implement four methods: `look` observes the host, `tell` reports an item's status,
+ * `make` plans changes, and `remove` plans the removal. The kit observes all items before the first step, as the
+ * contract requires.
  *
  *     export function call(): i32 {
  *       return new Folder().serve();
  *     }
  *
- * `Seen` is what `look` found of one item: a class. For other verbs, and for a removal in several rounds, extend `Plugin`.
+ * `Seen` is the class that holds the observed state of one item. For other verbs, or for a removal in several rounds,
+ * extend `Plugin`.
  */
 export abstract class ItemPlugin<Seen> {
-  /** Returns what is on the host of an item. Its properties may be gone: give each a default. */
+  /** Returns the item's observed state. Properties may be missing during removal, so give each a default. */
   abstract look(host: SeenHost, item: Item): Seen;
 
-  /** Says how an item is: `ready([…])`, `pending("It is not there")`, or any `Answer`. */
+  /** Returns the item's status: `ready([…])`, `pending("It is not there")`, or any other `Answer`. */
   abstract tell(item: Item, seen: Seen): Answer;
 
-  /** Adds the steps that make an item as wanted; none where nothing is to be done. */
+  /** Adds the steps that bring the item to its desired state. Adds no steps if the item is up to date. */
   abstract make(item: Item, seen: Seen, plan: Plan): void;
 
-  /** Adds the steps that take an item away. */
+  /** Adds the steps that remove the item. */
   abstract remove(item: Item, seen: Seen, plan: Plan): void;
 
-  /** Looks for all items at once, where one command can tell of many. */
+  /** Observes all items. Override this if one command can report on many items. */
   lookAll(host: SeenHost, items: Item[]): Seen[] {
     const seen: Seen[] = [];
     for (let i = 0; i < items.length; i++) seen.push(this.look(host, items[i]));
     return seen;
   }
 
-  /** Answers this call. */
+  /** Handles the current plugin call. */
   serve(): i32 {
     return serve(new ItemCalls<Seen>(this));
   }
 }
 
-/** The host while it may be observed. */
+/** Read-only access to the host, valid until the first step is added. */
 export class SeenHost {
   constructor(
-    /** Its id, address, directories (`data`, `runtime`, …) and facts. */
+    /** The host's id, address, directories (`data`, `runtime`, …) and facts. */
     readonly facts: Host,
   ) {}
 
@@ -80,13 +82,15 @@ export class SeenHost {
   }
 }
 
-/** The steps of one item, which are carried out in this order. `why` is half a sentence for people. */
+/**
+ * The steps of one item, which run in the order added. `why` is a short description for users, such as "create /srv".
+ */
 export class Plan {
   private readonly keys: string[] = [];
 
   constructor(private readonly item: string) {}
 
-  /** Begins a step that needs more than the methods below: `plan.step("pull x").lasting().exec([…])`. */
+  /** Starts a step with custom options: `plan.step("pull x").lasting().exec([…])`. */
   step(why: string): Step {
     let key = `${this.item}: ${why}`;
     while (this.keys.includes(key)) key += " again";
@@ -95,17 +99,17 @@ export class Plan {
     return step;
   }
 
-  /** Runs a command, which makes these resources: `directory:/srv/x`. */
+  /** Adds a command. `owns` lists the resources that the command creates, such as `directory:/srv/x`. */
   exec(why: string, owns: string[], argv: string[]): void {
     this.owning(why, owns).exec(argv);
   }
 
-  /** Replaces a file, which the item owns. */
+  /** Adds a step that writes a file, and records the item as the file's owner. */
   write(why: string, path: string, mode: string, text: string): void {
     this.owning(why, [`file:${path}`]).write(path, mode, text);
   }
 
-  /** Removes a file. */
+  /** Adds a step that removes a file. */
   removeFile(why: string, path: string): void {
     this.step(why).remove(path);
   }
@@ -117,17 +121,17 @@ export class Plan {
   }
 }
 
-/** Says that an item is as wanted, and what it has on the host. */
+/** Reports that an item is in its desired state and owns these resources. */
 export function ready(owned: string[]): Answer {
   return new Answer("").phase("ready").owned(owned);
 }
 
-/** Says why an item is not as wanted yet, and what it has on the host already. */
+/** Reports why an item is not in its desired state yet, and which resources it already owns. */
 export function pending(why: string, owned: string[] = []): Answer {
   return new Answer("").phase("pending", why).owned(owned);
 }
 
-/** Answers the verbs of the contract with the four parts. */
+/** Adapts an `ItemPlugin` to the verbs of the contract. */
 class ItemCalls<Seen> extends Plugin {
   constructor(private readonly plugin: ItemPlugin<Seen>) {
     super();

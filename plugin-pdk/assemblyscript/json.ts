@@ -1,6 +1,6 @@
 import { panic } from "./panic";
 
-/** What a JSON value is. */
+/** The type of a JSON value. */
 export enum JsonKind {
   Null,
   Boolean,
@@ -11,11 +11,11 @@ export enum JsonKind {
 }
 
 /**
- * A JSON value that is read strictly: a wrong type or a missing key stops the plugin with the value's path in the
- * message. Nothing is turned into a default silently.
+ * A JSON value with strict accessors. A wrong type or a missing key aborts the plugin with the value's path in the
+ * message, instead of silently returning a default.
  */
 export class Json {
-  /** Where it is in its document, for messages: `items[0].properties.command`. */
+  /** The value's path for error messages, such as `items[0].properties.command`. */
   path: string = "";
   private flag: bool = false;
   private number: f64 = 0;
@@ -41,7 +41,7 @@ export class Json {
     return json;
   }
 
-  /** Returns a number that is passed on as it was written: reading may be off in the last digit. */
+  /** Returns a number that is serialized with its original text, because parsing may change the last digit. */
   static writtenNumber(value: f64, text: string): Json {
     const json = Json.number(value);
     json.text = text;
@@ -70,13 +70,13 @@ export class Json {
     return new Json(JsonKind.Object);
   }
 
-  /** Adds to a list. Returns the list. */
+  /** Appends a value to this list, and returns the list. */
   push(value: Json): Json {
     this.list.push(value);
     return this;
   }
 
-  /** Sets a key of an object; keys keep the order in which they came. Returns the object. */
+  /** Sets a key of this object, and returns the object. Keys keep their insertion order. */
   set(name: string, value: Json): Json {
     const at = this.names.indexOf(name);
     if (at < 0) {
@@ -99,7 +99,7 @@ export class Json {
     return this.find(name) !== null;
   }
 
-  /** Returns the value of an object's key; nothing where there is none, or where it is null. */
+  /** Returns the value of a key, or `null` if the key is missing or its value is null. */
   find(name: string): Json | null {
     this.want(JsonKind.Object);
     const at = this.names.indexOf(name);
@@ -109,14 +109,14 @@ export class Json {
     return found;
   }
 
-  /** Returns the value of an object's key, which must be there. */
+  /** Returns the value of a key, and panics if the key is missing. */
   at(name: string): Json {
     const found = this.find(name);
     if (found === null) panic(`${this.path.length > 0 ? this.path + "." : ""}${name} is missing`);
     return found!;
   }
 
-  /** Returns the keys of an object, in their order. */
+  /** Returns the object's keys in insertion order. */
   keys(): string[] {
     this.want(JsonKind.Object);
     return this.names;
@@ -143,14 +143,13 @@ export class Json {
     return this.text;
   }
 
-  /** Returns the elements of a list. */
   asList(): Json[] {
     this.want(JsonKind.List);
     for (let i = 0; i < this.list.length; i++) this.list[i].path = `${this.path}[${i}]`;
     return this.list;
   }
 
-  /** Returns the elements of a list of texts. */
+  /** Returns the elements of a list of strings. */
   asTexts(): string[] {
     const elements = this.asList();
     const texts: string[] = [];
@@ -158,7 +157,7 @@ export class Json {
     return texts;
   }
 
-  /** Returns the text under a key, or `otherwise` where there is none. */
+  /** Returns the string value of a key, or `otherwise` if the key is missing. */
   textOr(name: string, otherwise: string): string {
     const found = this.find(name);
     return found === null ? otherwise : found.asText();
@@ -179,7 +178,7 @@ export class Json {
     return found === null ? otherwise : found.asTexts();
   }
 
-  /** Returns the object under a key, or an empty one where there is none. */
+  /** Returns the object value of a key, or an empty object if the key is missing. */
   objectOr(name: string): Json {
     const found = this.find(name);
     if (found === null) return Json.object();
@@ -187,7 +186,7 @@ export class Json {
     return found;
   }
 
-  /** Returns the JSON text. */
+  /** Serializes the value as JSON. */
   toString(): string {
     const parts: string[] = [];
     this.write(parts);
@@ -257,7 +256,7 @@ function formatNumber(value: f64): string {
   return isInteger ? (value as i64).toString() : value.toString();
 }
 
-/** Returns a text as JSON has it. */
+/** Returns a quoted and escaped JSON string. */
 function quote(text: string): string {
   const parts: string[] = ['"'];
   let start = 0;

@@ -1,10 +1,10 @@
 import { Json } from "./json";
 import { panic } from "./panic";
 
-/** How deeply lists and objects may be nested. */
+/** The maximum nesting depth of lists and objects. */
 const depthMax: i32 = 128;
 
-/** Returns the value of a JSON text (RFC 8259); stops the plugin where the text is none. */
+/** Parses JSON (RFC 8259), and panics if the text is invalid. */
 export function parseJson(text: string): Json {
   const parser = new Parser(text);
   const value = parser.value(0);
@@ -141,7 +141,7 @@ class Parser {
     this.at += word.length;
   }
 
-  /** Whether the next character after spaces is this one; it is taken then. */
+  /** Skips whitespace, then consumes the next character if it is `code`. Returns whether it did. */
   private isNext(code: i32): bool {
     this.skipSpace();
     if (this.peek() != code) return false;
@@ -166,7 +166,7 @@ class Parser {
   }
 }
 
-/** Digits, signs, the point and the exponent. */
+/** Whether a character can occur in a number: a digit, a sign, the decimal point or the exponent marker. */
 function isNumberPart(code: i32): bool {
   return (code >= 0x30 && code <= 0x39) || code == 0x2d || code == 0x2b || code == 0x2e ||
     code == 0x65 || code == 0x45;

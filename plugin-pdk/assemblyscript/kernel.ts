@@ -1,6 +1,4 @@
-/**
- * Text in and out of the kernel's memory. Nobody but this folder needs it.
- */
+/** Copies strings to and from the Extism kernel's memory. Internal to the kit. */
 import {
   allocate,
   free,
@@ -32,7 +30,7 @@ export function writeOutput(text: string): void {
   outputSet(block, lengthOf(block));
 }
 
-/** Copies a text, as UTF-8, to a new block of the kernel's memory. */
+/** Copies a string as UTF-8 to a new block of kernel memory. */
 export function storeText(text: string): u64 {
   const bytes = String.UTF8.encode(text);
   const length = bytes.byteLength as u64;
@@ -44,7 +42,7 @@ export function storeText(text: string): u64 {
   return block;
 }
 
-/** Returns the text of a block, and gives the block back. */
+/** Decodes a block of kernel memory as UTF-8, and frees the block. */
 export function takeText(block: u64): string {
   const length = lengthOf(block);
   const bytes = new ArrayBuffer(length as i32);

@@ -1,7 +1,7 @@
 import { Json } from "./json";
 import { panic } from "./panic";
 
-/** The host that a call is about. */
+/** The host to which the call applies. */
 export class Host {
   readonly id: string;
   /** `system` or `user`. */
@@ -12,15 +12,18 @@ export class Host {
   readonly units: string;
   /** Whether units must be linked into the manager's own directories. */
   readonly unitsLinked: bool;
-  /** Where podman looks for files that its generator makes units of; empty where there is no such directory. */
+  /** The directory for podman quadlet files. Empty if the host has no such directory. */
   readonly quadlets: string;
   readonly data: string;
   readonly runtime: string;
   readonly logs: string;
-  /** On the share: what an item has below its own name is there wherever it is. Empty for a plugin of contract 1. */
+  /**
+   * A directory on shared storage, in which files under the item's name follow the item to any host. Empty in contract
+   * 1.
+   */
   readonly kept: string;
   readonly facts: Json;
-  /** The other hosts of the cluster, those that are down too; none for a plugin of contract 1. */
+  /** The other hosts of the cluster, including hosts that are down. Empty in contract 1. */
   readonly peers: Peer[] = [];
 
   constructor(json: Json) {
@@ -54,12 +57,12 @@ export class Peer {
   }
 }
 
-/** One instance, or one side of one edge. */
+/** The unit of work for a plugin: one instance, or one side of an edge. */
 export class Item {
   readonly id: string;
   /** `instance` or `edge`. */
   readonly kind: string;
-  /** The name for whatever is made of the item; safe as a file name and as a unit's stem. */
+  /** The base name for the item's resources. Safe in file names and unit names. */
   readonly name: string;
   readonly service: string;
   readonly epoch: i64;
@@ -69,17 +72,19 @@ export class Item {
   readonly types: string[];
   readonly properties: Json;
   readonly attributes: Json;
-  /** Keys of the claims it holds, by the name under which they were asked for. */
+  /** The keys of the item's claims, by claim name. */
   readonly claims: Json;
   readonly artifacts: Json;
   readonly relations: Relation[];
-  /** What the ledger says the item already has on this host. */
+  /** The resources that the item owns on this host, according to the agent's ledger. */
   readonly owned: string[];
-  /** What a unit has to say so that the program starts by itself as the agent would start it; empty where that is nothing. */
+  /**
+   * The prerequisites that a unit must declare so that systemd can start the program without the agent. May be empty.
+   */
   readonly boot: Json;
-  /** The scripts of its node's interfaces, by interface and operation (`standard.create`). Since contract 2. */
+  /** The node's script operations, keyed like `standard.create`. Since contract 2. */
   readonly operations: Json;
-  /** Whether it is to go from here because another host has it now. Since contract 2. */
+  /** Whether the item is being removed from this host because it has moved to another host. Since contract 2. */
   readonly isMoved: bool;
 
   constructor(readonly json: Json) {
@@ -107,7 +112,7 @@ export class Item {
   }
 }
 
-/** An edge, as the item at one end sees it. */
+/** An edge, from the point of view of the item at one end. */
 export class Relation {
   readonly side: string;
   readonly requirement: string;
@@ -116,7 +121,7 @@ export class Relation {
   readonly attributes: Json;
   /** The instance at the other end: `id`, `host`, `address`, `types`, `properties`, `attributes`. */
   readonly other: Json;
-  /** The other end's own outgoing relations; empty where they are not given. */
+  /** The other instance's outgoing relations. Empty if the request does not include them. */
   readonly beyond: Relation[];
 
   constructor(json: Json) {
@@ -143,7 +148,7 @@ function readRelations(json: Json): Relation[] {
   return relations;
 }
 
-/** An instance of this or of another service, as `lookup` finds it. */
+/** An instance that `lookup` returns, from this service or another service. */
 export class SeenInstance {
   readonly service: string;
   readonly node: string;
@@ -169,10 +174,10 @@ export class SeenInstance {
   }
 }
 
-/** The contract that the answers of this call speak. */
+/** The contract version of the current call, which determines the format of answers. */
 let spoken: i64 = 1;
 
-/** One call: a verb for a batch of items. */
+/** One plugin call: a verb applied to a batch of items. */
 export class Request {
   /** The version of the contract that the plugin's manifest names: 1 or 2. */
   readonly contract: i64;
@@ -196,7 +201,7 @@ export class Request {
   }
 }
 
-/** What is answered for one item. */
+/** The plugin's response for one item. */
 export class Answer {
   readonly json: Json = Json.object();
   private readonly attributes: Json = Json.object();
@@ -205,29 +210,32 @@ export class Answer {
     this.json.setText("id", id);
   }
 
-  /** How the item is; `why` is a sentence for people where it is not `ready`. */
+  /** Sets the item's phase. `why` explains to users why the phase is not `ready`. */
   phase(phase: string, why: string = ""): Answer {
     this.json.setText("phase", phase);
     if (why.length > 0) this.json.setText("why", why);
     return this;
   }
 
-  /** What to do about an item that is not as it should be, where that is more than to read its log. */
+  /** Sets advice for fixing an unhealthy item, beyond reading its log. */
   fix(what: string): Answer {
-    // Agents that know the first contract alone refuse the key.
+    // Agents that support only contract 1 reject a top-level `fix`.
     if (spoken > 1) this.json.setText("fix", what);
     else this.json.set("data", this.json.objectOr("data").setText("fix", what));
     return this;
   }
 
-  /** How what ran has ended, in a sentence, and with which exit code; -1 where it had none. People see it without what `why` adds. */
+  /**
+   * Reports how the program exited: a message, and the exit code or -1 if there is none. Users see this message
+   * separately from `why`.
+   */
   ended(how: string, exitCode: i32 = -1): Answer {
     const end = Json.object().setText("how", how);
     if (exitCode >= 0) end.set("exitCode", Json.number(exitCode));
     return this.tellEnd(end);
   }
 
-  /** The same, as the plugin that runs it for this one has answered. */
+  /** Copies the exit information from the response of the plugin that runs the program. */
   endedAs(found: Json): Answer {
     const end = found.find("ended");
     return end === null ? this : this.tellEnd(end);
@@ -238,30 +246,30 @@ export class Answer {
     return this;
   }
 
-  /** What the item has on this host now. */
+  /** Sets the resources that the item currently owns on this host. */
   owned(resources: string[]): Answer {
     this.json.set("owned", Json.texts(resources));
     return this;
   }
 
-  /** `place`: a claim on exactly this key. */
+  /** For `place`: claims exactly this key. */
   claimKey(name: string, kind: string, key: string): Answer {
     return this.claim(name, kind, Json.object().setText("key", key));
   }
 
-  /** `place`: a claim on one number out of a range, both ends included. */
+  /** For `place`: claims any one number in an inclusive range. */
   claimRange(name: string, kind: string, from: i64, to: i64): Answer {
     const range = Json.list([Json.number(from as f64), Json.number(to as f64)]);
     return this.claim(name, kind, Json.object().set("range", range));
   }
 
-  /** `place`: commands that the host must have. */
+  /** For `place`: lists commands that must be installed on the host. */
   needsCommands(commands: string[]): Answer {
     this.json.set("needsCommands", Json.texts(commands));
     return this;
   }
 
-  /** `interact` and `logs`: the command to attach to. */
+  /** For `interact` and `logs`: sets the command that the agent runs and attaches the user to. */
   command(argv: string[], env: Json, directory: string): Answer {
     const command = Json.object().set("argv", Json.texts(argv)).set("env", env);
     if (directory.length > 0) command.setText("cwd", directory);
@@ -270,15 +278,15 @@ export class Answer {
   }
 
   /**
-   * `logs`, where `options.times` are wanted: how the lines of the command tell theirs. `timed`: each begins with it (RFC 3339)
-   * and a blank; `journal`: as of `journalctl --output=json`.
+   * For `logs` with `options.times`: sets the timestamp format. With `timed`, each line starts with an RFC 3339 time
+   * and a space. `journal` is the output of `journalctl --output=json`.
    */
   lines(how: string): Answer {
     this.json.at("command").setText("lines", how);
     return this;
   }
 
-  /** Asks to be called again, after the steps ran and then so many milliseconds. */
+  /** Requests another call, `afterMs` milliseconds after the steps have run. */
   again(afterMs: i32 = 0): Answer {
     const again = afterMs > 0
       ? Json.object().set("afterMs", Json.number(afterMs))
@@ -297,7 +305,7 @@ export class Answer {
     return this;
   }
 
-  /** Agents that do not know of it leave alone what is in `data`. */
+  /** Stores the exit information in `data`, because older agents ignore unknown keys there. */
   private tellEnd(end: Json): Answer {
     this.json.set("data", this.json.objectOr("data").set("ended", end));
     return this;

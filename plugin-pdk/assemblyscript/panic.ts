@@ -2,13 +2,13 @@ import { hostPanic } from "./imports";
 import { storeText } from "./kernel";
 
 /**
- * Stops the plugin and tells the host why: the message comes out as the problem's reason. It does not return.
+ * Aborts the plugin call. The message becomes the reason of the reported problem. Never returns.
  *
- * Panic for what should never be, and for what cannot be done for an item. There the message begins with its id, and users are told that
- * their template is wrong and not the plugin: `panic(`${item.id}: text must not be empty`)`. A failure of the thing itself (a command
- * that failed, a port that is taken) is an answer with phase `failed`.
+ * Panic for bugs, and for items that cannot be implemented. For such an item, start the message with its id, so that
+ * the error blames the template instead of the plugin: `panic(`${item.id}: text must not be empty`)`. For a runtime
+ * failure, such as a failed command or a port in use, answer with phase `failed` instead.
  *
- * @param fix What a user can do about it, where it is no mistake of the plugin. Needs contract 2.
+ * @param fix Advice for the user, if the cause is not a bug in the plugin. Needs contract 2.
  */
 export function panic(message: string, fix: string = ""): void {
   const end = fix.length > 0 ? ',"fix":' + quotePlainly(fix) : "";
@@ -16,7 +16,10 @@ export function panic(message: string, fix: string = ""): void {
   unreachable();
 }
 
-/** What the compiler calls for `assert`, `throw` and its own checks: `--use abort=…/panic/abort`. */
+/**
+ * The handler that the compiler calls for `assert`, `throw` and runtime checks. Set it with `--use
+ * abort=…/panic/abort`.
+ */
 export function abort(
   message: string | null,
   file: string | null,
@@ -28,7 +31,7 @@ export function abort(
   panic(what + where);
 }
 
-/** Quotes for JSON without the class `Json`, which itself panics. */
+/** Quotes a JSON string without using `Json`, because `Json` depends on `panic`. */
 function quotePlainly(text: string): string {
   let quoted = '"';
   for (let i = 0; i < text.length; i++) {

@@ -5,47 +5,50 @@ import { Answer, Request } from "./messages";
 import { panic } from "./panic";
 
 /**
- * A plugin: a class with a method for each verb that it answers. The others answer nothing for any item, but for
- * `reconcile` and `remove`, which a plugin that is asked must have.
+ * Base class for plugins, with one method per verb. `reconcile` and `remove` panic unless overridden. The other verbs
+ * return no answers by default.
  */
 export abstract class Plugin {
-  /** What it is, in a sentence. */
+  /** Returns a one-sentence description of the plugin. */
   abstract describe(): string;
 
-  /** Hints and claims before a host is chosen; attributes that follow from the place once it is. */
+  /**
+   * Returns hints and claims before a host is chosen. Afterwards, returns the attributes that follow from the
+   * placement.
+   */
   place(request: Request): Answer[] {
     return [];
   }
 
-  /** Makes the host as wanted, by steps. */
+  /** Adds the steps that bring the host to the desired state. */
   reconcile(request: Request): Answer[] {
     panic('it does not answer the verb "reconcile"');
     return [];
   }
 
-  /** Tells how things are. */
+  /** Reports the current state of the items. */
   observe(request: Request): Answer[] {
     return [];
   }
 
-  /** Takes away, by steps. */
+  /** Adds the steps that remove the items. */
   remove(request: Request): Answer[] {
     panic('it does not answer the verb "remove"');
     return [];
   }
 
-  /** Answers the command that runs `options.argv` inside each item. */
+  /** Returns the command that runs `options.argv` inside each item. */
   interact(request: Request): Answer[] {
     return [];
   }
 
-  /** Answers the command that shows each item's log. */
+  /** Returns the command that prints each item's log. */
   logs(request: Request): Answer[] {
     return [];
   }
 }
 
-/** Reads this call's request, lets the plugin answer it, and writes the response. */
+/** Reads the request, dispatches it to the plugin, and writes the response. */
 export function serve(plugin: Plugin): i32 {
   const request = new Request(parseJson(readInput()));
   const answers = answer(plugin, request);

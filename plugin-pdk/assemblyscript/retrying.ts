@@ -1,7 +1,4 @@
-/**
- * Returns a command that runs another one, and runs it again while it fails, at most `retries` times. Its exit code is that of the last
- * try.
- */
+/** Wraps a command in a shell loop that retries it up to `retries` times. The exit code is that of the last attempt. */
 export function retrying(command: string[], retries: i64, delayMs: i64): string[] {
   if (retries <= 0) return command;
   const delay = delayMs % 1000 == 0

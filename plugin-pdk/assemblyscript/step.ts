@@ -3,7 +3,7 @@ import { Json } from "./json";
 import { storeText, takeText } from "./kernel";
 
 /**
- * One effect on the host, appended to the plan by its last method.
+ * Builder for one change to the host. The final method, such as `write` or `exec`, appends the step to the plan.
  *
  *     new Step("write " + path, item.id, "write the page of " + item.id)
  *       .owning("file:" + path)
@@ -19,11 +19,11 @@ export class Step {
   private variables: Json | null = null;
 
   constructor(
-    /** Unique in a host's plan; steps with equal keys are made once. */
+    /** Identifies the step in a host's plan. Steps with the same key run only once. */
     readonly key: string,
-    /** The id of the item that it is for. */
+    /** The id of the item to which the step belongs. */
     item: string,
-    /** Half a sentence for people. */
+    /** A short description for users, starting with a verb. */
     why: string,
   ) {
     this.header.setText("key", key).setText("item", item).setText("why", why)
@@ -42,13 +42,19 @@ export class Step {
     return this;
   }
 
-  /** Brings this resource into being: `file:/…`, `unit:…`. It is in the ledger before the step runs. */
+  /**
+   * Declares a resource that the step creates, such as `file:/…` or `unit:…`. The ledger records it before the step
+   * runs.
+   */
   owning(resource: string): Step {
     this.owned.push(Json.text(resource));
     return this;
   }
 
-  /** `start`: waits for what the item depends on; `stop`: for what depends on the item. */
+  /**
+   * With `start`, the step waits for the item's dependencies to start. With `stop`, it waits for the item's dependents
+   * to stop.
+   */
   gated(gate: string): Step {
     this.header.setText("gate", gate);
     return this;
@@ -60,8 +66,8 @@ export class Step {
   }
 
   /**
-   * The command may be given together with others that differ in their last word alone, as one with the last words of all:
-   * `systemctl start a b c`. Where that fails each is given by itself.
+   * Allows batching with commands that differ only in the last argument, as in `systemctl start a b c`. If the batch
+   * fails, each command runs separately.
    */
   joinable(): Step {
     this.isJoinable = true;
@@ -69,8 +75,8 @@ export class Step {
   }
 
   /**
-   * The command may take up to two hours: nothing but what needs this step waits for it. It goes on when the plan is made anew,
-   * and a step with the same key and command joins it. It survives a restart of the agent. Needs contract 2.
+   * Runs the command in the background for up to two hours. Only dependent steps wait for it. The command survives
+   * replanning and agent restarts: a later step with the same key and command attaches to it. Needs contract 2.
    */
   lasting(): Step {
     this.isLasting = true;
@@ -78,8 +84,8 @@ export class Step {
   }
 
   /**
-   * The command makes all that the step owns, or nothing: where it fails the item does not own that. What a user makes later under
-   * the same name is then not removed with the item. Needs contract 2.
+   * Marks the command as atomic: if it fails, the item does not own the step's resources. A resource that a user later
+   * creates with the same name is then not removed with the item. Needs contract 2.
    */
   whole(): Step {
     this.isWhole = true;
@@ -87,27 +93,27 @@ export class Step {
   }
 
   /**
-   * Takes away what several items may use, such as `other:image:REFERENCE`: the step is carried out only where no other item on
-   * the host has that resource. Needs contract 2.
+   * Runs the step only if no other item on the host owns `resource`. Use this to remove a shared resource such as
+   * `other:image:REFERENCE`. Needs contract 2.
    */
   sole(resource: string): Step {
     this.header.setText("sole", resource);
     return this;
   }
 
-  /** What to do where the command fails, if that is more than to run it by hand. Needs contract 2. */
+  /** Sets advice for the user if the command fails. Needs contract 2. */
   fix(what: string): Step {
     this.header.setText("fix", what);
     return this;
   }
 
-  /** Variables of the command, as an object of texts. The manifest has to name them. */
+  /** Sets the command's environment variables, as an object of strings. The manifest must list their names. */
   having(environment: Json): Step {
     this.variables = environment;
     return this;
   }
 
-  /** Runs a command; exit codes other than 0 and those of `okExit` are failures. */
+  /** Runs a command. Exit code 0 and the codes in `okExit` count as success. */
   exec(argv: string[], okExit: i32[] = []): void {
     const input = this.input().set("argv", Json.texts(argv));
     if (this.isJoinable) input.set("joinable", Json.boolean(true));
@@ -130,21 +136,21 @@ export class Step {
     takeText(hostWriteFile(storeText(input.toString())));
   }
 
-  /** Replaces a file atomically by one of the item's artifacts. */
+  /** Atomically replaces a file with one of the item's artifacts. */
   copy(path: string, mode: string, artifactPath: string, digest: string): void {
     const artifact = Json.object().setText("path", artifactPath).setText("digest", digest);
     const input = this.input().setText("path", path).setText("mode", mode);
     takeText(hostWriteFile(storeText(input.set("artifact", artifact).toString())));
   }
 
-  /** Removes a file, or a directory with all in it. */
+  /** Removes a file, or a whole directory tree if `isRecursive` is set. */
   remove(path: string, isRecursive: bool = false): void {
     const input = this.input().setText("path", path);
     if (isRecursive) input.set("recursive", Json.boolean(true));
     takeText(hostRemoveFile(storeText(input.toString())));
   }
 
-  /** Starts a process that the agent supervises by itself; see the contract's `SpawnEffect`. */
+  /** Starts a process that the agent supervises without systemd. See `SpawnEffect` in the contract. */
   spawn(spawned: Json): void {
     const input = this.input();
     const names = spawned.keys();
@@ -152,7 +158,7 @@ export class Step {
     takeText(hostSpawn(storeText(input.toString())));
   }
 
-  /** Ends the process that a pid file names. */
+  /** Stops the process whose id is in the pid file. */
   end(pidPath: string, graceMs: i64): void {
     const input = this.input().setText("pidPath", pidPath)
       .set("graceMs", Json.number(graceMs as f64));

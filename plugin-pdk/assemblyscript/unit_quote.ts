@@ -1,18 +1,16 @@
-/**
- * Writes words so that systemd reads them back as they are (systemd.syntax(7), systemd.service(5)).
- */
+/** Quoting and escaping for systemd unit files (systemd.syntax(7), systemd.service(5)). */
 
-/** Returns one argument of `ExecStart`: `%` and `$` would stand for something there. */
+/** Quotes one `ExecStart` argument, and escapes `%` specifiers and `$` variables. */
 export function quoteArgument(word: string): string {
   return quoteWord(doubled(doubled(word, "%"), "$"));
 }
 
-/** Returns one assignment of `Environment`: only `%` would stand for something there. */
+/** Quotes one `Environment` assignment, and escapes `%` specifiers. */
 export function quoteAssignment(name: string, value: string): string {
   return quoteWord(doubled(`${name}=${value}`, "%"));
 }
 
-/** Returns paths as `RequiresMountsFor` takes them: only `%` would stand for something there. */
+/** Quotes paths for `RequiresMountsFor`, and escapes `%` specifiers. */
 export function quotedPaths(paths: string[]): string {
   const words: string[] = [];
   for (let i = 0; i < paths.length; i++) words.push(quoteWord(doubled(paths[i], "%")));
@@ -20,22 +18,22 @@ export function quotedPaths(paths: string[]): string {
 }
 
 /**
- * Returns a value that is taken as it stands, up to the end of the line: there is no escaping in it. So a control character,
- * a line break among them, is a blank, and a backslash at the end, which would join the next line to it, is not the end.
+ * Formats the value of a directive that does not support quoting. Control characters, including line breaks, become
+ * spaces. A trailing backslash gets a space after it, because it would otherwise continue the line.
  */
 export function plainValue(text: string): string {
   const line = doubled(blanked(text), "%");
   return line.endsWith("\\") ? `${line} ` : line;
 }
 
-/** Returns those of the names that units can have: with anything else in it, one would be something else in the file. */
+/** Keeps only valid unit names. An invalid name could change the meaning of the unit file. */
 export function unitNames(names: string[]): string[] {
   const good: string[] = [];
   for (let i = 0; i < names.length; i++) if (isUnitName(names[i])) good.push(names[i]);
   return good;
 }
 
-/** Letters, digits and `:-_.\@`, with a type at the end (systemd.unit(5)). */
+/** A unit name has letters, digits and `:-_.\@`, and ends with a type suffix (systemd.unit(5)). */
 function isUnitName(name: string): bool {
   for (let i = 0; i < name.length; i++) {
     const code = name.charCodeAt(i);
@@ -60,7 +58,7 @@ function doubled(text: string, character: string): string {
   return text.split(character).join(character + character);
 }
 
-/** Puts quotes around a word where it needs them, with escapes inside. */
+/** Quotes and escapes a word if necessary. */
 export function quoteWord(word: string): string {
   if (isPlain(word)) return word;
   const parts: string[] = ['"'];

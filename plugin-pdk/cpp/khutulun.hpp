@@ -1,4 +1,4 @@
-// Plugins in C++17, without exceptions: Extism's kernel, the host functions, and just enough JSON.
+// A minimal plugin kit for C++17 without exceptions: the Extism kernel, the host functions, and basic JSON support.
 #pragma once
 #include <cstdint>
 #include <cstdlib>
@@ -21,7 +21,7 @@ namespace khutulun {
 
 using Texts = std::vector<std::string>;
 
-// A value of JSON as the agent writes it. What is not there is null.
+// A JSON value from the agent. A missing key gives null.
 class Json {
  public:
   static Json parse(std::string_view text) { return read(text); }
@@ -31,7 +31,7 @@ class Json {
     for (size_t i = 0; i < keys.size(); i++) if (keys[i] == key) return values[i];
     return null;
   }
-  // A text, or a number, true or false as it is written.
+  // Returns a string's value, or the source text of a number or boolean.
   std::string text(const std::string &otherwise = "") const { return is_scalar ? scalar : otherwise; }
   const std::vector<Json> &list() const { return values; }
 
@@ -61,7 +61,7 @@ class Json {
     value.is_scalar = first != 'n';
     return value;
   }
-  // The agent escapes control characters alone: all others are in the text as they are.
+  // The agent uses Unicode escapes only for control characters, so other characters need no decoding.
   static std::string read_text(std::string_view &rest) {
     std::string text;
     size_t at = 1;
@@ -99,7 +99,7 @@ inline uint64_t store(const std::string &text) {
   return block;
 }
 
-// Calls a host function with JSON, and reads its answer.
+// Calls a host function with JSON input, and parses its JSON output.
 inline Json ask(uint64_t (*function)(uint64_t), const std::string &input) {
   uint64_t block = function(store(input));
   std::string text(k_length(block), 0);
@@ -107,7 +107,7 @@ inline Json ask(uint64_t (*function)(uint64_t), const std::string &input) {
   return Json::parse(text);
 }
 
-// Stops the plugin; people are told why.
+// Aborts the plugin call with a message for the user.
 [[noreturn]] inline void stop(const std::string &why) {
   ask(k_panic, "{\"message\":" + quoted(why) + "}");
   __builtin_trap();
@@ -120,19 +120,19 @@ struct Item {
   const Json &property(std::string_view name) const { return json["properties"][name]; }
 };
 
-// Looks at the machine; only `look` is given one.
+// Read-only access to the host. Only `look` receives it.
 struct Host {
   const Json &json;
   std::string data() const { return json["paths"]["data"].text(); }
-  // Returns "exit", "stdout" and "stderr".
+  // Runs an observing command. The result has the keys "exit", "stdout" and "stderr".
   Json exec(const Texts &argv) const { return ask(k_exec, "{\"argv\":" + listed(argv) + "}"); }
 };
 
-// Takes the steps of one item, which are carried out in this order; only `make` and `remove` are given one.
+// Collects the steps of one item, which run in the order added. Only `make` and `remove` receive it.
 struct Plan {
   std::string item;
   Texts before;
-  // Appends a command; `owns` names what it brings into being.
+  // Appends a command. `owns` lists the resources that the command creates.
   void exec(const std::string &why, const Texts &owns, const Texts &argv) {
     std::string key = (before.empty() ? item : before[0]) + ": " + why;
     ask(k_exec, "{\"argv\":" + listed(argv) + ",\"step\":{\"key\":" + quoted(key) + ",\"item\":" + quoted(item) +
@@ -145,7 +145,7 @@ struct Answer { std::string phase, why; Texts owned; };
 inline Answer ready(const Texts &owned) { return {"ready", "", owned}; }
 inline Answer pending(const std::string &why) { return {"pending", why, {}}; }
 
-// Answers this call with the four functions of a plugin: look, tell, make and remove.
+// Handles the current call with the plugin's four functions: look, tell, make and remove.
 template <class Plugin> int32_t serve() {
   std::string input(k_input_length(), 0), answers;
   for (size_t i = 0; i < input.size(); i++) input[i] = char(k_input_byte(i));

@@ -6,8 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Renames the export {@code _start} of a module to {@code _initialize}. TeaVM makes commands, which run once; a plugin is a library,
- * which is set up and then called.
+ * Renames a module's {@code _start} export to {@code _initialize}. TeaVM builds WASI commands, which run once, but a
+ * plugin must be a library that is initialized and then called.
  *
  * <pre>java AsLibrary.java target/command.wasm plugin.wasm</pre>
  */
@@ -22,7 +22,7 @@ public class AsLibrary {
       int id = module.get();
       byte[] section = take(module, readNumber(module));
       if (id == EXPORTS) {
-        // A name has its length before it.
+        // Each export name is prefixed with its length.
         section = new String(section, StandardCharsets.ISO_8859_1).replace("\u0006_start", "\u000b_initialize")
           .getBytes(StandardCharsets.ISO_8859_1);
       }
@@ -39,7 +39,7 @@ public class AsLibrary {
     return bytes;
   }
 
-  /** Numbers have seven bits in a byte, the lowest first; the eighth says that more follow. */
+  /** Reads a LEB128 number: seven bits per byte, lowest first, with the top bit set if more bytes follow. */
   private static int readNumber(ByteBuffer from) {
     int each = from.get();
     return each >= 0 ? each : each & 127 | readNumber(from) << 7;

@@ -1,4 +1,4 @@
-// QuickJS as a plugin: evaluates the texts that `khutulun plugin build` puts into it, then answers with their function `call`.
+// QuickJS as a plugin: evaluates the scripts that `khutulun plugin build` embeds, then runs their `call` function.
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
@@ -15,17 +15,18 @@ KERNEL("length") uint64_t k_length(uint64_t block);
 KERNEL("load_u8") uint32_t k_load(uint64_t at);
 KERNEL("store_u8") void k_store(uint64_t at, uint32_t value);
 
-// The host functions of the contract, each from JSON to JSON.
+// The contract's host functions, which all take and return JSON.
 #define EACH(do) do(exec) do(read_file) do(list_dir) do(write_file) do(remove_file) do(spawn) do(end) do(call_plugin) do(lookup) do(http) do(log) do(panic)
 #define DECLARE(name) HOST(#name) uint64_t host_##name(uint64_t input);
 EACH(DECLARE)
 
-// The kit, then the plugin: each ends with a NUL, and an empty text ends them all. It is filled by one more data segment, so that
-// authors need no compiler. The size is `programBytesMax` of core/platform/extism/fill_engine.ts.
+// The kit's source followed by the plugin's source. Each ends with a NUL, and an empty string ends the list. An extra
+// data segment fills this buffer, so authors need no compiler. The size must equal `programBytesMax` in
+// core/platform/extism/fill_engine.ts.
 char program[262144];
 static const char *const names[] = {"pdk/kit.js", "plugin.js"};
 
-// Nothing is freed: each call has a fresh instance.
+// Memory is never freed, because each call runs in a new instance.
 static uint64_t store(const char *text, uint64_t length) {
   uint64_t block = k_alloc(length);
   for (uint64_t i = 0; i < length; i++) k_store(block + i, (uint8_t)text[i]);
@@ -47,7 +48,7 @@ static JSValue ask(JSContext *js, JSValueConst self, int count, JSValueConst *ar
   return JS_ParseJSON(js, text, size, "answer");
 }
 
-// Tells the host what was thrown, and where. It does not return.
+// Reports the pending exception and its stack trace to the agent. Never returns.
 static int32_t fail(JSContext *js) {
   JSValue error = JS_GetException(js), message = JS_NewObject(js);
   const char *what = JS_ToCString(js, error), *where = "";

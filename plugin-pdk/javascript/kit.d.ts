@@ -1,19 +1,19 @@
-/** What `kit.js` offers, for editors. A plugin imports nothing: all of it is global. */
+/** Type declarations of `kit.js`, for editors. The kit's functions are global, so a plugin needs no imports. */
 import type * as contract from "./contract.d.ts";
 
-/** The host while it may be observed. */
+/** Read-only access to the host, valid until the first step is added. */
 interface Host extends contract.HostFacts {
-  /** Runs a command that the manifest has under `observe`. */
+  /** Runs a command that the manifest lists under `observe`. */
   exec(...argv: string[]): contract.ExecOutput;
   readFile(path: string): contract.ReadFileOutput;
   digestFile(path: string): string | undefined;
   listDirectory(path: string): contract.ListDirOutput;
-  /** Returns other instances, as far as the manifest `sees` them. */
+  /** Returns the instances that match a query. The manifest's `sees` limits the scope. */
   lookup(query?: contract.LookupInput): contract.SeenInstance[];
   http(request: contract.HttpInput): contract.HttpOutput;
 }
 
-/** What a step can do, by the name of its host function. */
+/** The inputs of the changing host functions, by function name. */
 interface Effects {
   exec: contract.ExecInput;
   write_file: contract.WriteFileInput;
@@ -22,14 +22,17 @@ interface Effects {
   end: contract.EndInput;
 }
 
-/** The steps of one item, which are carried out in this order. `why` is half a sentence for people. */
+/** The steps of one item, which run in the order added. `why` is a short description for users. */
 interface Plan {
-  /** Runs a command that the manifest has under `change`. `owns` is what it makes: `directory:/srv/x`. */
+  /**
+   * Adds a command that the manifest lists under `change`. `owns` lists the resources that it creates, such as
+   * `directory:/srv/x`.
+   */
   exec(why: string, owns: string[], ...argv: string[]): void;
-  /** Replaces a file, which the item owns; `mode` is such as `"0644"`. */
+  /** Adds a step that writes a file, which the item then owns. `mode` is octal, such as `"0644"`. */
   write(why: string, path: string, mode: string, text: string): void;
   removeFile(why: string, path: string): void;
-  /** Appends a step with all that one can have: `step("exec", "pull x", { argv, lasting: true }, { owns, fix })`. */
+  /** Adds a step with custom options: `step("exec", "pull x", { argv, lasting: true }, { owns, fix })`. */
   step<Name extends keyof Effects>(
     name: Name,
     why: string,
@@ -40,17 +43,17 @@ interface Plan {
 
 type Verb = (request: contract.Request) => contract.ItemResponse[];
 
-/** `Seen` is what `look` found of one item. */
+/** The functions of a plugin. `Seen` is the observed state of one item, which `look` returns. */
 interface Plugin<Seen> {
-  /** Returns what is on the host of an item. Its properties may be gone: give each a default. */
+  /** Returns the item's observed state. Properties may be missing during removal, so give each a default. */
   look?(host: Host, item: contract.Item): Seen;
-  /** Looks for all items at once, in place of `look`. */
+  /** Observes all items at once, instead of `look`. */
   lookAll?(host: Host, items: contract.Item[]): Seen[];
-  /** Says how an item is, and what it owns. */
+  /** Returns the item's status and the resources that it owns. */
   tell(item: contract.Item, seen: Seen): Omit<contract.ItemResponse, "id">;
-  /** Adds the steps that make an item as wanted; none where nothing is to be done. */
+  /** Adds the steps that bring the item to its desired state, if any. */
   make(item: contract.Item, seen: Seen, plan: Plan): void;
-  /** Adds the steps that take an item away. */
+  /** Adds the steps that remove the item. */
   remove(item: contract.Item, seen: Seen, plan: Plan): void;
   place?: Verb;
   interact?: Verb;
@@ -58,13 +61,13 @@ interface Plugin<Seen> {
 }
 
 declare global {
-  /** Makes these functions the plugin. */
+  /** Registers the plugin's functions. */
   function serve<Seen>(plugin: Plugin<Seen>): void;
-  /** Refuses an item: its template asks for what cannot be done. */
+  /** Aborts the call because the item's template is invalid. */
   function refuse(item: contract.Item, why: string): never;
   /** Writes to the agent's log. */
   function log(message: string, level?: "debug" | "info" | "warning" | "error"): void;
-  /** Asks another plugin that the manifest `calls`; its steps join those of this one. */
+  /** Calls another plugin that the manifest lists under `calls`. That plugin's steps are added to the same plan. */
   function callPlugin(
     name: string,
     request: contract.CallPluginInput["request"],

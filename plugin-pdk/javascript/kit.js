@@ -1,7 +1,7 @@
 /**
- * The kit for plugins in JavaScript: `serve({ look, tell, make, remove })`. All items are looked at before the first step.
+ * The kit for JavaScript plugins: `serve({ look, tell, make, remove })`. All items are observed before the first step.
  *
- * `kit.d.ts` says what each function takes and returns.
+ * `kit.d.ts` documents each function.
  */
 (() => {
   const newestContract = 2;
@@ -9,7 +9,7 @@
   delete globalThis.host;
   const ask = (name) => (input) => host[name](JSON.stringify(input));
 
-  /** The host while it may be observed. */
+  /** Read-only access to the host, valid until the first step is added. */
   const looking = (facts) => ({
     ...facts,
     exec: (...argv) => ask("exec")({ argv }),
@@ -20,7 +20,7 @@
     http: ask("http"),
   });
 
-  /** The steps of one item, which are carried out in this order. */
+  /** Collects the steps of one item, which run in the order added. */
   const planOf = (item) => {
     const keys = [];
     const step = (name, why, input, more = {}) => {

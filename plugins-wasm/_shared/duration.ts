@@ -3,7 +3,7 @@ import { Item, panic } from "../../plugin-pdk/assemblyscript/mod";
 const names = ["ns", "us", "ms", "s", "m", "h", "d"];
 const milliseconds: f64[] = [0.000001, 0.001, 1, 1_000, 60_000, 3_600_000, 86_400_000];
 
-/** Returns a duration of an item in milliseconds, such as `1.5 s`; `otherwiseMs` where it has none. */
+/** Returns a duration property such as `1.5 s` in milliseconds, or `otherwiseMs` if the property is not set. */
 export function durationMs(item: Item, name: string, otherwiseMs: i64): i64 {
   const text = item.properties.textOr(name, "");
   if (text.length == 0) return otherwiseMs;

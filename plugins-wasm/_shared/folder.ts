@@ -1,14 +1,14 @@
 import { Host, Item, listDirectory, readFile, Step } from "../../plugin-pdk/assemblyscript/mod";
 import { digestOf } from "./texts";
 
-/** The files by which an item is run on its host: the script `run`, and what that reads. None of them is data. */
+/** An item's script folder on the host, with the `run` script and its input files. The folder holds no user data. */
 export class Folder {
   readonly path: string;
   private readonly names: string[];
   private readonly wanted: Map<string, string> = new Map();
   private readonly differing: string[] = [];
 
-  /** Looks at the host: nothing has been changed by then. */
+  /** Reads the host, so it must be called before the first step. */
   constructor(private readonly item: Item, host: Host, ending: string) {
     const path = folderPath(item, host, ending);
     const listed = listDirectory(path);
@@ -28,13 +28,13 @@ export class Folder {
     return this.names.includes(name);
   }
 
-  /** Returns the text of a file; empty where there is none. */
+  /** Returns a file's text, or an empty string if the file does not exist. */
   read(name: string): string {
     const file = this.has(name) ? readFile(`${this.path}/${name}`) : null;
     return file === null ? "" : file.text;
   }
 
-  /** Says what a file is to have, and looks whether it has. */
+  /** Sets a file's desired content, and compares it with the file on the host. */
   want(name: string, text: string): void {
     this.wanted.set(name, text);
     if (!this.has(name) || this.read(name) != text) this.differing.push(name);
@@ -45,7 +45,7 @@ export class Folder {
     return !this.has("run") || this.differing.length > (this.differing.includes("run") ? 1 : 0);
   }
 
-  /** Tells what the script is to read from anything else. */
+  /** A digest of the script's input files, excluding the script itself. */
   get digest(): string {
     const names = this.wanted.keys();
     let all = "";
@@ -53,7 +53,7 @@ export class Folder {
     return digestOf(all);
   }
 
-  /** Appends the steps that write what differs; returns their keys. */
+  /** Appends steps that write the missing or outdated files, and returns their keys. */
   write(): string[] {
     const keys: string[] = [];
     for (let i = 0; i < this.differing.length; i++) {
@@ -81,7 +81,10 @@ export function folderPath(item: Item, host: Host, ending: string): string {
   return `${host.data}/${item.name}.${ending}`;
 }
 
-/** The shell runs it: SELinux lets systemd run no file of such a folder. */
+/**
+ * Returns the command that runs the script through the shell, because SELinux forbids systemd to execute files in this
+ * folder.
+ */
 export function runCommand(folder: string, words: string[]): string[] {
   return ["/bin/sh", `${folder}/run`].concat(words);
 }

@@ -1,9 +1,13 @@
-/** What systemd gives each start of a unit. A program has it in its container, too, as has all that it starts. */
+/**
+ * The variable that systemd sets for each start of a unit. Processes in a container inherit it, which identifies their
+ * unit.
+ */
 export const start = "INVOCATION_ID";
 
 /**
- * Ends what has this start's mark in a container, as systemd ends what is in a control group: it asks, and kills when the time
- * is over, which a TERM says.
+ * A shell script that stops all container processes with this unit's invocation id, as systemd does for a control
+ * group. The script sends SIGTERM first. It switches to SIGKILL when it receives SIGTERM itself, which means that the
+ * stop timeout has expired.
  */
 export const ending =
   `left() { grep -lszx container=podman /dev/null $(grep -lszx "${start}=$${start}" /proc/[0-9]*/environ) | cut -d / -f 3; }; ` +

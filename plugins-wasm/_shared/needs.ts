@@ -1,6 +1,6 @@
 import { Item, panic, Relation } from "../../plugin-pdk/assemblyscript/mod";
 
-/** A directory of the host that a workload sees. */
+/** A host directory that is shared with a workload. */
 export class SharedDirectory {
   constructor(
     readonly node: string,
@@ -19,7 +19,7 @@ export function relationsOf(item: Item, requirement: string): Relation[] {
   return found;
 }
 
-/** Returns where the directory is that a relationship leads to; empty while that is not known. */
+/** Returns the path of the relationship's target directory, or an empty string if the path is not known yet. */
 export function pathOf(relation: Relation): string {
   const given = relation.other.at("properties").textOr("path", "");
   return relation.other.at("attributes").textOr("path", given);
@@ -44,7 +44,7 @@ export function directoriesOf(item: Item): SharedDirectory[] {
   return found;
 }
 
-/** Returns the names of the secrets that an item has as files, each once. */
+/** Returns the sorted, unique names of the secrets that an item receives as files. */
 export function secretNames(item: Item): string[] {
   const secrets = item.properties.objectOr("secrets");
   const variables = secrets.keys();
@@ -61,7 +61,10 @@ export function checkPath(item: Item, property: string, path: string): void {
   panic(`${item.id}: ${property} must be an absolute path, found "${path}"`);
 }
 
-/** Refuses properties and requirements that every workload may have, and that would have no effect on this kind. */
+/**
+ * Rejects an item that sets any of these properties or requirements, because this kind of workload does not support
+ * them.
+ */
 export function refuseAny(item: Item, kind: string, names: string[], fix: string = ""): void {
   for (let i = 0; i < names.length; i++) {
     if (!item.properties.has(names[i]) && relationsOf(item, names[i]).length == 0) continue;
@@ -69,7 +72,10 @@ export function refuseAny(item: Item, kind: string, names: string[], fix: string
   }
 }
 
-/** Refuses what only programs can have: schedules, and certificates that are renewed while they run. */
+/**
+ * Rejects features that only processes and containers support: schedules, and certificates that are renewed at run
+ * time.
+ */
 export function refuseProgramParts(item: Item, kind: string): void {
   const fix = "Give that to a Process or a Container";
   refuseAny(item, kind, ["schedule", "certificate"], fix);
@@ -78,7 +84,7 @@ export function refuseProgramParts(item: Item, kind: string): void {
   }
 }
 
-/** Refuses ports that would have to be forwarded. */
+/** Rejects ports with an `inside` number, which would need port forwarding. */
 export function refuseInsidePorts(item: Item, kind: string): void {
   const ports = relationsOf(item, "port");
   for (let i = 0; i < ports.length; i++) {

@@ -4,8 +4,8 @@ import { checkPath, pathOf, relationsOf } from "./needs";
 import { Settings, stopScript } from "./texts";
 
 /**
- * Makes a disk or a tree, whole or not at all, by the script's own `fill FOLDER`. What is there is never replaced unless it is
- * scratch: data may have been restored since this was planned.
+ * Shell code that atomically creates a disk or a root file system, using the script's `fill FOLDER` function. Existing
+ * storage is replaced only if it is scratch, because data may have been restored since the step was planned.
  */
 export const storageScript = `${stopScript}
 make_storage() {
@@ -31,19 +31,19 @@ make_storage() {
 }
 `;
 
-/** The disk or tree of a machine, in the directory that its requirement `storage` leads to. */
+/** A machine's disk or root file system, stored in the directory of its `storage` requirement. */
 export class Storage {
-  /** Its folder. */
+  /** The folder that holds the disk or root file system. */
   readonly place: string;
-  /** The file that it is made from; empty for none. */
+  /** The path of the source image. Empty if there is no image. */
   readonly image: string;
-  /** Whether that came with the template, and goes with it. */
+  /** Whether the image is an artifact of the template, and is therefore deleted with the template. */
   readonly isBrought: bool;
   private readonly imageId: string;
   private readonly isScratch: bool;
   private isDue: bool = false;
 
-  /** @param kind `disk` or `tree`. */
+  /** @param kind `disk`, or `tree` for a root file system. */
   constructor(private readonly item: Item, private readonly kind: string) {
     const relations = relationsOf(item, "storage");
     const path = item.properties.textOr("image", "");
@@ -59,7 +59,7 @@ export class Storage {
     this.isScratch = item.properties.textOr("content", "") == "scratch";
   }
 
-  /** Looks at the host; returns what people should know. */
+  /** Checks whether the storage must be created, and returns notices for the user. */
   look(): string[] {
     const made = exec(["cat", "--", `${this.place}/image`]);
     const isOther = made.isOk && made.stdout != `${this.imageId}\n`;
@@ -81,7 +81,7 @@ export class Storage {
       .set("image", this.image).set("image_id", this.imageId);
   }
 
-  /** Appends the step that makes it, where that is due; returns its key. */
+  /** Appends the step that creates the storage if necessary, and returns its key. */
   make(folder: Folder, after: string[]): string[] {
     if (!this.isDue && !folder.has("start_owed")) return [];
     const key = `make ${this.place}`;

@@ -1,11 +1,11 @@
-/** Returns 16 digits that tell a text from others (FNV-1a). It guards against no forger. */
+/** Returns a 64-bit FNV-1a hash as 16 hex digits. The hash is not cryptographically secure. */
 export function digestOf(text: string): string {
   let hash: u64 = 0xcbf29ce484222325;
   for (let i = 0; i < text.length; i++) hash = (hash ^ text.charCodeAt(i)) * 0x100000001b3;
   return hash.toString(16).padStart(16, "0");
 }
 
-/** Whether a text has nothing but letters, digits and these characters. */
+/** Whether a string contains only letters, digits and the characters in `others`. */
 export function isPlain(text: string, others: string): bool {
   for (let i = 0; i < text.length; i++) {
     const lower = text.charCodeAt(i) | 0x20;
@@ -15,7 +15,7 @@ export function isPlain(text: string, others: string): bool {
   return true;
 }
 
-/** Returns a name that can be a machine's and a host's: where it has to be changed for that, it ends with a digest. */
+/** Returns a valid machine name and host name. If the name has to be changed, a hash suffix keeps it unique. */
 export function machineName(name: string): string {
   if (name.length <= 63 && isPlain(name, ".-")) return name;
   let plain = "";
@@ -25,7 +25,7 @@ export function machineName(name: string): string {
   return `${plain}x${digestOf(name).substring(8)}`;
 }
 
-/** Returns words as sh(1) reads them. */
+/** Quotes and joins words for sh(1). */
 export function shellWords(words: string[]): string {
   const quoted: string[] = [];
   for (let i = 0; i < words.length; i++) {
@@ -35,7 +35,7 @@ export function shellWords(words: string[]): string {
   return quoted.join(" ");
 }
 
-/** Variables for a script, which reads them as the file `settings` beside it. */
+/** Builds the `settings` file, which defines shell variables and functions for the `run` script. */
 export class Settings {
   text: string = "";
 
@@ -44,7 +44,7 @@ export class Settings {
     return this;
   }
 
-  /** Adds a function that runs these commands. */
+  /** Adds a shell function that runs these commands. */
   commands(name: string, commands: string[][]): Settings {
     this.text += `${name}() {\n`;
     for (let i = 0; i < commands.length; i++) this.text += `  ${shellWords(commands[i])}\n`;
@@ -52,21 +52,23 @@ export class Settings {
     return this;
   }
 
-  /** Adds a function that runs its arguments with these words after them. */
+  /** Adds a shell function that runs its arguments as a command, with these words appended. */
   words(name: string, words: string[]): Settings {
     this.text += `${name}() { "$@" ${shellWords(words)}; }\n`;
     return this;
   }
 }
 
-/** The first lines of each script, after its opening comment. */
+/** The common preamble of the `run` scripts. */
 export const scriptHead = `set -eu
 folder=$(dirname "$0")
 . "$folder/settings"
 fail() { echo "Error: $*" >&2; exit 1; }
 `;
 
-/** What runs inside a machine ends with it, and would fail again and again until that is back. */
+/**
+ * Shell code that waits for the machine's unit. Without the wait, programs inside a stopped machine would crash-loop.
+ */
 export const awaitScript = `await_unit() {
   systemctl "--$manager" --quiet is-active "$unit" && return
   echo "Waits for $unit" >&2
@@ -74,7 +76,10 @@ export const awaitScript = `await_unit() {
 }
 `;
 
-/** Stops the unit while what it runs is made anew. Without the mark, which each start removes, it would count as stopped by hand. */
+/**
+ * Shell code that stops the unit while its machine is recreated. The `start_owed` file distinguishes this from a manual
+ * stop, and each start removes the file.
+ */
 export const stopScript = `
 stop_unit() {
   touch "$folder/start_owed"

@@ -13,29 +13,29 @@ import {
 } from "../../plugin-pdk/assemblyscript/mod";
 import { Folder } from "./folder";
 
-/** One item on its host. It looks when it is told to, and never after the first step. */
+/** One machine on its host. Subclasses may observe the host only before the first step. */
 export abstract class Machine {
-  /** What people should know of it, though it works. */
+  /** Warnings for the user that do not affect readiness. */
   notices: string[] = [];
-  /** Why it does not do its work though its unit runs, and what to do. A restart would not help. */
+  /** Why the machine does not work although its unit is running, and the fix. Set only if a restart would not help. */
   trouble: string = "";
   troubleFix: string = "";
 
   constructor(readonly item: Item, readonly host: Host, readonly folder: Folder) {}
 
-  /** Finds `notices` and `trouble`. */
+  /** Observes the host, and sets `notices` and `degradedReason`. */
   abstract look(): void;
 
-  /** Says what the folder is to have. */
+  /** Sets the desired content of the script folder. */
   abstract wantFiles(): void;
 
-  /** Appends the steps that come after those of the folder and before the start; returns their keys. */
+  /** Appends the steps that run after the folder is written and before the unit starts. Returns their keys. */
   abstract make(after: string[]): string[];
 
-  /** Returns the lines of its unit, from those of `[Unit]` on. */
+  /** Returns the lines of the machine's unit, starting within the `[Unit]` section. */
   abstract unitLines(): string[];
 
-  /** Returns the line of a unit that runs its script. */
+  /** Returns a unit directive that runs the `run` script with this verb. */
   protected running(key: string, verb: string): string {
     return commandLine(key, this.folder.run([verb]));
   }
@@ -48,21 +48,25 @@ export function commandLine(key: string, argv: string[]): string {
 }
 
 /**
- * A plugin whose items are units with a script beside them. The process plugin keeps the units, so that boot, order, restarts, the
- * fence and logs are as those of a process. `run remove` takes away what the unit's starts have made.
+ * Base class for plugins that run each item as a systemd unit with a `run` script. The process plugin manages the
+ * units, so boot, ordering, restarts, fencing and logs work as for a process. `run remove` deletes the resources that
+ * the unit created.
  */
 export abstract class UnitPlugin extends Plugin {
-  /** @param ending Of the names of its folders, and the kind of resource that its units make. */
+  /**
+   * @param ending The suffix of the script folders' names.
+   * @param resource The kind of resource that the units create.
+   */
   constructor(protected readonly ending: string, private readonly resource: string) {
     super();
   }
 
-  /** Refuses what cannot be, and says what the item needs of a host. */
+  /** Validates the item, and adds its host requirements to the answer. */
   abstract placeOne(item: Item, host: Host, answer: Answer): void;
 
   abstract open(item: Item, host: Host, folder: Folder): Machine;
 
-  /** Returns the command that runs `options.argv` for a person or a health check. */
+  /** Returns the command that runs `options.argv` for a user or a health check. */
   abstract enter(item: Item, host: Host, options: Json): string[];
 
   override place(request: Request): Answer[] {
@@ -92,7 +96,7 @@ export abstract class UnitPlugin extends Plugin {
       const written = it.folder.write();
       const made = it.make(written);
       const head = ["[Unit]", `Description=${plainValue(`${it.item.id} of ${it.item.service}`)}`];
-      // So that a restart is owed as soon as this is written.
+      // The digest changes the unit's text, so changed input files trigger a restart as soon as the unit is written.
       const mark = `# Its files: ${it.folder.digest}`;
       units.at(it.item.id).setText("text", head.concat(it.unitLines()).concat([mark]).join("\n"))
         .set("needs", Json.texts(it.folder.isChanged ? written.concat(made) : made));
@@ -155,7 +159,10 @@ export abstract class UnitPlugin extends Plugin {
     return all;
   }
 
-  /** An image is read where it is in the state, once. */
+  /**
+   * Returns the units for the process plugin. The `image` artifact is not copied, because it is read once from shared
+   * storage.
+   */
   private unitsOf(request: Request): Json {
     const units = Json.object();
     for (let i = 0; i < request.items.length; i++) {
@@ -183,7 +190,7 @@ function ask(request: Request, verb: string, units: Json): Json[] {
     .asList();
 }
 
-/** Returns the answer that the process plugin gave, with what is ours. */
+/** Combines the process plugin's answer with the machine's own status and resources. */
 function answerOf(it: Machine, found: Json): Answer {
   const item = it.item;
   const phase = found.textOr("phase", "");

@@ -3,13 +3,13 @@ import { Mounted } from "./mounted";
 
 const directory = "org.khutulun:1.0::Directory";
 
-/** File systems that systemd mounts once there is a network, whatever their sources look like. */
+/** Network file systems, which systemd mounts after the network is up regardless of the source's format. */
 const networks = ["ceph", "cifs", "glusterfs", "nfs", "nfs4", "smb3"];
 
-/** As long as names of units may be. */
+/** The maximum length of a systemd unit name. */
 const unitLengthMax = 255;
 
-/** A directory on which a file system is to be mounted, as its node's properties say. */
+/** The desired mount of a Directory node that has a `source`. */
 export class MountPoint {
   readonly unit: string;
   private readonly filesystem: string;
@@ -25,18 +25,21 @@ export class MountPoint {
     }
   }
 
-  /** Whether it is mounted by a unit that we have written. */
+  /** Whether the item owns the mount unit. */
   get isOurs(): bool {
     return this.item.owns(`unit:${this.unit}`);
   }
 
-  /** Whether something else than its source is mounted. Only what is on other machines is sure to be shown as it was named. */
+  /**
+   * Whether a different source is mounted. Only remote sources are compared, because local devices may be listed under
+   * other names.
+   */
   isOther(mounted: Mounted): bool {
     return isRemote(this.source) && isRemote(mounted.source) &&
       withoutSlash(this.source) != withoutSlash(mounted.source);
   }
 
-  /** Returns what the systemd plugin is told of its unit. */
+  /** Returns the mount unit's definition for the systemd plugin. */
   unitOn(host: Host): Json {
     return placeOf(this.unit, host).setText("text", this.text());
   }
@@ -59,15 +62,15 @@ export class MountPoint {
   }
 }
 
-/** Returns where the systemd plugin finds a mount unit. */
+/** Returns a mount unit's name and path for the systemd plugin. */
 export function placeOf(unit: string, host: Host): Json {
   return Json.object().setText("name", unit).setText("path", `${host.units}/${unit}`)
     .setText("enabling", "link");
 }
 
 /**
- * Returns what is to be mounted; empty for a directory that is no mount point. Types that derive from it may have had a property
- * of that name before it had, such as `HOST:/PATH` for a copy: only with a `filesystem` is it a mount there.
+ * Returns the source to mount, or an empty string if the directory is not a mount point. A derived type may use its own
+ * `source` property for another purpose, so it counts as a mount only if it also sets `filesystem`.
  */
 export function sourceOf(item: Item): string {
   const source = item.properties.find("source");
@@ -81,7 +84,7 @@ export function sourceOf(item: Item): string {
   return "";
 }
 
-/** Whether a source is on another machine: `nas:/export/web`, `//nas/web`. */
+/** Whether a source is on another machine, such as `nas:/export/web` or `//nas/web`. */
 function isRemote(source: string): bool {
   if (source.startsWith("//")) return true;
   const at = source.indexOf(":/");
@@ -92,7 +95,7 @@ function withoutSlash(source: string): string {
   return source.endsWith("/") ? source.substring(0, source.length - 1) : source;
 }
 
-/** Returns the only name that systemd takes for the unit of a mount point (systemd-escape(1), `--path`). */
+/** Returns the unit name that systemd requires for a mount point, like `systemd-escape --path`. */
 export function mountUnitOf(path: string): string {
   const bytes = Uint8Array.wrap(String.UTF8.encode(path));
   let name = "";

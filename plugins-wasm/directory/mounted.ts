@@ -1,11 +1,13 @@
 import { readFile } from "../../plugin-pdk/assemblyscript/mod";
 
-/** A file system that is mounted. */
+/** A mounted file system. */
 export class Mounted {
   constructor(readonly source: string) {}
 }
 
-/** Returns what is mounted, by path (proc_pid_mountinfo(5)): of several on one path the last, which lies over the others. */
+/**
+ * Returns the mounts by path (proc_pid_mountinfo(5)). If several mounts share a path, the topmost mount is returned.
+ */
 export function readMounted(): Map<string, Mounted> {
   const mounted = new Map<string, Mounted>();
   const file = readFile("/proc/self/mountinfo");
@@ -23,7 +25,7 @@ export function readMounted(): Map<string, Mounted> {
   return mounted;
 }
 
-/** Undoes the octal escapes of blanks and backslashes. */
+/** Decodes the octal escapes of spaces and backslashes in mountinfo. */
 function unescaped(text: string): string {
   const parts = text.split("\\");
   let result = parts[0];

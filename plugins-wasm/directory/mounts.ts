@@ -11,21 +11,21 @@ import {
 import { MountPoint, mountUnitOf, placeOf, sourceOf } from "./mount_point";
 import { Mounted, readMounted } from "./mounted";
 
-/** A mount point that we made; its path follows. It is removed if nothing is in it. */
+/** Resource prefix for a mount point that this plugin created. The mount point is removed only if it is empty. */
 export const madePoint = "other:mount-point:";
 
 const unitPrefix = "unit:";
 
-/** What systemd makes of /etc/fstab. */
+/** The directory of the units that systemd generates from /etc/fstab. */
 const generated = "/run/systemd/generator";
 
-/** The mount points among the items of a call. All is looked at when it is made; `ask()` appends the steps. */
+/** The mount points among a call's items. The constructor observes the host, and `callSystemd()` appends the steps. */
 export class Mounts {
   private readonly points: Map<string, MountPoint> = new Map();
   private readonly said: Map<string, Json> = new Map();
-  /** Those that have a unit of somebody else, which is not replaced. */
+  /** Ids of items whose path already has a mount unit from another source. Such a unit is never replaced. */
   private readonly foreign: Set<string> = new Set();
-  /** Units that items had for other paths or sources, and that are still there. */
+  /** Leftover mount units from an item's earlier path or source, by item id. */
   private readonly former: Map<string, string[]> = new Map();
   private mounted: Map<string, Mounted> = new Map();
 
@@ -45,29 +45,29 @@ export class Mounts {
     return this.points.has(item.id);
   }
 
-  /** Whether its file system is there, so that the directory is the one that its users see. */
+  /** Whether a file system is mounted on the item's path. */
   isMounted(item: Item): bool {
     return this.mounted.has(this.points.get(item.id).path);
   }
 
-  /** Whether it has a unit of ours already. */
+  /** Whether the item already owns its mount unit. */
   hasUnit(item: Item): bool {
     return this.points.get(item.id).isOurs;
   }
 
-  /** Whether a unit of ours mounts it, or is to. */
+  /** Whether this plugin manages the item's mount, or is about to. */
   isOurs(item: Item): bool {
     const point = this.points.get(item.id);
     return point.isOurs || (!this.isMounted(item) && this.request.host.systemd == "system");
   }
 
-  /** Refuses what cannot be mounted by us. */
+  /** Rejects an item that this plugin cannot mount. */
   check(item: Item): void {
     const why = this.whyNot(item);
     if (why.length > 0) panic(`${item.id}: ${why}`);
   }
 
-  /** Has the systemd plugin answer for what is ours. */
+  /** Calls the systemd plugin for the managed mount units, and stores its answers. */
   ask(verb: string): void {
     const given: Json[] = [];
     for (let i = 0; i < this.request.items.length; i++) {
@@ -87,14 +87,14 @@ export class Mounts {
     }
   }
 
-  /** Returns the keys of the steps that mount it; none where nothing is to be done. */
+  /** Returns the keys of the steps that mount the item. Empty if the mount is up to date. */
   stepsOf(item: Item): string[] {
     return this.said.has(item.id)
       ? this.said.get(item.id).objectOr("data").textsOr("steps", [])
       : [];
   }
 
-  /** Says how the mount is where it is not as it should be; returns whether it is. */
+  /** Adds any mount problem to the answer. Returns whether the mount is healthy. */
   tell(item: Item, answer: Answer): bool {
     const point = this.points.get(item.id);
     if (this.said.has(item.id)) {
@@ -118,7 +118,7 @@ export class Mounts {
     return why.length == 0;
   }
 
-  /** Returns what the item has on the host for its mounts. */
+  /** Returns the resources that the item owns for its current and earlier mounts. */
   ownedBy(item: Item): string[] {
     const owned = this.said.has(item.id) ? this.said.get(item.id).textsOr("owned", []) : [];
     const units = this.formerUnits(item);
@@ -171,7 +171,7 @@ export class Mounts {
   }
 }
 
-/** Returns the mount units that an item has. */
+/** Returns the mount units that an item owns. */
 export function mountUnitsOf(item: Item): string[] {
   const units: string[] = [];
   for (let i = 0; i < item.owned.length; i++) {
@@ -182,10 +182,10 @@ export function mountUnitsOf(item: Item): string[] {
 }
 
 /**
- * Finds which of these units something else needs than the item's own service: those stay, with what is mounted. Units of the service
- * itself are stopped before.
+ * Returns the mount units that are still required from outside the item's service. Those units stay mounted. The
+ * service's own units do not count, because they are stopped first.
  *
- * @param going Mount units that go as well: systemd has each need what it is mounted below.
+ * @param going Mount units that are also being removed. systemd makes a nested mount require its parent mount.
  */
 export function findNeeded(item: Item, units: string[], going: string[] = []): string[] {
   const needed: string[] = [];
@@ -193,7 +193,7 @@ export function findNeeded(item: Item, units: string[], going: string[] = []): s
   for (let i = 0; i < units.length; i++) {
     const result = exec(["systemctl", "show", "--property=RequiredBy", "--", units[i]]);
     const line = result.stdout.trim();
-    // Names with escapes are quoted.
+    // systemctl quotes unit names that contain escapes.
     const names = line.substring(line.indexOf("=") + 1).split('"').join("");
     const users = names.split("\\\\").join("\\").split(" ");
     for (let u = 0; u < users.length; u++) {
@@ -205,12 +205,15 @@ export function findNeeded(item: Item, units: string[], going: string[] = []): s
   return needed;
 }
 
-/** Whether a unit is of the service whose names begin so. Those of a namespace that is called as the service have one part more. */
+/**
+ * Whether a unit belongs to the service with this name prefix. Units in a namespace with the service's name have an
+ * extra part.
+ */
 function isOf(service: string, unit: string): bool {
   return unit.startsWith(service) && unit.indexOf(".", service.length) == unit.lastIndexOf(".");
 }
 
-/** Appends the steps that unmount and remove a unit of an item; returns their keys. */
+/** Appends the steps that unmount and remove a mount unit, and returns their keys. */
 export function removeUnit(item: Item, unit: string, request: Request): string[] {
   const properties = Json.object().set("unit", placeOf(unit, request.host));
   const given = Json.object().setText("id", item.id).setText("want", "absent")
@@ -219,7 +222,7 @@ export function removeUnit(item: Item, unit: string, request: Request): string[]
   return answers[0].objectOr("data").textsOr("steps", []);
 }
 
-/** Answers the commands that show what the mount units of items have written. */
+/** Returns the commands that print the logs of the items' mount units. */
 export function mountLogs(request: Request, paths: string[]): Answer[] {
   const given: Json[] = [];
   for (let i = 0; i < request.items.length; i++) {

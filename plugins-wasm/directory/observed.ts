@@ -1,18 +1,18 @@
 import { exec, panic } from "../../plugin-pdk/assemblyscript/mod";
 
-/** What is at a path. */
+/** The result of `stat` for a path. */
 export class Observed {
   constructor(
     readonly path: string,
     readonly isDirectory: bool,
     /** Permission bits. */
     readonly mode: i32,
-    /** `uid:gid` and `user:group`. */
+    /** `ids` is `uid:gid`, and `names` is `user:group`. */
     readonly ids: string,
     readonly names: string,
   ) {}
 
-  /** Whether the owner is that one, as `user`, `user:group`, by name or by number. */
+  /** Whether the path has this owner, given as `user` or `user:group`, by name or by number. */
   isOwnedBy(owner: string): bool {
     const wanted = owner.split(":");
     return isPart(wanted, this.ids.split(":")) || isPart(wanted, this.names.split(":"));
@@ -29,7 +29,7 @@ function isPart(wanted: string[], found: string[]): bool {
 const directoryType: i32 = 0x4000;
 const typeMask: i32 = 0xf000;
 
-/** Looks at all paths by one command; what is not there is not in the result. Links are not followed. */
+/** Runs one `stat` for all paths, without following links. Missing paths are omitted from the result. */
 export function observePaths(paths: string[]): Map<string, Observed> {
   const observed = new Map<string, Observed>();
   if (paths.length == 0) return observed;

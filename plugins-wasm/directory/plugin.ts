@@ -1,7 +1,9 @@
 /**
- * Directories, by the commands that a person would use. One that was there before is never removed, and is set once to what
- * its item says of it: whoever changes it afterwards has a reason. The ledger tells which are ours. One that has a source is a mount
- * point, with a unit that mounts it; nothing in it is ever removed.
+ * The directory plugin creates and removes directories with standard commands. The ledger records which directories it
+ * created.
+ *
+ * A pre-existing directory is never removed. Its mode and owner are set only once, so later manual changes are
+ * preserved. A directory with a `source` is a mount point with a mount unit, and its contents are never removed.
  */
 import {
   Answer,
@@ -19,16 +21,16 @@ import { mountUnitOf } from "./mount_point";
 import { findNeeded, madePoint, mountLogs, Mounts, mountUnitsOf, removeUnit } from "./mounts";
 import { Observed, observePaths } from "./observed";
 
-/** A directory that we made and that is to be removed with its item. */
+/** Resource prefix for a directory that this plugin created and removes with its item. */
 const ours = "directory:";
-/** A directory that we made and that is to be kept; its path follows. */
+/** Resource prefix for a directory that this plugin created and leaves in place when its item is removed. */
 const kept = "other:kept-directory:";
-/** What we have set of a directory that was there before: `mode 0750 PATH`, `owner ann PATH`. */
+/** Resource prefix for a one-time change to a pre-existing directory: `mode 0750 PATH` or `owner ann PATH`. */
 const settled = "other:set-directory:";
 
 const templateMode = "other:directory-mode:";
 
-/** Nobody need have asked for this mode: a directory that was there before keeps its own. */
+/** The default mode. It is not applied to a pre-existing directory, because the template may not have asked for it. */
 const usualMode = "0755";
 
 class Directory extends Plugin {
@@ -54,7 +56,7 @@ class Directory extends Plugin {
     return lookAt(request, false);
   }
 
-  /** What mount(8) has said; other directories have no log. */
+  /** Returns the output of mount(8). Directories that are not mount points have no log. */
   override logs(request: Request): Answer[] {
     return mountLogs(request, pathsOf(request));
   }
@@ -95,7 +97,9 @@ class Directory extends Plugin {
   }
 }
 
-/** @param isForeign Whether a user's container has written there, as a user that podman alone can become. */
+/**
+ * @param isForeign Whether a rootless container has written files as a subordinate user, which needs `podman unshare`.
+ */
 function removeDirectory(item: Item, path: string, before: string[], isForeign: bool): void {
   const argv = ["rm", "-rf", "--one-file-system", "--", path];
   new Step(`remove directory ${path}`, item.id, `remove the directory "${path}"`).gated("stop")
@@ -103,8 +107,8 @@ function removeDirectory(item: Item, path: string, before: string[], isForeign: 
 }
 
 /**
- * Whether a directory that a user's agent has made, or one right below it, belongs to another user by now. Files of others can be
- * removed without them.
+ * In user mode, whether the directory or a subdirectory up to two levels down belongs to another user. Plain files do
+ * not matter, because the directory's owner can remove them.
  */
 function isForeign(found: Observed, host: Host): bool {
   const uid = host.facts.integerOr("uid", -1);
@@ -115,7 +119,8 @@ function isForeign(found: Observed, host: Host): bool {
 }
 
 /**
- * Appends the steps that unmount what nobody else needs, and remove mount points in which there is nothing; returns their keys.
+ * Appends the steps that unmount unneeded mounts and remove their empty mount points. Returns the keys of the unmount
+ * steps.
  *
  * @param inUse The path that stays in use.
  */
@@ -186,8 +191,8 @@ function lookAt(request: Request, isChanging: bool): Answer[] {
 }
 
 /**
- * Refuses to have a service go on without what it has written: that is in a directory of its own, from before something was to be
- * mounted, and the mount would hide it or take its place.
+ * Rejects a new `source` if the service has already written files to its local directory, because the mount would hide
+ * or replace those files.
  */
 function checkWritten(item: Item, path: string, mounts: Mounts): void {
   if (item.properties.textOr("content", "") == "scratch") return;
@@ -209,7 +214,7 @@ function makePoint(item: Item, path: string): void {
     .exec(["mkdir", "-p", "-m", usualMode, "--", path]);
 }
 
-/** Appends the steps that set what is mounted to what its item says, before it is used. */
+/** Appends the steps that set the mode and owner of the mounted file system before it is used. */
 function changeMounted(item: Item, path: string, found: Observed | null, mounts: Mounts): void {
   const seen = mounts.isMounted(item) ? found : null;
   setMode(item, path, seen, mounts.stepsOf(item));
@@ -220,7 +225,7 @@ function makeKey(path: string): string {
   return `make directory ${path}`;
 }
 
-/** Appends the steps that are lacking. */
+/** Appends the steps that create the directory, or correct its mode and owner. */
 function change(item: Item, path: string, found: Observed | null): void {
   const make = makeKey(path);
   const owner = item.properties.textOr("owner", "");
@@ -235,7 +240,7 @@ function change(item: Item, path: string, found: Observed | null): void {
   setOwner(item, path, found, []);
 }
 
-/** @param found What is there; nothing where that is yet to be mounted. */
+/** @param found The observed directory, or `null` if it is not mounted yet. */
 function setMode(item: Item, path: string, found: Observed | null, needs: string[]): void {
   if (!hasOtherMode(item, path, found)) return;
   const why = `set the mode of "${path}" to ${modeOf(item)}`;
@@ -243,7 +248,7 @@ function setMode(item: Item, path: string, found: Observed | null, needs: string
   set(item, path, step, `mode ${modeOf(item)}`, ["chmod", modeOf(item), "--", path]);
 }
 
-/** @param found As for `setMode()`. */
+/** @param found The observed directory, or `null` if it is not mounted yet. */
 function setOwner(item: Item, path: string, found: Observed | null, needs: string[]): void {
   if (!hasOtherOwner(item, found)) return;
   const owner = item.properties.textOr("owner", "");
@@ -251,7 +256,10 @@ function setOwner(item: Item, path: string, found: Observed | null, needs: strin
   set(item, path, step, `owner ${owner}`, chown(path, owner));
 }
 
-/** Where it was there before, it is tried once: a network file system may refuse it. */
+/**
+ * Appends a chmod or chown step. For a pre-existing directory it is tried only once, because a network file system may
+ * reject it.
+ */
 function set(item: Item, path: string, step: Step, what: string, argv: string[]): void {
   if (isOurs(item, path)) return step.exec(argv);
   const mark = `${settled}${what} ${path}`;
@@ -275,7 +283,7 @@ function modeMark(path: string, mode: i32): string {
   return `${templateMode}${mode.toString(8)} ${path}`;
 }
 
-/** Whether the image of a container fills it: the image says whose it is, and who may do what. */
+/** Whether a container image populates the directory. The image then determines the directory's owner and mode. */
 function isFilled(item: Item): bool {
   if (item.properties.has("path")) return false;
   for (let i = 0; i < item.relations.length; i++) {
@@ -327,8 +335,9 @@ function tell(
 }
 
 /**
- * Returns what the item has: its directory where it is ours, kept or not as its property says now, and those that it
- * had before at other paths: they hold data, so they stay until the item goes. What lies below a mount is nobody's.
+ * Returns the resources that the item owns: its directory if this plugin created it, marked according to `keep`, and
+ * its directories at earlier paths. Those may hold data, so they stay until the item is removed. A directory hidden by
+ * a mount has no owner.
  */
 function ownedNow(item: Item, path: string, mounts: Mounts): string[] {
   const owned = mounts.ownedBy(item);
@@ -351,7 +360,7 @@ function ownedNow(item: Item, path: string, mounts: Mounts): string[] {
   return owned;
 }
 
-/** Whether it says what was set of the directory when its item said something else. */
+/** Whether a resource records a one-time mode or owner change that the template no longer asks for. */
 function isPast(item: Item, path: string, each: string): bool {
   if (!each.startsWith(settled) || !each.endsWith(` ${path}`)) return false;
   return each != `${settled}mode ${modeOf(item)} ${path}` &&

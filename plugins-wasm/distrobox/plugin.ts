@@ -1,4 +1,4 @@
-/** Boxes: a container that Distrobox makes for a user, and a unit that keeps it running for the processes in it. */
+/** The distrobox plugin creates a Distrobox container for a user, and a unit that keeps the container running. */
 import {
   Answer,
   exec,
@@ -108,7 +108,7 @@ class Box extends Machine {
   }
 
   unitLines(): string[] {
-    // Podman needs the user's manager, and the directory that comes with it.
+    // Rootless podman needs the user's systemd instance and its runtime directory.
     const manager = `user@${this.uid}.service`;
     const lines: string[] = this.uid.length > 0 ? [`Wants=${manager}`, `After=${manager}`] : [];
     return lines.concat([
@@ -117,7 +117,7 @@ class Box extends Machine {
       "NotifyAccess=all",
       "TimeoutStartSec=10min",
       this.running("ExecStart", "start"),
-      // Podman's helpers in the unit are needed until the box has stopped.
+      // Podman's helper processes in the unit must keep running until the box has stopped.
       "KillMode=process",
       this.running("ExecStopPost", "stop"),
     ]);
@@ -128,7 +128,7 @@ function userOf(item: Item): string {
   return item.properties.textOr("user", "");
 }
 
-/** Returns the id of a user whose containers may run without a login; empty where the host cannot be asked. */
+/** Returns the user's uid, or an empty string if it cannot be determined. Rejects a user without lingering enabled. */
 function lingeringUid(item: Item, user: string): string {
   const found = exec(["id", "-u", "--", user]);
   if (found.exit > 0) panic(`${item.id}: this host has no user "${user}"`, "Add the user there");
@@ -142,7 +142,7 @@ function lingeringUid(item: Item, user: string): string {
   return "";
 }
 
-/** Returns what `distrobox create` is told besides name and image. */
+/** Returns the options for `distrobox create`, except the name and the image. */
 function optionsOf(item: Item): string[] {
   let options: string[] = [];
   const properties = item.properties;
@@ -159,7 +159,7 @@ function optionsOf(item: Item): string[] {
     const volume = `${each.path}:${each.inside}:${each.isReadOnly ? "ro" : "rw"}`;
     options = options.concat(["--volume", plainWords(item, [volume])]);
   }
-  // A box is in no control group of its unit.
+  // Pass the limits to podman, because a box runs outside its unit's control group.
   const flags = properties.textsOr("podman_arguments", []);
   const memory = properties.find("memory_limit");
   if (memory !== null) flags.push(`--memory=${bytesOf(memory) as i64}`);
@@ -170,7 +170,7 @@ function optionsOf(item: Item): string[] {
     : options;
 }
 
-/** Distrobox has a shell read what it is given. */
+/** Joins words, and rejects special characters, because Distrobox passes its arguments through a shell. */
 function plainWords(item: Item, words: string[]): string {
   for (let i = 0; i < words.length; i++) {
     if (isPlain(words[i], "_./:=,@+-")) continue;
@@ -179,7 +179,10 @@ function plainWords(item: Item, words: string[]): string {
   return words.join(" ");
 }
 
-/** Returns the variables with the paths of secrets: a box has the files of its host below /run/host. */
+/**
+ * Returns the box's environment variables. Secret paths start with /run/host, where a box mounts the host's file
+ * system.
+ */
 function variablesOf(item: Item): string[] {
   const names = item.properties.objectOr("secrets").keys();
   const variables = [`CONTAINER_ID=${machineName(item.name)}`];

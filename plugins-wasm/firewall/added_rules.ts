@@ -2,32 +2,32 @@ import { Request } from "../../plugin-pdk/assemblyscript/mod";
 import { Port } from "./port";
 import { without } from "./words";
 
-/** The rules that one place of a firewall has, by which those are found that were added for ports. What was there before is not ours. */
+/** The rules in one firewall configuration. Distinguishes rules that were added for ports from pre-existing rules. */
 export class AddedRules {
   private rules: string[] = [];
-  /** Whether it was asked what is there. Until then, what was added is taken to be there. */
+  /** Whether the firewall's rules have been read. Until then, every added rule is assumed to exist. */
   isLookedUp: bool = false;
 
-  /** @param mark Comes before a rule in what its port owns. */
+  /** @param mark The resource prefix under which a port owns a rule. */
   constructor(readonly mark: string) {}
 
-  /** Takes what is there, written as what is wanted. */
+  /** Stores the firewall's current rules, which must have the same format as the desired rules. */
   found(rules: string[]): void {
     this.rules = rules;
     this.isLookedUp = true;
   }
 
-  /** Returns which of the rules that are wanted are not there. */
+  /** Returns the desired rules that the firewall does not have. */
   lacking(wanted: string[]): string[] {
     return without(wanted, this.rules);
   }
 
-  /** Returns what was added for a port, is there, and is wanted no more. */
+  /** Returns the existing rules that were added for a port but are not desired any more. */
   extra(port: Port, wanted: string[]): string[] {
     return without(this.addedFor(port), wanted);
   }
 
-  /** Returns what was added for a port and is there, as the port owns it. */
+  /** Returns the resource ids of the existing rules that were added for a port. */
   ownedBy(port: Port): string[] {
     const rules = this.addedFor(port);
     const owned: string[] = [];
@@ -47,11 +47,11 @@ export class AddedRules {
   }
 }
 
-/** What a firewall has to do for ports, by what is known before it is asked. */
+/** Estimates from the ports alone whether a firewall has work to do, to avoid querying it needlessly. */
 export class Task {
-  /** Whether a port says who may connect to it. */
+  /** Whether any port sets `open_to`. */
   private hasCallers: bool = false;
-  /** Whether something was added for callers that are none any more. */
+  /** Whether any added rule is for a client that is not allowed any more. */
   hasExtra: bool = false;
 
   constructor(ports: Port[], places: AddedRules[], wantedBy: (port: Port) => string[]) {
@@ -67,7 +67,7 @@ export class Task {
     return !this.hasCallers && !this.hasExtra;
   }
 
-  /** Whether it has to be asked for its rules. It is slow to answer: while ports are waited for, what was added is taken to be there. */
+  /** Whether the firewall's rules must be read. Reading is slow, so `observe` assumes that the added rules exist. */
   needsRules(request: Request): bool {
     return request.host.mode == "system" && (this.hasExtra || request.verb != "observe");
   }

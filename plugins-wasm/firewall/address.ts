@@ -1,4 +1,3 @@
-/** Whether it is an address of IPv6; else it is one of IPv4. */
 export function isSixth(address: string): bool {
   return address.includes(":");
 }
@@ -8,8 +7,8 @@ export function isSubnet(address: string): bool {
 }
 
 /**
- * Returns an address or a subnet of IPv4 or IPv6 as firewalls list it, by which a rule is found again: short, in lower case, and
- * without what a subnet passes over. Empty where the text is neither.
+ * Normalizes an IPv4 or IPv6 address or subnet to the form that firewalls list, so that rules can be compared:
+ * compressed, in lower case, and with the host bits cleared. Returns an empty string if the text is invalid.
  */
 export function readAddress(text: string): string {
   const parts = text.split("/");
@@ -26,7 +25,7 @@ export function readAddress(text: string): string {
   return length == size ? address : `${address}/${length}`;
 }
 
-/** Returns the four numbers of an address; nothing where it is none. */
+/** Returns the four octets of an IPv4 address, or an empty list if the address is invalid. */
 function fourthGroups(text: string): i32[] {
   const parts = text.split(".");
   const groups: i32[] = [];
@@ -34,7 +33,7 @@ function fourthGroups(text: string): i32[] {
   return groups.length == 4 && !groups.includes(-1) ? groups : [];
 }
 
-/** Returns the eight numbers of an address, of which one `::` may leave out zeros; nothing where it is none. */
+/** Returns the eight groups of an IPv6 address with `::` expanded, or an empty list if the address is invalid. */
 function sixthGroups(text: string): i32[] {
   const halves = text.split("::");
   const groups = readGroups(halves[0]);
@@ -48,7 +47,7 @@ function sixthGroups(text: string): i32[] {
   return halves.length < 3 && groups.length == 8 && !groups.includes(-1) ? groups : [];
 }
 
-/** Reads groups of up to four hexadecimal digits; -1 stands for one that is none. */
+/** Parses colon-separated groups of up to four hex digits. An invalid group becomes -1. */
 function readGroups(text: string): i32[] {
   const groups: i32[] = [];
   const parts: string[] = text.length > 0 ? text.split(":") : [];
@@ -62,7 +61,7 @@ function readGroups(text: string): i32[] {
   return groups;
 }
 
-/** Writes `::` for the first of the longest rows of zeros (RFC 5952). */
+/** Formats an IPv6 address, and compresses the first longest run of zeros to `::` (RFC 5952). */
 function shortened(groups: i32[]): string {
   let from = 0;
   let longest = 1;
@@ -79,7 +78,7 @@ function shortened(groups: i32[]): string {
   return `${words.slice(0, from).join(":")}::${words.slice(from + longest).join(":")}`;
 }
 
-/** Returns a number up to `most`; -1 where the text is none. */
+/** Parses a decimal number up to `most`. Returns -1 if the text is invalid. */
 function readNumber(text: string, most: i32): i32 {
   if (text.length == 0 || text.length > 3 || (text.length > 1 && text.startsWith("0"))) return -1;
   for (let i = 0; i < text.length; i++) if (!"0123456789".includes(text.charAt(i))) return -1;

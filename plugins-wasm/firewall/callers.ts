@@ -5,18 +5,18 @@ const portType = "org.khutulun:1.0::Port";
 
 const groups = ["all", "cluster", "connections"];
 
-/** Who may connect to a port, as its property `open_to` says. */
+/** The clients that may connect to a port, according to its `open_to` property. */
 export class Callers {
-  /** `all`: nobody is refused. */
+  /** Whether `open_to` includes `all`, so that no client is blocked. */
   isAll: bool = false;
-  /** Whether containers on this host are let in. */
+  /** Whether containers on this host may connect. */
   hasContainers: bool = false;
-  /** Addresses and subnets, each once. */
+  /** The allowed addresses and subnets, without duplicates. */
   readonly addresses: string[] = [];
-  /** Hosts of the cluster that are known by a name alone: a firewall takes addresses. */
+  /** Ids of allowed hosts that have a DNS name instead of an IP address. Firewall rules cannot match them. */
   readonly named: string[] = [];
 
-  /** @param connected The hosts that `connections` stands for, by id. */
+  /** @param connected The ids of the hosts that the keyword `connections` refers to. */
   constructor(words: string[], connected: string[], host: Host) {
     let isCluster = false;
     for (let i = 0; i < words.length; i++) {
@@ -40,8 +40,8 @@ export class Callers {
 }
 
 /**
- * Returns who may connect to a port; nothing where it does not say, and the host decides. Types that derive from `Port` may have had
- * a property of that name before it had: what is no caller there is none of ours.
+ * Returns a port's allowed clients, or `null` if `open_to` is not set and the host's firewall decides. A type derived
+ * from `Port` may use `open_to` for another purpose, so an invalid value there is ignored.
  */
 export function callersOf(item: Item, host: Host): Callers | null {
   const found = item.properties.find("open_to");

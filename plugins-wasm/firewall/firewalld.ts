@@ -4,8 +4,8 @@ import { isSixth } from "./address";
 import { Port } from "./port";
 
 /**
- * Where firewalld has its rules: those that hold until its next reload, and those that hold from then on. Both are changed, as a reload
- * would cut off what podman publishes (Debian 12).
+ * One of firewalld's two configurations: runtime or permanent. The plugin changes both instead of reloading firewalld,
+ * because a reload breaks podman's published ports on Debian 12.
  */
 class Place extends AddedRules {
   constructor(
@@ -20,7 +20,7 @@ class Place extends AddedRules {
     this.found(readRules(exec(this.command.concat(["--list-all"])).stdout));
   }
 
-  /** Adds what is lacking, in one command: it takes a third of a second. */
+  /** Adds all missing rules in one command, because each `firewall-cmd` call takes a third of a second. */
   open(port: Port): void {
     const rules = this.lacking(wantedBy(port));
     if (rules.length == 0) return;
@@ -31,7 +31,7 @@ class Place extends AddedRules {
     step.within(timeoutMs).exec(this.command.concat(options("add", rules)));
   }
 
-  /** Takes away what was added for callers that are none any more. */
+  /** Removes the rules that were added for clients that are not allowed any more. */
   close(port: Port, command: string[] = this.command): void {
     const rules = this.extra(port, wantedBy(port));
     if (rules.length == 0) return;
@@ -45,7 +45,7 @@ class Place extends AddedRules {
 
 const timeoutMs: i32 = 60_000;
 
-/** Lets callers in where firewalld runs. A rule that was there before is not ours. */
+/** Opens ports in firewalld if it is running. Pre-existing rules are never owned or removed. */
 export class Firewalld {
   private readonly running: Place = new Place(["firewall-cmd"], "rule:firewalld:", "");
   private readonly permanent: Place = new Place(
@@ -73,7 +73,7 @@ export class Firewalld {
     }
   }
 
-  /** Appends the steps that are lacking. */
+  /** Appends the steps that add missing rules and remove obsolete rules. */
   change(port: Port): void {
     if (this.isActive) {
       this.running.open(port);
@@ -83,20 +83,20 @@ export class Firewalld {
     } else if (this.isInstalled) this.permanent.close(port, ["firewall-offline-cmd"]);
   }
 
-  /** Returns the commands that let callers of a port in: it tells nobody but root which rules it has. */
+  /** Returns the commands that open a port, for a user to run as root. Only root can list firewalld's rules. */
   commandsFor(port: Port): string[][] {
     const rules = options("add", wantedBy(port));
     if (!this.isActive || rules.length == 0) return [];
     return [["firewall-cmd"].concat(rules), ["firewall-cmd", "--permanent"].concat(rules)];
   }
 
-  /** Returns the rules that were added for a port and are there. */
+  /** Returns the existing rules that were added for a port. */
   ownedBy(port: Port): string[] {
     return this.running.ownedBy(port).concat(this.permanent.ownedBy(port));
   }
 }
 
-/** Returns the rules that let callers of a port in, as options of `firewall-cmd` have them. */
+/** Returns a port's desired rules, in the syntax of `firewall-cmd` options. */
 function wantedBy(port: Port): string[] {
   const callers = port.callers;
   if (callers === null) return [];
@@ -111,7 +111,10 @@ function wantedBy(port: Port): string[] {
   return rules;
 }
 
-/** Returns the rule for one caller, or for all where it is empty: then the port has an address. */
+/**
+ * Returns the rich rule for one client. If `caller` is empty, the rule allows all clients, and the port must have an
+ * address.
+ */
 function richRule(port: Port, caller: string): string {
   const family = isSixth(caller.length > 0 ? caller : port.address) ? "ipv6" : "ipv4";
   const source = caller.length > 0 ? ` source address="${caller}"` : "";
@@ -126,7 +129,7 @@ function options(verb: string, rules: string[]): string[] {
   return words;
 }
 
-/** Reads the ports and rich rules of `--list-all`: `  ports: 80/tcp 443/tcp`, and each rich rule on a line of its own. */
+/** Parses the output of `--list-all`: a line such as `ports: 80/tcp 443/tcp`, and one line per rich rule. */
 function readRules(text: string): string[] {
   const rules: string[] = [];
   const lines = text.split("\n");

@@ -1,23 +1,26 @@
 import { Answer, exec } from "../../plugin-pdk/assemblyscript/mod";
 import { Port } from "./port";
 
-/** What is published by root's podman is redirected: a chain for what the host itself takes in never sees it. */
+/**
+ * Node types whose published ports are redirected by rootful podman, so that their packets bypass the host's input
+ * chains.
+ */
 const redirected = ["org.khutulun:1.0::Container", "org.khutulun:1.0::Pod"];
 
-/** What rules are about that let in no callers of a port. */
+/** Substrings of nftables rules that cannot admit a port's clients, such as rules for loopback or ICMP. */
 const others = ["ct ", 'iif "lo"', 'iifname "lo"', "icmp", "igmp", " sport "];
 
 /**
- * Chains of nftables that an administrator has written, and that drop what none of their rules accepts. What another table accepts is
- * not let in by them. They are left as they are, and what is missing there is told.
+ * The administrator's nftables input chains with a drop policy. Such a chain drops packets even if another table
+ * accepts them. The plugin never changes these chains, and only reports missing rules.
  */
 export class OwnRules {
-  /** `inet filter input`. */
+  /** The chains' full names, such as `inet filter input`. */
   private readonly chains: string[] = [];
-  /** The rules of the table of each. */
+  /** For each chain, the rules of its table. */
   private readonly rules: string[][] = [];
 
-  /** Looks for them. */
+  /** Reads the input chains that have a drop policy. */
   look(): void {
     const lines = exec(["nft", "list", "chains"]).stdout.split("\n");
     let table = "";
@@ -33,7 +36,7 @@ export class OwnRules {
     }
   }
 
-  /** Says which rule is missing for a port, as far as can be seen. */
+  /** Reports the port as degraded if a chain appears to drop its traffic, and suggests the missing rule. */
   tell(port: Port, answer: Answer): void {
     const missing = port.callers === null ? "" : this.missingFor(port);
     if (missing.length == 0) {
@@ -57,7 +60,10 @@ export class OwnRules {
   }
 }
 
-/** Whether one of these rules may accept callers of a port: who wrote them need not be told what is there. */
+/**
+ * Whether any rule might accept connections to the port. Rules that are hard to interpret count as accepting, to avoid
+ * false warnings.
+ */
 function isAccepted(port: Port, rules: string[]): bool {
   for (let i = 0; i < rules.length; i++) {
     const rule = rules[i].trim();
@@ -75,7 +81,7 @@ function isOfOthers(rule: string): bool {
   return false;
 }
 
-/** Whether a port is among those that a rule names: `22 accept`, `{ 22, 20000-29999 } accept`. */
+/** Whether a rule's port list includes this port: `22 accept`, `{ 22, 20000-29999 } accept`. */
 function hasNumber(text: string, number: string): bool {
   const port = parseInt(number);
   const words = text.split(",").join("").split(" ");

@@ -1,6 +1,7 @@
 /**
- * Who may connect to ports, for the plugin that reserves them: whom a port does not name is refused by a table of nftables, and whom it
- * names is let in where firewalld or ufw runs. The items are ports that are claimed; they have a property `open_to`, or have had one.
+ * The firewall plugin enforces `open_to` for the tcp plugin. An nftables table blocks clients that are not listed, and
+ * listed clients are allowed in firewalld or ufw if either is active. The items are claimed ports that have or had
+ * `open_to`.
  */
 import {
   Answer,
@@ -47,21 +48,21 @@ class Firewall extends Plugin {
   }
 }
 
-/** The ports of a call. All is looked at when it is made; then steps are appended. */
+/** The firewall state of a call's ports. The constructor observes the host, and `change()` appends the steps. */
 class Visit {
   private ports: Port[] = [];
   private readonly firewalld: Firewalld;
   private readonly ufw: Ufw;
   private readonly ownRules: OwnRules = new OwnRules();
-  /** The tables of those that refuse somebody. */
+  /** The desired tables of ports that restrict their clients, by item id. */
   private readonly tables: Map<string, Table> = new Map();
-  /** Those whose tables are as they are to be. */
+  /** Ids of ports whose tables are up to date. */
   private readonly guarded: Set<string> = new Set();
-  /** Ports whose tables have the rules for other callers. */
+  /** Ids of ports whose tables exist but have outdated rules. */
   private readonly outdated: Set<string> = new Set();
-  /** Those that refused somebody, and have a table yet, or a unit that makes one. */
+  /** Ids of unrestricted ports that still have a leftover table or unit. */
   private readonly former: Set<string> = new Set();
-  /** What the systemd plugin says of the units that make the tables. */
+  /** The systemd plugin's answers for the units that load the tables, by item id. */
   private readonly said: Map<string, Json> = new Map();
 
   constructor(private readonly request: Request) {
@@ -106,7 +107,7 @@ class Visit {
     }
   }
 
-  /** Appends the steps that are lacking. */
+  /** Appends the steps that update the tables and the host's firewall. */
   change(): void {
     if (this.request.host.mode != "system") return;
     this.askUnits("reconcile");
@@ -119,7 +120,7 @@ class Visit {
     }
   }
 
-  /** Has the systemd plugin see to the units that make the tables, now and at each boot. */
+  /** Calls the systemd plugin for the units that load the tables, both now and at each boot. */
   askUnits(verb: string): void {
     const given: Json[] = [];
     for (let i = 0; i < this.ports.length; i++) {
@@ -176,7 +177,9 @@ class Visit {
     );
   }
 
-  /** Agents in user mode may not change the host's rules, nor see them. */
+  /**
+   * Reports the commands that root must run, because an agent in user mode can neither read nor change firewall rules.
+   */
   private tellCommands(port: Port, answer: Answer): void {
     const commands: string[][] = port.refuses ? [new Table(port).command] : [];
     const all = commands.concat(this.firewalld.commandsFor(port)).concat(
@@ -209,7 +212,7 @@ class Visit {
     } else this.ownRules.tell(port, answer);
   }
 
-  /** Returns what there is of its table. */
+  /** Returns the resources that the port owns for its nftables table. */
   private tableOwnedBy(port: Port): string[] {
     const id = port.item.id;
     const owned = port.item.owned;
@@ -225,7 +228,7 @@ class Visit {
   }
 }
 
-/** Returns a command as a person would type it: none of its words has a single quote. */
+/** Formats a command for a shell. No argument may contain a single quote. */
 function typed(argv: string[]): string {
   const words: string[] = [];
   for (let i = 0; i < argv.length; i++) {

@@ -2,13 +2,13 @@ import { Host, Item } from "../../plugin-pdk/assemblyscript/mod";
 import { isSixth, readAddress } from "./address";
 import { Callers, callersOf } from "./callers";
 
-/** A port that was claimed, and who may connect to it. */
+/** A claimed port and its allowed clients. */
 export class Port {
   readonly protocol: string;
   readonly number: string;
-  /** The one address of the host that it is reserved on, as types that derive from `Port` may say; empty for all. */
+  /** The host address to which the port is bound, which a derived type may set. Empty for all addresses. */
   readonly address: string;
-  /** Nothing where it is to go, or the host decides. */
+  /** `null` if the port is being removed or does not set `open_to`. */
   readonly callers: Callers | null;
 
   constructor(readonly item: Item, host: Host, isGoing: bool) {
@@ -18,19 +18,19 @@ export class Port {
     this.callers = isGoing ? null : callersOf(item, host);
   }
 
-  /** Whether there is anybody to refuse. */
+  /** Whether the port blocks any clients. */
   get refuses(): bool {
     const callers = this.callers;
     return callers !== null && !callers.isAll;
   }
 
-  /** Whether a caller may come to its address: one of IPv4 reaches none of IPv6. */
+  /** Whether a client's IP version matches the port's address. An IPv4 client cannot reach an IPv6 address. */
   isReachedFrom(caller: string): bool {
     return this.address.length == 0 || isSixth(caller) == isSixth(this.address);
   }
 }
 
-/** Returns an address as firewalls list it; empty where it stands for all of the host, or is a name. */
+/** Normalizes a bind address. Returns an empty string for a wildcard address or a host name. */
 function oneAddress(text: string): string {
   const address = readAddress(text);
   return address == "0.0.0.0" || address == "::" ? "" : address;

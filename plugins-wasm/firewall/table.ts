@@ -3,7 +3,7 @@ import { isSixth, isSubnet } from "./address";
 import { Callers } from "./callers";
 import { Port } from "./port";
 
-/** Marks a table that nftables has for a port; its name follows. */
+/** Resource prefix for a port's nftables table. */
 export const tableMark = "rule:nftables:";
 
 /** The start of the comment that identifies a table's rules. A digest of the rules follows. */
@@ -11,21 +11,21 @@ const markStart = "rules-";
 
 export enum TableState {
   Missing,
-  /** The table has the rules for other callers. */
+  /** The table exists, but allows a different set of clients. */
   Outdated,
   Current,
 }
 
 /**
- * The table of nftables that refuses whom a port is not open to.
+ * The nftables table that blocks clients which are not in a port's `open_to`.
  *
- * It comes before podman redirects published ports, and judges every packet, so that who is let in no more loses open connections too.
- * It refuses what other tables accept; what they refuse it cannot let in.
+ * The table runs before podman redirects published ports. It checks every packet, so a client that loses access also
+ * loses its open connections. It can block packets that other tables accept, but cannot admit packets that they block.
  */
 export class Table {
   readonly name: string;
   private readonly lines: string[];
-  /** Is in the table where it has these very rules. */
+  /** A rule comment with a digest of the rules, which shows whether the loaded table is up to date. */
   private readonly mark: string;
 
   constructor(private readonly port: Port) {
@@ -38,7 +38,7 @@ export class Table {
     const mark = markStart + digest(packets + rules.join("\n"));
     this.mark = mark;
     this.lines = [
-      // Made anew in one go: there is no moment without it.
+      // Replace the table in one transaction, so that the port is never unprotected.
       `add table inet ${name};`,
       `delete table inet ${name};`,
       `table inet ${name} {`,
@@ -58,14 +58,14 @@ export class Table {
     return listed.includes(`comment ${markStart}`) ? TableState.Outdated : TableState.Missing;
   }
 
-  /** Returns the command that makes it. */
+  /** The command that creates or replaces the table. */
   get command(): string[] {
     const words: string[] = [];
     for (let i = 0; i < this.lines.length; i++) words.push(this.lines[i].trim());
     return ["nft", words.join(" ")];
   }
 
-  /** Returns what the systemd plugin is told of the unit that makes it, at a boot before there is a network. */
+  /** Returns the definition of the unit that loads the table at boot, before the network is up. */
   unitOn(host: Host): Json {
     const item = this.port.item;
     const text = [
@@ -97,28 +97,31 @@ export class Table {
   }
 }
 
-/** Returns where the systemd plugin finds the unit that makes a table. */
+/** Returns the path and resources of a table's unit, for the systemd plugin. */
 export function unitPlace(item: string, host: Host): Json {
   return Json.object().setText("path", `${host.units}/${item}.service`).setText("enabling", "link")
     .set("owns", Json.texts([tableMark + tableOf(item)]));
 }
 
-/** Returns the name of an item's table: there can be no backslash in it. */
+/** Returns the name of an item's table. nftables does not allow backslashes in names. */
 export function tableOf(item: string): string {
   return item.split("\\").join("/");
 }
 
-/** What only passes through this host, and answers to what it has asked, is none of the port's. */
+/** Rules that always accept loopback traffic, forwarded traffic and replies to outgoing connections. */
 const others = [
   "iifname lo accept;",
   "fib daddr type unicast accept;",
   "ct direction reply accept;",
 ];
 
-/** Containers on this host: those of other hosts come with their host's address. */
+/** Rules that accept local containers. Containers on other hosts connect from their host's address. */
 const containers = ["iifname podman* accept;", "iifname cni-podman* accept;"];
 
-/** Returns the rules that let callers in. Hosts are in sets, which cost the same for one and for a thousand. */
+/**
+ * Returns the accept rules. Single addresses go into a set, so the cost per packet does not grow with the number of
+ * hosts.
+ */
 function rulesOf(callers: Callers): string[] {
   let rules = others.concat(callers.hasContainers ? containers : []);
   const hosts: string[][] = [[], []];
@@ -138,7 +141,7 @@ function familyOf(address: string): string {
   return isSixth(address) ? "ip6" : "ip";
 }
 
-/** Returns a short digest (FNV-1a) by which a text is known again. */
+/** Returns a 32-bit FNV-1a hash as 8 hex digits. */
 function digest(text: string): string {
   let hash: u32 = 0x811c9dc5;
   for (let i = 0; i < text.length; i++) hash = (hash ^ (text.charCodeAt(i) as u32)) * 0x01000193;

@@ -2,10 +2,10 @@ import { exec, readFile, Request, Step } from "../../plugin-pdk/assemblyscript/m
 import { AddedRules, Task } from "./added_rules";
 import { Port } from "./port";
 
-/** Lets callers in where ufw is enabled, also after a boot. A rule that was there before is not ours. */
+/** Opens ports permanently in ufw if it is enabled. Pre-existing rules are never owned or removed. */
 export class Ufw {
   isEnabled: bool = false;
-  /** As `ufw show added` has them: `allow 80/tcp`. */
+  /** The rules in the format of `ufw show added`, such as `allow 80/tcp`. */
   private readonly rules: AddedRules = new AddedRules("rule:ufw:");
 
   constructor(request: Request, ports: Port[]) {
@@ -27,7 +27,7 @@ export class Ufw {
     this.rules.found(rules);
   }
 
-  /** Appends the steps that are lacking. */
+  /** Appends the steps that add missing rules and remove obsolete rules. */
   change(port: Port): void {
     const id = port.item.id;
     const wanted = wantedBy(port);
@@ -44,7 +44,7 @@ export class Ufw {
     }
   }
 
-  /** Returns the commands that let callers of a port in: it tells nobody but root which rules it has. */
+  /** Returns the commands that open a port, for a user to run as root. Only root can list ufw's rules. */
   commandsFor(port: Port): string[][] {
     const rules = this.isEnabled ? wantedBy(port) : [];
     const commands: string[][] = [];
@@ -52,7 +52,7 @@ export class Ufw {
     return commands;
   }
 
-  /** Returns the rules that were added for a port and are there. */
+  /** Returns the existing rules that were added for a port. */
   ownedBy(port: Port): string[] {
     return this.rules.ownedBy(port);
   }
@@ -69,7 +69,7 @@ function wantedBy(port: Port): string[] {
   for (let i = 0; i < callers.addresses.length; i++) {
     const address = callers.addresses[i];
     if (!port.isReachedFrom(address)) continue;
-    // It takes that for everybody, of IPv4 and IPv6.
+    // ufw treats a /0 subnet as all clients, both IPv4 and IPv6.
     if (address.endsWith("/0")) return [all];
     rules.push(`allow from ${address} ${packets}`);
   }

@@ -3,28 +3,34 @@ import { checkPath, directoriesOf, portOf, relationsOf } from "../_shared/needs"
 import { bytesOf } from "../_shared/size";
 import { digestOf, machineName } from "../_shared/texts";
 
-/** Where systemd in a guest finds credentials (systemd.system-credentials(7)); QEMU takes names of 55 bytes. */
+/**
+ * The firmware path at which a guest's systemd finds credentials (systemd.system-credentials(7)). QEMU limits names to
+ * 55 bytes.
+ */
 const credentials = "opt/io.systemd.credentials/";
 const firmwareNameMax = 55;
 
 const tagLengthMax = 36;
 
-/** Without an address of its own a guest has that of its host, and cannot reach what runs there. No network has this one (RFC 7335). */
+/**
+ * The guest's address, from a range that no network uses (RFC 7335). By default the guest would share its host's
+ * address, and could not reach services on the host.
+ */
 const guestAddress = "<ip family='ipv4' address='192.0.0.2' prefix='27'/>";
 
-/** What is found on the host for a domain. */
+/** The host's capabilities and paths that a domain definition depends on. */
 export class Ground {
   hasKvm: bool = false;
   hasDisk: bool = false;
   hasSeed: bool = false;
-  /** The folder of its disk. */
+  /** The folder that holds the machine's disk. */
   place: string = "";
-  /** The folder of what is made at each start. */
+  /** The folder for files that are recreated at each start. */
   runtime: string = "";
   console: string = "";
 }
 
-/** Returns the same for a machine on each host and in each life: libvirt refuses a second definition with another. */
+/** Derives a stable UUID from the item's name, because libvirt rejects redefining a domain with a different UUID. */
 export function uuidOf(item: Item): string {
   const it = digestOf(`uuid ${item.name}`) + digestOf(`${item.name} uuid`);
   return `${it.substr(0, 8)}-${it.substr(8, 4)}-8${it.substr(13, 3)}-a${it.substr(17, 3)}-${
@@ -32,7 +38,7 @@ export function uuidOf(item: Item): string {
   }`;
 }
 
-/** Returns where a file is that a property names on the host, or that is the artifact of that name; empty for none. */
+/** Returns the host path of the artifact or path property with this name, or an empty string if neither is set. */
 function fileOf(item: Item, name: string): string {
   const artifact = item.artifacts.find(name);
   if (artifact !== null) return artifact.at("hostPath").asText();
@@ -110,11 +116,11 @@ function disks(item: Item, it: Ground, isArm: bool): string[] {
       "<target dev='vda' bus='virtio'/>",
     ]);
   }
-  // Not a CD: kernels of cloud images may have no driver for one.
+  // Attach the seed as a disk, because cloud image kernels may have no CD driver.
   if (it.hasSeed) lines = lines.concat(readOnly("disk", `${it.runtime}/seed.iso`, "vdb", "virtio"));
   const iso = fileOf(item, "iso");
   if (iso.length == 0) return lines;
-  // An installer wants a screen.
+  // Installers need a display.
   return lines.concat(readOnly("cdrom", iso, "sda", isArm ? "scsi" : "sata"))
     .concat(["<graphics type='vnc'><listen type='socket'/></graphics>"]);
 }
@@ -167,7 +173,7 @@ function filesystems(item: Item): string[] {
     }
     const parts = [
       "<driver type='virtiofs'/>",
-      // The host and other guests see it too.
+      // Disable caching, because the host and other guests share the directory.
       "<binary><cache mode='none'/></binary>",
       `<source dir='${xml(each.path)}'/>`,
       `<target dir='${xml(each.node)}'/>`,

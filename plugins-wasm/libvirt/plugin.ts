@@ -1,4 +1,7 @@
-/** Virtual machines: a disk that is data, a domain of libvirt, and a unit in place of libvirt's autostart. */
+/**
+ * The libvirt plugin runs virtual machines. Each has a persistent disk, a libvirt domain, and a unit instead of
+ * libvirt's autostart.
+ */
 import {
   Answer,
   exec,
@@ -22,7 +25,7 @@ import { hasSeed, wantSeed } from "./seed";
 
 const kind = "a virtual machine";
 
-/** The first release of libvirt whose passt forwards ports, as 9002. */
+/** The first libvirt version that forwards ports with passt (9.2), encoded as major * 1000 + minor. */
 const portsFrom: f64 = 9_002;
 
 const sectorBytes: f64 = 512;
@@ -93,7 +96,8 @@ class VirtualMachine extends Machine {
     it.hasKvm = exec(["test", "-w", "/dev/kvm"]).isOk;
     it.hasDisk = this.storage.image.length > 0 || this.item.properties.has("disk");
     it.hasSeed = hasSeed(this.item);
-    // QEMU's own user may not pass the agent's directory, and SELinux has logs in libvirt's.
+    // In system mode, QEMU's user cannot enter the agent's directory, and SELinux requires logs to be in libvirt's
+    // directory.
     it.runtime = `${isUsers ? this.host.runtime : "/run"}/${this.item.name}`;
     it.console = isUsers
       ? `${it.runtime}/console`
@@ -106,7 +110,7 @@ class VirtualMachine extends Machine {
     if (file !== null) this.takeTrouble(file.text.trim());
   }
 
-  /** @param state As the script tells it. */
+  /** @param state The machine state that the `run` script has written. */
   private takeTrouble(state: string): void {
     if (state == "out of reach") {
       this.notices.push(
@@ -167,7 +171,7 @@ class VirtualMachine extends Machine {
   }
 
   unitLines(): string[] {
-    // When the host shuts down, the guest does so before all that would end it.
+    // At host shutdown, stop the guest before the libvirt services that would kill it.
     const order = this.host.systemd == "user" ? ["After=khutulun-libvirt.service"] : [
       "Wants=virt-guest-shutdown.target",
       "After=virt-guest-shutdown.target libvirt-guests.service",

@@ -2,8 +2,9 @@ import { storageScript } from "../_shared/storage";
 import { scriptHead } from "../_shared/texts";
 
 /**
- * The unit lives as long as QEMU does, so that systemd restarts a guest that was killed, and has its console in the journal. It goes
- * by the process and not by libvirt, which may be away while guests run.
+ * The `run` script of a virtual machine. The unit runs as long as QEMU does, so systemd restarts a killed guest and
+ * logs its console. The script watches the QEMU process instead of libvirt, because libvirt may be down while guests
+ * run.
  */
 export const script = `#!/bin/sh
 # run make     makes the disk, where there is none

@@ -4,7 +4,7 @@ import { directoriesOf } from "../_shared/needs";
 import { machineName, shellWords } from "../_shared/texts";
 import { uuidOf } from "./domain";
 
-/** Whether a guest is told anything by cloud-init. */
+/** Whether the guest needs a cloud-init seed image. */
 export function hasSeed(item: Item): bool {
   const names = ["user_data", "network_config"];
   for (let i = 0; i < names.length; i++) {
@@ -13,16 +13,16 @@ export function hasSeed(item: Item): bool {
   return directoriesOf(item).length > 0;
 }
 
-/** Says which files the NoCloud seed is made of; returns each as `NAME=PATH`. */
+/** Sets the desired files of the NoCloud seed, and returns each as `NAME=PATH`. */
 export function wantSeed(item: Item, folder: Folder): string[] {
-  // With another id cloud-init would take the guest for new, and give it other host keys.
+  // The instance id must be stable. Otherwise cloud-init treats the guest as new and regenerates its host keys.
   const meta = `instance-id: ${uuidOf(item)}\nlocal-hostname: ${machineName(item.id)}\n`;
   const files = [written(folder, "meta-data", meta), given(item, folder, "user_data", "user-data")];
   if (item.properties.has("network_config") || item.artifacts.has("network_config")) {
     files.push(given(item, folder, "network_config", "network-config"));
   }
   const directories = directoriesOf(item);
-  // A hook, as `mounts` of the vendor would give way to the user's own.
+  // Use a boot hook, because `mounts` in the user data would override `mounts` in the vendor data.
   let hook = "#cloud-boothook\n#!/bin/sh\n";
   for (let i = 0; i < directories.length; i++) {
     const inside = shellWords([directories[i].inside]);

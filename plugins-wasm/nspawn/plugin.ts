@@ -1,4 +1,7 @@
-/** System containers: a tree that is data, and a unit like the distribution's `systemd-nspawn@.service`. */
+/**
+ * The nspawn plugin runs system containers. Each has a persistent root file system and a unit like
+ * `systemd-nspawn@.service`.
+ */
 import {
   Answer,
   Host,
@@ -24,7 +27,7 @@ import { script } from "./script";
 
 const kind = "a system container";
 
-/** What systemd-nspawn ends with when the system in it reboots. */
+/** The exit code of systemd-nspawn when the container reboots. */
 const rebootExit = 133;
 
 class Nspawn extends UnitPlugin {
@@ -130,7 +133,7 @@ class SystemContainer extends Machine {
     const directories = directoriesOf(item);
     for (let i = 0; i < directories.length; i++) {
       const each = directories[i];
-      // So that root in there is root on the disk.
+      // An id-mapped mount makes the container's root user the owner of root's files on disk.
       const end = hasPrivateUsers(item) ? ":idmap" : "";
       binds.push(bind(each.isReadOnly ? "--bind-ro" : "--bind", each.path, each.inside) + end);
     }
@@ -150,7 +153,7 @@ function hasPrivateUsers(item: Item): bool {
   return item.properties.booleanOr("private_users", true);
 }
 
-/** Returns `NAME=VALUE` for each variable, as it is in the container. */
+/** Returns the container's environment as `NAME=VALUE`, with secret paths as seen inside the container. */
 function variablesOf(item: Item): string[] {
   const environment = item.properties.objectOr("environment");
   const secrets = item.properties.objectOr("secrets");

@@ -1,19 +1,21 @@
 import { digestFile, Host, Item, readFile, Step } from "../../plugin-pdk/assemblyscript/mod";
 
-/** The packages that came as files with the template, for hosts that reach no source of packages. */
+/** Package files that are artifacts of the template, for hosts without access to a package repository. */
 export class PackageFiles {
   readonly paths: string[] = [];
   private readonly names: string[] = [];
-  /** Names of artifacts whose file is not on the host. */
+  /** Names of the artifacts that are missing or outdated on the host. */
   private readonly lacking: string[] = [];
   private readonly directory: string;
-  /** The file that has the digests of the files that are installed. */
+  /** The path of the marker file that lists the digests of the installed package files. */
   private readonly mark: string;
   private digests: string = "";
-  /** Whether these very files are installed. */
+  /** Whether exactly these package files are installed. */
   areInstalled: bool = true;
 
-  /** Looks at the host: nothing has been changed by then. `ending` is what the files of its distribution end with. */
+  /**
+   * Reads the host, so it must be called before the first step. `ending` is the package file extension, such as `.deb`.
+   */
   constructor(private readonly item: Item, host: Host, ending: string) {
     const directory = `${host.data}/${item.name}`;
     this.directory = directory;
@@ -35,7 +37,7 @@ export class PackageFiles {
     }
   }
 
-  /** Appends the steps that bring the files; returns their keys. */
+  /** Appends the steps that copy the package files to the host, and returns their keys. */
   bring(): string[] {
     const keys: string[] = [];
     for (let i = 0; i < this.lacking.length; i++) {
@@ -50,7 +52,7 @@ export class PackageFiles {
     return keys;
   }
 
-  /** Appends the step that notes which files are installed. */
+  /** Appends the step that records the digests of the installed package files. */
   note(install: string): void {
     if (this.names.length == 0) return;
     new Step(`write ${this.mark}`, this.item.id, `note which files ${this.item.id} has installed`)

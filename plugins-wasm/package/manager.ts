@@ -6,21 +6,24 @@ import { exec, Host, panic } from "../../plugin-pdk/assemblyscript/mod";
  */
 const shielded = 'trap exit TERM; setsid --wait "$@"';
 
-/** The same for apt, which refuses to run after a power loss has interrupted dpkg: dpkg's journal is not empty then. */
+/**
+ * Like `shielded`, but first finishes an interrupted dpkg run. After a power loss, apt refuses to run until dpkg's
+ * journal is empty.
+ */
 const aptShielded = "trap exit TERM; " +
   '[ -z "$(ls /var/lib/dpkg/updates)" ] || setsid --wait dpkg --force-confold --configure --pending; ' +
   'setsid --wait "$@"';
 
-/** The package manager of a host: which commands an administrator would type. */
+/** Queries the host's package manager (apt or dnf) and builds its commands. */
 export class Manager {
-  /** What the host's os-release says that it is, and what it is like: `ubuntu`, `debian`. */
+  /** The distribution and its parents from os-release, such as `ubuntu` and `debian`. */
   readonly distribution: string[];
-  /** Whether it has apt; else it has dnf. */
+  /** True for apt, false for dnf. */
   readonly isApt: bool;
   readonly isKnown: bool;
-  /** The versions of packages that are installed, by name. */
+  /** The versions of installed packages, by name. */
   private versions: Map<string, string> = new Map();
-  /** Which packages that are installed provide others that are none themselves, as mawk does awk. */
+  /** Maps virtual packages to the installed packages that provide them, such as `awk` to `mawk`. */
   private providers: Map<string, string> = new Map();
 
   constructor(host: Host) {
@@ -32,7 +35,7 @@ export class Manager {
       distribution.includes("centos");
   }
 
-  /** Looks which of these packages are installed. */
+  /** Queries which of these packages are installed. */
   look(names: string[]): void {
     if (names.length == 0 || !this.isKnown) return;
     const argv = this.isApt
@@ -54,7 +57,7 @@ export class Manager {
     else for (let i = 0; i < others.length; i++) this.lookForProvider(others[i]);
   }
 
-  /** dpkg tells only what each package provides: `awk, mail-reader (= 1.2)`. */
+  /** Finds providers by scanning the `Provides` field of all packages, because dpkg has no reverse lookup. */
   private lookForProviders(names: string[]): void {
     const format = "${Package}\\t${db:Status-Status}\\t${Version}\\t${Provides}\\n";
     const lines = exec(["dpkg-query", "--show", "--showformat", format]).stdout.split("\n");
@@ -81,26 +84,30 @@ export class Manager {
     this.versions.set(provider, version);
   }
 
-  /** Returns the package that is installed for a name: itself, or one that provides it. */
+  /** Returns the installed provider of a virtual package, or else the name itself. */
   installedFor(name: string): string {
     return this.providers.has(name) ? this.providers.get(name) : name;
   }
 
-  /** Returns the version of a package that is installed, or of what provides it; empty where it is not. */
+  /** Returns the installed version of a package or its provider, or an empty string if neither is installed. */
   versionOf(name: string): string {
     const installed = this.installedFor(name);
     return this.versions.has(installed) ? this.versions.get(installed) : "";
   }
 
-  /** Returns those of these packages that nobody has asked for: the next "autoremove" may take them. Only apt is asked. */
+  /**
+   * Returns the packages that are marked as automatically installed, which `autoremove` may delete. Always empty for
+   * dnf.
+   */
   automatic(names: string[]): string[] {
     if (!this.isApt || names.length == 0) return [];
     return exec(["apt-mark", "showauto"].concat(names)).stdout.split("\n");
   }
 
   /**
-   * Installs a package by its name, or files. A file of settings that is there already stays as it is. Where another package would have
-   * to go for it, it fails; apt would also take a name that it does not know for a pattern, and install all that matches.
+   * Returns the command that installs packages by name or from files. Existing configuration files are kept. The
+   * command fails instead of removing a conflicting package, and apt does not treat an unknown name as a regular
+   * expression.
    */
   install(what: string[]): string[] {
     if (!this.isApt) {
@@ -116,7 +123,10 @@ export class Manager {
     return argv.concat(options).concat(what);
   }
 
-  /** Marks a package as one that nobody has asked for: it goes with the next "autoremove", unless something needs it. */
+  /**
+   * Returns the command that marks a package as automatically installed, so that `autoremove` deletes it if nothing
+   * depends on it.
+   */
   release(name: string): string[] {
     const installed = this.installedFor(name);
     if (this.isApt) return ["apt-mark", "auto", installed];
@@ -124,7 +134,7 @@ export class Manager {
     return ["dnf", "mark", isFifth ? "dependency" : "remove", installed];
   }
 
-  /** What the files are called that it installs. */
+  /** The extension of package files. */
   get ending(): string {
     return this.isApt ? ".deb" : ".rpm";
   }

@@ -1,6 +1,7 @@
 /**
- * Packages of the distribution, by the commands that an administrator would type. One that was there before is not ours. None is
- * ever removed, as the package manager would remove with it what needs it: it is marked as one that nobody has asked for.
+ * The package plugin installs distribution packages with apt or dnf. Pre-existing packages are not owned. The plugin
+ * never removes a package, because that would also remove its dependents. Instead it marks the package as automatically
+ * installed.
  */
 import {
   Answer,
@@ -17,7 +18,7 @@ import {
 import { PackageFiles } from "./files";
 import { Manager } from "./manager";
 
-/** A package that was installed for services on this host; its name follows. */
+/** Resource prefix for a package that was installed for services on this host. */
 const ours = "other:package:";
 
 class Package extends Plugin {
@@ -71,14 +72,14 @@ class Package extends Plugin {
   }
 }
 
-/** A host that was looked at: what it has installed, and what of that is there for services. */
+/** The host's observed packages, including which of them were installed for services. */
 class Visited {
   readonly manager: Manager;
-  /** Where a file for each package says that it was installed for services. */
+  /** The directory with one marker file for each package that was installed for services. */
   private readonly notes: string;
   private noted: string[] = [];
   private automatic: string[] = [];
-  /** The command that marks a package, by its name: it may depend on the host. */
+  /** The command that marks a package as automatically installed, by package name. Building it may query the host. */
   private readonly releases: Map<string, string[]> = new Map();
 
   constructor(request: Request) {
@@ -108,7 +109,9 @@ class Visited {
     }
   }
 
-  /** Returns under which name an item's package is noted: its own, or that of the package that was there and provides it. */
+  /**
+   * Returns the name under which an item's package is recorded: its own name, or the name of a pre-existing provider.
+   */
   nameOf(item: Item): string {
     return this.noteFor(nameOf(item, this.manager));
   }
@@ -126,17 +129,17 @@ class Visited {
     this.automatic = this.manager.automatic(others);
   }
 
-  /** Whether a package is there only until the next "autoremove". */
+  /** Whether a package is marked as automatically installed, so that `autoremove` may delete it. */
   isAutomatic(name: string): bool {
     return this.automatic.includes(name);
   }
 
-  /** Whether a package was installed for services, and not by anybody else. */
+  /** Whether this plugin installed the package. */
   isOurs(name: string): bool {
     return this.noted.includes(name);
   }
 
-  /** Appends the step that notes that a package is installed for services; returns its key. */
+  /** Appends the step that records a package as installed for services, and returns its key. */
   note(item: Item, name: string, after: string[] = []): string {
     const path = `${this.notes}/${name}`;
     new Step(`write ${path}`, item.id, `note that "${name}" is installed for services`)
@@ -145,8 +148,9 @@ class Visited {
   }
 
   /**
-   * Appends the steps that let go of the packages that were installed for an item, but for the one that it still has. The note goes
-   * first: where the agent ends in between, a package stays, and none is marked that the next service would take for kept.
+   * Appends the steps that release an item's packages, except `kept`. The marker file is removed first. If the agent
+   * crashes in between, the package merely stays installed, and no later service relies on a package that `autoremove`
+   * may delete.
    */
   release(item: Item, kept: string): void {
     const owned = packagesOf(item);
@@ -164,7 +168,7 @@ class Visited {
   }
 }
 
-/** Appends the steps that are lacking. */
+/** Appends the steps that install the item's package, or protect it from `autoremove`. */
 function install(item: Item, host: Visited, files: PackageFiles): void {
   const manager = host.manager;
   const name = host.nameOf(item);
@@ -181,7 +185,7 @@ function install(item: Item, host: Visited, files: PackageFiles): void {
   const needs = files.bring();
   if (!host.isOurs(name) || !item.owns(ours + name)) needs.push(host.note(item, name));
   if (manager.isApt && !hasFiles) {
-    // Where a source does not answer, the lists that are there may do.
+    // Accept exit code 100: if a repository is unreachable, the cached package lists may be sufficient.
     new Step("update the lists of packages", item.id, "update the lists of packages")
       .lasting().exec(["apt-get", "update"], [100]);
     needs.push("update the lists of packages");
@@ -210,7 +214,7 @@ function tell(item: Item, host: Host, it: Visited): Answer {
   return answer.fix(`Install it as root, as agents in user mode may not: ${command} ${name}`);
 }
 
-/** Returns what a package is called on this host. */
+/** Returns the package's name in this host's distribution. */
 function nameOf(item: Item, manager: Manager): string {
   const names = item.properties.objectOr("names");
   const distribution = manager.distribution;
@@ -229,7 +233,7 @@ function nameOf(item: Item, manager: Manager): string {
   return "";
 }
 
-/** To apt, a name with "-" at its end is a package that is to be removed. */
+/** Whether a package name is valid. A trailing "-" is rejected, because apt would remove that package. */
 function isName(name: string): bool {
   if (name.endsWith("-")) return false;
   for (let i = 0; i < name.length; i++) {

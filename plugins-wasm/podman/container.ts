@@ -10,37 +10,43 @@ const reserves = "org.khutulun:1.0::Reserves";
 const uses = "org.khutulun:1.0::Uses";
 const directory = "org.khutulun:1.0::Directory";
 
-/** Where the files of secrets are in a container. */
+/** The directory in which a container sees its secret files. */
 const secretsInside = "/run/secrets";
 
-/** How long podman waits for a program to end, where it is told nothing. */
+/** Podman's default stop timeout. */
 const stopSecondsUsual: i64 = 10;
 
-/** Marks an item whose container ran when it was looked at last: its image is there. */
+/** Resource that marks a container as running at the last check, which implies that its image is present. */
 export const ran = "other:container:ran";
 
-/** A directory of the agent's that the image fills: podman has it as a volume, which has to be there before each start. */
+/**
+ * A podman volume backed by an agent-managed directory, which the image populates. The volume must exist before each
+ * start.
+ */
 export class Volume {
   constructor(readonly name: string, readonly path: string) {}
 }
 
-/** A container as its node's properties say; checked, so that nothing is passed over. */
+/** The validated configuration of a container, built from its node's properties. */
 export class Container {
   readonly name: string;
   readonly command: string[];
   readonly options: Options = new Options();
   readonly volumes: Volume[] = [];
-  /** Where something of the host is in the container. */
+  /** The mount points inside the container. */
   readonly mounted: string[] = [];
-  /** Names of the artifacts that are in the container, or set its environment. */
+  /** Names of the artifacts that are mounted in the container or used as environment files. */
   readonly artifacts: string[] = [];
   readonly reload: Reload;
   readonly variables: Variables = new Variables();
-  /** The directory of its socket; empty where it has none. It has to be there before each start, and the agent starts later at a boot. */
+  /**
+   * The directory of the mesh socket, or empty if there is none. The unit creates it, because at boot the agent starts
+   * later.
+   */
   readonly socketDirectory: string;
 
   /**
-   * @param label What files that are ours need to be read inside: `,z` with SELinux.
+   * @param label The mount option that lets the container read agent-managed files: `,z` with SELinux.
    * @param hasUserLine See `keepsUserLine`.
    */
   constructor(
@@ -69,7 +75,7 @@ export class Container {
     return false;
   }
 
-  /** Whether what the program writes to a path of the container is still there after a restart. */
+  /** Whether a path in the container is on a mount, so that its data survives a restart. */
   keeps(path: string): bool {
     for (let i = 0; i < this.mounted.length; i++) {
       const mounted = this.mounted[i];
@@ -90,7 +96,7 @@ export class Container {
       const given = secret.length > 0 ? `${secretsInside}/${secret}` : value;
       this.variables.add(this.options, names[i], given);
     }
-    // Podman has these itself, of a file that its unit names, and hands them on.
+    // Pass only the names. Podman inherits the values from the unit's environment file.
     const values = properties.objectOr("secret_values").keys();
     for (let i = 0; i < values.length; i++) this.options.add("", "--env", values[i]);
     const files = properties.textsOr("environment_files", []);
@@ -120,7 +126,8 @@ export class Container {
       const path = relation.other.at("attributes").textOr("path", properties.textOr("path", ""));
       const inside = relation.properties.textOr("inside", path);
       const end = relation.properties.booleanOr("read_only", false) ? ":ro" : "";
-      // Of a path that the template names the owner and the content are somebody's choice: nothing is copied into it.
+      // Bind-mount an explicit path instead of using a volume, so that the image changes neither its owner nor its
+      // content.
       if (properties.has("path")) this.mount(path, inside, end);
       else {
         const name = podmanName(path.substring(path.lastIndexOf("/") + 1));
@@ -148,13 +155,13 @@ export class Container {
     for (let i = 0; i < paths.length; i++) {
       const name = files.at(paths[i]).asText();
       const path = this.pathOf("files", name);
-      // A label on a file of the host might keep programs of the host from it.
+      // Do not relabel the host's own files, because that could deny host programs access to them.
       if (!this.artifacts.includes(name)) this.mount(path, paths[i], ":ro");
       else this.mount(this.reload.mounted(name), paths[i], `:ro${this.label}`);
     }
   }
 
-  /** The socket is another file after each start of the agent: its directory is mounted. */
+  /** Mounts the socket's directory instead of the socket, because the agent recreates the socket at each start. */
   private addSocket(): void {
     if (this.socketDirectory.length == 0) return;
     const path = this.item.properties.at("environment").at("KHUTULUN_MESH").asText();
@@ -162,7 +169,7 @@ export class Container {
     this.mount(this.socketDirectory, inside, `:ro${this.label}`);
   }
 
-  /** Certificates are renewed by other files of the same names: their directory is mounted. */
+  /** Mounts the certificates' directory instead of the files, because renewal replaces the files. */
   private addTrusted(): void {
     const directory = this.item.properties.textOr("trusted_directory", "");
     if (directory.length == 0) return;
@@ -221,7 +228,7 @@ export class Container {
     for (let i = 0; i < values.length; i++) this.options.add(key, flag, values[i]);
   }
 
-  /** Returns where a file is that came with the template, or that the host has. */
+  /** Resolves an artifact name or an absolute path to a path on the host. */
   private pathOf(property: string, name: string): string {
     const artifact = this.item.artifacts.find(name);
     if (artifact !== null) {
@@ -239,12 +246,12 @@ export class Container {
   }
 }
 
-/** Returns a name as podman takes it: systemd's escapes have a backslash. */
+/** Returns a name that podman accepts, by replacing the backslashes of systemd's escapes. */
 export function podmanName(name: string): string {
   return name.split("\\").join("_");
 }
 
-/** Returns what is published for a reserved port: `[ADDRESS:]PORT:PORT INSIDE[/udp]`. */
+/** Returns the `--publish` value for a reserved port: `[ADDRESS:]HOST_PORT:CONTAINER_PORT[/udp]`. */
 export function published(relation: Relation): string {
   const properties = relation.other.at("properties");
   const port = relation.other.at("attributes").integerOr("port", properties.integerOr("port", 0));
@@ -255,12 +262,12 @@ export function published(relation: Relation): string {
   return `${address.length > 0 ? address + ":" : ""}${port}:${inside}${end}`;
 }
 
-/** Returns how long the program may take to end, in whole seconds, as podman counts. */
+/** Returns the stop timeout, rounded up to whole seconds for podman. */
 function stopSecondsOf(item: Item): i64 {
   return (durationMs(item, "stop_timeout", stopSecondsUsual * 1_000) + 999) / 1_000;
 }
 
-/** Returns what a word of `podman run` mounts, as `SOURCE:PATH`; empty where it mounts nothing. */
+/** Returns the `SOURCE:PATH` value if the argument at `at` specifies a volume, or else an empty string. */
 function volumeIn(words: string[], at: i32): string {
   const flag = "--volume";
   if (words[at].startsWith(`${flag}=`)) return words[at].substring(flag.length + 1);

@@ -15,36 +15,36 @@ import { isPod } from "./pod";
 
 const generators = "/usr/lib/systemd/system-generators";
 
-/** The form in which an item's container is written down on its host. */
+/** The file that defines a container on its host: a quadlet or a plain service unit. */
 export class Form {
   constructor(
     readonly isQuadlet: bool,
     readonly path: string,
-    /** What is there; empty for nothing. */
+    /** The file's current text. Empty if the file does not exist. */
     readonly text: string,
   ) {}
 
-  /** Whether the container that is written down runs the image of this name. */
+  /** Whether the existing file runs this image. */
   runs(image: string): bool {
     return this.isQuadlet
       ? this.text.includes(`\nImage=${quadletImage(image)}\n`)
       : this.text.includes(` ${image} `) || this.text.includes(` ${image}\n`);
   }
 
-  /** Whether it was written down for this revision of its item. Names of files may follow in the same line. */
+  /** Whether the existing file was written for this revision. File names may follow the revision in the header line. */
   isOf(revision: i64): bool {
     const start = `, revision ${revision}`;
     return this.text.includes(`${start}\n`) || this.text.includes(`${start}, `);
   }
 
-  /** Returns what the process plugin has to be told with each verb. */
+  /** Returns the unit's location, which the process plugin needs with every verb. */
   unit(): Json {
     const unit = Json.object().setText("path", this.path)
       .setText("enabling", this.isQuadlet ? "section" : "link");
     return this.isQuadlet && this.text.length > 0 ? unit.setText("known", this.text) : unit;
   }
 
-  /** Appends the steps that change the file, as far as the systemd plugin has left them to us. */
+  /** Appends the steps that write or remove a quadlet file. The systemd plugin delegates those steps to its caller. */
   change(item: Item, found: Json): void {
     const files = found.objectOr("data").find("files");
     const changes: Json[] = files === null ? [] : files.asList();
@@ -60,12 +60,12 @@ export class Form {
   }
 }
 
-/** Returns the forms of items, in their order. One that is written keeps its form, whatever becomes of podman. */
+/** Returns each item's unit file. An existing file keeps its format, even if podman is upgraded or downgraded. */
 export function formsOf(items: Item[], host: Host): Form[] {
   let hasQuadlets = -1;
   const forms: Form[] = [];
   for (let i = 0; i < items.length; i++) {
-    // Quadlets of pods are known from podman 5.0 on only, and their units have other names.
+    // Pods never use quadlets, because pod quadlets need podman 5.0 and produce different unit names.
     const isQuadlet = host.quadlets.length > 0 && !isPod(items[i]);
     const quadlet = `${host.quadlets}/${items[i].name}.container`;
     const service = `${host.units}/${items[i].name}.service`;
@@ -82,7 +82,7 @@ export function formsOf(items: Item[], host: Host): Form[] {
       continue;
     }
     if (isQuadlet && hasQuadlets < 0) hasQuadlets = knowsQuadlets(host) ? 1 : 0;
-    // A quadlet has no place for what tries again.
+    // Jobs never use quadlets, because a quadlet cannot wrap the command in a retry loop.
     const isNew = isQuadlet && hasQuadlets == 1 && !isJob(items[i]);
     forms.push(new Form(isNew, isNew ? quadlet : service, ""));
   }
@@ -90,8 +90,8 @@ export function formsOf(items: Item[], host: Host): Form[] {
 }
 
 /**
- * Whether a pod runs inside of its unit: podman before 4.6 runs those of users elsewhere. One that runs keeps its form, whatever
- * becomes of podman.
+ * Whether a pod runs inside its unit's control group. Rootless pods do not before podman 4.6. A running pod keeps its
+ * unit format, even if podman's version changes.
  */
 export function isPodInUnit(item: Item, form: Form, host: Host): bool {
   if (host.systemd != "user") return true;
@@ -100,7 +100,10 @@ export function isPodInUnit(item: Item, form: Form, host: Host): bool {
     : knowsQuadlets(host);
 }
 
-/** Refuses new containers where podman is older than any with which they were tried: it may not know the options of their units. */
+/**
+ * Rejects new containers if podman is older than the oldest tested version, because it may not support the units'
+ * options.
+ */
 export function refuseOldPodman(items: Item[], forms: Form[]): void {
   for (let i = 0; i < items.length; i++) {
     if (items[i].want != "running" || forms[i].text.length > 0) continue;
@@ -113,7 +116,7 @@ export function refuseOldPodman(items: Item[], forms: Form[]): void {
   }
 }
 
-/** Whether podman makes units of files that say all that is needed: 4.6 and newer do. */
+/** Whether podman supports all required quadlet features, which needs version 4.6 or newer. */
 export function knowsQuadlets(host: Host): bool {
   const found = host.quadlets.length > 0 ? listDirectory(generators) : null;
   if (found === null || !found.includes("podman-system-generator")) return false;
@@ -122,7 +125,7 @@ export function knowsQuadlets(host: Host): bool {
 
 const oldest: f64 = 4_003;
 
-/** A release of podman: `5.4.2`, and as 5004. 0 stands for none. */
+/** A podman version as text (`5.4.2`) and as a number (5004). The number is 0 if the version is unknown. */
 export class Release {
   readonly number: f64;
 
@@ -133,12 +136,12 @@ export class Release {
   }
 }
 
-/** Podman is asked once in a call. */
+/** Caches podman's version for the duration of the call. */
 let release: Release | null = null;
 
 export function podmanRelease(): Release {
   if (release === null) {
-    // `podman version 5.4.2`
+    // The output looks like `podman version 5.4.2`.
     const words = exec(["podman", "--version"]).stdout.trim().split(" ");
     release = new Release(words[words.length - 1]);
   }

@@ -7,7 +7,7 @@ import { podmanName } from "./container";
  */
 export const healthAttribute = "podman_health";
 
-/** Returns an empty text if the container has no health check of its own. */
+/** Returns podman's health status, or an empty string if the container has no health check of its own. */
 export function readHealth(item: Item): string {
   const format = "{{json .State.Health}}";
   const found = exec(["podman", "container", "inspect", "--format", format, podmanName(item.name)]);

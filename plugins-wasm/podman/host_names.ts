@@ -3,16 +3,18 @@ import { Form } from "./form";
 import { Options } from "./options";
 import { hasNetwork } from "./own_address";
 
-/** Where the resolver of a host answers its containers, once "khutulun install --names" has told it to. */
+/** The podman option that selects the host's DNS resolver, which `khutulun install --names` sets up. */
 const option = "--dns=169.254.53.53";
 
-/** The unit that sees to it. Before it did, it had no such line. */
+/**
+ * The unit that configures the resolver. Older versions of the unit lack the marker line, and do not serve containers.
+ */
 const unit = "/etc/systemd/system/khutulun-names.service";
 const mark = "\nX-Containers=169.254.53.53\n";
 
 /**
- * Has a container or a pod ask the resolver of its host, which knows the names of services. On a `Network`, or with the network of the
- * host, it does so anyway. What runs is not restarted for it: it keeps what it was started with.
+ * Makes a container or pod use the host's resolver, which resolves service names. Containers on a `Network` or on the
+ * host network already use it. A running container keeps its current DNS setting, to avoid a restart.
  */
 export function addHostNames(options: Options, item: Item, host: Host, form: Form): void {
   if (host.systemd != "system" || hasNetwork(item) || choosesNames(item)) return;

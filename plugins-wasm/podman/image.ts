@@ -4,15 +4,15 @@ import { ImageFacts } from "./image_facts";
 import { ArchiveNames, giveBack, inTurn } from "./names";
 import { brought, PulledImages } from "./pulled";
 
-/** Gives what was loaded a name of its own before any other archive is loaded. */
+/** Loads an archive and tags the image with a unique name, before another archive can take over the original name. */
 const loading = 'podman load --input "$1" && podman tag "$2" "$3"';
 
-/** How much of a digest names an image that came with a template. */
+/** The number of digest characters in the tag of an image that comes from the template. */
 const digestLength: i32 = 12;
 
-/** The image of an item: pulled by its name, or made of files that came with the template. */
+/** A container's image, which is pulled from a registry, loaded from an archive or built from a Containerfile. */
 export class Image {
-  /** The name that the container is told. */
+  /** The image name that the container's unit uses. */
   readonly name: string;
   private readonly given: string;
   private readonly archive: Json | null;
@@ -43,30 +43,33 @@ export class Image {
   }
 
   /**
-   * Looks at what its name, or the one in its archive, leads to before the image is brought. Returns what is to be kept of that: the
-   * resource of a name that is borrowed, or the name that an image gets which loses its own.
+   * Determines how to preserve the image that currently has the name. For an archive, returns the resource of the
+   * borrowed name. For a repeated pull, returns a new tag for the old image. Otherwise returns an empty string.
    */
   lookBefore(names: ArchiveNames, last: ImageFacts | null): string {
     if (this.archive !== null) return names.borrow(this.given);
     return this.isRenewed && last !== null ? ownName(this.item, last.id) : "";
   }
 
-  /** Whether it comes from a registry, and not with the template. */
+  /** Whether the image comes from a registry instead of the template's artifacts. */
   get isPulled(): bool {
     return this.name == this.given;
   }
 
-  /** Whether the container needs the image of this name. */
+  /** Whether the container needs the image with this name. */
   uses(name: string): bool {
     return name == this.name || name == this.given;
   }
 
-  /** Whether it is to be pulled though it is there. */
+  /** Whether the image is pulled even if it is already present (`pull: always`). */
   get isRenewed(): bool {
     return this.isPulled && this.item.properties.textOr("pull", "missing") == "always";
   }
 
-  /** Appends the steps that bring it; returns their keys. `before` is what `lookBefore` has found. */
+  /**
+   * Appends the steps that pull, load or build the image, and returns their keys. `before` is the result of
+   * `observeName`.
+   */
   bring(host: Host, before: string, isThere: bool, pulled: PulledImages): string[] {
     if (this.archive !== null) {
       return this.load(this.archive!.at("path").asText(), before, pulled.loaded);
@@ -98,7 +101,7 @@ export class Image {
       "The agent tries again automatically";
   }
 
-  /** Gives the image a name that a pull would leave without one; it goes when the next one takes its place. */
+  /** Tags the old image, which the pull would leave untagged. The tag is removed at the next update. */
   private keep(name: string): string {
     const key = `tag ${name}`;
     new Step(key, this.item.id, `name the last image of ${this.item.id} by its content`)
@@ -124,7 +127,7 @@ export class Image {
   private build(file: Json): string[] {
     const key = `build ${this.name}`;
     const path = file.at("path").asText();
-    // Podman keeps the image of each line otherwise, also once nothing uses them.
+    // Without `--layers=false`, podman keeps an intermediate image for each instruction, even when it is unused.
     const argv = ["podman", "build", "--layers=false", "--tag", this.name, "--file", path];
     new Step(key, this.item.id, `build the image of ${this.item.id}`)
       .owning(brought + this.name).lasting().whole()
@@ -134,7 +137,7 @@ export class Image {
   }
 }
 
-/** Returns what the properties of a Containerfile have podman build; nothing for other files. */
+/** Returns the `podman build` options from a Containerfile artifact's properties. Empty for other artifacts. */
 function buildOptions(file: Json): string[] {
   if (!file.at("types").asTexts().includes("org.khutulun:1.0::Containerfile")) return [];
   const properties = file.objectOr("properties");
@@ -149,14 +152,14 @@ function buildOptions(file: Json): string[] {
   return options;
 }
 
-/** Returns the name of an image that came with the template: `localhost/khutulun.shop.db:0f3a51c09d2e`. */
+/** Returns a content-based local image name, such as `localhost/khutulun.shop.db:0f3a51c09d2e`. */
 function ownName(item: Item, digest: string): string {
   const node = podmanName(item.name).substring(0, podmanName(item.name).lastIndexOf("-"));
   const start = digest.indexOf(":") + 1;
   return `localhost/${node.toLowerCase()}:${digest.substr(start, digestLength)}`;
 }
 
-/** Returns a digest of all that an image is built from: FNV-1a of 64 bits over the digests of the artifacts, and their options. */
+/** Returns a 64-bit FNV-1a hash of the build inputs: each artifact's name, digest and build options. */
 function digestOfAll(item: Item): string {
   const names = item.artifacts.keys();
   let hash: u64 = 0xcbf29ce484222325;
@@ -171,7 +174,7 @@ function digestOfAll(item: Item): string {
   return hash.toString(16).padStart(16, "0");
 }
 
-/** Letters, digits and `._/:@-`, with a letter or digit first. */
+/** Whether an image name starts with a letter or digit, and has only letters, digits and `._/:@-`. */
 function isReference(name: string): bool {
   for (let i = 0; i < name.length; i++) {
     const code = name.charCodeAt(i);

@@ -1,19 +1,22 @@
 import { exec, parseJson } from "../../plugin-pdk/assemblyscript/mod";
 
-/** What podman tells of an image that is on the host. */
+/** The result of inspecting a local image. */
 export class ImageFacts {
   constructor(
     readonly id: string,
-    /** Paths that it declares as volumes: what is written there is lost with its container. */
+    /**
+     * The paths that the image declares as volumes. Unless a directory is mounted there, their data is lost with the
+     * container.
+     */
     readonly volumes: string[],
   ) {}
 }
 
-/** The images that are on the host. Podman is asked once for each, however many containers use it. */
+/** Caches `podman image inspect`, so that each image is inspected once per call. */
 export class HostImages {
   private readonly known: Map<string, ImageFacts | null> = new Map();
 
-  /** Returns null where the image is not on the host. */
+  /** Returns `null` if the image is not on the host. */
   look(name: string): ImageFacts | null {
     if (!this.known.has(name)) this.known.set(name, inspect(name));
     return this.known.get(name);

@@ -4,12 +4,12 @@ import { quoteAll } from "./options";
 
 const retryMsUsual: i64 = 10_000;
 
-/** Whether a container is to end, and runs when it is due or asked for. */
+/** Whether the container is a job, which runs to completion on a schedule or on request. */
 export function isJob(item: Item): bool {
   return item.properties.textOr("schedule", "").length > 0;
 }
 
-/** Returns a command, in the words of a unit, with what runs it again while it fails. */
+/** Wraps a quoted `ExecStart` command in the job's retry loop. */
 export function withRetries(item: Item, words: string): string {
   const retries = item.properties.integerOr("retries", 0);
   if (retries == 0) return words;

@@ -2,7 +2,10 @@ import { Answer, Host, Item, Json } from "../../plugin-pdk/assemblyscript/mod";
 import { Form } from "./form";
 import { isPod } from "./pod";
 
-/** Tells limits that hold `podman run` alone: without a quadlet, the container of a user is in no control group of its unit. */
+/**
+ * Reports resource limits that have no effect. Without a quadlet, a rootless container runs outside its unit's control
+ * group.
+ */
 export function tellIdleLimits(answer: Answer, item: Item, form: Form, host: Host): void {
   if (host.systemd != "user" || form.isQuadlet || isPod(item)) return;
   const names = ["memory_limit", "cpu_limit"];

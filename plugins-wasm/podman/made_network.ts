@@ -3,17 +3,17 @@ import { podmanName, ran } from "./container";
 import { knowsQuadlets } from "./form";
 import { isSpanning, Span } from "./span";
 
-/** Marks a network that podman has for an item. */
+/** Resource prefix for a podman network that an item owns. */
 export const made = "network:";
 
-/** Marks the options with which it was made. */
+/** Resource prefix that records the options with which a network was created. */
 const madeWith = "other:network made:";
 
-/** A network that podman has for an item, or is to have. */
+/** The podman network of a Network instance. */
 export class Network {
   private readonly name: string;
   private readonly unit: string;
-  /** Set where it spans hosts, and is to be there. */
+  /** Set if the network spans hosts and is not being removed. */
   private readonly span: Span | null;
   private isMissing: bool = false;
 
@@ -30,7 +30,10 @@ export class Network {
     return this.named().needsCommands(commands);
   }
 
-  /** Looks whether podman has it. It is asked where the ledger knows of none, or something on it does not run. */
+  /**
+   * Checks whether the network exists. Podman is queried only if the ledger lacks the network, or a container on it is
+   * not running.
+   */
   look(others: Item[]): void {
     let isKnown = !this.isMissing;
     for (let i = 0; i < others.length; i++) {
@@ -42,7 +45,7 @@ export class Network {
     this.isMissing = !isKnown && !exec(["podman", "network", "exists", this.name]).isOk;
     const span = this.span;
     if (span === null) return;
-    // Early releases cannot be told which bridge to use.
+    // Podman before 4.6 cannot be given the name of the bridge to use.
     if (this.isMissing && !knowsQuadlets(this.host)) {
       panic(
         `${this.item.id}: a network across hosts needs podman 4.6 or newer`,
@@ -52,7 +55,7 @@ export class Network {
     span.look();
   }
 
-  /** Appends the steps that make it, or that tell it where its other parts are. */
+  /** Appends the steps that create the network, or update its VXLAN peers. */
   make(): void {
     const span = this.span;
     if (this.isMissing) {
@@ -65,7 +68,7 @@ export class Network {
     } else if (span !== null && !this.isOther) span.tellPeers();
   }
 
-  /** Returns what the systemd plugin is to be told of its unit; nothing where it has none. */
+  /** Returns the network's unit definition for the systemd plugin, or `null` if the network has no unit. */
   unitProperties(): Json | null {
     const span = this.span;
     const isThere = span !== null || this.item.owns(`unit:${this.unit}`);
@@ -76,7 +79,7 @@ export class Network {
     return this.isMissing ? properties.set("needs", Json.texts([this.key])) : properties;
   }
 
-  /** @param unit What the systemd plugin has answered. */
+  /** @param unit The systemd plugin's answer for the network's unit. */
   tell(unit: Json | null): Answer {
     const answer = this.named();
     if (this.isMissing) {
@@ -95,7 +98,10 @@ export class Network {
       .owned(owned.concat(unit.textsOr("owned", [])));
   }
 
-  /** Appends the step that removes it. Podman ends with 1 where there is none, and with 2 while a container is on it. */
+  /**
+   * Appends the step that removes the network. Podman exits with 1 if the network is missing, and with 2 if it is still
+   * in use.
+   */
   remove(): Answer {
     const name = this.name;
     if (this.item.owns(made + name)) {
@@ -108,7 +114,7 @@ export class Network {
     return new Answer(this.item.id).phase("absent").owned([]);
   }
 
-  /** Whether it was made with other options. */
+  /** Whether the existing network was created with different options. */
   private get isOther(): bool {
     return this.item.want != "absent" && !this.isMissing && this.item.owns(made + this.name) &&
       !this.item.owns(madeWith + this.options().join(" "));

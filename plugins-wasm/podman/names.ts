@@ -2,22 +2,23 @@ import { Item, Step } from "../../plugin-pdk/assemblyscript/mod";
 import { HostImages } from "./image_facts";
 import { brought } from "./pulled";
 
-/** Marks a name that an archive has taken from another image: `other:name:ID:NAME`. */
+/** Resource prefix for a name that a loaded archive has taken from another image: `other:name:ID:NAME`. */
 const taken = "other:name:";
 
 const idLength = 64;
 
-/** How long a name may wait until it is given back: another archive may be loaded meanwhile. */
+/** The timeout for restoring a name. The step may have to wait for the lock while another archive loads. */
 const turnMs: i32 = 600_000;
 
 /**
- * The names in archives. Podman gives them to what it loads, whoever had them, so each is given back once the image has a name of its
- * own: a container of somebody else may start by it.
+ * Tracks the image names that loading an archive borrows. `podman load` moves the archive's name to the loaded image,
+ * even if another image has that name. Other containers may rely on the name, so it is restored after the loaded image
+ * has a unique tag.
  */
 export class ArchiveNames {
   private readonly resources: Map<string, string> = new Map();
 
-  /** What items own still has to be given back: the agent was killed before it could. */
+  /** Names that items still own have not been restored yet, because the agent was killed first. */
   constructor(items: Item[], private readonly images: HostImages) {
     for (let i = 0; i < items.length; i++) {
       const owned = borrowedBy(items[i]);
@@ -25,7 +26,9 @@ export class ArchiveNames {
     }
   }
 
-  /** Returns what a load of this name makes: a name, or one that leads to something else until it is given back. */
+  /**
+   * Returns the resource that records the borrowed name, including the id of the image that has the name now, if any.
+   */
   borrow(name: string): string {
     if (!this.resources.has(name)) {
       const last = this.images.look(name);
@@ -35,7 +38,7 @@ export class ArchiveNames {
   }
 }
 
-/** Returns the names that an item has not given back yet. */
+/** Returns the borrowed image names that an item has not restored yet. */
 export function borrowedBy(item: Item): string[] {
   const owned: string[] = [];
   const loaded = item.artifacts.has("image") ? item.properties.textOr("image", "") : "";
@@ -50,12 +53,15 @@ export function isBorrowed(resource: string): bool {
   return resource.startsWith(taken);
 }
 
-/** Returns a command that changes what such names lead to: one at a time on a host, as archives of other services may have the same. */
+/** Wraps a command in a host-wide lock, because archives of different services may contain the same image name. */
 export function inTurn(argv: string[]): string[] {
   return ["flock", "/usr/bin/podman"].concat(argv);
 }
 
-/** Appends the step that gives a name back; returns its key. */
+/**
+ * Appends the step that restores a borrowed name to its previous image, or removes the name if it was new. Returns the
+ * step's key.
+ */
 export function giveBack(item: Item, resource: string, needs: string[]): string {
   const name = nameOf(resource);
   const key = `give back ${name}${needs.length > 0 ? ` after ${needs[needs.length - 1]}` : ""}`;

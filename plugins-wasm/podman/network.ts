@@ -7,13 +7,13 @@ export const networkType = "org.khutulun:1.0::Network";
 
 const inside = "org.khutulun:1.0::Inside";
 
-/** What a container claims on its host: the last part of its addresses on networks that span hosts. */
+/** The claim for a container's address on cross-host networks: the last octet, unique on the host. */
 const claim = "network-address";
 
-/** Has the addresses by network: `{back: "10.78.1.2"}`. */
+/** The attribute with a container's addresses by network, such as `{back: "10.78.1.2"}`. */
 const addresses = "network_addresses";
 
-/** Adds the networks of an item, on which it has the name of its node. */
+/** Adds the options that connect an item to its networks, with its node name as a DNS alias. */
 export function addNetworks(options: Options, item: Item): void {
   const networks = networksOf(item.relations);
   const given = item.properties.textsOr("aliases", []);
@@ -45,11 +45,11 @@ export function addNetworks(options: Options, item: Item): void {
     return;
   }
   const aliases = [nodeNameOf(item.id)].concat(given);
-  // Releases before 5.2 have no key for it.
+  // Quadlets have no key for network aliases before podman 5.2.
   for (let i = 0; i < aliases.length; i++) options.add("", "--network-alias", aliases[i]);
 }
 
-/** Claims what an item needs on networks that span hosts, and tells its addresses once it has that. */
+/** Claims an address for cross-host networks, and reports the item's addresses after the claim is granted. */
 export function placeOnNetworks(answer: Answer, item: Item): Answer {
   const networks = networksOf(item.relations);
   for (let i = 0; i < networks.length; i++) {
@@ -60,7 +60,7 @@ export function placeOnNetworks(answer: Answer, item: Item): Answer {
   return answer;
 }
 
-/** Returns the units that make the networks of an item: it runs only while they are there. */
+/** Returns the units that set up an item's networks. The item's unit requires them. */
 export function networkUnits(item: Item): string[] {
   const units: string[] = [];
   const networks = networksOf(item.relations);
@@ -72,8 +72,8 @@ export function networkUnits(item: Item): string[] {
 }
 
 /**
- * Lets an item find what it requires, or what a container in it requires, by the name of its node. Podman knows the names on this host
- * alone, and addresses change only where something moves.
+ * Adds `--add-host` entries for the nodes that an item, or a container in its pod, requires. Podman's DNS resolves only
+ * local containers, and the addresses change only when an instance moves.
  */
 function addHosts(options: Options, item: Item, own: Json): void {
   const networks = own.keys();
@@ -98,7 +98,7 @@ function addHosts(options: Options, item: Item, own: Json): void {
   }
 }
 
-/** Returns the addresses of an item on networks that span hosts; none before it has its claim. */
+/** Returns an item's addresses on cross-host networks. Empty until the address claim is granted. */
 function addressesOf(item: Item): Json {
   const found = Json.object();
   if (!item.claims.has(claim)) return found;
@@ -127,7 +127,7 @@ function nodeOf(relation: Relation): string {
   return nodeNameOf(relation.other.at("id").asText());
 }
 
-/** Returns the node of an instance: `web` of `web-0`. */
+/** Returns the node name of an instance id, such as `web` for `web-0`. */
 function nodeNameOf(id: string): string {
   return id.substring(0, id.lastIndexOf("-"));
 }

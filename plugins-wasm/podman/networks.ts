@@ -4,8 +4,8 @@ import { made, Network } from "./made_network";
 import { networkType } from "./network";
 
 /**
- * Makes networks, and leaves all other items to the plugin that it is around. Podman is asked for a network only where something on
- * it does not run: what is not used may have been pruned.
+ * Handles Network items, and delegates all other items to the wrapped plugin. A network's existence is rechecked only
+ * if a container on it is not running, because only an unused network can be pruned.
  */
 export class WithNetworks extends Plugin {
   constructor(private readonly others: Plugin) {
@@ -56,7 +56,10 @@ export class WithNetworks extends Plugin {
   }
 }
 
-/** Takes the networks out of a request. One that is to go may have no type any more. */
+/**
+ * Removes the networks from the request and returns them. A network that is being removed may have no type, so
+ * ownership counts too.
+ */
 function takeNetworks(request: Request): Network[] {
   const networks: Network[] = [];
   for (let i = request.items.length - 1; i >= 0; i--) {
@@ -78,7 +81,7 @@ function tell(verb: string, networks: Network[]): Answer[] {
   return answers;
 }
 
-/** Has the systemd plugin answer for the units of networks that span hosts; returns its answers by item. */
+/** Calls the systemd plugin for the units of cross-host networks, and returns its answers by item id. */
 function askForUnits(verb: string, networks: Network[]): Map<string, Json> {
   const found = new Map<string, Json>();
   const given: Json[] = [];

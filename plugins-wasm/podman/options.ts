@@ -1,8 +1,8 @@
 import { plainValue, quoteArgument } from "../../plugin-pdk/assemblyscript/mod";
 
-/** What `podman run` is told, in order: each is a line of a quadlet, or an option of a command. */
+/** The ordered options for `podman run`, which can be formatted as quadlet lines or as command arguments. */
 export class Options {
-  /** Keys of quadlets, which podman 4.6 and newer know; `PodmanArgs` for options that have none. */
+  /** The quadlet key of each option, as supported by podman 4.6. Options with an empty key go into `PodmanArgs`. */
   private readonly keys: string[] = [];
   private readonly options: string[] = [];
   private readonly forms: string[] = [];
@@ -10,9 +10,9 @@ export class Options {
   form: string = "private";
 
   /**
-   * Adds an option as one word, such as `--publish=8080:80`, so that its value may be empty.
+   * Adds an option as a single argument, such as `--publish=8080:80`, so that the value may be empty.
    *
-   * @param form The only form that has the option; empty for both.
+   * @param form Restricts the option to one form (`private` or `inline`). Empty for both forms.
    */
   add(key: string, flag: string, value: string, form: string = ""): void {
     this.keys.push(key);
@@ -20,7 +20,7 @@ export class Options {
     this.options.push(`${flag}=${value}`);
   }
 
-  /** Adds words as they are. */
+  /** Adds raw arguments. */
   addWords(words: string[]): void {
     for (let i = 0; i < words.length; i++) {
       this.keys.push("");
@@ -29,7 +29,7 @@ export class Options {
     }
   }
 
-  /** Returns them as the lines of a quadlet's `[Container]`. */
+  /** Formats the options as lines of a quadlet's `[Container]` section. */
   lines(): string[] {
     const lines: string[] = [];
     const words: string[] = [];
@@ -37,7 +37,7 @@ export class Options {
       if (!this.isInForm(i)) continue;
       const option = this.options[i];
       const value = option.substring(option.indexOf("=") + 1);
-      // Some keys take words in quotes, and some take quotes as they are.
+      // Quadlet keys differ in how they treat quotes, so values that need quoting go into `PodmanArgs`.
       if (this.keys[i] == "Environment") lines.push(`Environment=${quoteArgument(value)}`);
       else if (this.keys[i].length > 0 && isPlain(value)) lines.push(`${this.keys[i]}=${value}`);
       else words.push(option);
@@ -46,7 +46,7 @@ export class Options {
     return lines;
   }
 
-  /** Returns them as a unit's `ExecStart` has them. */
+  /** Formats the options as quoted `ExecStart` arguments. */
   words(): string[] {
     const words: string[] = [];
     for (let i = 0; i < this.options.length; i++) {
@@ -60,15 +60,15 @@ export class Options {
   }
 }
 
-/** Whether a value means the same with and without quotes, escapes and specifiers. */
+/** Whether a value needs no quoting or escaping in a quadlet. */
 function isPlain(value: string): bool {
   return value.length > 0 && plainValue(value) == value && quoteArgument(value) == value &&
     !value.includes(";") && !value.includes("#");
 }
 
 /**
- * Returns words as quadlets have them. The generator takes their quotes off, and leaves out those of an empty word, which is then
- * none, and of a semicolon, which then ends the command. `%i` stands for nothing in a unit that is no instance of another.
+ * Quotes arguments for a quadlet. The generator drops the quotes of an empty argument and of a lone semicolon, which
+ * breaks the command. The prefix `%i` protects both, and expands to nothing in a unit that is not a template instance.
  */
 export function quadletWords(words: string[]): string {
   const quoted: string[] = [];
@@ -79,12 +79,15 @@ export function quadletWords(words: string[]): string {
   return quoted.join(" ");
 }
 
-/** Returns an image as quadlets have it: the generator takes a name with one of these ends for that of another quadlet. */
+/**
+ * Escapes an image name for a quadlet. The generator would treat a name ending in `.image` or `.build` as another
+ * quadlet.
+ */
 export function quadletImage(name: string): string {
   return name.endsWith(".image") || name.endsWith(".build") ? `${name}%i` : name;
 }
 
-/** Returns words as `ExecStart` has them. */
+/** Quotes and joins arguments for `ExecStart`. */
 export function quoteAll(words: string[]): string {
   const quoted: string[] = [];
   for (let i = 0; i < words.length; i++) quoted.push(quoteArgument(words[i]));

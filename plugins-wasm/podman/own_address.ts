@@ -6,28 +6,28 @@ const connection = "org.khutulun:1.0::Connection";
 const watch = "org.khutulun:1.0::Watch";
 const inside = "org.khutulun:1.0::Inside";
 
-/** No host has them: the first is of its link alone, the second of a private range that nobody else has chosen. */
+/** Container addresses that no host uses: a link-local IPv4 address and a unique local IPv6 address. */
 const addresses = ["169.254.2.1", "fd00:6b68::1"];
 
 /**
- * Gives a container or a pod an address of its own where it calls something on its own host. The one that it has otherwise, where
- * podman uses pasta for a user's containers, is that of the host: what it sends there comes back to itself.
+ * Gives a rootless container or pod its own address if it connects to an instance on the same host. By default, pasta
+ * copies the host's address into the container, so connections to the host would loop back to the container.
  *
- * @param written The text of its unit: podman is not asked again where that has the answer.
+ * @param written The existing unit text. If it already has the option, podman is not queried.
  */
 export function addOwnAddress(options: Options, item: Item, host: Host, written: string): void {
   if (host.systemd != "user" || !callsOwnHost(item, host) || hasNetwork(item)) return;
   const network = `pasta:-a,${addresses[host.address.includes(":") ? 1 : 0]}`;
   if (!written.includes(network) && !usesPasta()) return;
   options.add("Network", "--network", network);
-  // Podman has these names stand for the address that the container would have had.
+  // Podman would otherwise resolve these names to the container's default address.
   const names = ["host.containers.internal", "host.docker.internal"];
   for (let i = 0; i < names.length; i++) {
     options.add("", "--add-host", `${names[i]}:${host.address}`);
   }
 }
 
-/** Whether it, or a container that is in it, has a connection to something on this host. */
+/** Whether the item, or a container in this pod, connects to an instance on this host. */
 function callsOwnHost(item: Item, host: Host): bool {
   for (let i = 0; i < item.relations.length; i++) {
     const relation = item.relations[i];
@@ -40,13 +40,13 @@ function callsOwnHost(item: Item, host: Host): bool {
   return false;
 }
 
-/** Whether a relationship of an instance tells it where another one on this host is. */
+/** Whether a relationship is a connection or a watch to another instance on this host. */
 function isCall(relation: Relation, host: Host, caller: string): bool {
   return (relation.isOf(connection) || relation.isOf(watch)) &&
     relation.other.at("host").asText() == host.id && relation.other.at("id").asText() != caller;
 }
 
-/** Whether its network is chosen already: by the template, or since it is that of its pod. */
+/** Whether the item's network is already determined by the template or by its pod. */
 export function hasNetwork(item: Item): bool {
   if (item.properties.booleanOr("host_network", false)) return true;
   const words = item.properties.textsOr("podman_arguments", []);
@@ -61,7 +61,7 @@ export function hasNetwork(item: Item): bool {
   return false;
 }
 
-/** Podman before 5.0 does not know the question, and does not use it. */
+/** Whether rootless podman uses pasta. Before 5.0, podman rejects this query and does not use pasta. */
 function usesPasta(): bool {
   const found = exec(["podman", "info", "--format", "{{.Host.RootlessNetworkCmd}}"]);
   return found.isOk && found.stdout.trim() == "pasta";

@@ -1,6 +1,6 @@
 /**
- * Containers: brings their images, and has the process plugin keep them running by units that say `podman run`. Podman itself is
- * asked only where something is about to start, or has started since it was asked last.
+ * The podman plugin fetches images and generates units for `podman run`, which the process plugin manages. To keep
+ * reconciliation cheap, podman is queried only just before a container starts, and once after each start.
  */
 import {
   Answer,
@@ -33,13 +33,15 @@ import { findReplaced, Replaced, replacedName } from "./replaced";
 import { quadletText, serviceText } from "./unit_texts";
 import { keepsUserLine, userNotices } from "./user";
 
-/** Marks a volume that podman has for a directory; what is in the directory is not the volume's. */
+/**
+ * Resource prefix for the podman volume of a directory. Removing the volume does not remove the directory's contents.
+ */
 const volume = "other:volume:";
 
-/** Programs that listen for containers on the ports of their host. */
+/** Helper processes that listen on host ports on behalf of containers. */
 const fronts = ["conmon", "pasta", "pasta.avx2", "rootlessport"];
 
-/** What is known of the images of a host before the first step. */
+/** The host's image state, observed before the first step. */
 class Found {
   constructor(
     readonly images: HostImages,
@@ -48,20 +50,20 @@ class Found {
   ) {}
 }
 
-/** A container that is to run, with all that is known before the first step. */
+/** A container that should run, with the state observed before the first step. */
 class Wanted {
   constructor(
     readonly container: Container,
     readonly image: Image,
     readonly isMissing: bool,
     readonly isBrought: bool,
-    /** What is to be kept of what its name leads to; see `Image.lookBefore`. */
+    /** How to preserve the image that currently has the name. See `Image.observeName`. */
     readonly before: string,
-    /** Names that an agent which was killed has not given back. */
+    /** Borrowed image names that were not restored because the agent was killed. */
     readonly borrowed: string[],
-    /** Whether the image goes with the last item that uses it. */
+    /** Whether the image is removed together with the last item that uses it. */
     readonly isOurs: bool,
-    /** Paths that the image declares as volumes, as far as it is known. */
+    /** The paths that the image declares as volumes, if known. */
     readonly volumes: string[],
     readonly replaced: Replaced,
   ) {}
@@ -221,7 +223,7 @@ class Podman extends Plugin {
   }
 }
 
-/** Asks podman what is there, unless the container runs as it is wanted. */
+/** Inspects the container's image, unless the container is already running with the desired image. */
 function lookAt(
   item: Item,
   form: Form,
@@ -264,7 +266,7 @@ function lookAt(
   );
 }
 
-/** Appends the steps that bring the image, and says what the unit is. */
+/** Appends the steps that fetch the image, and fills in the unit definition. */
 function describe(
   unit: Json,
   item: Item,
@@ -280,7 +282,8 @@ function describe(
   const owns = it.isOurs ? [brought + name] : [];
   if (it.isOurs && it.image.isPulled) {
     owns.push(noted + name);
-    // The agent was killed as the pull ended, or the pull took longer than the pass that began it. What runs is not restarted for it.
+    // Record a pull that finished after an agent crash or after its reconcile pass ended. This does not restart the
+    // container.
     if (!it.isMissing && !pulled.has(name)) pulled.note(item, name, []);
   }
   const needs = it.replaced.stop(item, unit, brings);
@@ -303,8 +306,8 @@ function describe(
 }
 
 /**
- * Removes what the item had and uses no more, once it has started without it. The image that it ran until now stays, as the way
- * back, until the next one takes its place.
+ * Removes the item's unused images and volumes after it has restarted. The previous image is kept for rollback until
+ * the next update.
  */
 function clearAway(
   item: Item,
@@ -328,10 +331,10 @@ function clearAway(
   removeAll(item, unused, steps, pulled);
 }
 
-/** Appends the removal of images, volumes and pods, after other steps. Podman refuses it while a container uses them. */
+/** Appends steps that remove images, volumes and pods. Podman refuses to remove any that a container still uses. */
 function removeAll(item: Item, resources: string[], after: string[], pulled: PulledImages): void {
   const needs = after.slice(0);
-  // First: who takes the last name from an image leaves it without any.
+  // Restore borrowed names first, so that no image is left without a name.
   for (let i = 0; i < resources.length; i++) {
     if (isBorrowed(resources[i])) needs.push(giveBack(item, resources[i], after));
   }
@@ -351,19 +354,19 @@ function removeAll(item: Item, resources: string[], after: string[], pulled: Pul
   }
 }
 
-/** Returns the image that a resource is, or is a note of; empty for others. */
+/** Returns the image name in an image resource or a pull record, or an empty string for other resources. */
 function imageOf(resource: string): string {
   if (resource.startsWith(brought)) return resource.substring(brought.length);
   return resource.startsWith(noted) ? resource.substring(noted.length) : "";
 }
 
-/** Whether podman has it for an item. */
+/** Whether a resource is a podman image, image name, volume or pod. */
 function isMade(resource: string): bool {
   return imageOf(resource).length > 0 || isBorrowed(resource) || resource.startsWith(volume) ||
     resource.startsWith(madePod);
 }
 
-/** Tells which image runs, and which of its volumes are no directory's. Podman is asked once after each start. */
+/** Reports the running image's id and its non-persistent volumes. Called once after each start. */
 function tellImage(answer: Answer, item: Item, request: Request, images: HostImages): void {
   const facts = images.look(new Image(item).name);
   if (facts === null) return;
@@ -371,7 +374,7 @@ function tellImage(answer: Answer, item: Item, request: Request, images: HostIma
   tellLosses(answer, item, new Container(item, request.host, ""), facts.volumes);
 }
 
-/** Tells which volumes of an image nothing keeps. */
+/** Reports the image's declared volumes that have no persistent mount. */
 function tellLosses(answer: Answer, item: Item, container: Container, volumes: string[]): void {
   const lost: string[] = [];
   for (let i = 0; i < volumes.length; i++) if (!container.keeps(volumes[i])) lost.push(volumes[i]);
@@ -380,7 +383,7 @@ function tellLosses(answer: Answer, item: Item, container: Container, volumes: s
   }
 }
 
-/** Returns the answer that the process plugin gave, with what is ours. */
+/** Combines the process plugin's answer with the item's podman resources. */
 function answerOf(item: Item, found: Json): Answer {
   const answer = new Answer(item.id);
   const phase = found.textOr("phase", "");
@@ -405,12 +408,12 @@ function answerOf(item: Item, found: Json): Answer {
   }
   const at = owned.indexOf(ran);
   if (at >= 0) owned.splice(at, 1);
-  // A job finds its image at each run.
+  // Jobs are not marked as running, so that their image is checked before each run.
   if (phase == "ready" && !isJob(item)) owned.push(ran);
   return answer.owned(owned);
 }
 
-/** Has the process plugin answer a verb that needs to know only where the units are. */
+/** Forwards a verb to the process plugin, passing only the units' locations. */
 function ask(
   request: Request,
   verb: string,
@@ -443,7 +446,7 @@ function stepsOf(found: Json): string[] {
   return found.objectOr("data").textsOr("steps", []);
 }
 
-/** Returns what files of ours need so that SELinux lets a container read them. */
+/** Returns the mount option that relabels agent-managed files if SELinux is enabled. */
 function labelOf(request: Request): string {
   return readFile("/sys/fs/selinux/enforce") === null ? "" : ",z";
 }

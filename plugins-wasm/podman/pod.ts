@@ -7,7 +7,7 @@ import { Options, quoteAll } from "./options";
 import { addOwnAddress } from "./own_address";
 import { unitSection } from "./unit_texts";
 
-/** Marks a pod that podman has for an item. */
+/** Resource prefix for a podman pod that an item owns. */
 export const madePod = "pod:";
 
 const podType = "org.khutulun:1.0::Pod";
@@ -17,11 +17,11 @@ const uses = "org.khutulun:1.0::Uses";
 
 const podman = "/usr/bin/podman";
 
-/** How a pod is made and started: the shell's own name is that of the pod, and what follows are its options. */
+/** Shell commands that create and start a pod. `$0` is the pod's name, and the remaining arguments are its options. */
 const creating = 'podman pod create --name "$0" "$@"';
 const starting = `${creating} && exec podman pod start "$0"`;
 
-/** The same, and leaves a process that ends when the pod's network does, and as it did. */
+/** Like `starting`, but also leaves a process that waits for the pod's infra container and exits with the same code. */
 const following = `${creating} && podman pod start "$0" && ` +
   '{ (exit $(podman wait --interval=1s "$0-infra")) & echo $! > "$XDG_RUNTIME_DIR/$0.pid"; }';
 
@@ -29,7 +29,7 @@ export function isPod(item: Item): bool {
   return item.types.includes(podType);
 }
 
-/** Returns the relation of a container to its pod; nothing where it is in none. */
+/** Returns a container's relation to its pod, or `null` if the container is not in a pod. */
 export function podOf(item: Item): Relation | null {
   for (let i = 0; i < item.relations.length; i++) {
     const relation = item.relations[i];
@@ -38,13 +38,13 @@ export function podOf(item: Item): Relation | null {
   return null;
 }
 
-/** Returns the unit of a container's pod; empty where it is in none, or where that is not known yet. */
+/** Returns the unit of a container's pod. Empty if there is no pod, or its unit is not known yet. */
 export function podUnit(item: Item): string {
   const pod = podOf(item);
   return pod === null ? "" : pod.other.at("attributes").textOr("unit", "");
 }
 
-/** Adds the pod of a container, which then has the ports and networks of that. */
+/** Adds the `--pod` option. A container in a pod shares the pod's ports and networks, and may not have its own. */
 export function addPod(options: Options, item: Item): void {
   const pod = podOf(item);
   if (pod === null) return;
@@ -64,7 +64,7 @@ export function addPod(options: Options, item: Item): void {
   options.add("", "--pod", podmanName(unit.substring(0, unit.lastIndexOf(".service"))));
 }
 
-/** Answers what follows from the place of a pod alone. */
+/** Returns the pod attributes that follow from its placement alone. */
 export function placePod(item: Item, host: Host): Answer {
   podOptions(item);
   const answer = new Answer(item.id).needsCommands(["podman"])
@@ -75,10 +75,10 @@ export function placePod(item: Item, host: Host): Answer {
 }
 
 /**
- * Returns the unit of a pod. Its main process is the one that keeps the pod's network. Where that runs outside of the unit, systemd
- * refuses it, and one that waits for it takes its place.
+ * Returns a pod's unit. The main process is the monitor of the pod's infra container. systemd rejects a main process
+ * outside the unit's control group, so in that case a process that waits for the infra container is used instead.
  *
- * @param written What is there now.
+ * @param written The existing unit file.
  */
 export function podText(item: Item, host: Host, isInUnit: bool, written: Form): string {
   const name = podmanName(item.name);
@@ -97,7 +97,7 @@ export function podText(item: Item, host: Host, isInUnit: bool, written: Form): 
     `PIDFile=${pidFile}`,
     `ExecStart=${start.concat(options.words()).join(" ")}`,
     `ExecStop=${quoteAll([podman, "pod", "stop", "--ignore", name])}`,
-    // Without --force: where the pod fails, its containers are left for systemd to restart with it.
+    // Omit --force, so that a failed pod's containers are left for systemd to restart with the pod.
     `ExecStopPost=-${quoteAll([podman, "pod", "rm", "--ignore", name])}`,
     "",
   ]).join("\n");

@@ -1,22 +1,25 @@
 import { Host, Item, listDirectory, Step } from "../../plugin-pdk/assemblyscript/mod";
 
-/** Marks an image that the item uses, and that was not there before it: it goes with the last item that uses it. */
+/** Resource prefix for an image that was fetched for services. The image is removed with the last item that uses it. */
 export const brought = "other:image:";
 
-/** Marks the note that an image was pulled for services. */
+/** Resource prefix for the record that an image was pulled for services. */
 export const noted = "other:pulled:";
 
 /**
- * Images that were pulled for services, a file for each: all items that use one own it, and it goes with the last of them. An image
- * that was there before, or that somebody brought after a pull had failed, is nobody's.
+ * Records the images that were pulled for services, with one marker file per image. All items that use such an image
+ * own it, and it is removed with the last of them. Pre-existing and manually pulled images are not owned.
  */
 export class PulledImages {
-  /** Steps after which the name in an archive may lead to another image, by that name: one archive is loaded after the other. */
+  /**
+   * The key of the latest step that changes each archive image name. Used to load archives with the same name one at a
+   * time.
+   */
   readonly loaded: Map<string, string> = new Map();
   private readonly directory: string;
   private readonly names: string[];
 
-  /** Looks at the host: nothing has been changed by then. */
+  /** Reads the host, so it must be called before the first step. */
   constructor(host: Host) {
     const directory = `${host.data}/khutulun.images`;
     const found = listDirectory(directory);
@@ -28,7 +31,7 @@ export class PulledImages {
     return this.names.includes(fileName(image));
   }
 
-  /** Appends the step that notes that an image was pulled for services; returns its key. */
+  /** Appends the step that records an image as pulled for services, and returns its key. */
   note(item: Item, image: string, needs: string[]): string {
     const path = this.pathOf(image);
     new Step(`write ${path}`, item.id, `note that "${image}" was pulled for services`)
@@ -36,7 +39,7 @@ export class PulledImages {
     return `write ${path}`;
   }
 
-  /** Appends the step that forgets it, where no other item has the image; returns its key. */
+  /** Appends the step that deletes the pull record unless another item owns it, and returns its key. */
   forget(item: Item, image: string, needs: string[]): string {
     const path = this.pathOf(image);
     new Step(`remove ${path}`, item.id, `forget that "${image}" was pulled`).needingAll(needs)
@@ -44,7 +47,9 @@ export class PulledImages {
     return `remove ${path}`;
   }
 
-  /** Appends the step that forgets an image which is gone, before it is pulled again; returns its key. */
+  /**
+   * Appends the step that deletes the stale pull record of a missing image before a new pull. Returns the step's key.
+   */
   forgetGone(item: Item, image: string): string {
     const path = this.pathOf(image);
     new Step(`remove ${path}`, item.id, `forget an earlier pull of "${image}"`).remove(path);
@@ -56,7 +61,7 @@ export class PulledImages {
   }
 }
 
-/** No reference has a percent sign. */
+/** Encodes an image name as a file name. The encoding is unambiguous, because image names contain no percent sign. */
 function fileName(image: string): string {
   return image.replaceAll("/", "%2F");
 }

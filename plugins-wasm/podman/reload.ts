@@ -4,13 +4,13 @@ import { quoteAll } from "./options";
 const renderedType = "org.khutulun:1.0::RenderedFile";
 
 /**
- * How the program of a container reads its rendered files again: its unit copies them, and sends it a signal.
+ * Reloads a container's rendered files without a restart: the unit copies the files, then signals the container.
  *
- * A new file takes the place of the old one by a rename, and a container in which the old one is mounted goes on seeing that. Its whole
- * directory could be mounted, and would hide what the image has there. So a copy is mounted that is written over.
+ * The agent replaces a file by renaming, and a bind mount keeps showing the old file. Mounting the whole directory
+ * would hide the image's files. The container therefore mounts a copy, which is overwritten in place.
  */
 export class Reload {
-  /** Names of the artifacts that are read again. */
+  /** Names of the artifacts that can be reloaded. */
   readonly files: string[] = [];
   private readonly paths: string[] = [];
   private readonly modes: string[] = [];
@@ -22,12 +22,12 @@ export class Reload {
     this.copies = `${host.runtime}/files/${item.name}`;
   }
 
-  /** Returns where a file is that is mounted: an artifact, by its name. */
+  /** Returns the host path to mount for an artifact: the copy for a reloadable file, or else the artifact itself. */
   mounted(name: string): string {
     const artifact = this.item.artifacts.at(name);
     const path = artifact.at("hostPath").asText();
     const isRendered = artifact.at("types").asTexts().includes(renderedType);
-    // Podman reads variables at the start alone.
+    // Environment files cannot be reloaded, because podman reads them only at start.
     const isOfStart = this.item.properties.textsOr("environment_files", []).includes(name);
     if (this.signal.length == 0 || !isRendered || isOfStart) return path;
     if (!this.files.includes(name)) {
@@ -38,7 +38,7 @@ export class Reload {
     return this.copyOf(path);
   }
 
-  /** Returns what the unit of the container has in its `[Service]` section for that. */
+  /** Returns the `[Service]` lines that implement reloading. */
   lines(container: string): string[] {
     const lines: string[] = [];
     if (this.signal.length == 0) return lines;

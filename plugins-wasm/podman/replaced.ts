@@ -1,31 +1,34 @@
 import { exec, Host, Item, Json, panic, Step } from "../../plugin-pdk/assemblyscript/mod";
 
-/** What is ours has such a name. */
+/** The name prefix of Khutulun's own containers. */
 const own = "khutulun.";
 
-/** How a unit says that its container has taken the place of another: see the systemd plugin. */
+/** The comment in a unit that records a completed replacement. The systemd plugin writes it. */
 const mark = "\n# Replaces ";
 
 const restarter = "podman-restart.service";
 
-/** How long a container that is replaced may take to end, as far as it says that itself. */
+/** The upper bound on waiting for a replaced container to stop. The container's own stop timeout applies first. */
 const stopTimeoutMs: i32 = 300_000;
 
 const facts = "{{.HostConfig.AutoRemove}}|{{.HostConfig.RestartPolicy.Name}}|" +
   '{{index .Config.Labels "PODMAN_SYSTEMD_UNIT"}}';
 
-/** What a container takes the place of: another container, or a service. */
+/** The pre-existing container or systemd service that a new container replaces. */
 export class Replaced {
   constructor(
-    /** The container that is to be stopped and renamed; empty where there is none. */
+    /** The container to stop and rename. Empty if there is none. */
     private readonly name: string,
-    /** The service that is to be stopped; empty where there is none. */
+    /** The systemd service to stop. Empty if there is none. */
     private readonly unit: string,
-    /** Whether podman would start it again at each boot. */
+    /** Whether the container's restart policy must be turned off, so that podman does not start it at boot. */
     private readonly isRestarted: bool,
   ) {}
 
-  /** Appends the steps that stop it, and keep it under another name. Returns all that comes before the new one is written. */
+  /**
+   * Appends the steps that stop and rename the old container. Returns the keys that must run before the new unit is
+   * written.
+   */
   stop(item: Item, unit: Json, needs: string[]): string[] {
     if (this.unit.length > 0) unit.setText("replaced", this.unit);
     const name = this.name;
@@ -44,7 +47,7 @@ export class Replaced {
   }
 }
 
-/** Returns the name of what an item replaces; empty for nothing. */
+/** Returns the validated `replaces` property, or an empty string if it is not set. */
 export function replacedName(item: Item): string {
   const name = item.properties.textOr("replaces", "");
   if (name.startsWith(own)) panic(`${item.id}: it cannot replace ${name}, which is Khutulun's own`);
@@ -58,9 +61,9 @@ export function replacedName(item: Item): string {
 }
 
 /**
- * Looks at what an item is still to replace; refuses to where there would be no way back.
+ * Finds the container or service that an item has yet to replace. Rejects a replacement that could not be undone.
  *
- * @param written The item's unit as it is there.
+ * @param written The item's existing unit text.
  */
 export function findReplaced(item: Item, host: Host, written: string): Replaced {
   const name = replacedName(item);
@@ -69,7 +72,8 @@ export function findReplaced(item: Item, host: Host, written: string): Replaced 
   const found = exec(["podman", "container", "inspect", "--format", facts, name]);
   const words = found.stdout.trim().split("|");
   if (!found.isOk || words.length < 3) return new Replaced("", "", false);
-  // Its service makes it anew at each start. What podman-compose makes names one that there may not be.
+  // Stop the container's service, which would recreate it. podman-compose sets this label even if the service does not
+  // exist.
   if (words[2].length > 0 && isUsed(words[2], host)) {
     checkAlone(item, name, words[2]);
     return new Replaced("", words[2], false);
@@ -99,7 +103,7 @@ export function findReplaced(item: Item, host: Host, written: string): Replaced 
   return new Replaced(name, "", canUpdate);
 }
 
-/** Refuses to stop a service for one of its containers. */
+/** Rejects replacing one container of a systemd service that also runs other containers. */
 function checkAlone(item: Item, name: string, unit: string): void {
   const filter = `--filter=label=PODMAN_SYSTEMD_UNIT=${unit}`;
   const found = exec(["podman", "container", "ls", "--all", filter, "--format={{.Names}}"]);
@@ -113,7 +117,7 @@ function checkAlone(item: Item, name: string, unit: string): void {
   }
 }
 
-/** Whether a service runs, or would start at a boot. */
+/** Whether a systemd service is active or enabled. */
 function isUsed(unit: string, host: Host): bool {
   return asks(host, "is-active", unit) || asks(host, "is-enabled", unit);
 }

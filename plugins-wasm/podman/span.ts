@@ -10,23 +10,26 @@ import {
 } from "../../plugin-pdk/assemblyscript/mod";
 import { Subnet } from "./subnet";
 
-/** Where VXLAN packets arrive (RFC 7348). */
+/** The standard VXLAN UDP port (RFC 7348). */
 const port = 4789;
 
-/** What VXLAN leaves of a packet of 1500 bytes, also between hosts with IPv6. */
+/** The MTU that remains of 1500 bytes after VXLAN encapsulation, for both IPv4 and IPv6 hosts. */
 const mtu = 1430;
 
-/** Stands for whoever nobody knows yet: its packets go to all hosts that have an entry for it. */
+/**
+ * The all-zero MAC address. Its forwarding entries list the hosts that receive broadcast and unknown-destination
+ * packets.
+ */
 const anybody = "00:00:00:00:00:00";
 
-/** Whether a network is on several hosts. */
+/** Whether a network spans several hosts. */
 export function isSpanning(properties: Json): bool {
   return properties.booleanOr("across_hosts", false);
 }
 
 /**
- * This host's part of a network that spans hosts: a bridge for its containers, and a VXLAN that joins it to those of the other hosts.
- * A unit makes both. Another host that comes or goes changes the VXLAN's list of hosts alone.
+ * This host's part of a cross-host network: a bridge for local containers, and a VXLAN device that links it to the
+ * other hosts. A unit creates both. When a host joins or leaves, only the VXLAN's peer list changes.
  */
 export class Span {
   private readonly subnet: Subnet;
@@ -34,7 +37,7 @@ export class Span {
   private readonly bridge: string;
   private readonly vxlan: string;
   private peers: string[] = [];
-  /** Where the VXLAN sends now; nothing where it is not there. */
+  /** The VXLAN device's current peers, or `null` if the device does not exist. */
   private known: string[] | null = null;
 
   constructor(private readonly item: Item, private readonly host: Host) {
@@ -50,19 +53,20 @@ export class Span {
     this.subnet = new Subnet(item.id, item.properties);
     const id = networkId(item);
     this.id = id;
-    // Podman's own are called so too: what is told of those, as by firewalls, holds for it.
+    // Use podman's bridge name prefix, so that firewall rules for podman's bridges also apply to this bridge.
     this.bridge = `podman-${id}`;
     this.vxlan = `vxlan-${id}`;
   }
 
-  /** Looks where the other parts are, and where the VXLAN sends. */
+  /** Reads the network's other hosts and the VXLAN device's current peers. */
   look(): void {
     const query = new Query();
     query.node = this.item.id.substring(0, this.item.id.lastIndexOf("-"));
     const parts = lookup(query);
     for (let i = 0; i < parts.length; i++) {
       const address = parts[i].address;
-      // What is to go is still there until its host has removed it. A VXLAN sends to IPv4 or to IPv6.
+      // Instances being removed stay peers until their host has removed them. A VXLAN device supports only one IP
+      // version.
       const isOther = parts[i].host != this.host.id && address.length > 0 &&
         address.includes(":") == this.host.address.includes(":");
       if (isOther && !this.peers.includes(address)) this.peers.push(address);
@@ -80,11 +84,11 @@ export class Span {
     this.known = found;
   }
 
-  /** Returns what `podman network create` is told. */
+  /** Returns the options for `podman network create`. */
   options(): string[] {
     const subnet = this.subnet;
     return [
-      // It would know the containers of this host alone.
+      // Podman's DNS would resolve only this host's containers.
       "--disable-dns",
       `--interface-name=${this.bridge}`,
       `--opt=mtu=${mtu}`,
@@ -94,11 +98,11 @@ export class Span {
     ];
   }
 
-  /** Returns the unit that makes the bridge and the VXLAN, without what all units have. */
+  /** Returns the unit that creates the bridge and the VXLAN device. The systemd plugin adds the header. */
   unitText(): string {
     const link =
       `ip link add name ${this.vxlan} mtu ${mtu} type vxlan id ${this.id} dstport ${port}`;
-    // Without an address of its own it would send to IPv4 alone.
+    // Without a local IPv6 address, the VXLAN device would use only IPv4.
     const local = this.host.address.includes(":") ? ` local ${this.host.address}` : "";
     const lines = [
       "[Unit]",
@@ -108,7 +112,7 @@ export class Span {
       "[Service]",
       "Type=oneshot",
       "RemainAfterExit=yes",
-      // Podman has made the bridge where a container was started by hand.
+      // Ignore failure, because podman has already created the bridge if a container was started manually.
       `ExecStart=-ip link add name ${this.bridge} type bridge`,
       `ExecStart=ip address replace ${this.subnet.gateway}/${this.subnet.length} dev ${this.bridge}`,
       `ExecStart=${link}${local}`,
@@ -128,7 +132,10 @@ export class Span {
     ]).join("\n");
   }
 
-  /** Appends the step that lets podman take the subnet again, which it refuses while an interface has it; returns its key. */
+  /**
+   * Appends the step that removes the bridge's address, because podman rejects a subnet that is in use. Returns the
+   * step's key.
+   */
   freeSubnet(): string[] {
     if (this.known === null) return [];
     const key = `free subnet of ${this.bridge}`;
@@ -137,7 +144,7 @@ export class Span {
     return [key];
   }
 
-  /** Appends the steps that tell a VXLAN which is there where the other hosts are. */
+  /** Appends the steps that update the peer list of an existing VXLAN device. */
   tellPeers(): void {
     const known = this.known;
     if (known === null) return;
@@ -160,8 +167,8 @@ export class Span {
 }
 
 /**
- * Returns the number that tells the packets of networks apart, the same on each host. It is a hash of the network's name (FNV-1a): were
- * it that of another one on the same host, Linux would refuse the second. Hosts that have no part of a network are sent nothing.
+ * Returns the VXLAN id, an FNV-1a hash of the network's name, so that all hosts agree on it. If two networks on one
+ * host collide, Linux rejects the second device. Hosts outside a network receive none of its packets.
  */
 function networkId(item: Item): u32 {
   const name = item.name.substring(0, item.name.lastIndexOf("-"));

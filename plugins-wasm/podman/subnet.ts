@@ -1,21 +1,24 @@
 import { Json, panic } from "../../plugin-pdk/assemblyscript/mod";
 
-/** How many addresses each host has. */
+/** The number of addresses for each host. */
 const hostSize: u32 = 256;
 
-/** Containers of templates have addresses from here to there, counted in those of their host; the first is the bridge's. */
+/** The range of last octets for managed containers. The bridge has number 1. */
 export const numbersFrom: i64 = 2;
 export const numbersTo: i64 = 191;
 
-/** The addresses of a network that spans hosts, and those among them that one host gives: 256, by the index of its part. */
+/**
+ * The subnet of a cross-host network, and this host's block of 256 addresses in it. The instance index selects the
+ * block.
+ */
 export class Subnet {
-  /** As `10.78.0.0/16`. */
+  /** The subnet in CIDR notation, such as `10.78.0.0/16`. */
   readonly text: string;
-  /** How many bits all addresses have in common. */
+  /** The subnet's prefix length. */
   readonly length: i32;
   private readonly first: u32;
 
-  /** @param part The instance that is this host's part of the network. */
+  /** @param part The id of the network's instance on this host. */
   constructor(part: string, properties: Json) {
     const given = properties.textOr("subnet", "");
     const halves = given.split("/");
@@ -46,18 +49,18 @@ export class Subnet {
     return this.at(1);
   }
 
-  /** Addresses for containers that are started by hand. */
+  /** The address range for manually started containers. */
   get rest(): string {
     return `${this.at(numbersTo + 1)}/26`;
   }
 
-  /** Returns an address of this host. */
+  /** Returns the address with this offset in the host's block. */
   at(number: i64): string {
     return formatAddress(this.first + (number as u32));
   }
 }
 
-/** Returns the number of an IPv4 address; -1 where it is none. */
+/** Parses an IPv4 address as an integer. Returns -1 if the address is invalid. */
 function parseAddress(text: string): i64 {
   const parts = text.split(".");
   if (parts.length != 4) return -1;
@@ -74,7 +77,7 @@ function formatAddress(address: u32): string {
   return `${address >> 24}.${(address >> 16) & 255}.${(address >> 8) & 255}.${address & 255}`;
 }
 
-/** Returns a number up to `max`; -1 where the text is none. */
+/** Parses a decimal number up to `max`. Returns -1 if the text is invalid. */
 function numberIn(text: string, max: i32): i32 {
   if (text.length == 0 || text.length > 3) return -1;
   for (let i = 0; i < text.length; i++) {

@@ -7,18 +7,18 @@ import { podUnit } from "./pod";
 
 const podman = "/usr/bin/podman";
 
-/** What a program ends with that TERM has ended: podman hands that on as an exit code. */
+/** Treats exit code 143 as success. Podman exits with it if SIGTERM stopped the container. */
 const terminated = "SuccessExitStatus=143";
 
-/** Returns a quadlet: podman's generator makes a unit of it. */
+/** Returns a container's quadlet file, from which podman's generator creates a unit. */
 export function quadletText(item: Item, it: Container, image: string, host: Host): string {
   const lines = unitSection(item, host);
-  // Podman would have a user's unit wait up to 90 seconds for a target of the system that few hosts reach.
+  // By default, podman makes a user unit wait up to 90 seconds for a system target that few hosts reach.
   if (host.systemd == "user") lines.push("[Quadlet]\nDefaultDependencies=false\n");
   lines.push("[Container]");
   lines.push(`ContainerName=${it.name}`);
   lines.push(`Image=${quadletImage(image)}`);
-  // Images are brought by steps of their own: a start would wait for them.
+  // Separate steps fetch the image, so that a start never waits for a pull.
   lines.push("Pull=never");
   const options = it.options.lines();
   for (let i = 0; i < options.length; i++) lines.push(options[i]);
@@ -31,10 +31,12 @@ export function quadletText(item: Item, it: Container, image: string, host: Host
   return lines.concat(agentLines(it)).concat([terminated, ""]).join("\n");
 }
 
-/** Returns a unit that runs the same container, for releases of podman without a generator, or with an early one. */
+/**
+ * Returns a plain service unit for the container, for jobs and for podman versions without sufficient quadlet support.
+ */
 export function serviceText(item: Item, it: Container, image: string, host: Host): string {
   const isUsers = host.systemd == "user";
-  // What a job says goes through its unit, which tells one run from another.
+  // A job's output goes through its unit, so that the journal can distinguish the runs.
   const how = isJob(item)
     ? (isUsers ? ["--log-driver=none"] : ["--log-driver=none", "--cgroups=split"])
     : isUsers
@@ -50,7 +52,7 @@ export function serviceText(item: Item, it: Container, image: string, host: Host
     lines = lines.concat(isUsers ? ["Type=oneshot"] : ["Type=oneshot", "Delegate=yes"]);
   } else if (isUsers) lines.push("Type=exec");
   else lines = lines.concat(["Type=notify", "NotifyAccess=all", "Delegate=yes", "KillMode=mixed"]);
-  // Early releases know no --ignore.
+  // Older podman versions have no `volume create --ignore`.
   const unlessThere = 'podman volume exists "$0" || exec "$@"';
   for (let i = 0; i < it.volumes.length; i++) {
     const shell = quoteAll(["/bin/sh", "-c", unlessThere, it.volumes[i].name]);
@@ -72,9 +74,9 @@ export function serviceText(item: Item, it: Container, image: string, host: Host
 
 export function unitSection(item: Item, host: Host): string[] {
   const lines = ["[Unit]", `Description=${plainValue(`${item.id} of ${item.service}`)}`];
-  // A firewall that starts later removes the rules for published ports.
+  // If firewalld started later, it would remove the rules for published ports.
   if (host.systemd == "system") lines.push("After=firewalld.service");
-  // It stops and restarts with its pod, and does not start one that is to be stopped.
+  // With `Requisite`, the container stops and restarts with its pod, but never starts a stopped pod.
   const pod = podUnit(item);
   if (pod.length > 0) lines.push(`Requisite=${pod}`);
   const networks = networkUnits(item);
@@ -82,7 +84,7 @@ export function unitSection(item: Item, host: Host): string[] {
   return lines.concat([""]);
 }
 
-/** Returns how its service takes up what the agent has for it. */
+/** Returns the `[Service]` lines for the mesh socket directory and for reloading files. */
 function agentLines(it: Container): string[] {
   const lines: string[] = [];
   if (it.socketDirectory.length > 0) {
@@ -92,8 +94,8 @@ function agentLines(it: Container): string[] {
 }
 
 /**
- * Returns the command that makes a volume of a directory. It runs before each start: podman would make another volume, somewhere
- * else, for a name that it does not know any more, as after `podman volume prune`.
+ * Returns the command that creates a volume backed by a directory. It runs before each start, because after `podman
+ * volume prune` podman would create an empty volume elsewhere under the same name.
  */
 function making(volume: Volume, options: string[]): string {
   return quoteAll(

@@ -1,7 +1,7 @@
 import { Item } from "../../plugin-pdk/assemblyscript/mod";
 import { Form, podmanRelease } from "./form";
 
-/** The first release of podman whose generator accepts more than a number in `User=`. Earlier ones make `--user 0` of the rest. */
+/** The first podman version whose generator accepts a name in `User=`. Earlier versions turn a name into `--user 0`. */
 const namesFrom: f64 = 4_008;
 
 /**

@@ -2,10 +2,10 @@ import { exec, Item, Json, Step } from "../../plugin-pdk/assemblyscript/mod";
 
 const archiveType = "org.khutulun:1.0::Archive";
 
-/** How long an archive may take to be unpacked. */
+/** The timeout for unpacking an archive. */
 const unpackMs: i32 = 600_000;
 
-/** What the archive of a folder is called, beside it; and the mark that says that all of it is unpacked. */
+/** Suffixes of two files next to an unpacked folder: the archive itself, and the marker that unpacking has finished. */
 const packedEnd = ".archive";
 const markEnd = ".unpacked";
 const digitsOfDigest: i32 = 8;
@@ -14,14 +14,14 @@ export function isArchive(artifact: Json): bool {
   return artifact.at("types").asTexts().includes(archiveType);
 }
 
-/** Returns the program that unpacks a file. */
+/** Returns the program that unpacks this archive. */
 export function unpackerOf(artifact: Json): string {
   const name = artifact.at("fileName").asText().toLowerCase();
   const isTar = name.includes(".tar") || name.endsWith(".tgz") || name.endsWith(".txz");
   return isTar ? "tar" : "bsdtar";
 }
 
-/** An archive of the template, which is unpacked into a folder of its own. */
+/** An archive artifact, which is unpacked into its own folder. */
 export class Archive {
   readonly folder: string;
   readonly packed: string;
@@ -34,7 +34,7 @@ export class Archive {
     this.mark = folder + markEnd;
   }
 
-  /** Appends the steps that unpack it; returns the key of the last one. */
+  /** Appends the steps that unpack the archive, and returns the key of the last step. */
   unpack(needs: string[]): string {
     const folder = this.folder;
     const fileName = this.artifact.at("fileName").asText();
@@ -61,8 +61,9 @@ export class Archive {
 }
 
 /**
- * The folder of an archive that is wanted no more. It is removed, unless something was written there since it was unpacked. Then it
- * stays as it is, should the archive be wanted again, and is set aside with the item's other files when the item goes.
+ * The folder of an archive that the template does not use any more. The folder is removed unless it was modified after
+ * unpacking. A modified folder is kept in case the archive returns, and is set aside with the item's other files when
+ * the item is removed.
  */
 export class FormerFolder {
   private readonly folder: string;
@@ -71,7 +72,7 @@ export class FormerFolder {
   private readonly isThere: bool;
   private isTouched: bool = false;
 
-  /** `names` are those in the item's directory. */
+  /** `names` lists the entries of the item's directory. */
   constructor(private readonly item: Item, private readonly packed: string, names: string[]) {
     const folder = packed.substr(0, packed.length - packedEnd.length);
     this.folder = folder;
@@ -80,10 +81,14 @@ export class FormerFolder {
     this.isMarked = names.includes(nameOf(folder + markEnd));
   }
 
-  /** Looks whether it is as it was unpacked; what was not unpacked to its end has never been used. */
+  /**
+   * Checks whether the folder was modified after unpacking. An incompletely unpacked folder was never used, so it is
+   * skipped.
+   */
   look(): void {
     if (!this.isThere || !this.isMarked) return;
-    // What is older than the archive or newer than the mark did not come with it. That holds when a clock is set back, too.
+    // A file that changed before the archive or after the marker was not unpacked from it. This also holds if the clock
+    // was set back.
     const argv = [
       "find",
       this.folder,
@@ -99,7 +104,7 @@ export class FormerFolder {
     this.isTouched = !found.isOk || found.stdout.length > 0;
   }
 
-  /** Appends the steps that remove it after others, the archive last; returns their keys. */
+  /** Appends the steps that remove the folder, the marker and finally the archive. Returns their keys. */
   remove(after: string[]): string[] {
     const keys: string[] = [];
     if (this.isTouched) return keys;
@@ -118,7 +123,7 @@ export class FormerFolder {
   }
 }
 
-/** Returns the folders of archives in an item's directory, but those whose archives are wanted. */
+/** Returns the unpacked folders in an item's directory whose archives are not in `wanted`. */
 export function formerFolders(
   item: Item,
   directory: string,
@@ -135,8 +140,8 @@ export function formerFolders(
 }
 
 /**
- * Whether a file is there for an archive that is unpacked: its folder's name ends with `-` and eight digits of a digest. A file of the
- * template may be called `site.archive`, and have a folder `site` beside it that the program has written.
+ * Whether a file is the archive or marker of an unpacked folder, whose name ends with `-` and eight hex digits. The
+ * digits rule out a template file named `site.archive` next to a folder `site` that the program has written.
  */
 export function isOfArchive(path: string): bool {
   const end = path.endsWith(packedEnd) ? packedEnd : markEnd;

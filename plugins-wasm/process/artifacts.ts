@@ -10,30 +10,30 @@ import {
 import { Archive, FormerFolder, formerFolders, isArchive, isOfArchive } from "./archive";
 import { isRendered } from "./reload";
 
-/** How much of a digest tells one text from another. */
+/** The number of digest characters that identify a file's content. */
 const digitsShown: i32 = 12;
 
-/** The files of an item on the host: where they are, and whether they are as the template has them. */
+/** Compares an item's artifact files on the host with the template, and plans the updates. */
 export class Artifacts {
   readonly directory: string;
   private readonly names: string[];
-  /** Names of artifacts whose file is missing or another. */
+  /** Names of the artifacts that are missing or outdated on the host. */
   private readonly differing: string[] = [];
-  /** Names of archives that are not unpacked. */
+  /** Names of the archives that are not unpacked yet. */
   private readonly packed: string[] = [];
-  /** Files that are there and belong to no artifact any more. */
+  /** Paths of leftover files whose artifacts were removed from the template. */
   private readonly foreign: string[] = [];
-  /** Folders of archives that the template has no more. */
+  /** Unpacked folders whose archives were removed from the template. */
   private former: FormerFolder[] = [];
   private readonly owned: string[] = [];
-  /** Keys of the steps that write files which the program reads again without a restart. */
+  /** Keys of the steps that write reloadable files, which need no restart. */
   readonly reloadKeys: string[] = [];
 
   /**
-   * Looks at the host: nothing has been changed by then.
+   * Reads the host, so it must be called before the first step.
    *
-   * @param others Names of artifacts that somebody else sees to.
-   * @param readAgain Names of those that the program reads again without a restart.
+   * @param others Names of artifacts that the calling plugin handles itself.
+   * @param reloadable Names of artifacts that the program reloads without a restart.
    */
   constructor(
     private readonly item: Item,
@@ -71,12 +71,14 @@ export class Artifacts {
     }
   }
 
-  /** Looks at the folders of earlier archives, which may be large. */
+  /**
+   * Checks obsolete archive folders for modifications. This is separate from the constructor because it can be slow.
+   */
   lookAtFormer(): void {
     for (let i = 0; i < this.former.length; i++) this.former[i].look();
   }
 
-  /** Whether files are wanted, or were: what else is in the directory is not ours. */
+  /** Whether the item has or had artifact files. If not, the directory's contents belong to someone else. */
   private hasAny(): bool {
     if (this.names.length > 0) return true;
     for (let i = 0; i < this.item.owned.length; i++) {
@@ -86,9 +88,10 @@ export class Artifacts {
   }
 
   /**
-   * Appends the steps that are lacking; returns the keys of those for which the program restarts.
+   * Appends the steps that copy, unpack and remove files. Returns the keys of the steps that require a restart.
    *
-   * @param image Steps that bring the image of a container: a rendered file may be checked in one.
+   * @param image Steps that fetch the container's image. A rendered file may be validated in a container, so it waits
+   * for them.
    */
   write(image: string[]): string[] {
     const keys: string[] = [];
@@ -115,12 +118,12 @@ export class Artifacts {
     return keys;
   }
 
-  /** Appends the steps that remove the folders of earlier archives, once no program uses them. */
+  /** Appends the steps that remove obsolete archive folders, after the program has stopped using them. */
   removeFormer(after: string[]): void {
     for (let i = 0; i < this.former.length; i++) this.former[i].remove(after);
   }
 
-  /** Returns what tells the files that are read again from any others; empty where there are none. */
+  /** Returns the joined digests of the reloadable files, or an empty string if there are none. */
   digestsReadAgain(): string {
     const digests: string[] = [];
     for (let i = 0; i < this.names.length; i++) {
@@ -131,7 +134,10 @@ export class Artifacts {
     return digests.join("-");
   }
 
-  /** Returns the digest of each file by name, for the unit that runs them. */
+  /**
+   * Returns the digests of the non-reloadable files by name. They go into the unit, so that a change triggers a
+   * restart.
+   */
   content(): Json {
     const content = Json.object();
     for (let i = 0; i < this.names.length; i++) {
@@ -153,7 +159,7 @@ export class Artifacts {
     return resources.concat(this.owned);
   }
 
-  /** Returns where an artifact's own file is. */
+  /** Returns the host path of an artifact's file. For an archive, this is the archive and not its folder. */
   private pathOf(artifact: Json): string {
     return isArchive(artifact)
       ? new Archive(this.item, artifact).packed
@@ -161,7 +167,7 @@ export class Artifacts {
   }
 }
 
-/** Other files are executable, because a command may name them. */
+/** Returns an artifact's file mode. Files that are not private are executable, because a command may run them. */
 function modeOf(artifact: Json): string {
   const isPrivate = artifact.at("types").asTexts().includes("org.khutulun:1.0::PrivateFile");
   return isPrivate ? artifact.at("properties").textOr("mode", "0600") : "0755";

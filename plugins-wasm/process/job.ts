@@ -3,12 +3,12 @@ import { durationMs } from "./program";
 
 const retryMsUsual: i64 = 10_000;
 
-/** Whether an item is to end, and runs when it is due or asked for. */
+/** Whether the item is a job, which runs to completion on a schedule or on request. */
 export function isJob(item: Item): bool {
   return item.properties.textOr("schedule", "").length > 0;
 }
 
-/** Refuses a job where the agent does not know what to do of it: it would run at each start of the host. */
+/** Rejects a job if the agent is too old to schedule it, because the job would then run at every boot. */
 export function checkJob(item: Item): void {
   if (!isJob(item) || item.properties.has("job")) return;
   panic(
@@ -17,7 +17,7 @@ export function checkJob(item: Item): void {
   );
 }
 
-/** How often a job is tried again in the same run, and after how long. */
+/** Returns how often a failed job is retried within one run. */
 export function retriesOf(item: Item): i64 {
   return isJob(item) ? item.properties.integerOr("retries", 0) : 0;
 }
@@ -26,7 +26,7 @@ export function retryMsOf(item: Item): i64 {
   return durationMs(item, "retry_delay", retryMsUsual);
 }
 
-/** Says when an item runs, and what is to be done now, in what the systemd plugin is told. */
+/** Adds a job's schedule, time limit and pending run or stop request to the definition for the systemd plugin. */
 export function setJob(definition: Json, item: Item): void {
   if (!isJob(item)) return;
   const schedule = item.properties.at("schedule").asText();

@@ -1,7 +1,7 @@
 import { Item, Json, JsonKind } from "../../plugin-pdk/assemblyscript/mod";
 import { bytesOf } from "../_shared/size";
 
-/** Adds the limits that an item's node sets to what the systemd plugin is told. */
+/** Adds the node's memory and CPU limits to the definition for the systemd plugin. */
 export function setLimits(definition: Json, item: Item): void {
   const memory = item.properties.find("memory_limit");
   const bytes = memory === null ? 0 : bytesOf(memory);

@@ -1,9 +1,13 @@
 /**
- * Bare processes: brings the files of the template to the host, and hands the program to whoever runs programs there.
+ * The process plugin copies the template's artifacts to the host, and passes the program to the systemd plugin.
  *
- * Other plugins have their items run in the same way by units of their own: with each verb, `options.units` has by item what the
- * systemd plugin takes as `unit`, besides `needs` (steps that come before), `image` (those of them that bring an image), `artifacts`
- * (names of those that are not brought) and `readAgain` (names of those that the program reads again when the unit is reloaded).
+ * Other plugins use it to run their own units. With each verb they pass `options.units`, which holds the systemd
+ * plugin's `unit` value for each item id, plus these fields:
+ *
+ * - `needs`: keys of steps that must run first
+ * - `image`: the subset of `needs` that fetches an image
+ * - `artifacts`: names of artifacts that must not be copied
+ * - `readAgain`: names of artifacts that the program rereads when the unit is reloaded
  */
 import {
   Answer,
@@ -32,13 +36,13 @@ import { Surroundings } from "./surroundings";
 /** The relationship to a port that the program listens on. */
 const reserves = "org.khutulun:1.0::Reserves";
 
-/** Ports below this one are for root alone, unless a program may do more. */
+/** Ports below this number are privileged: they need root or a capability. */
 const lowPortsEnd: i64 = 1024;
 
-/** How much longer than a program its unit may take to stop, where something else than systemd ends the program. */
+/** Extra stop time for a unit whose program is stopped by another runtime, such as podman. */
 const managerMs: i64 = 10_000;
 
-/** Relationships that order start and stop. */
+/** The relationship type that determines start and stop order. */
 const dependency = "org.khutulun:1.0::Dependency";
 
 class Process extends Plugin {
@@ -58,7 +62,7 @@ class Process extends Plugin {
       if (item.operations.keys().length > 0) commands.push("flock");
       const first = program.before.concat(program.around.isHost ? program.command : []);
       if (first.length > 0 && !first[0].includes("/")) commands.push(first[0]);
-      // A package that it uses may bring them.
+      // Do not require the commands if the item depends on a package, which may install them.
       if (commands.length > 0 && !usesPackage(item)) answer.needsCommands(commands);
       answers.push(answer);
     }
@@ -145,7 +149,7 @@ class Process extends Plugin {
     return answers;
   }
 
-  /** Answers the given command, with the program's environment, directory and user. */
+  /** Returns the requested command, set up to run with the program's environment, directory and user. */
   override interact(request: Request): Answer[] {
     const given: Json[] = [];
     for (let i = 0; i < request.items.length; i++) {
@@ -174,7 +178,9 @@ class Process extends Plugin {
   }
 }
 
-/** Returns when the item's end is its own: what a fence has stopped in good order is still wanted. */
+/**
+ * Returns the effective restart policy. A fenced program always restarts, because the fence stops it with a clean exit.
+ */
 function restartOf(item: Item): string {
   if (isJob(item)) return "no";
   const given = item.properties.textOr("restart", "on-failure");
@@ -183,7 +189,7 @@ function restartOf(item: Item): string {
   return isFenced && given == "on-failure" ? "always" : given;
 }
 
-/** Returns the commands to attach to that the systemd plugin has answered. */
+/** Converts the systemd plugin's `interact` or `logs` commands to answers. */
 function commandsOf(request: Request, response: Json): Answer[] {
   const found = response.at("items").asList();
   const answers: Answer[] = [];
@@ -208,30 +214,32 @@ function artifactsOf(request: Request): Artifacts[] {
   return artifacts;
 }
 
-/** Returns the unit that another plugin has written for an item; nothing where the item is a process. */
+/** Returns the unit that a calling plugin supplied for the item, or `null` if the item is a plain process. */
 function givenUnit(request: Request, item: Item): Json | null {
   return request.options.objectOr("units").find(item.id);
 }
 
-/** Returns what the systemd plugin has to be told to find an item's unit. */
+/** Returns the properties that the systemd plugin needs to locate an item's unit. */
 function unitOnly(request: Request, item: Item): Json {
   const unit = givenUnit(request, item);
   return unit === null ? Json.object() : Json.object().set("unit", unit);
 }
 
-/** Returns how the program takes up files that change while it runs. */
+/**
+ * Returns the reload settings: the signal, the digests of the reloadable files, and the steps that write those files.
+ */
 function reloadOf(item: Item, artifacts: Artifacts, signal: string): Json {
   const files: string[] = [];
   const own = artifacts.digestsReadAgain();
   if (own.length > 0) files.push(own);
-  // The agent writes those itself, and tells a digest of them.
+  // The agent writes certificate files itself, and passes their digest in this property.
   const trusted = item.properties.textOr("trusted_files", "");
   if (trusted.length > 0) files.push(trusted);
   return Json.object().setText("signal", signal).setText("files", files.join("-"))
     .set("needs", Json.texts(artifacts.reloadKeys));
 }
 
-/** Returns the units on this host that start before the item's, also at a boot: those of what it depends on. */
+/** Returns the units of the item's dependencies on this host. They start before the item, also at boot. */
 function unitsBefore(item: Item, host: Host): string[] {
   const units: string[] = [];
   for (let i = 0; i < item.relations.length; i++) {
@@ -246,14 +254,13 @@ function unitsBefore(item: Item, host: Host): string[] {
   return units.sort();
 }
 
-/** Returns those of the units that mount something. */
 function mountsAmong(units: string[]): string[] {
   const mounts: string[] = [];
   for (let i = 0; i < units.length; i++) if (units[i].endsWith(".mount")) mounts.push(units[i]);
   return mounts;
 }
 
-/** Whether the item has reserved a port that only root may listen on. */
+/** Whether the item has reserved a privileged port. */
 function hasLowPort(item: Item): bool {
   for (let i = 0; i < item.relations.length; i++) {
     const relation = item.relations[i];
@@ -264,7 +271,7 @@ function hasLowPort(item: Item): bool {
   return false;
 }
 
-/** Returns the item as the systemd plugin takes it, but for its files. */
+/** Returns the item's definition for the systemd plugin, without the artifact fields. */
 function describeProgram(item: Item, program: Program, host: Host, unit: Json | null): Json {
   const before = unitsBefore(item, host);
   const definition = Json.object().setText("restart", program.restart)
@@ -284,7 +291,7 @@ function describeProgram(item: Item, program: Program, host: Host, unit: Json | 
   setJob(definition, item);
   setReplaced(definition, item, host, unit);
   if (unit !== null) {
-    // Its own manager ends the program in time, and needs a moment more.
+    // The other runtime enforces the stop timeout, so systemd must wait a little longer.
     return definition.set("unit", unit)
       .set("stopMs", Json.number((program.stopMs + managerMs) as f64));
   }
@@ -339,7 +346,7 @@ function answersOf(
   return answers;
 }
 
-/** Answers what follows from the place alone. */
+/** Adds the attributes that follow from the placement alone. */
 function tellPlace(answer: Answer, item: Item, host: Host): Answer {
   const unit = host.systemd == "none" ? item.name : `${item.name}.service`;
   const around = new Surroundings(item);
@@ -362,8 +369,8 @@ function directoryOf(item: Item, host: Host): string {
 }
 
 /**
- * Appends the removal of the item's files, after what ends its process. It has no gate of its own: whoever waits for the
- * item to stop waits for its process, not for what is cleared away after a reload that all share.
+ * Appends the steps that remove the item's files after its process has stopped. They have no stop gate, so that items
+ * waiting for the stop do not also wait for cleanup behind the shared daemon-reload.
  */
 function removeFiles(item: Item, host: Host, after: string[], folders: FormerFolder[]): void {
   const path = directoryOf(item, host);

@@ -5,20 +5,23 @@ import { reloadSignal } from "./reload";
 import { whyWrong } from "./settings";
 import { Surroundings } from "./surroundings";
 
-/** The program of an item, as its node's properties say; checked, so that nothing is passed over. */
+/** The validated configuration of a program, built from its node's properties. */
 export class Program {
-  /** As the node names it. */
+  /** The command from the node, without any prefix. */
   readonly command: string[];
   readonly around: Surroundings;
-  /** What comes before each of its commands: it may run inside another instance. */
+  /** The command prefix that enters the enclosing instance. Empty if the program runs directly on the host. */
   readonly before: string[];
-  /** What the host gives it, as is `directory`: what it has inside another instance is in `before`. */
+  /**
+   * The variables set on the host. For a program inside another instance, the variables and the directory are in
+   * `before` instead.
+   */
   readonly environment: Json;
-  /** Files with further variables. */
+  /** Paths of additional environment files. */
   readonly environmentFiles: string[];
-  /** Further lines of its unit. */
+  /** Additional `[Service]` directives for the unit. */
   readonly settings: Json;
-  /** Variables with the names of the secrets that they have the values of, and the file that has them so. */
+  /** Maps variable names to secret names. `secretValuesFile` is the environment file with the secrets' values. */
   readonly secretValues: Json;
   readonly secretValuesFile: string;
   readonly directory: string;
@@ -27,13 +30,13 @@ export class Program {
   readonly restart: string;
   readonly restartMs: i64;
   readonly stopMs: i64;
-  /** It is stopped while its host is isolated: it must never run twice, or a policy says so. */
+  /** Whether the program is stopped while its host is isolated, because it is exclusive or a policy requires it. */
   readonly fenced: bool;
-  /** At most so many starts within that time; 0 for as many as it takes. */
+  /** The maximum number of starts within `restartWithinMs`. 0 means unlimited. */
   readonly restartLimit: i64;
   readonly restartWithinMs: i64;
 
-  /** @param isGiven Whether another plugin says what runs: only how that is kept running is read. */
+  /** @param isGiven Whether another plugin supplies the unit. If so, only the restart and stop settings are used. */
   constructor(private readonly item: Item, private readonly isGiven: bool = false) {
     const json = item.properties;
     this.command = isGiven ? [] : json.at("command").asTexts();
@@ -51,7 +54,7 @@ export class Program {
     this.secretValues = valuesFile.length > 0 ? json.objectOr("secret_values") : Json.object();
     this.user = json.textOr("user", "");
     this.group = json.textOr("group", "");
-    // A job that fails is tried again in the same run.
+    // systemd does not restart jobs, because retries happen within one run.
     this.restart = isJob(item) ? "no" : json.textOr("restart", "on-failure");
     this.fenced = json.booleanOr("exclusive", false) ||
       json.booleanOr("stops_when_isolated", false);
@@ -61,7 +64,7 @@ export class Program {
     this.stopMs = durationMs(item, "stop_timeout", 10_000);
   }
 
-  /** Refuses what cannot be done, or not done on this host. */
+  /** Rejects settings that are invalid, or unsupported on this host. */
   check(host: Host): void {
     checkJob(this.item);
     if (this.restart != "always" && this.restart != "on-failure" && this.restart != "no") {
@@ -83,13 +86,16 @@ export class Program {
     }
   }
 
-  /** Refuses to run it where nobody knows how: it would run on the host. */
+  /**
+   * Rejects a program whose enclosing instance has no `enter` command, because the program would run on the host
+   * instead.
+   */
   checkEntry(): void {
     if (this.around.isHost || this.around.enter.length > 0) return;
     this.refuse(`it runs inside ${this.around.name}, whose plugin does not say how to enter that`);
   }
 
-  /** What is of the host does not reach it in there. */
+  /** Rejects host-level settings, which have no effect on a program inside another instance. */
   private checkInside(): void {
     const names = ["user", "group", "secrets", "secret_values", "memory_limit", "cpu_limit"]
       .concat(["environment_files", "settings"]);
@@ -98,7 +104,7 @@ export class Program {
       if (!this.item.properties.has(names[i])) continue;
       this.refuse(`it runs inside ${this.around.name}, which has to have its "${names[i]}"`);
     }
-    // A kill ends what has entered, and not what it has started in there.
+    // Fencing would kill only the command that entered the instance, and not the processes that it started inside.
     if (this.item.properties.booleanOr("exclusive", false)) {
       this.refuse(`it runs inside ${this.around.name}, which has to be exclusive in its place`);
     }
@@ -108,7 +114,7 @@ export class Program {
     if (this.command.length == 0 || this.command[0].length == 0) {
       this.refuse("command must begin with a program");
     }
-    // systemd gives these a meaning at the beginning of a command, and no quoting takes it away.
+    // systemd treats these characters as special prefixes of a command, even if they are quoted.
     if ("-@:+!|".includes(this.command[0].charAt(0))) {
       this.refuse(`command must begin with a program, found "${this.command[0]}"`);
     }
@@ -159,19 +165,19 @@ export class Program {
   }
 }
 
-/** Returns where the files are that came with the template, or that the host has. */
+/** Resolves `environment_files`, which lists artifact names or absolute paths, to host paths. */
 function environmentFilesOf(item: Item): string[] {
   const names = item.properties.textsOr("environment_files", []);
   const paths: string[] = [];
   for (let i = 0; i < names.length; i++) {
-    if (names[i].length == 0) continue; // Not known yet.
+    if (names[i].length == 0) continue; // The value is not known yet.
     const artifact = item.artifacts.find(names[i]);
     paths.push(artifact === null ? names[i] : artifact.at("hostPath").asText());
   }
   return paths;
 }
 
-/** Returns a duration in milliseconds: a number of seconds, or a text such as `1.5 s`. */
+/** Returns a duration property such as `1.5 s` in milliseconds, or `otherwiseMs` if the property is not set. */
 export function durationMs(item: Item, name: string, otherwiseMs: i64): i64 {
   const found = item.properties.find(name);
   if (found === null) return otherwiseMs;

@@ -6,8 +6,8 @@ const renderedType = "org.khutulun:1.0::RenderedFile";
 const signals = ["HUP", "USR1", "USR2"];
 
 /**
- * Returns the signal upon which an item's program reads its rendered files again; empty where it is restarted for that: systemd
- * sends the signal, and to what runs on the host alone.
+ * Returns the signal that makes the program reload its rendered files, or an empty string if it must be restarted
+ * instead. Reloading needs systemd and a program that runs directly on the host.
  */
 export function reloadSignal(item: Item, host: Host): string {
   const signal = item.properties.textOr("reload_signal", "");
@@ -18,15 +18,15 @@ export function reloadSignal(item: Item, host: Host): string {
 }
 
 /**
- * Returns the names of the artifacts that an item's program reads again without a restart.
+ * Returns the names of the artifacts that the program reloads without a restart.
  *
- * @param unit The unit that another plugin has written for it, which says so itself.
+ * @param unit The unit from a calling plugin, which lists the reloadable artifacts itself.
  */
 export function filesReadAgain(item: Item, host: Host, unit: Json | null): string[] {
   if (unit !== null) return unit.textsOr("readAgain", []);
   const files: string[] = [];
   if (reloadSignal(item, host).length == 0) return files;
-  // A program has its variables from its start on.
+  // Environment files cannot be reloaded, because a program receives its variables only at start.
   const variables = item.properties.textsOr("environment_files", []);
   const names = item.artifacts.keys();
   for (let i = 0; i < names.length; i++) {

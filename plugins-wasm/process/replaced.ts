@@ -2,7 +2,7 @@ import { Host, Item, Json, panic } from "../../plugin-pdk/assemblyscript/mod";
 
 export const packageType = "org.khutulun:1.0::Package";
 
-/** Says what an item takes the place of, and which unit that is, in what the systemd plugin is told. */
+/** Adds the `replaces` name and the replaced unit to the definition for the systemd plugin. */
 export function setReplaced(definition: Json, item: Item, host: Host, unit: Json | null): void {
   const name = item.properties.textOr("replaces", "");
   if (name.length == 0) return;
@@ -23,7 +23,7 @@ function lacksPackage(item: Item): bool {
   return false;
 }
 
-/** Returns the unit of the host that a process replaces; empty where it replaces none. */
+/** Returns the pre-existing unit that a process replaces, or an empty string if there is none. */
 export function replacedUnit(item: Item, host: Host): string {
   const name = item.properties.textOr("replaces", "");
   if (name.length == 0) return "";

@@ -1,14 +1,14 @@
 import { callPlugin, Host, Item, Json, Request } from "../../plugin-pdk/assemblyscript/mod";
 
-/** The scripts that nodes have around their programs. Another plugin runs them. */
+/** Delegates a program's lifecycle scripts to the script plugin. */
 export class Scripts {
   private readonly answers: Map<string, Json> = new Map();
 
   constructor(private readonly request: Request) {}
 
   /**
-   * Has the plugin answer for those of the items that have scripts and are, or are not, to run. `stopped` has what was answered for their
-   * programs: scripts come after the steps in there.
+   * Calls the script plugin for the items that have scripts and whose desired state matches `isRunning`. `stopped`
+   * holds the systemd plugin's answers, whose stop steps must run before the scripts.
    */
   ask(verb: string, isRunning: bool, stopped: Json[] = []): void {
     const given: Json[] = [];
@@ -28,12 +28,12 @@ export class Scripts {
     for (let i = 0; i < found.length; i++) this.answers.set(found[i].at("id").asText(), found[i]);
   }
 
-  /** Returns the keys of the steps that come before an item's program starts. */
+  /** Returns the keys of the script steps that must run before the item's program starts. */
   stepsOf(item: Item): string[] {
     return this.dataOf(item).textsOr("steps", []);
   }
 
-  /** Adds what the program is restarted for. */
+  /** Adds the operations' digests to `content`, so that a changed script restarts the program. */
   addContent(item: Item, content: Json): Json {
     const own = this.dataOf(item).objectOr("content");
     const names = own.keys();
@@ -43,7 +43,7 @@ export class Scripts {
     return content;
   }
 
-  /** Returns what the operations of an item have given; nothing where it has none. */
+  /** Returns the outputs of an item's operations, or `null` if the item has no scripts. */
   outputsOf(item: Item): Json | null {
     return this.answers.has(item.id)
       ? this.answers.get(item.id).objectOr("attributes").find("outputs")
@@ -55,7 +55,7 @@ export class Scripts {
   }
 }
 
-/** Returns what an item has on its host for its scripts. */
+/** Returns the resources that an item owns for its scripts. */
 export function scriptResources(item: Item, host: Host): string[] {
   const folder = `${host.data}/${item.name}.operations`;
   const found: string[] = [];
@@ -66,7 +66,7 @@ export function scriptResources(item: Item, host: Host): string[] {
   return found;
 }
 
-/** An item that is to be removed may have no operations any more. */
+/** Whether the item has or had scripts. An item that is being removed may have only their files left. */
 function hasScripts(item: Item, host: Host): bool {
   return item.operations.keys().length > 0 || scriptResources(item, host).length > 0;
 }

@@ -1,6 +1,9 @@
 import { Json } from "../../plugin-pdk/assemblyscript/mod";
 
-/** Lines of a unit's `[Service]` that are written for each program, and what says them: a second one would win, or add to them. */
+/**
+ * The generated `[Service]` directives, each with the property that controls it. `settings` may not repeat them,
+ * because a second directive would override or extend the first.
+ */
 const written = [
   ["Type", "always exec"],
   ["RemainAfterExit", "always no"],
@@ -23,7 +26,7 @@ const written = [
   ["CPUQuota", "cpu_limit"],
 ];
 
-/** Returns what is wrong with further lines of a unit; empty for nothing. */
+/** Validates the `settings` property. Returns the error, or an empty string if the settings are valid. */
 export function whyWrong(settings: Json): string {
   const names = settings.keys();
   const twice: string[] = [];
@@ -50,7 +53,7 @@ function isKey(name: string): bool {
   return name.length > 0;
 }
 
-/** Whether systemd reads a value as one line: a backslash at its end would take the next one in. */
+/** Whether systemd reads a value as a single line. A trailing backslash would continue the line. */
 function isLine(value: string): bool {
   for (let i = 0; i < value.length; i++) {
     const code = value.charCodeAt(i);

@@ -3,15 +3,15 @@ import { Item, Json } from "../../plugin-pdk/assemblyscript/mod";
 const inside = "org.khutulun:1.0::Inside";
 const container = "org.khutulun:1.0::Container";
 
-/** What a program runs in: its host, or an instance on it. */
+/** The place where a program runs: directly on the host, or inside another instance such as a container. */
 export class Surroundings {
-  /** The instance that it runs inside of; empty where that is its host. */
+  /** The id of the enclosing instance. Empty if the program runs on the host. */
   readonly name: string;
-  /** What comes before a command to have it run in there; empty on the host, and while it is not known. */
+  /** The command prefix that enters the enclosing instance. Empty on the host, or if the prefix is not known yet. */
   readonly enter: string[];
-  /** The command that ends what its unit has left running in there; empty where that is not needed. */
+  /** The command that stops the unit's leftover processes in the enclosing instance. Empty if not needed. */
   readonly leave: string[];
-  /** Whether it has a directory for sockets of the agent, as have containers that may ask that themselves. */
+  /** Whether the enclosing instance is a container with access to the agent's mesh socket. */
   readonly hasMesh: bool;
 
   constructor(item: Item) {
@@ -38,7 +38,7 @@ export class Surroundings {
     return this.name.length == 0;
   }
 
-  /** Returns what comes before a command that is to have these variables and this directory in there. */
+  /** Returns the command prefix that enters the instance, and sets these variables and this working directory. */
   before(environment: Json, directory: string): string[] {
     let words = this.enter;
     const names = environment.keys();

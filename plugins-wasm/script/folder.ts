@@ -12,19 +12,19 @@ import {
 import { once } from "./once";
 import { Operation } from "./operation";
 
-/** How `stop` and `delete` are run, for when the template no longer says it. */
+/** The file that stores how to run `stop` and `delete`, for use after the node is removed from the template. */
 const leaving = "leave.json";
 
-/** The folder of an item on its host: its scripts, and what is noted of the operations that have run. */
+/** An item's script folder on the host, with its scripts and the records of completed operations. */
 export class Folder {
   readonly path: string;
   private names: string[] = [];
-  /** What was noted as operations succeeded: a mark, then what they have given. */
+  /** The lines of each completed operation's record: a version marker, followed by the outputs. */
   private readonly notes: Map<string, string[]> = new Map();
-  /** How to run what is run as the item goes. */
+  /** The stored script and variables of each teardown operation. */
   leave: Json = Json.object();
 
-  /** Looks at the host: nothing has been changed by then. */
+  /** Reads the host, so it must be called before the first step. */
   constructor(private readonly item: Item, host: Host, ending: string) {
     this.path = `${host.data}/${item.name}${ending}`;
     const listed = listDirectory(this.path);
@@ -47,7 +47,7 @@ export class Folder {
     return this.names.length > 0;
   }
 
-  /** Whether an operation was begun at any time, however it has ended. */
+  /** Whether an operation has ever been started, regardless of its result. */
   hasBegun(operation: string): bool {
     return this.names.includes(`${operation}.out`);
   }
@@ -61,12 +61,12 @@ export class Folder {
     return this.notes.has(operation);
   }
 
-  /** Returns the mark that an operation succeeded with; nothing where it has not. */
+  /** Returns the version marker of an operation's last success, or an empty string if it has not succeeded. */
   markOf(operation: string): string {
     return this.notes.has(operation) ? this.notes.get(operation)[0] : "";
   }
 
-  /** Returns what operations have given, by name. */
+  /** Returns the outputs of all completed operations, by name. */
   outputs(): Json {
     const outputs = Json.object();
     const notes = this.notes.values();
@@ -80,7 +80,7 @@ export class Folder {
     return outputs;
   }
 
-  /** Returns the files that are missing or others: by path, with the artifact where it is one. */
+  /** Returns the script artifacts that are missing or outdated on the host, by host path. */
   differing(operations: Operation[]): Map<string, Json> {
     const found = new Map<string, Json>();
     const digests = new Map<string, string>();
@@ -102,13 +102,13 @@ export class Folder {
     return found;
   }
 
-  /** Whether what runs the scripts is there as it should be. */
+  /** Whether the `once` wrapper script exists and is up to date. */
   get hasOnce(): bool {
     const file = this.names.includes("once") ? readFile(`${this.path}/once`) : null;
     return file !== null && file.text == once;
   }
 
-  /** Appends the step that writes a text into the folder; returns its key. */
+  /** Appends the step that writes a file in the folder, and returns its key. */
   write(name: string, mode: string, text: string, why: string): string {
     const path = `${this.path}/${name}`;
     this.step(`write ${path}`, why, [name]).write(path, mode, text);
@@ -119,7 +119,10 @@ export class Folder {
     return this.write("once", "0755", once, `write what runs the scripts of ${this.item.id}`);
   }
 
-  /** What is written as the item goes is its own from now on: else it would be taken for data by then. */
+  /**
+   * Appends the step that stores the teardown operations. It also owns their future output files, so they are not
+   * mistaken for data.
+   */
   writeLeave(leave: Json): string {
     const path = `${this.path}/${leaving}`;
     let names = [leaving];
@@ -130,7 +133,7 @@ export class Folder {
     return `write ${path}`;
   }
 
-  /** Appends the step that takes back that an operation has succeeded; returns its key. */
+  /** Appends the step that deletes an operation's success record, and returns its key. */
   forget(operation: string): string {
     const path = `${this.path}/${operation}.done`;
     const why = `note that "${operation}" of ${this.item.id} may run again`;
@@ -138,7 +141,7 @@ export class Folder {
     return `remove ${path}`;
   }
 
-  /** Appends the step that brings a file; returns its key. */
+  /** Appends the step that copies a script to the host, and returns its key. */
   bring(path: string, file: Json): string {
     const name = file.at("fileName").asText();
     this.step(`write ${path}`, `copy "${name}" for ${this.item.id}`, [name])
@@ -146,7 +149,7 @@ export class Folder {
     return `write ${path}`;
   }
 
-  /** Returns a step that makes these files. */
+  /** Starts a step that owns the folder and these files in it. */
   step(key: string, why: string, names: string[]): Step {
     const step = new Step(key, this.item.id, why).owning(`directory:${this.path}`);
     for (let i = 0; i < names.length; i++) step.owning(`file:${this.path}/${names[i]}`);
@@ -154,7 +157,7 @@ export class Folder {
   }
 }
 
-/** Returns the names of the files that are written as an operation runs. */
+/** Returns the names of the files that running an operation creates. */
 export function notesOf(operation: string): string[] {
   return [`${operation}.out`, `${operation}.new`, `${operation}.done`];
 }

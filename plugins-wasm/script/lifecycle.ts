@@ -3,21 +3,24 @@ import { Folder, notesOf } from "./folder";
 import { Operation, operationsOf } from "./operation";
 import { creating, Roles, rolesOf, starting } from "./roles";
 
-/** How long a script may take. */
+/** The timeout of a script. */
 const scriptMsMax: i32 = 600_000;
 
-/** What runs once, whatever changes. */
+/** The version marker of operations that do not rerun when their script or inputs change. */
 const unmarked = "-";
 
-/** What an item's operations have done on its host, and which of them are to run. */
+/** Tracks an item's completed operations on its host, and plans the operations that are due. */
 export class Lifecycle {
   readonly folder: Folder;
   private readonly roles: Roles;
   private readonly operations: Map<string, Operation>;
-  /** Whether another plugin runs the item itself: a program, with these scripts before its start and after its stop. */
+  /**
+   * Whether the scripts accompany a program that another plugin runs. They then run before its start and after its
+   * stop.
+   */
   private readonly isBeside: bool;
 
-  /** Looks at the host: nothing has been changed by then. */
+  /** Reads the host, so it must be called before the first step. */
   constructor(private readonly item: Item, request: Request) {
     const isBeside = request.options.booleanOr("beside", false);
     this.roles = rolesOf(item);
@@ -26,7 +29,7 @@ export class Lifecycle {
     this.isBeside = isBeside;
   }
 
-  /** Returns the operations that are to run, in their order. */
+  /** Returns the operations that are due, in execution order. */
   due(): string[] {
     if (this.item.want == "running") return this.dueToRun();
     const undoing = this.folder.leave.find(this.roles.undoing);
@@ -35,7 +38,10 @@ export class Lifecycle {
     return after.length == 0 || this.folder.hasBegun(after) ? [this.roles.undoing] : [];
   }
 
-  /** Returns what is to run before the item is taken away. What its new copy uses is not deleted. */
+  /**
+   * Returns the operations to run before the item is removed. `delete` is skipped for a moved item, which may still use
+   * the resources.
+   */
   dueToLeave(): string[] {
     const due = this.due();
     const deleting = this.roles.deleting;
@@ -46,7 +52,7 @@ export class Lifecycle {
     return due;
   }
 
-  /** Appends the steps that bring its files and note what is to be known later; returns their keys. */
+  /** Appends the steps that copy the scripts and store the state for later operations. Returns their keys. */
   prepare(): string[] {
     const folder = this.folder;
     const undoing = this.roles.undoing;
@@ -79,7 +85,7 @@ export class Lifecycle {
     return keys;
   }
 
-  /** Appends the steps that run operations one after the other; returns the keys of the last ones. */
+  /** Appends the steps that run operations in sequence, and returns the keys on which later steps must depend. */
   run(names: string[], after: string[], gate: string): string[] {
     let needs = after;
     for (let i = 0; i < names.length; i++) {
@@ -97,7 +103,10 @@ export class Lifecycle {
     return needs;
   }
 
-  /** Returns what a program has to be restarted for, by operation: where one is for changes, that sees to it. */
+  /**
+   * Returns the operation digests whose change restarts the program. Empty if a `modify` operation handles changes
+   * instead.
+   */
   content(): Json {
     const content = Json.object();
     if (this.has(this.roles.changing)) return content;
@@ -138,14 +147,14 @@ export class Lifecycle {
     return this.operations.has(name);
   }
 
-  /** Returns the last operation that sets it up; nothing where there is none. */
+  /** Returns the item's last setup operation, or an empty string if it has none. */
   private last(): string {
     const names = this.roles.settingUp;
     for (let i = names.length - 1; i >= 0; i--) if (this.has(names[i])) return names[i];
     return "";
   }
 
-  /** Whether the first of its operations has not succeeded yet. */
+  /** Whether the item's first operation has not succeeded yet. */
   private isNew(): bool {
     const names = this.roles.settingUp;
     for (let i = 0; i < names.length; i++) {
@@ -154,7 +163,10 @@ export class Lifecycle {
     return !this.folder.isDone(this.roles.changing);
   }
 
-  /** Whether an operation is to run again: where there is one for changes, that sees to what has changed. */
+  /**
+   * Whether a setup operation must run. If the item has an operation for changes, a changed script does not rerun the
+   * setup.
+   */
   private isOutdated(name: string): bool {
     if (!this.folder.isDone(name)) return true;
     if (name == creating) return false;
@@ -166,7 +178,7 @@ export class Lifecycle {
     return this.folder.markOf(name) == this.markOf(name);
   }
 
-  /** Returns which operations have to run again once this one has begun. */
+  /** Returns the operations whose success records are invalidated when this operation starts. */
   private undoneBy(name: string): string[] {
     const names = this.roles.settingUp;
     if (name == this.roles.undoing) {
@@ -182,7 +194,7 @@ export class Lifecycle {
     return others;
   }
 
-  /** Returns what an operation is marked with as it succeeds. */
+  /** Returns the version marker that is recorded when the operation succeeds. */
   private markOf(name: string): string {
     if (name == creating || name == this.roles.undoing || name == this.roles.deleting) {
       return unmarked;

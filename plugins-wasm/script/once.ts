@@ -1,6 +1,6 @@
 /**
- * What runs the script of an operation. That it has succeeded is noted by the same process: where the agent ends meanwhile, its next
- * life finds the note, or waits for the script.
+ * The wrapper that runs an operation's script. The wrapper records the success itself, so after an agent restart the
+ * agent either finds the record or waits for the running script.
  */
 export const once = `#!/bin/sh
 # once OPERATION MARK SCRIPT [UNDONE...]

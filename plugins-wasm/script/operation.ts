@@ -5,14 +5,14 @@ const interfaces = [
   "org.khutulun:1.0::Relationship.Configure",
 ];
 
-/** How much of a digest tells one form of an operation from another. */
+/** The number of digest characters that identify a version of an operation. */
 const digitsShown: i32 = 8;
 
-/** The script that a node has for an operation. */
+/** The script that implements one operation of a node. */
 export class Operation {
-  /** What is run, then what it needs beside it. */
+  /** The script, followed by the files that it depends on. */
   readonly files: Json[];
-  /** Tells its files and inputs from any others. */
+  /** A short digest of the operation's files and inputs. */
   readonly mark: string;
 
   constructor(readonly name: string, private readonly json: Json) {
@@ -21,7 +21,7 @@ export class Operation {
     this.mark = digest.substr(digest.indexOf(":") + 1, digitsShown);
   }
 
-  /** Returns how it is run, for as long as it is there. */
+  /** Returns the script path and variables in a form that can be stored on the host. */
   call(): Json {
     return Json.object().setText("script", `./${this.files[0].at("fileName").asText()}`)
       .set("variables", this.variables());

@@ -1,9 +1,10 @@
 /**
- * Nodes that are what scripts have set up. An operation that has succeeded is noted in a file of its own, and runs again only where its
- * files or inputs have changed.
+ * The script plugin implements nodes through their lifecycle scripts. Each successful operation is recorded in a file,
+ * and reruns only if its files or inputs change.
  *
- * Other plugins have the scripts of their programs run: `options.beside` is true then, `options.after` has by item the steps that stop
- * its program, and an answer's `data` the `steps` that come before its start, and the `content` that it is restarted for.
+ * Other plugins can call it to run the scripts of their programs. They set `options.beside`, and pass each item's stop
+ * steps in `options.after`. The answer's `data` then has `steps`, which must run before the start, and `content`, whose
+ * change needs a restart.
  */
 import {
   Answer,
@@ -17,7 +18,7 @@ import {
 } from "../../plugin-pdk/assemblyscript/mod";
 import { Lifecycle } from "./lifecycle";
 
-/** What nodes of the community's Simple Profile derive from: they tell their `state`. */
+/** The base type of TOSCA Simple Profile nodes, which report a `state` attribute. */
 const simpleRoot = "org.oasis-open.simple:2.0::Root";
 
 class Script extends Plugin {
@@ -41,7 +42,7 @@ class Script extends Plugin {
       const isRunning = request.items[i].want == "running";
       const due = all[i].due();
       const before = isRunning ? all[i].prepare() : stepsBefore(request, request.items[i]);
-      // A program is not restarted for what "modify" does.
+      // Exclude "modify" from the returned steps, so that it does not restart the program.
       const first = due.filter((each) => each != "modify");
       const steps = all[i].run(first, before, isRunning ? "start" : "stop");
       if (due.includes("modify")) all[i].run(["modify"], steps, "start");
@@ -81,7 +82,7 @@ function lookAt(request: Request): Lifecycle[] {
   return all;
 }
 
-/** Returns the steps that stop an item's program, where another plugin says them. */
+/** Returns the steps that stop an item's program, if the calling plugin passed any. */
 function stepsBefore(request: Request, item: Item): string[] {
   return request.options.objectOr("after").textsOr(item.id, []);
 }
@@ -92,7 +93,7 @@ function tellAll(request: Request, all: Lifecycle[]): Answer[] {
   return answers;
 }
 
-/** Says how an item is, before any step is made. */
+/** Returns an item's status before any step has run. */
 function tell(item: Item, it: Lifecycle, host: Host): Answer {
   const answer = tellPlace(new Answer(item.id), host).attribute("outputs", it.folder.outputs())
     .owned(item.owned);
@@ -104,7 +105,7 @@ function tell(item: Item, it: Lifecycle, host: Host): Answer {
   return answer.phase(item.want == "running" ? "ready" : "stopped");
 }
 
-/** Returns how far an item is in the words of TOSCA. */
+/** Returns the item's TOSCA node state. */
 function stateOf(item: Item, due: string[]): string {
   if (item.want != "running") return due.length > 0 ? "stopping" : "configured";
   if (due.length == 0) return "started";

@@ -1,28 +1,28 @@
 import { Item } from "../../plugin-pdk/assemblyscript/mod";
 
-/** What the operations of an interface are for. */
+/** Assigns the operations of an interface to lifecycle roles. */
 export class Roles {
   constructor(
-    /** They set something up, one after the other: where one is to run, so are those after it. */
+    /** The setup operations, in order. If one of them runs, all later ones run too. */
     readonly settingUp: string[],
-    /** Runs in place of them when something changes; empty where there is none. */
+    /** The operation that runs instead of the setup operations after a change. Empty if there is none. */
     readonly changing: string,
-    /** Undoes what they do: before they run again, and when the item is not to run any more. */
+    /** The operation that undoes the setup. It runs before the setup is repeated, and when the item is stopped. */
     readonly undoing: string,
-    /** Runs at the very end; empty where there is none. */
+    /** The operation that runs last, when the item is removed. Empty if there is none. */
     readonly deleting: string,
   ) {}
 }
 
-/** What never runs again because of its inputs: it may make what holds data. */
+/** The `create` operation never reruns for changed inputs, because it may create resources that hold data. */
 export const creating = "create";
 
-/** Has the revision of its item in its mark: it runs again when somebody asks for a restart. */
+/** The marker of the `start` operation includes the item's revision, so a requested restart reruns it. */
 export const starting = "start";
 
 const lifecycle = new Roles([creating, "configure", starting], "modify", "stop", "delete");
 
-/** Those of a relationship at the host of its target, and of its source. */
+/** The roles of a relationship's operations on the target's host and on the source's host. */
 const atTarget = new Roles(
   ["pre_configure_target", "post_configure_target", "add_source"],
   "",
@@ -36,7 +36,6 @@ const atSource = new Roles(
   "",
 );
 
-/** Returns the roles of an item's operations. */
 export function rolesOf(item: Item): Roles {
   if (item.kind != "edge") return lifecycle;
   return item.json.at("side").asText() == "target" ? atTarget : atSource;

@@ -1,13 +1,13 @@
 import { Json } from "../../plugin-pdk/assemblyscript/mod";
 
-/** Lets a command that is not root's listen on ports below 1024 (setpriv(1), capabilities(7)). */
+/** The setpriv(1) options that let a non-root command listen on ports below 1024. */
 const lowPorts = ["--inh-caps=+net_bind_service", "--ambient-caps=+net_bind_service"];
 
 /**
- * Returns the command with what changes to its user before it: systemd would do that itself. As there, it has the user's
- * `HOME`, `SHELL`, `USER` and `LOGNAME`, where `environment` says nothing of them.
+ * Wraps a command so that it runs as the given user and group, as systemd would. The user's `HOME`, `SHELL`, `USER` and
+ * `LOGNAME` are set unless `environment` has them.
  *
- * @param bindsLowPorts Whether it may listen on ports below 1024.
+ * @param bindsLowPorts Whether the command may listen on ports below 1024.
  */
 export function asUser(
   user: string,
@@ -24,8 +24,8 @@ export function asUser(
 }
 
 /**
- * Returns the script that becomes the user whose name is $0, with the group that is the user's own where no other is named: that may
- * be called otherwise. It finds its commands whatever PATH the process is to have, and spoils none of its variables.
+ * Returns the script that switches to the user named in $0. The group defaults to the user's primary group, whose name
+ * may differ. The script does not depend on the process's PATH, and prefixes its own variables to avoid clashes.
  */
 function becoming(group: string, environment: Json, bindsLowPorts: bool): string {
   const lines = [

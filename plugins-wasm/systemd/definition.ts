@@ -1,11 +1,11 @@
 import { Item, Json } from "../../plugin-pdk/assemblyscript/mod";
 import { Job } from "./job";
 
-/** How long something that is no program may take to stop: as long as systemd leaves it. */
+/** The stop timeout of units that are not programs, such as mounts. This is systemd's default. */
 const stopMsUsual: i64 = 90_000;
 
 /**
- * A program as it is to be run: what callers of this plugin hand over as an item's properties.
+ * The definition of a program, which calling plugins pass as an item's properties:
  *
  *     {description, command, environment, environmentFiles?, settings?, secretValues?, secretValuesFile?,
  *      workingDirectory?, user?, group?, restart, restartMs, stopMs, bindsLowPorts?, afterStop?,
@@ -13,66 +13,66 @@ const stopMsUsual: i64 = 90_000;
  *      content: {name: digest}, needs: [step key], after: [unit], boundTo?: [unit],
  *      reload?: {signal, files, needs: [step key]}, job?: see `Job`}
  *
- * Or a unit whose text the caller has, see `UnitPlace`: in place of `description`, `command` and what belongs to that.
+ * Instead of `description`, `command` and the related fields, a caller may supply the unit's text. See `UnitLocation`.
  */
 export class Definition {
-  /** The text of a unit that is given; empty where it is made of what follows. */
+  /** The unit text that the caller supplied. Empty if the unit is generated from the fields below. */
   readonly text: string;
   readonly description: string;
   readonly command: string[];
   readonly environment: Json;
   readonly environmentFiles: string[];
-  /** Further lines of `[Service]`, by key. */
+  /** Additional `[Service]` directives, by key. */
   readonly settings: Json;
-  /** Variables that have the value of a secret, with its name. */
+  /** Maps variable names to the names of the secrets that supply their values. */
   readonly secretValues: Json;
-  /** The file that has those variables with their values; empty where there are none. */
+  /** The environment file with the secrets' values. Empty if there are none. */
   readonly secretValuesFile: string;
-  /** Empty where none is named, as are user and group. */
+  /** The working directory. Empty if not set, like `user` and `group`. */
   readonly directory: string;
   readonly user: string;
   readonly group: string;
-  /** It may listen on ports below 1024, though its user may not. */
+  /** Whether the program may listen on ports below 1024 as a non-root user. */
   readonly bindsLowPorts: bool;
-  /** A command that runs whenever it has stopped, whatever ended it; empty for none. */
+  /** A command that runs after every stop or exit. Empty if there is none. */
   readonly afterStop: string[];
-  /** `always`, `on-failure` or `no`; empty where a given unit is no program that could be restarted. */
+  /** `always`, `on-failure` or `no`. Empty for a supplied unit that is not a program, such as a mount. */
   readonly restart: string;
   readonly restartMs: i64;
   readonly stopMs: i64;
-  /** It ends with the agent's fence, and does not start with the host. */
+  /** Whether the program stops with the agent's fence unit, and is not started at boot. */
   readonly fenced: bool;
-  /** It runs and does not do its work: it is restarted. */
+  /** Whether the program is running but unhealthy, and must be restarted. */
   readonly unwell: bool;
-  /** At most so many starts within that time; 0 for as many as it takes. */
+  /** The maximum number of starts within `startLimitMs`. 0 means unlimited. */
   readonly startLimit: i64;
   readonly startLimitMs: i64;
-  /** The most memory that it gets, in bytes; 0 for as much as there is. */
+  /** The memory limit in bytes. 0 means unlimited. */
   readonly memoryMax: i64;
-  /** The most processors that it gets; 0 for all. */
+  /** The CPU limit in cores. 0 means unlimited. */
   readonly cpusMax: f64;
-  /** What it takes the place of on its host, as its node names that; empty for nothing. */
+  /** The node's `replaces` property, which names a pre-existing service or container. Empty if not set. */
   readonly replaces: string;
-  /** Files that the program consists of: it is restarted when one of them changes. */
+  /** The digests of the program's files, by name. A changed digest restarts the program. */
   readonly content: Json;
-  /** Steps that come before the start. */
+  /** Keys of the steps that must run before the start. */
   readonly needs: string[];
-  /** The signal upon which the program reads further files again; empty where it does not. */
+  /** The signal that makes the program reload its files. Empty if the program cannot reload. */
   readonly reloadSignal: string;
-  /** What tells these files from any others; empty where there are none. */
+  /** The joined digests of the reloadable files. Empty if there are none. */
   readonly reloadFiles: string;
-  /** Steps that write them: they come before a start, and are no reason for one. */
+  /** Keys of the steps that write reloadable files. They run before a start, but do not trigger a restart. */
   readonly reloadNeeds: string[];
-  /** Units that start before, where both start. */
+  /** Units that systemd starts first if both units are being started. */
   readonly after: string[];
-  /** Mount units that it ends with, however they end: `umount` asks systemd for nothing. */
+  /** Mount units that the program stops with. `BindsTo` also covers a manual `umount`, which bypasses systemd. */
   readonly boundTo: string[];
 
-  /** What is to be done of it, where it is a program that is to end. */
+  /** The schedule and pending requests, if the program is a job. */
   readonly job: Job;
 
   /**
-   * @param through What its command is started through, where systemd may not run that itself.
+   * @param through A command prefix for programs that systemd may not execute directly.
    * @param isInline Whether the unit holds the variables itself, instead of naming a private file.
    */
   constructor(item: Item, through: string[], readonly isInline: bool) {

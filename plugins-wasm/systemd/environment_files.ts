@@ -1,6 +1,6 @@
 /**
- * Reads the files that are named first, as many as $0 says, and becomes the command after them. As systemd does, it takes the quotes
- * around a value off, and passes over what is no variable.
+ * A shell script that loads environment files and then executes a command. $0 is the number of files, which precede the
+ * command. Like systemd, the script strips quotes from values and skips lines that are not assignments.
  */
 const reading = [
   "khutulun_left=$0",
@@ -20,7 +20,7 @@ const reading = [
   'exec "$@"',
 ].join("\n");
 
-/** Returns a command that has the variables of files besides its own, for what systemd does not start as a unit. */
+/** Wraps a command so that it loads environment files. Used for commands that systemd does not start as a unit. */
 export function withEnvironmentFiles(files: string[], command: string[]): string[] {
   if (files.length == 0) return command;
   return ["sh", "-c", reading, files.length.toString()].concat(files).concat(command);

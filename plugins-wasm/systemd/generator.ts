@@ -1,24 +1,24 @@
 import { exec, Host } from "../../plugin-pdk/assemblyscript/mod";
 
-/** The generator that makes services of the files of containers. */
+/** Podman's systemd generator, which turns quadlet files into services. */
 const generator = "/usr/lib/systemd/system-generators/podman-system-generator";
 
-/** Returns the command that says what the generator makes of its files, and changes nothing. */
+/** Returns the command for a dry run of the quadlet generator. */
 export function generatorCommand(host: Host): string[] {
   return host.systemd == "user" ? [generator, "--user", "--dryrun"] : [generator, "--dryrun"];
 }
 
-/** Returns what the generator says of the files that it was given, among them the one at `path`: a line for each thing. */
+/** Runs the quadlet generator as a dry run on the directory that contains `path`, and returns its diagnostic lines. */
 export function askGenerator(host: Host, path: string): string[] {
   const argv = generatorCommand(host);
   if (host.systemd != "user") return exec(argv).stderr.split("\n");
-  // It finds the files of a user by a variable that the agent's commands lack.
+  // The generator finds a user's quadlets through XDG_CONFIG_HOME, which is not set for the agent's commands.
   const home = path.substring(0, path.indexOf("/containers/systemd/"));
   return exec(["env", `XDG_CONFIG_HOME=${home}`].concat(argv)).stderr.split("\n");
 }
 
 /**
- * Returns why the generator makes no unit of a file; empty where it does not say. Its lines are such as
+ * Returns the generator's error for a quadlet file, or an empty string if there is none. An error line looks like
  * `quadlet-generator[81]: converting "web.container": unsupported key 'Imag' in group 'Container' in /etc/…`.
  */
 export function whyRefused(said: string[], path: string): string {

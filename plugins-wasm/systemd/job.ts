@@ -2,12 +2,13 @@ import { Json, plainValue } from "../../plugin-pdk/assemblyscript/mod";
 import { timeSpan } from "./time_span";
 
 /**
- * A program that is to end, as callers say it:
+ * The settings of a job, which is a program that runs to completion:
  *
  *     job: {calendar?, isKept?, limitMs?, since?, run?, stop?}
  *
- * `calendar` is when it is due (systemd.time(7)); without one it runs when that is asked. `isKept`: once it has succeeded it counts as
- * running. `since`, in seconds since 1970: what was due until then is not made up. `run` and `stop` are to be done now.
+ * `calendar` is the schedule (systemd.time(7)). Without it, the job runs only on request. With `isKept`, the unit stays
+ * active after a successful run. Runs that were missed before `since` (seconds since 1970) are skipped. `run` and
+ * `stop` are pending requests.
  */
 export class Job {
   readonly isJob: bool;
@@ -30,8 +31,8 @@ export class Job {
   }
 
   /**
-   * Returns what its `[Service]` has beside what all programs have. A run may take any time unless that is limited. Of a program that ends
-   * at once the journal may not know the unit: what it prints has the name of that.
+   * Returns the job's additional `[Service]` lines. A run has no time limit by default. `SyslogIdentifier` tags the
+   * output, because the journal may not know the unit of a process that exits immediately.
    */
   lines(name: string): string[] {
     const lines = this.isJob ? [`SyslogIdentifier=${plainValue(name)}`] : [];

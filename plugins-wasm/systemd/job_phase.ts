@@ -1,14 +1,14 @@
 import { Answer, Json } from "../../plugin-pdk/assemblyscript/mod";
 import { UnitState } from "./unit_state";
 
-/** Whether a run is under way: a unit that has succeeded may count as active. */
+/** Whether a job is currently running. A unit that has exited successfully may still be active. */
 export function isRunning(state: UnitState): bool {
   return state.isLive && state.get("SubState") != "exited";
 }
 
 /**
- * Answers whether a job is set up, and how its last run went as far as the manager remembers it: the caller knows what that means. The
- * manager forgets a unit that has ended well, unless it has a timer.
+ * Reports whether a job is set up, and the raw result of its last run for the caller to interpret. systemd forgets a
+ * successful run unless the unit has a timer.
  */
 export function tellJob(answer: Answer, state: UnitState, isSetUp: bool): Answer {
   const run = Json.object();

@@ -3,12 +3,12 @@ import { Definition } from "./definition";
 import { JobTimer, Stamps } from "./job_timer";
 import { systemctl, UnitState } from "./unit_state";
 
-/** How long a timer may take to stop: it has no program. */
+/** The timeout for stopping a timer, which has no process to wait for. */
 const timerMs: i32 = 30_000;
 
-/** The steps by which a job has its timer, and runs when that is asked. */
+/** Plans the steps that manage a job's timer, and start or cancel runs on request. */
 export class JobSteps {
-  /** Keys of all steps, in their order. */
+  /** The keys of all appended steps, in order. */
   readonly keys: string[] = [];
 
   constructor(
@@ -87,10 +87,11 @@ export class JobSteps {
     return keys;
   }
 
-  /** Appends the steps that have the job run, or end its run, as asked. A run is not waited for. */
+  /** Appends the steps that start or cancel a run on request. The start step does not wait for the run to finish. */
   act(it: Definition, service: string, isRunning: bool, before: string[]): void {
     if (it.job.isToRun) {
-      // What counts as running would not be started. Any other may have been by its timer meanwhile: that run is the one.
+      // A unit that stays active after success needs `restart`. Otherwise `start` is used, so that a run that the timer
+      // just began is kept.
       const verb = it.job.isKept ? "restart" : "start";
       this.step(`run ${service}`, `run ${this.item.id}`).gated("start").needingAll(before)
         .exec(this.systemctl(["--no-block", verb, service]));
@@ -101,7 +102,7 @@ export class JobSteps {
     }
   }
 
-  /** Appends the step that stops the timer for good; returns its key. */
+  /** Appends the step that stops and disables the timer, and returns its key. */
   halt(): string[] {
     const unit = this.timer.unit;
     if (this.timer.known.length == 0 || (!this.state.isLive && !this.state.isEnabled)) return [];
@@ -110,7 +111,7 @@ export class JobSteps {
     return [`disable ${unit}`];
   }
 
-  /** Appends the steps that take the timer away, with what systemd remembers of it; returns their keys. */
+  /** Appends the steps that remove the timer and its timestamp, and returns their keys. */
   remove(): string[] {
     const unit = this.timer.unit;
     if (this.timer.known.length == 0) return [];

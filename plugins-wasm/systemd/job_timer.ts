@@ -9,11 +9,11 @@ import {
 import { Definition } from "./definition";
 import { fenceUnit } from "./unit_text";
 
-/** The timer that starts a job, and what of it is on the host. */
+/** The systemd timer that starts a job. */
 export class JobTimer {
   readonly unit: string;
   readonly path: string;
-  /** What its file has; empty where there is none. */
+  /** The current text of the timer file. Empty if the file does not exist. */
   readonly known: string;
 
   constructor(private readonly item: Item, private readonly host: Host) {
@@ -28,12 +28,13 @@ export class JobTimer {
     return [`unit:${this.unit}`, `file:${this.path}`];
   }
 
-  /** Returns its file as a person would have written it; empty where the job is not due by itself. */
+  /** Returns the desired text of the timer file, or an empty string if the job has no schedule. */
   textFor(it: Definition): string {
     if (it.job.calendar.length == 0) return "";
     const lines = [`# ${this.item.name}`, "[Unit]"];
     lines.push(`Description=${plainValue(`Schedule of ${this.item.id} of ${this.item.service}`)}`);
-    // What is fenced does not start with the host: the agent starts it once it knows that no other has taken it over.
+    // A fenced timer is not started at boot. The agent starts it after checking that no other host has taken over the
+    // job.
     if (it.fenced) lines.push(`BindsTo=${fenceUnit}\nAfter=${fenceUnit}`);
     lines.push(`\n[Timer]\n${calendarLine(it.job.calendar)}`);
     lines.push("Persistent=true\nAccuracySec=1s");
@@ -41,18 +42,17 @@ export class JobTimer {
     return `${lines.join("\n")}\n`;
   }
 
-  /** Whether the job is due at other times than until now. */
+  /** Whether the schedule differs from the schedule in the existing timer file. */
   isMoved(it: Definition): bool {
     return !this.known.includes(`\n${calendarLine(it.job.calendar)}\n`);
   }
 }
 
-/** Returns the name of an item's timer. */
 export function timerOf(item: Item): string {
   return `${item.name}.timer`;
 }
 
-/** Where systemd notes when the timers of a host have elapsed last (systemd.timer(5), "Persistent="). */
+/** The directory in which systemd records when each timer last fired (systemd.timer(5), "Persistent="). */
 export class Stamps {
   readonly folder: string;
   readonly isMissing: bool;

@@ -5,15 +5,15 @@ import { UnitState } from "./unit_state";
 
 const bootPath = "/proc/sys/kernel/random/boot_id";
 
-/** Long lines come whole; the journal adds their times by itself. */
+/** The journalctl options for timestamped output. `--all` prevents long lines from being omitted. */
 const timed = ["--output=json", "--output-fields=MESSAGE", "--all"];
 
 /**
- * Returns the command that shows a unit's log; where only the own lines are asked for, those that the unit's processes wrote themselves.
+ * Returns the command that prints a unit's log. With `options.isOwn`, systemd's own messages are omitted.
  *
- * The journal knows a line's unit from the control group of the process that wrote it. Of one that had ended by the time
- * its line was taken in, it knows the pid alone, and `journalctl --unit` never shows that line: just the last words of a
- * program that ends at once. So the pid of the last main process is asked for too.
+ * The journal finds a line's unit from the writer's control group. If the writer has already exited, only its pid is
+ * known, so `journalctl --unit` misses the last lines of a program that crashes at once. The command therefore also
+ * matches the last main pid.
  */
 export function journalCommand(
   item: Item,
@@ -26,7 +26,7 @@ export function journalCommand(
   const isUsers = host.systemd == "user";
   const argv = ["journalctl"].concat(options.isTimed ? timed : ["--output=cat"])
     .concat(["--quiet", "--no-pager"]);
-  // The journal is entered at that time, or so many lines before its end: what is before is not read.
+  // journalctl seeks to the start time or to the last lines, and does not read earlier entries.
   if (options.sinceMs > 0) argv.push(`--since=@${secondsOf(options.sinceMs)}`);
   if (options.untilMs > 0) argv.push(`--until=@${secondsOf(options.untilMs)}`);
   if (!options.isWhole) argv.push(`--lines=${options.lines}`);
@@ -38,12 +38,14 @@ export function journalCommand(
     .concat(isUsers ? user : ["_PID=1"]);
   if (place.journal.length > 0) {
     const own = argv.concat([place.journal]).concat(user);
-    // Of what runs the program only what it prints: why there is no start. It also notes all that it does.
+    // Include only the runtime's stdout, which explains failed starts. Podman also writes each of its events to the
+    // journal.
     const ofRunner = ["+"].concat(ofUnit).concat(["_TRANSPORT=stdout"]);
     return options.isOwn ? own : own.concat(ofRunner).concat(ofManager);
   }
   if (item.properties.has("job")) {
-    // Its lines have the name of their unit, however soon it ends. What podman notes of all that it does is none of them.
+    // Match a job by its syslog identifier, which is set even if the job exits at once. This also excludes podman's
+    // events.
     const own = argv.concat([`SYSLOG_IDENTIFIER=${item.name}`]).concat(user);
     return options.isOwn ? own : own.concat(["+"]).concat(ofUnit).concat(["_TRANSPORT=stdout"])
       .concat(ofManager);
@@ -61,7 +63,7 @@ function secondsOf(timeMs: i64): string {
   return `${timeMs / 1000}.${(timeMs % 1000).toString().padStart(3, "0")}`;
 }
 
-/** Users may have units of the same name: each sees the own ones. */
+/** Returns the journal filter for the agent's user, because different users may have units with the same name. */
 function userOf(host: Host): string[] {
   const uid = host.facts.integerOr("uid", -1);
   return uid < 0 ? [] : [`_UID=${uid}`];

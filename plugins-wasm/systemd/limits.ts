@@ -4,7 +4,7 @@ import { systemctl } from "./unit_state";
 
 const controlGroups = "/sys/fs/cgroup";
 
-/** Returns the lines of `[Service]` that bound what a program gets (systemd.resource-control(5)). */
+/** Returns the `[Service]` lines for memory and CPU limits (systemd.resource-control(5)). */
 export function limitLines(it: Definition): string[] {
   const lines: string[] = [];
   if (it.memoryMax > 0) lines.push(`MemoryMax=${sizeText(it.memoryMax)}`);
@@ -12,15 +12,15 @@ export function limitLines(it: Definition): string[] {
   return lines;
 }
 
-/** Whether an item is to have less than there is. */
+/** Whether an item has a memory or CPU limit. */
 export function isLimited(item: Item): bool {
   return item.properties.has("memoryMax") || item.properties.has("cpusMax");
 }
 
 /**
- * Returns which limits of an item have no effect on a host, each with the reason.
+ * Returns the item's limits that have no effect on this host, each with the reason.
  *
- * @param missing What `missingControllers` says of the host.
+ * @param missing The result of `missingControllers`.
  */
 export function idleLimits(item: Item, host: Host, missing: string[]): Json {
   const idle = Json.object();
@@ -33,13 +33,13 @@ export function idleLimits(item: Item, host: Host, missing: string[]): Json {
   return idle;
 }
 
-/** Returns what a step that writes a unit tells of limits; nothing where all have an effect. */
+/** Returns a suffix for a step description that lists the ineffective limits. Empty if all limits take effect. */
 export function idleNote(idle: Json): string {
   const names = idle.keys();
   return names.length == 0 ? "" : ` (no effect on this host: ${names.join(", ")})`;
 }
 
-/** Answers which limits have no effect, also where that was so until now. */
+/** Reports the ineffective limits, or clears an earlier report. */
 export function tellLimits(answer: Answer, item: Item, idle: Json): void {
   const isTold = idle.keys().length > 0 || item.attributes.has("idle_limits");
   if (isTold) answer.attribute("idle_limits", idle);
@@ -51,26 +51,26 @@ function whyIdle(host: Host, controller: string): string {
     : `systemd cannot use the control group controller "${controller}" there`;
 }
 
-/** Returns which of the control group controllers `memory` and `cpu` a host's manager cannot use. */
+/** Returns the cgroup controllers, out of `memory` and `cpu`, that systemd cannot use on this host. */
 export function missingControllers(host: Host): string[] {
   const both = ["memory", "cpu"];
   if (host.systemd == "none") return both;
   const file = readFile(`${controlGroups}${groupOf(host)}/cgroup.controllers`);
   if (file !== null) return without(both, file.text.trim().split(" "));
-  // The first version of control groups, which users' managers cannot use. A host that is only imagined has neither file.
+  // Fall back to cgroup v1, which user instances of systemd cannot use. A simulated host has neither file.
   const first = readFile("/proc/cgroups");
   if (first === null) return [];
   return host.systemd == "user" ? both : without(both, enabledIn(first.text));
 }
 
-/** Returns the control group of a user's manager; that of the system's is the root. */
+/** Returns the control group of the user's systemd instance. The system instance uses the root group. */
 function groupOf(host: Host): string {
   if (host.systemd != "user") return "";
   const shown = exec(systemctl(host, ["show", "--property=ControlGroup", "--"])).stdout.trim();
   return shown.startsWith("ControlGroup=/") ? shown.substring(13) : "";
 }
 
-/** Reads lines such as `memory 0 118 1`, with tabs: the last word tells whether it is enabled. */
+/** Returns the enabled controllers in /proc/cgroups. The last of a line's tab-separated fields is the enabled flag. */
 function enabledIn(text: string): string[] {
   const found: string[] = [];
   const lines = text.split("\n");
@@ -87,7 +87,7 @@ function without(words: string[], others: string[]): string[] {
   return left;
 }
 
-/** Returns an amount as systemd takes it, by the largest unit that leaves no rest: `512M`. */
+/** Formats a size for systemd with the largest unit that divides it exactly, such as `512M`. */
 function sizeText(bytes: i64): string {
   const units = ["", "K", "M", "G", "T"];
   let amount = bytes;

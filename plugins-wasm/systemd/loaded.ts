@@ -4,20 +4,20 @@ import { UnitState } from "./unit_state";
 const prefix = "other:loaded:";
 
 /**
- * How long a program is left alone after it was started or told something: before it has a handler a signal ends it, and of two that
- * follow each other closely haproxy passes over the second.
+ * The minimum delay before signaling a program after its start or last reload. A signal kills a program that has not
+ * installed its handler yet, and haproxy ignores the second of two quick signals.
  */
 export const restMs: i64 = 5_000;
 
-/** A program is told twice: the first signal may have come too soon after another. */
+/** The reload signal is sent twice, because the program may ignore the first signal if it closely follows another. */
 export const timesTold: i32 = 2;
 
 /**
- * Which files a program has read, as the ledger of its item says: `other:loaded:COUNT:TIMES:FILES`. The one with the highest count is
- * valid. It is written before the program is told, in the same step.
+ * Records in the ledger which file versions a program has loaded, as `other:loaded:COUNT:TIMES:FILES`. The record with
+ * the highest count is current. The step that signals the program writes the record first.
  */
 export class Loaded {
-  /** As the ledger has it; empty where it has none. */
+  /** The current record's resource id. Empty if the ledger has no record. */
   readonly mark: string;
   private readonly count: i32;
   private readonly times: i32;
@@ -39,26 +39,26 @@ export class Loaded {
     this.files = parts[2];
   }
 
-  /** Returns how often the program was told of these files. */
+  /** Returns how often the program has been signaled for these file versions. */
   timesOf(files: string): i32 {
     return this.files == files ? this.times : 0;
   }
 
-  /** Returns the mark that says so from now on. */
+  /** Returns the resource id of the next record. */
   after(files: string, times: i32): string {
     return `${prefix}${this.count + 1}:${times}:${files}`;
   }
 }
 
-/** Returns the time since the boot in milliseconds; 0 where the host does not say. */
+/** Returns the host's uptime in milliseconds, or 0 if it is unknown. */
 export function uptimeMs(): i64 {
   const file = readFile("/proc/uptime");
   return file === null ? 0 : (parseFloat(file.text.split(" ")[0]) * 1000) as i64;
 }
 
 /**
- * Returns how long a program is still to be left alone. That is not known in a system container: its uptime is its own, and its
- * systemd goes by the time since its host has booted.
+ * Returns the remaining delay before the program may be signaled. Returns 0 in a system container, whose uptime is not
+ * comparable with systemd's timestamps, because those count from the host's boot.
  */
 export function restLeftMs(state: UnitState, nowMs: i64): i64 {
   const sinceMs = state.time("StateChangeTimestampMonotonic") / 1000;

@@ -33,57 +33,60 @@ import { managerVersion } from "./version";
 import { Visit } from "./visit";
 
 const reload = "daemon-reload";
-/** In front of the invocation that was running when another program was written for it: it is owed a restart. */
+/** Resource prefix for an invocation that was running when its unit changed, and therefore needs a restart. */
 const outdated = "other:outdated:";
 
-/** Marks an invocation that was stopped as its item was to go: that was no end of its own, should the item be wanted again. */
+/**
+ * Resource prefix for an invocation that the agent stopped. If the item is needed again, it starts regardless of its
+ * restart policy.
+ */
 const dismissed = "other:dismissed:";
 
 const reloadAfterRemoval = "daemon-reload after removal";
 
-/** The first release that takes variables with any control character (`Environment=`). */
+/** The first systemd version that accepts all control characters in `Environment=`. */
 const controlsFrom: i32 = 248;
 
-/** How `systemctl start` ends where there is no such unit. */
+/** The exit code of `systemctl start` if the unit does not exist. */
 const notFoundExit: i32 = 5;
 
-/** How long a stop may take where the unit itself says when it is killed. */
+/** The upper bound on waiting for a stop. The unit's own stop timeout applies first. */
 const stopTimeoutMs: i32 = 300_000;
 
 const packagePollMs: i32 = 3_000;
 
-/** How a unit's text differs from the file that is there. */
+/** The difference between a unit's desired text and its existing file. */
 class Difference {
   constructor(
     readonly isChanged: bool,
-    /** The process would be another. */
+    /** Whether the change affects the process, and therefore needs a restart. */
     readonly isAnother: bool,
   ) {}
 }
 
-/** Runs items as units of the host's systemd manager. */
+/** Runs items as systemd units. */
 export class Manager extends Provider {
   private places: Map<string, UnitPlace> = new Map();
   private states: Map<string, UnitState> = new Map();
-  /** The text of each unit's file that is there. */
+  /** The text of each existing unit file, by item id. */
   private files: Map<string, string> = new Map();
   private variableFiles: Map<string, VariableFile[]> = new Map();
-  /** The manager's release, where something depends on it; else 0. */
+  /** The systemd version. It is queried only if needed, and is 0 otherwise. */
   private version: i32 = 0;
   private hasSelinux: bool = false;
-  /** Control group controllers that the manager cannot use, where something is to be limited. */
+  /** The cgroup controllers that systemd cannot use. Queried only if an item has limits. */
   private missing: string[] = [];
   private mounts: Map<string, UnitState> = new Map();
-  /** The timers of jobs, also of those that are none any more. */
+  /** The timers of current and former jobs, by item id. */
   private timers: Map<string, JobTimer> = new Map();
   private stamps: Stamps | null = null;
-  /** Units of the host that items are still to replace. */
+  /** Pre-existing units that items have yet to replace, by item id. */
   private replaced: Map<string, ReplacedUnit> = new Map();
-  /** Why there is no unit, though its file is there. */
+  /** The quadlet generator's error for each item whose file exists but produces no unit. */
   private refused: Map<string, string> = new Map();
-  /** The time since the boot, where a program may have to be told something. */
+  /** The host's uptime. Read only if an item has reloadable files. */
   private sinceBootMs: i64 = 0;
-  /** After how long items are to be looked at again. */
+  /** The delay after which each item must be reconciled again. */
   private againMs: Map<string, i64> = new Map();
 
   constructor(private readonly request: Request) {
@@ -97,7 +100,8 @@ export class Manager extends Provider {
       const text = place.readText();
       if (text !== null) this.files.set(item.id, text);
       this.variableFiles.set(item.id, readVariableFiles(item, request.host));
-      // In a pattern, what is escaped in a name would be something else.
+      // New units are queried with a glob pattern. That does not work for names with a backslash, which is special in
+      // patterns.
       const isNew = text === null && item.owned.length == 0 && !place.unit.includes("\\");
       (isNew ? strangers : units).push(place.unit);
       if (!item.properties.has("job") && !item.owns(`unit:${timerOf(item)}`)) continue;
@@ -111,7 +115,7 @@ export class Manager extends Provider {
     this.findRefused();
   }
 
-  /** Finds files that are there, and of which the generator makes no units. */
+  /** Finds quadlet files that the generator rejects. */
   private findRefused(): void {
     let said: string[] = [];
     for (let i = 0; i < this.request.items.length; i++) {
@@ -124,12 +128,15 @@ export class Manager extends Provider {
     }
   }
 
-  /** Whether a generator has made no unit for an item. */
+  /** Whether the item has a quadlet for which no unit was generated. */
   private isMissing(item: Item): bool {
     return this.placeOf(item).isGenerated && this.stateOf(item).get("LoadState") == "not-found";
   }
 
-  /** Looks at what matters for few programs alone. After the first step there is no looking any more. */
+  /**
+   * Reads the host facts that only some items need. This happens in advance, because observing is forbidden after the
+   * first step.
+   */
   private look(): void {
     const host = this.request.host;
     let isStrange = false;
@@ -166,7 +173,10 @@ export class Manager extends Provider {
     return this.withKeys(this.observe(item));
   }
 
-  /** Plans nothing yet: the package may bring and start the unit that the item replaces, and a unit is replaced only once. */
+  /**
+   * Defers the replacement until the package is installed. The package may start the unit to replace, and a unit is
+   * replaced only once.
+   */
   private awaitPackage(item: Item): Answer {
     const answer = this.observe(item).again(packagePollMs);
     if (!this.stateOf(item).isLive) {
@@ -244,7 +254,7 @@ export class Manager extends Provider {
   override remove(item: Item): Answer {
     const state = this.stateOf(item);
     const unit = this.unitOf(item);
-    // Before its job: that would be started again.
+    // Remove the timer first, because it could start the job again.
     const needs = this.removeTimer(item);
     if (state.isLive) {
       this.step(item, `stop ${unit}`, `stop ${item.id}`).owning(this.dismissal(item))
@@ -265,7 +275,8 @@ export class Manager extends Provider {
       needs.push(`remove ${unit}`);
     }
     this.removeVariableFiles(item, needs, true);
-    // What a generator has made outlives its file until the next reload: the agent may have been killed in between.
+    // A generated unit outlives its quadlet until the next reload, and the agent may have been killed before that
+    // reload.
     if (this.files.has(item.id) || place.isGenerated && state.isKnown) {
       this.reloading(item, reloadAfterRemoval, needs.slice(-1));
       this.step(item, `forget ${unit}`, `let systemd forget ${item.id}`)
@@ -278,9 +289,9 @@ export class Manager extends Provider {
   }
 
   /**
-   * A scope of its own beside the unit: the command is neither the agent's nor the unit's, is seen by `systemctl`, and ends
-   * when the unit is stopped. systemd gives it what it gives a unit's process of that user (`HOME`, `SHELL`, groups). A health
-   * check does without: systemd would write of each.
+   * Returns a command that runs in its own systemd scope. The scope is visible in `systemctl`, is independent of the
+   * agent, and stops with the unit. systemd sets the user's `HOME`, `SHELL` and groups. Health checks get no scope,
+   * because systemd would log each run.
    */
   override interact(item: Item, it: Visit): Answer {
     if (it.isCheck) {
@@ -294,7 +305,7 @@ export class Manager extends Provider {
     let argv = ["systemd-run"];
     if (this.request.host.systemd == "user") argv.push("--user");
     argv = argv.concat(["--scope", "--quiet", "--collect"]);
-    // From 258 on it would put values in place of "${NAME}" in the command.
+    // From version 258, systemd-run expands "${NAME}" in the command by default.
     if (managerVersion(this.request.host) >= 254) argv.push("--expand-environment=no");
     argv.push(`--description=Command in ${item.id} of ${item.service}`);
     argv.push(`--property=PartOf=${this.unitOf(item)}`);
@@ -319,8 +330,8 @@ export class Manager extends Provider {
   }
 
   /**
-   * Writes what differs, then starts what does not run and restarts what runs another program. What systemd takes up by
-   * itself, such as an order or a restart policy, restarts nothing.
+   * Writes the changed files, then starts a stopped unit or restarts a unit whose program has changed. Changes that
+   * systemd applies on daemon-reload, such as ordering or the restart policy, cause no restart.
    */
   private run(item: Item, it: Definition): void {
     if (it.job.isJob) return this.runJob(item, it);
@@ -346,7 +357,7 @@ export class Manager extends Provider {
     const halted = isAnother ? this.endRestarts(item, it) : [] as string[];
     const before = this.removeTimer(item)
       .concat(this.install(item, written, text, difference, replaced.concat(halted)));
-    // A generator makes no unit of a file before a reload, which the agent may not have come to.
+    // A quadlet has no unit until the next daemon-reload, and the agent may have been interrupted before that reload.
     const isUnread = known.length > 0 && this.isMissing(item);
     if (before.length > 0 || isUnread || state.get("NeedDaemonReload") == "yes") {
       const key = replaced.length > 0 ? `${reload} after ${replaced[0]}` : reloadOf(it);
@@ -361,7 +372,7 @@ export class Manager extends Provider {
         return this.forgive(item, it);
       }
       this.countAnew(item, it, before, needs);
-      // systemd restarts what requires a mount as well.
+      // Restarting a mount also restarts the units that require it.
       const others = unit.endsWith(".mount") ? " and all that uses it" : "";
       this.loading(item, it, this.step(item, `restart ${unit}`, `restart ${item.id}${others}`))
         .gated("start").needingAll(needs)
@@ -379,7 +390,7 @@ export class Manager extends Provider {
     }
     const start = this.loading(item, it, this.step(item, `start ${unit}`, `start ${item.id}`))
       .gated("start").needingAll(needs).joinable();
-    // What is no program is ready when it has started, as a mount whose server answers late.
+    // Allow more time for units such as mounts, whose start blocks until they are ready and may wait for a slow server.
     if (it.restart.length == 0) start.within((it.stopMs as i32) + 30_000);
     start.exec(this.systemctl(["start", unit]), this.okExit(item));
   }
@@ -420,7 +431,7 @@ export class Manager extends Provider {
     }
   }
 
-  /** Writes what differs. A run that is under way goes on as it was begun. */
+  /** Writes a job's changed files and manages its timer. A run in progress continues with its old definition. */
   private runJob(item: Item, it: Definition): void {
     const unit = this.unitOf(item);
     const state = this.stateOf(item);
@@ -431,7 +442,7 @@ export class Manager extends Provider {
     const steps = this.jobStepsOf(item);
     let before: string[] = [];
     const isOther = known.length > 0 && !known.includes("\nType=oneshot\n");
-    // It has run once, and counts as running: no timer would start it.
+    // A former run-once job stays active after it exits, which would prevent the timer from starting it.
     const isOver = state.get("SubState") == "exited" && !it.job.isKept;
     if (state.isLive && (isOther || isOver)) {
       const why = isOver
@@ -457,7 +468,7 @@ export class Manager extends Provider {
     this.note(steps.keys);
   }
 
-  /** Appends the steps that take away the timer of what is no job, or goes; returns their keys. */
+  /** Appends the steps that remove the timer of a former or removed job, and returns their keys. */
   private removeTimer(item: Item): string[] {
     if (!this.timers.has(item.id)) return [];
     const steps = this.jobStepsOf(item);
@@ -476,14 +487,14 @@ export class Manager extends Provider {
     return this.states.has(unit) ? this.states.get(unit) : new UnitState();
   }
 
-  /** Notes that a program reads its files as they are: it is started by this step. */
+  /** Makes a start step record the current file versions as loaded, so that no reload follows. */
   private loading(item: Item, it: Definition, step: Step): Step {
     const loaded = new Loaded(item);
     const isKnown = it.reloadFiles.length == 0 || loaded.timesOf(it.reloadFiles) >= timesTold;
     return isKnown ? step : step.owning(loaded.after(it.reloadFiles, timesTold));
   }
 
-  /** Has a program that runs read files again that are not as it has read them, once it was left alone for long enough. */
+  /** Signals a running program to reload its changed files, after the minimum delay since its start or last reload. */
   private reload(item: Item, it: Definition, needs: string[]): void {
     const loaded = new Loaded(item);
     const times = loaded.timesOf(it.reloadFiles);
@@ -504,8 +515,8 @@ export class Manager extends Provider {
   }
 
   /**
-   * Stops the unit that the item replaces, for good, as late as may be. What is written after that says that it was done: whoever
-   * starts that unit again later means it.
+   * Stops and disables the replaced unit, as late as possible. The new unit file then records the replacement, so the
+   * old unit is left alone if an administrator starts it again.
    */
   private replace(item: Item, it: Definition): string[] {
     const replaced = this.replaced.has(item.id) ? this.replaced.get(item.id) : null;
@@ -522,12 +533,15 @@ export class Manager extends Provider {
     return needs;
   }
 
-  /** A unit that its generator has refused is not found: why is told by the next look. */
+  /**
+   * Tolerates "unit not found" for a quadlet. If the generator rejected the file, the next observation reports the
+   * reason.
+   */
   private okExit(item: Item): i32[] {
     return this.placeOf(item).isGenerated ? [notFoundExit] : [];
   }
 
-  /** Refuses a variable that this host's systemd would drop: the program would start without it. */
+  /** Rejects a variable that this systemd version would silently drop. */
   private checkEnvironment(item: Item, it: Definition): void {
     const name = strangeVariable(it.environment);
     if (name.length == 0 || this.version == 0 || this.version >= controlsFrom) return;
@@ -538,13 +552,16 @@ export class Manager extends Provider {
   }
 
   /**
-   * SELinux lets systemd run no file that came with a template (`init_t` may not execute `var_lib_t`): env, which it may run, can.
+   * Returns an `env` prefix for programs from the template if SELinux is enabled. systemd (`init_t`) may not execute
+   * `var_lib_t` files, but `env` may.
    */
   private through(item: Item): string[] {
     return this.hasSelinux && isOwnProgram(item, this.request.host) ? ["/usr/bin/env"] : [];
   }
 
-  /** Returns the text with the pause that what goes on ending is due. What somebody else has changed is as asked again. */
+  /**
+   * Returns the unit text with the restart backoff for a crash-looping program. Manual edits of the unit are reverted.
+   */
   private paced(item: Item, it: Definition, asked: string, known: string): string {
     const state = this.stateOf(item);
     const pauseMs = restartPause(it, state, known);
@@ -552,7 +569,7 @@ export class Manager extends Provider {
     return state.isRestarting || text == known ? text : asked;
   }
 
-  /** Lets the manager count anew the ends of what had run for long: the next pause is a short one again. */
+  /** Resets systemd's restart counter if the program ran for a long time, which also resets the backoff. */
   private forgive(item: Item, it: Definition): void {
     const state = this.stateOf(item);
     if (!state.isRestarting || state.restarts < 2 || it.startLimit > 0 || !isForgiven(state)) {
@@ -563,7 +580,7 @@ export class Manager extends Provider {
       .joinable().exec(this.systemctl(["reset-failed", unit]), [1]);
   }
 
-  /** A start that somebody asks for is none of those that a start limit counts: it is reset before. */
+  /** Resets the start counter before a requested start, so that the start limit counts only automatic restarts. */
   private countAnew(item: Item, it: Definition, before: string[], needs: string[]): void {
     if (it.startLimit == 0 || !hasStarted(this.stateOf(item))) return;
     const unit = this.unitOf(item);
@@ -572,7 +589,7 @@ export class Manager extends Provider {
     needs.push(`forget ${unit}`);
   }
 
-  /** Appends the steps that bring the unit file in place, after others; returns their keys. */
+  /** Appends the steps that write, link and enable the unit after the steps in `after`. Returns their keys. */
   private install(
     item: Item,
     it: Definition,
@@ -585,7 +602,8 @@ export class Manager extends Provider {
     const state = this.stateOf(item);
     const keys: string[] = [];
     const isOutdated = file.isAnother && (hasStarted(state) || state.isLive);
-    // What a given text names, as an image, may take long to come: until then the host can start what it has.
+    // Write a supplied unit only after its image is fetched, so that the host can still start the old version during a
+    // slow pull.
     const needs = it.text.length > 0 ? after.concat(it.needs) : after;
     const variables = this.variableFiles.get(item.id);
     for (let i = 0; i < variables.length && !it.isInline; i++) {
@@ -632,7 +650,10 @@ export class Manager extends Provider {
     return idleLimits(item, this.request.host, this.missing);
   }
 
-  /** Whether it was started before another program was written for it: the agent ended in between. Clocks tell nothing of that. */
+  /**
+   * Whether the last invocation predates the current unit, as after an agent crash. This uses invocation ids, as clocks
+   * are unreliable.
+   */
   private isOutdated(item: Item): bool {
     return this.invocationOf(item).length > 0 && item.owned.includes(this.mark(item));
   }
@@ -653,21 +674,25 @@ export class Manager extends Provider {
     return this.stateOf(item).get("InvocationID");
   }
 
-  /** Whether what does not run is to be started, by its restart policy. */
+  /** Whether a stopped unit must be started, according to its restart policy. */
   private isStartOwed(item: Item, it: Definition): bool {
     const state = this.stateOf(item);
-    // Also where it failed before its program ran: that was no end of its own. What is no program has none.
+    // Always start a unit whose program never ran, and a unit that is not a program. The restart policy covers only
+    // program exits.
     if (!hasStarted(state) || it.restart.length == 0) return true;
     if (this.isOutdated(item) || this.isDismissed(item) || it.restart == "always") return true;
-    // The fence stops in good order: that is no end of its own.
+    // The fence stops a program cleanly, so a clean exit does not mean that the program finished.
     if (it.fenced && it.restart != "no") return true;
     return it.restart == "on-failure" && (state.isFailed || this.isDiskBack(state));
   }
 
-  /** Whether a disk was mounted since it was stopped: systemd stops with a mount what needs it, and does not start that again. */
+  /**
+   * Whether a required mount has returned since the unit stopped. systemd stops a unit with its mount, but does not
+   * restart it.
+   */
   private isDiskBack(state: UnitState): bool {
     const endedUs = state.time("ActiveExitTimestampMonotonic");
-    // What ends by itself has ended before its unit does.
+    // If the process exited before the unit left the active state, systemd did not stop it.
     if (state.time("ExecMainExitTimestampMonotonic") <= endedUs) return false;
     const needed = state.mounts;
     for (let i = 0; i < needed.length; i++) {
@@ -712,20 +737,22 @@ export class Manager extends Provider {
     }
   }
 
-  /** Writes or removes a unit's file. One that a generator reads is its caller's, who is told what to do. */
+  /**
+   * Writes or removes a unit file. Changes to a quadlet file are delegated to the calling plugin, which owns the file.
+   */
   private changeFile(item: Item, file: UnitFile): void {
     const place = this.placeOf(item);
     if (place.isGenerated) this.leaveToCaller(file);
     else file.change(this.step(item, file.key, file.why), place.path);
   }
 
-  /** Appends the one reload for all units of the plan. */
+  /** Appends a daemon-reload step. Steps with the same key are merged, so all units share one reload. */
   private reloading(item: Item, key: string, after: string[]): void {
     new Step(key, item.id, "let systemd read its units again").needingAll(after)
       .exec(this.systemctl(["daemon-reload"]));
   }
 
-  /** Returns what the unit's file has; empty where it is not there. */
+  /** Returns the unit file's current text, or an empty string if the file does not exist. */
   private textOf(item: Item): string {
     return this.files.has(item.id) ? this.files.get(item.id) : "";
   }
@@ -748,21 +775,30 @@ export class Manager extends Provider {
   }
 }
 
-/** Returns the key of the reload for a unit: all share one, but for those that wait for something long, as for an image. */
+/**
+ * Returns the key of a unit's daemon-reload step. Units share one reload, except those that wait for a slow step such
+ * as a pull.
+ */
 function reloadOf(it: Definition): string {
   const last = it.needs.length > 0 ? it.needs[it.needs.length - 1] : "";
   const isLong = it.text.length > 0 && last.length > 0 && !last.startsWith("write ");
   return isLong ? `${reload} after ${last}` : reload;
 }
 
-/** Whether the program is a file that came with its template. env would take a path with `=` for a variable. */
+/**
+ * Whether the program is an artifact of the template. Paths with `=` are excluded, because `env` would treat them as
+ * variables.
+ */
 function isOwnProgram(item: Item, host: Host): bool {
   const command = item.properties.textsOr("command", []);
   return host.systemd == "system" && command.length > 0 &&
     command[0].startsWith(`${host.data}/`) && !command[0].includes("=");
 }
 
-/** Returns the name of a variable whose value old releases drop; empty where there is none. */
+/**
+ * Returns the name of a variable that old systemd versions drop for its control characters, or an empty string if there
+ * is none.
+ */
 function strangeVariable(environment: Json): string {
   const names = environment.keys();
   for (let i = 0; i < names.length; i++) {
@@ -771,7 +807,7 @@ function strangeVariable(environment: Json): string {
   return "";
 }
 
-/** Whether a text has control characters besides tabs and line feeds. */
+/** Whether a string has control characters other than tabs and line feeds. */
 function hasControl(text: string): bool {
   for (let i = 0; i < text.length; i++) {
     const code = text.charCodeAt(i);

@@ -1,6 +1,6 @@
 /**
- * Runs programs for other plugins: as systemd units, or, on a host without systemd, by the agent's own supervision.
- * Which it is shows in the steps and in the attribute `unit`, and nowhere else.
+ * The systemd plugin runs programs for other plugins as systemd units. On a host without systemd, the agent supervises
+ * the processes instead. Callers see the difference only in the steps and in the `unit` attribute.
  */
 import { Answer, Plugin, Request, serve } from "../../plugin-pdk/assemblyscript/mod";
 import { Manager } from "./manager";
@@ -40,7 +40,7 @@ class Systemd extends Plugin {
     return answers;
   }
 
-  /** Answers the command in `options.argv` as it is run for an item with `environment`, `user`, `group`, `workingDirectory`. */
+  /** Returns `options.argv` as a command with the item's `environment`, `user`, `group` and `workingDirectory`. */
   override interact(request: Request): Answer[] {
     const provider = providerOf(request);
     const argv = request.options.at("argv").asTexts();

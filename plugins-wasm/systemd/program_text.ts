@@ -1,8 +1,7 @@
 import { replacedMark } from "./replaced_unit";
 
 /**
- * Directives that a manager takes up for what runs as soon as it has read the unit again, and those that a program which runs has
- * done without.
+ * Directives whose change needs no restart: systemd applies them on daemon-reload, or they affect only the next start.
  */
 const takenUp = [
   "Description",
@@ -22,15 +21,18 @@ const takenUp = [
   "WantedBy",
 ];
 
-/** Lets a program listen on ports below 1024: one that runs has done without. */
+/**
+ * The directive that allows ports below 1024. Adding it needs no restart, because a running program evidently works
+ * without it.
+ */
 export const lowPorts = "AmbientCapabilities=CAP_NET_BIND_SERVICE";
 
-/** How a command begins that is started through env, as SELinux wants it: the program is the same. */
+/** The `env` prefix that SELinux requires. It is ignored in comparisons, because it does not change the program. */
 const throughEnv = "ExecStart=/usr/bin/env ";
 
 /**
- * Returns the part of a unit's text that its process was started from. Two units with the same run the same: one may take the
- * place of the other without a restart.
+ * Returns the lines of a unit that determine its process. If two units have the same result, one can replace the other
+ * without a restart.
  */
 export function programText(text: string): string {
   const lines = text.split("\n");

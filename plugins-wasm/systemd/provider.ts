@@ -2,19 +2,19 @@ import { Answer, Item, Json, Step } from "../../plugin-pdk/assemblyscript/mod";
 import { UnitFile } from "./unit_file";
 import { Visit } from "./visit";
 
-/** What is asked of a log. */
+/** The options of a `logs` request. */
 export class LogOptions {
   readonly lines: i64;
   readonly isFollowing: bool;
-  /** Only what the program wrote itself, and nothing that its manager says of it. */
+  /** Whether to omit systemd's messages and show only the program's output. */
   readonly isOwn: bool;
-  /** Whether lines are to tell their times. */
+  /** Whether to include timestamps. */
   readonly isTimed: bool;
-  /** Only what was written since, in milliseconds since 1970; 0 for all. */
+  /** The start of the time range, in milliseconds since 1970. 0 means no limit. */
   readonly sinceMs: i64;
-  /** Only what was written until then; 0 for all. */
+  /** The end of the time range, in milliseconds since 1970. 0 means no limit. */
   readonly untilMs: i64;
-  /** Whether all lines since then are wanted rather than the last `lines`. */
+  /** Whether to return all lines since `sinceMs` instead of the last `lines`. */
   readonly isWhole: bool;
 
   constructor(json: Json) {
@@ -28,11 +28,13 @@ export class LogOptions {
   }
 }
 
-/** Who runs the programs of a host. It has looked at all items when it is made; then only steps are appended. */
+/**
+ * Base class of the backends that run programs. The constructor observes all items, and the methods only append steps.
+ */
 export abstract class Provider {
-  /** Keys of the steps of the item that is being answered. */
+  /** Keys of the steps for the current item. */
   private keys: string[] = [];
-  /** Changes of its file that the caller has to make. */
+  /** Unit file changes for the current item that the calling plugin must perform. */
   private left: Json = Json.list();
 
   abstract reconcile(item: Item): Answer;
@@ -41,24 +43,27 @@ export abstract class Provider {
   abstract interact(item: Item, it: Visit): Answer;
   abstract logs(item: Item, options: LogOptions): Answer;
 
-  /** Begins a step, whose key the caller is told. */
+  /** Starts a step, and records its key for the calling plugin. */
   protected step(item: Item, key: string, why: string): Step {
     this.keys.push(key);
     return new Step(key, item.id, why);
   }
 
-  /** Notes steps that were begun elsewhere. */
+  /** Records the keys of steps that another class appended. */
   protected note(keys: string[]): void {
     this.keys = this.keys.concat(keys);
   }
 
-  /** Leaves the change of a unit's file to the caller, who alone may write it. */
+  /** Delegates a unit file change to the calling plugin, because only that plugin may write the file. */
   protected leaveToCaller(file: UnitFile): void {
     this.keys.push(file.key);
     this.left.push(file.toJson());
   }
 
-  /** Tells the caller which steps come before whatever it removes itself, and which of them are its own. */
+  /**
+   * Adds the item's step keys and delegated file changes to the answer, so that the calling plugin can order its own
+   * steps.
+   */
   protected withKeys(answer: Answer): Answer {
     answer.data(Json.object().set("steps", Json.texts(this.keys)).set("files", this.left));
     this.left = Json.list();

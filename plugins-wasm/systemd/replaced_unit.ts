@@ -1,18 +1,18 @@
 import { Host, Item, panic, plainValue } from "../../plugin-pdk/assemblyscript/mod";
 import { showUnits, UnitState } from "./unit_state";
 
-/** What is ours has such a name: the units of services, the agent, its fence and its gate. */
+/** The name prefixes of Khutulun's own units: services, the agent, the fence and the boot gate. */
 const own = ["khutulun.", "khutulun-"];
 
-/** How the line begins that says what an item took the place of. It is written once that is stopped, and so never again. */
+/** The start of the unit comment that records a completed replacement, so that the old unit is stopped only once. */
 export const replacedMark = "# Replaces ";
 
-/** Returns the line for what an item replaces; none where that is nothing. */
+/** Returns the comment line that records a replacement, or no lines if `name` is empty. */
 export function replacedLines(name: string): string[] {
   return name.length > 0 ? [replacedMark + plainValue(name)] : [];
 }
 
-/** Returns what the item of a unit's text took the place of; empty for nothing. */
+/** Returns the replaced name that a unit's text records, or an empty string if there is none. */
 export function replacedIn(text: string): string {
   const lines = text.split("\n");
   for (let i = 0; i < lines.length && !lines[i].startsWith("["); i++) {
@@ -21,20 +21,20 @@ export function replacedIn(text: string): string {
   return "";
 }
 
-/** A unit of the host whose place an item takes. Its files stay as they are: it can be started again at any time. */
+/** A pre-existing unit that an item replaces. Its files are not changed, so it can be started again at any time. */
 export class ReplacedUnit {
   constructor(
     readonly unit: string,
-    /** What `systemctl` is told, to stop it for good; nothing where it neither runs nor would be started. */
+    /** The `systemctl` arguments that stop and disable the unit. Empty if the unit is neither running nor enabled. */
     readonly commands: string[][],
   ) {}
 }
 
-/** Looks at the unit that an item is to replace; refuses to where there would be no way back. */
+/** Inspects the unit that an item replaces. Rejects a replacement that could not be undone. */
 export function findReplaced(item: Item, host: Host): ReplacedUnit {
   const name = item.properties.at("replacedUnit").asText();
   const state = showUnits(host, [name]).get(name);
-  // An alias has the name of its unit.
+  // Resolve an alias to the unit's real name.
   const unit = state.get("Id").length > 0 ? state.get("Id") : name;
   for (let i = 0; i < own.length; i++) {
     if (!unit.startsWith(own[i])) continue;
@@ -50,7 +50,7 @@ export function findReplaced(item: Item, host: Host): ReplacedUnit {
   if (!state.isKnown || !isThere) return new ReplacedUnit(unit, []);
   const disable = ["--no-reload", "disable", "--now"];
   if (!isGenerated) return new ReplacedUnit(unit, [disable.concat([unit]).concat(state.starters)]);
-  // What a generator makes at each boot cannot be disabled, and what has a file cannot be masked.
+  // Mask a generated unit, because it cannot be disabled. Its triggers have unit files, so they can only be disabled.
   const mask = ["--no-reload", "mask", "--now", unit];
   const starters = state.starters;
   return new ReplacedUnit(unit, starters.length > 0 ? [disable.concat(starters), mask] : [mask]);

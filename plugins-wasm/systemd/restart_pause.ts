@@ -2,26 +2,25 @@ import { Definition } from "./definition";
 import { timeIn } from "./time_span";
 import { UnitState } from "./unit_state";
 
-/** As long is waited at the most, unless the template wants more. */
+/** The maximum restart backoff, unless the template's delay is longer. */
 const pauseMsMax: i64 = 60_000;
 
-/** From this the pauses grow where the template wants none. */
+/** The base of the backoff if the template's delay is shorter. */
 const pauseMsMin: i64 = 500;
 
-/** How long a program has to run before its earlier ends are forgotten. */
+/** The uptime after which a program's earlier failures stop counting towards the backoff. */
 const forgivenAfterMs: i64 = 60_000;
 
 /**
- * Returns how long the manager is to wait before it starts a program again (`RestartSec=`): as the template says, and twice as long
- * after each further failure.
+ * Exponential restart backoff: returns `RestartSec=` as the template's delay, doubled for each further failure.
  *
- * Managers from 254 on can do that by themselves (`RestartSteps=`), but never forget: a program that fails once a month would be away
- * for the longest pause each time. They also count ends that are no failures.
+ * systemd 254 has `RestartSteps=`, but never resets it, so a program that fails once a month would always get the
+ * longest delay. It also counts successful exits.
  *
- * @param written What the unit has now. A pause changes only while it is waited for.
+ * @param written The existing unit text. The delay changes only while systemd is waiting to restart the program.
  */
 export function restartPause(it: Definition, state: UnitState, written: string): i64 {
-  // A limit counts starts within a time: what starts later and later would never reach it.
+  // A start limit counts starts within a time window, and a growing delay would never reach the limit.
   if (it.startLimit > 0 || state.restarts == 0) return it.restartMs;
   if (!state.isRestarting) return timeIn(written, "RestartSec", it.restartMs);
   if (state.get("Result") == "success" || isForgiven(state)) return it.restartMs;
@@ -32,7 +31,7 @@ export function restartPause(it: Definition, state: UnitState, written: string):
   return pauseMs;
 }
 
-/** Whether the program has run for so long, before it ended, that its earlier ends do not count. */
+/** Whether the program's last run was long enough to reset the backoff. */
 export function isForgiven(state: UnitState): bool {
   const startedUs = state.time("ExecMainStartTimestampMonotonic");
   const endedUs = state.time("ExecMainExitTimestampMonotonic");

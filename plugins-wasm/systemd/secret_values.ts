@@ -1,6 +1,6 @@
 /**
- * Returns a command that has the variables of a file besides its own: their values are in no argument. Who may not read the file
- * does not get as far as the command.
+ * Wraps a command so that it loads secret values from a file, which keeps the values out of the arguments. If the file
+ * is not readable, the command does not run.
  */
 export function withSecretValues(file: string, command: string[]): string[] {
   if (file.length == 0) return command;

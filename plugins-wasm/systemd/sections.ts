@@ -1,9 +1,9 @@
-/** The sections of a unit file, to which lines are added: `[Unit]`, then `[Service]` and others, in the order in which they come. */
+/** Builds a unit file by adding lines to its sections. Sections keep the order in which they were first added. */
 export class Sections {
   private readonly names: string[] = [];
   private readonly lines: string[][] = [];
 
-  /** @param text What there is already; empty for nothing. */
+  /** @param text The initial unit text, which may be empty. */
   constructor(text: string) {
     const lines = text.split("\n");
     let name = "";
@@ -13,7 +13,7 @@ export class Sections {
     }
   }
 
-  /** Adds lines at the end of a section, which is made where it is missing. No lines make none. */
+  /** Appends lines to a section. A missing section is created only if there are lines to add. */
   add(name: string, lines: string[]): void {
     if (lines.length == 0) return;
     let at = this.names.indexOf(name);

@@ -19,25 +19,25 @@ import { withSecretValues } from "./secret_values";
 import { unitText } from "./unit_text";
 import { Visit } from "./visit";
 
-/** The grace before a kill where nothing is known of the program any more. */
+/** The default grace period before SIGKILL, if the program's unit file is missing. */
 const graceMs: i64 = 10_000;
 
-/** What a pid file says: `PID STARTTICKS REVISION`, and below it how the process ended, where that is known. */
+/** The content of a pid file: `PID STARTTICKS REVISION`, and a second line with the exit status if it is known. */
 class Started {
   constructor(
     readonly pid: string,
     readonly ticks: string,
     readonly revision: string,
-    /** `exit 3` or `signal SIGKILL`; empty where nobody knows. */
+    /** `exit 3` or `signal SIGKILL`. Empty if unknown. */
     readonly end: string,
   ) {}
 
-  /** The code that it ended with; -1 where there is none. */
+  /** The exit code, or -1 if there is none. */
   get exitCode(): i32 {
     return this.end.startsWith("exit ") ? I32.parseInt(this.end.substring(5)) : -1;
   }
 
-  /** How it ended, in a sentence. */
+  /** The exit status as a message for users. */
   get ending(): string {
     if (this.end.startsWith("exit ")) return `It ended with exit code ${this.end.substring(5)}`;
     if (this.end.startsWith("signal ")) return `It was ended by signal ${this.end.substring(7)}`;
@@ -48,8 +48,8 @@ class Started {
 /**
  * Runs items as detached processes of the agent, on hosts without systemd.
  *
- * What runs is written down as the unit that systemd would be given: readable, and ready for the day there is one. Exit
- * codes of processes that outlived an agent are not known: `on-failure` takes such an end for a failure.
+ * Each program's definition is stored as a unit file, which is readable and would work with systemd. The exit code of a
+ * process that outlived an agent is unknown, so `on-failure` treats such an exit as a failure.
  */
 export class Supervisor extends Provider {
   private specs: Map<string, ReadFile> = new Map();
@@ -156,8 +156,8 @@ export class Supervisor extends Provider {
   }
 
   /**
-   * Whether the same program was started by an earlier version of this plugin, which named it by the whole text that it wrote:
-   * that stays as it is until the program is started anew.
+   * Whether an earlier version of this plugin started the same program. That version hashed the whole unit text, so the
+   * file must stay unchanged until the next start.
    */
   private isOldSame(item: Item, text: string): bool {
     if (!this.started.has(item.id) || !this.specs.has(item.id)) return false;
@@ -166,7 +166,7 @@ export class Supervisor extends Provider {
       programText(written) == programText(text);
   }
 
-  /** Starts a run, or ends it, where the agent says so: it keeps the schedule by itself. */
+  /** Starts or cancels a run on the agent's request. Without systemd, the agent keeps the schedule itself. */
   private runJob(item: Item, it: Definition, needs: string[]): void {
     const isRunning = this.running.has(item.id);
     if (it.job.isToStop && isRunning) {
@@ -179,7 +179,7 @@ export class Supervisor extends Provider {
       .spawn(this.spawned(item, it, "job"));
   }
 
-  /** Answers how the last run went: the caller knows what that means. */
+  /** Reports the raw result of the last run, for the caller to interpret. */
   private tellJob(item: Item, answer: Answer): Answer {
     const isRunning = this.running.has(item.id);
     const run = Json.object().set("running", Json.boolean(isRunning));
@@ -187,7 +187,7 @@ export class Supervisor extends Provider {
       const started = this.started.get(item.id);
       const end = started.end;
       run.setText("id", `${started.pid}.${started.ticks}`);
-      // A program may end so by itself.
+      // Exit code 124 means a timeout only if there is a time limit, because a program may also use that code.
       const isLimited = item.properties.at("job").integerOr("limitMs", 0) > 0;
       if (isLimited && end == "exit 124") run.set("late", Json.boolean(true));
       if (end.startsWith("exit ")) run.set("exit", Json.number(parseFloat(end.substring(5))));
@@ -199,7 +199,7 @@ export class Supervisor extends Provider {
       : answer.phase("pending", "It is not set up yet");
   }
 
-  /** Whether what was started has ended for good, as it was to. */
+  /** Whether the process has exited and its restart policy does not restart it. */
   private isOver(item: Item, restart: string): bool {
     if (!this.started.has(item.id)) return false;
     return restart == "no" ||
@@ -222,7 +222,7 @@ export class Supervisor extends Provider {
       .within((withinMs as i32) + 30_000).end(this.pidPath(item), withinMs);
   }
 
-  /** How long the program may take to end, by what was written down when it was started. */
+  /** Returns the stop timeout from the program's stored unit file. */
   private graceMsOf(item: Item): i64 {
     const text = this.specs.has(item.id) ? this.specs.get(item.id).text : "";
     return timeIn(text, "TimeoutStopSec", graceMs);
@@ -260,7 +260,7 @@ export class Supervisor extends Provider {
   }
 }
 
-/** Returns a program's command, ended where it is a job that takes longer than it may. */
+/** Returns the program's command, wrapped in `timeout` if it is a job with a time limit. */
 function timed(it: Definition): string[] {
   if (it.job.limitMs == 0) return it.command;
   const limit = ["timeout", `--kill-after=${inSeconds(it.stopMs)}`, inSeconds(it.job.limitMs)];
@@ -280,7 +280,10 @@ function readPidFile(path: string): Started | null {
   return new Started(words[0], words[1], words[2], lines.length > 1 ? lines[1] : "");
 }
 
-/** Whether that very process runs: pids are used again, a pid with its start time is not; a zombie does not run. */
+/**
+ * Whether the recorded process is still running and is not a zombie. The start time is compared too, because pids are
+ * reused.
+ */
 function isRunning(started: Started): bool {
   const file = readFile(`/proc/${started.pid}/stat`);
   if (file === null) return false;
@@ -289,7 +292,7 @@ function isRunning(started: Started): bool {
     words[0] != "X";
 }
 
-/** Returns a short name for a text: FNV-1a of 64 bits. It is compared with itself alone. */
+/** Returns a 64-bit FNV-1a hash as 16 hex digits, for detecting changes. */
 function digestOf(text: string): string {
   let hash: u64 = 0xcbf29ce484222325;
   for (let i = 0; i < text.length; i++) {

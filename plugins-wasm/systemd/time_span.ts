@@ -1,9 +1,11 @@
-/** Writes a time as units have it: `90s`, `1500ms`. */
+/** Formats a duration for a unit file, such as `90s` or `1500ms`. */
 export function timeSpan(milliseconds: i64): string {
   return milliseconds % 1000 == 0 ? `${milliseconds / 1000}s` : `${milliseconds}ms`;
 }
 
-/** Returns the milliseconds that a unit's text has for a directive, as `timeSpan` wrote them; `otherwise` where it has none. */
+/**
+ * Parses a directive that `timeSpan` formatted, in milliseconds. Returns `otherwise` if the unit lacks the directive.
+ */
 export function timeIn(text: string, directive: string, otherwise: i64): i64 {
   const lines = text.split("\n");
   for (let i = 0; i < lines.length; i++) {

@@ -1,6 +1,6 @@
 import { Json, Step } from "../../plugin-pdk/assemblyscript/mod";
 
-/** What is to become of a unit's file: it gets a text, or is removed where there is none. */
+/** A planned change to a unit file: a write, or a removal if `text` is `null`. */
 export class UnitFile {
   constructor(
     readonly key: string,
@@ -10,7 +10,7 @@ export class UnitFile {
     private readonly text: string | null = null,
   ) {}
 
-  /** Ends a step that does it. */
+  /** Completes the step with the write or the removal. */
   change(step: Step, path: string): void {
     step.needingAll(this.needs);
     for (let i = 0; i < this.owns.length; i++) step.owning(this.owns[i]);

@@ -1,17 +1,17 @@
 import { Answer, Host, Item } from "../../plugin-pdk/assemblyscript/mod";
 import { UnitState } from "./unit_state";
 
-/** What may be wrong with a program that is to run on and ends with exit code 0. */
+/** Advice for a long-running program that exits with code 0. */
 export const foregroundFix =
   "Keep the program in the foreground: one that puts itself into the background counts as ended. Most have an option for that, " +
   "such as --foreground or --no-daemon";
 
-/** What may be wrong with a command that cannot be executed. */
+/** Advice for a command that systemd cannot execute. */
 const commandFix =
   "Write the whole path of the command, and let the program's user execute it: systemd looks for names in folders of its own " +
   "(systemd-path search-binaries-default)";
 
-/** Answers how an item's unit is, as others wait for it. */
+/** Maps the state of an item's unit to a phase. */
 export function tellPhase(
   answer: Answer,
   item: Item,
@@ -30,7 +30,7 @@ export function tellPhase(
       return answer.phase("starting", "Its start is being prepared");
     }
     if (!state.isRestarting) return answer.phase("starting");
-    // What could not even be begun comes to nothing by itself: somebody has to see to it.
+    // A program that systemd cannot launch at all will not recover without intervention, so report it as failed.
     const phase = neverRan(state) ? "failed" : "starting";
     if (hasEndedWell(state)) answer.fix(foregroundFix);
     return tellEnd(answer, state).phase(phase, `${ending(state)}; systemd starts it again`);
@@ -57,14 +57,14 @@ function tellEnd(answer: Answer, state: UnitState): Answer {
   return answer.ended(ending(state), hasCode ? I32.parseInt(state.get("ExecMainStatus")) : -1);
 }
 
-/** The option of journalctl that takes the name of a unit of this host's manager. */
+/** Returns the journalctl option that selects a system unit or a user unit. */
 export function unitOption(host: Host): string {
   return host.systemd == "user" ? "--user-unit" : "--unit";
 }
 
 /**
- * Whether a signal has ended a container, which systemd takes for a failure. The exit code is 128 + SIGKILL or SIGTERM, or 255 from
- * systemd-nspawn for any signal.
+ * Whether a signal stopped a container, which systemd treats as a failure. The exit code is 128 + SIGKILL or SIGTERM,
+ * or 255 from systemd-nspawn for any signal.
  */
 export function isKilled(state: UnitState): bool {
   return state.isFailed && state.get("ExecMainCode") == "1" &&
@@ -80,7 +80,7 @@ function hasEndedWell(state: UnitState): bool {
   return state.get("ExecMainCode") == "1" && state.get("ExecMainStatus") == "0";
 }
 
-/** Returns how the unit's process ended, in a sentence. */
+/** Describes how the unit's process exited, as a message for users. */
 function ending(state: UnitState): string {
   const result = state.get("Result");
   const status = state.get("ExecMainStatus");
@@ -92,7 +92,7 @@ function ending(state: UnitState): string {
   return exitOf(state, status);
 }
 
-/** Whether it ended with what systemd itself reports before the program runs (systemd.exec(5), "Process Exit Codes"). */
+/** Whether the exit code means that systemd failed to launch the program (systemd.exec(5), "Process Exit Codes"). */
 function neverRan(state: UnitState): bool {
   const status = state.get("ExecMainStatus");
   return state.get("ExecMainCode") == "1" &&
@@ -101,7 +101,7 @@ function neverRan(state: UnitState): bool {
 
 function exitOf(state: UnitState, status: string): string {
   const code = state.get("ExecMainCode");
-  // What is no program, as a mount, has no exit code.
+  // Units without a process, such as mounts, have no exit code.
   if (code.length == 0) return "It could not be started";
   if (code == "0" && state.get("Result") != "success") return "Preparing its start failed";
   if (code == "2" || code == "3") return `It was ended by signal ${status}`;

@@ -1,24 +1,27 @@
 import { Host, Item, readFile } from "../../plugin-pdk/assemblyscript/mod";
 
 /**
- * Where an item's unit is. That follows from the item's name, unless callers hand over a unit of another form, with every verb:
+ * The name and path of an item's unit. By default both follow from the item's name. A caller with its own unit passes
+ * this with every verb:
  *
  *     unit: {path, text, enabling, known?, name?, owns?: [resource], journal?,
  *            environment?, podmanVariables?, inlineText?}
  *
- * `path` is the file, and `text` all of it but the first line, which is a comment of ours. What has a `restart` policy is a program:
- * its text gets the lines that all programs have. `enabling` is `link` for `systemctl enable`, or `section` where a generator makes the
- * unit from the file, and reads its `[Install]`. Such a file is the caller's: it says what is there (`known`), and makes the changes that
- * the answer has in `data.files` (see `UnitFile`). `name` is the unit's, if not `ITEM.service`. `owns` is what its start makes, and `journal` a field
- * of the journal, `NAME=VALUE`, that lines of the program itself have where others write them.
- *
- * `environment` and `podmanVariables` are written to private files (see `variable_files.ts`). `inlineText` is `text` as earlier versions
- * wrote it, with the variables in it.
+ * - `path` and `text`: the file and its content, without the header comment. If the item has a `restart` policy, the
+ *   standard lines for programs are added.
+ * - `enabling`: `link` for `systemctl enable`, or `section` for a generator file with an `[Install]` section. The
+ *   caller owns such a file, passes its current text in `known`, and performs the changes in the answer's `data.files`
+ *   (see `UnitFileChange`).
+ * - `name`: the unit's name, if it is not `ITEM.service`.
+ * - `owns`: the resources that starting the unit creates.
+ * - `journal`: a `NAME=VALUE` filter for the program's log lines, if another process writes them.
+ * - `environment` and `podmanVariables`: variables that are written to private files (see `variable_files.ts`).
+ * - `inlineText`: `text` with inline variables, as earlier versions wrote it.
  */
 export class UnitPlace {
   readonly unit: string;
   readonly path: string;
-  /** Whether a generator makes the unit from the file: it cannot be enabled or linked. */
+  /** Whether a generator creates the unit from the file. Such a unit cannot be enabled or linked. */
   readonly isGenerated: bool;
   readonly journal: string;
   private readonly owns: string[];
@@ -35,7 +38,7 @@ export class UnitPlace {
     this.known = given.has("known") ? given.at("known").asText() : null;
   }
 
-  /** Returns what the unit's file has; nothing where it is not there. */
+  /** Returns the unit file's text, or `null` if the file does not exist. */
   readText(): string | null {
     if (this.isGenerated) return this.known;
     const file = readFile(this.path);

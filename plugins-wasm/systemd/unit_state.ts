@@ -1,6 +1,6 @@
 import { exec, Host, panic } from "../../plugin-pdk/assemblyscript/mod";
 
-/** What the manager says of one unit. */
+/** The properties of one unit, from `systemctl show`. */
 export class UnitState {
   private readonly facts: Map<string, string> = new Map();
 
@@ -16,13 +16,13 @@ export class UnitState {
     return this.get("LoadState") == "loaded";
   }
 
-  /** Whether the manager is to start it once what comes before is done, as at a boot. */
+  /** Whether the unit has a start job that is waiting for its dependencies, as during boot. */
   get isQueued(): bool {
     const job = this.get("Job");
     return job.length > 0 && job != "0" && this.get("ActiveState") == "inactive";
   }
 
-  /** Whether it runs, or is on its way: queued, started, stopping, or waiting to be restarted. */
+  /** Whether the unit is running or in transition: queued, starting, stopping, or waiting to restart. */
   get isLive(): bool {
     const state = this.get("ActiveState");
     if (this.isQueued) return true;
@@ -38,7 +38,7 @@ export class UnitState {
     return this.get("UnitFileState") == "enabled";
   }
 
-  /** What others have added to this very unit (`systemctl edit`), and not to all units. */
+  /** Returns the drop-in files for this specific unit, as from `systemctl edit`. Global drop-ins are excluded. */
   dropIns(unit: string): string[] {
     const found: string[] = [];
     const paths = this.get("DropInPaths").split(" ");
@@ -48,13 +48,13 @@ export class UnitState {
     return found;
   }
 
-  /** Whether its process has ended, and systemd is about to start it again. */
+  /** Whether the process has exited and systemd is about to restart it. */
   get isRestarting(): bool {
-    // From 254 on it is "auto-restart-queued" once the pause is over and something else has to start before.
+    // From systemd 254, the state is "auto-restart-queued" if the delay is over but a dependency must start first.
     return this.get("SubState").startsWith("auto-restart");
   }
 
-  /** How often systemd has started it again by itself, or is about to, since somebody started it. */
+  /** The number of automatic restarts since the last manual start, including a pending restart. */
   get restarts(): i64 {
     const count = this.get("NRestarts");
     // In "auto-restart-queued", NRestarts already includes the coming restart.
@@ -62,7 +62,7 @@ export class UnitState {
     return (count.length > 0 ? I64.parseInt(count) : 0) + (isUncounted ? 1 : 0);
   }
 
-  /** The mounts that it cannot be without: it is stopped with them. */
+  /** The mount units that this unit requires. The unit stops when one of them stops. */
   get mounts(): string[] {
     const found: string[] = [];
     const units = this.unitsIn("Requires");
@@ -70,19 +70,19 @@ export class UnitState {
     return found;
   }
 
-  /** The sockets and timers that start it. */
+  /** The sockets and timers that trigger this unit. */
   get starters(): string[] {
     return this.unitsIn("TriggeredBy");
   }
 
   private unitsIn(name: string): string[] {
     const text = this.get(name);
-    // Names with escapes are quoted: "srv-a\\x2db.mount".
+    // systemctl quotes unit names that contain escapes: "srv-a\\x2db.mount".
     const plain = text.split('"').join("").split("\\\\").join("\\");
     return plain.length > 0 ? plain.split(" ") : [];
   }
 
-  /** Returns a time by the monotonic clock, in microseconds; 0 for never. */
+  /** Returns a monotonic timestamp property in microseconds, or 0 if the event never happened. */
   time(name: string): i64 {
     const text = this.get(name);
     return text.length > 0 ? I64.parseInt(text) : 0;
@@ -93,7 +93,7 @@ export class UnitState {
     return pid.length > 0 ? I64.parseInt(pid) : 0;
   }
 
-  /** The pid of the process that was started last, whether it still runs or not; 0 stands for none. */
+  /** The pid of the most recent main process, even if it has exited. 0 if there was none. */
   get mainPid(): i64 {
     const pid = this.get("ExecMainPID");
     return pid.length > 0 ? I64.parseInt(pid) : 0;
@@ -105,15 +105,15 @@ const properties = "Id,LoadState,ActiveState,SubState,Result,UnitFileState,NeedD
   "ExecMainStartTimestampMonotonic,ExecMainExitTimestampMonotonic,InvocationID,NRestarts," +
   "Requires,TriggeredBy,StateChangeTimestampMonotonic,ActiveEnterTimestampMonotonic,ActiveExitTimestampMonotonic";
 
-/** Returns the command of this host's manager: `systemctl`, with `--user` where it is the user's. */
+/** Returns a `systemctl` command, with `--user` if the host uses a user instance of systemd. */
 export function systemctl(host: Host, words: string[]): string[] {
   const argv = host.systemd == "user" ? ["systemctl", "--user"] : ["systemctl"];
   return argv.concat(words);
 }
 
 /**
- * Asks the manager about many units by one command: about `others` only where it has them in its memory. It would look for each of
- * them in all its directories, which takes it 3 ms for a unit.
+ * Queries many units with one command. Units in `others` are reported only if systemd has already loaded them, which
+ * avoids a directory search of 3 ms per unit.
  */
 export function showUnits(
   host: Host,
@@ -123,12 +123,12 @@ export function showUnits(
   const states = new Map<string, UnitState>();
   if (units.length + others.length == 0) return states;
   const words = ["show", `--property=${properties}`, "--"].concat(units);
-  // What a pattern matches is looked for in the memory alone.
+  // systemd matches a glob pattern only against loaded units.
   for (let i = 0; i < others.length; i++) {
     words.push(`[${others[i].charAt(0)}]${others[i].substring(1)}`);
   }
   const result = exec(systemctl(host, words));
-  // A host that is only imagined (the script of a first deploy) has no manager, and says nothing.
+  // Accept a failure without an error message: the simulated host that previews a first deploy has no systemd.
   const isAnswered = result.failure.length == 0 && (result.isOk || result.stderr.length == 0);
   if (!isAnswered) panic(whyFailed(host, result.failure, result.stderr));
   const blocks = result.stdout.split("\n\n");
@@ -139,7 +139,8 @@ export function showUnits(
       const at = lines[l].indexOf("=");
       if (at > 0) state.set(lines[l].substring(0, at), lines[l].substring(at + 1));
     }
-    // A unit is shown under its own name, in the order asked; an alias would have another. What patterns match comes last.
+    // Results follow the request's order, with pattern matches last. Use the requested name, because `Id` differs for
+    // an alias.
     states.set(i < units.length ? units[i] : state.get("Id"), state);
   }
   return states;

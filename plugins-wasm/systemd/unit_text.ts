@@ -15,25 +15,27 @@ import { replacedLines } from "./replaced_unit";
 import { Sections } from "./sections";
 import { timeSpan } from "./time_span";
 
-/** How much of a file's digest is shown. */
+/** The number of digest characters per file in the unit's header. */
 const digestLength: i32 = 12;
 
-/** The unit that the agent feeds while its heartbeat is acknowledged, and that takes fenced units with it when it ends. */
+/**
+ * The watchdog unit that the agent keeps alive while its heartbeats are acknowledged. Fenced units stop when it stops.
+ */
 export const fenceUnit = "khutulun-fence.service";
 
 /**
- * The unit that ends, at a boot, when the agent has looked at what may run here. Where Khutulun is gone it is missing, and holds
- * up nothing.
+ * The boot gate: a unit that completes after the agent has checked which instances may run here. If Khutulun is
+ * uninstalled, the unit is missing and blocks nothing.
  */
 const gateUnit = "khutulun-boot.service";
 
 /**
- * Returns the text of an item's unit: what a person would write.
+ * Returns the text of an item's unit.
  *
- * The comment names the revision and the program's files, so that the text differs whenever a restart is owed. Where the unit is
- * given, it gets what all programs have; what is no program, as a mount, has no restart policy and is all given.
+ * The header comment has the revision and the file digests, so the text changes whenever a restart is needed. A
+ * supplied unit gets the standard lines for programs, unless it has no restart policy, as for a mount.
  *
- * @param restartMs How long the manager waits before it starts the program again.
+ * @param restartMs The delay before systemd restarts the program.
  */
 export function unitText(
   item: Item,
@@ -42,7 +44,7 @@ export function unitText(
   restartMs: i64 = it.restartMs,
 ): string {
   const isGiven = it.text.length > 0;
-  // It is not started again because somebody wants programs restarted: those that use it would stop with it.
+  // Omit the revision, so that a service restart does not restart a mount and stop the units that use it.
   if (isGiven && it.restart.length == 0) return `# ${item.name}\n${it.text}`;
   const file = new Sections(it.text);
   if (!isGiven) file.add("[Unit]", [`Description=${plainValue(it.description)}`]);
@@ -50,7 +52,7 @@ export function unitText(
   if (!isGiven) file.add("[Service]", [it.job.isJob ? "Type=oneshot" : "Type=exec"]);
   const script = item.boot.textOr("script", "");
   if (script.length > 0) {
-    // With the rights of the manager, whoever the program runs as.
+    // The "+" prefix runs the script with systemd's privileges, regardless of the program's user.
     const prefix = host.systemd == "user" ? "" : "+";
     file.add("[Service]", [`ExecStartPre=${prefix}${commandLine(["/bin/sh", script])}`]);
   }
@@ -60,17 +62,17 @@ export function unitText(
     isGiven ? variables.concat(secretValueLines(it)) : programLines(it, variables),
   );
   file.add("[Service]", restartLines(item, it, restartMs));
-  // What is fenced does not start with the host: another may have taken it over.
+  // A fenced unit does not start at boot, because another host may have taken it over.
   const target = host.systemd == "user" ? "default.target" : "multi-user.target";
   if (!it.fenced && !it.job.isJob) file.add("[Install]", [`WantedBy=${target}`]);
   const lines = [header(item, it)].concat(replacedLines(it.replaces));
   return `${lines.join("\n")}\n${file.toString()}`;
 }
 
-/** What has to be there when it starts, and how often it may start. */
+/** Returns the `[Unit]` lines for dependencies and the start limit. */
 function startLines(item: Item, it: Definition, host: Host): string[] {
   const lines: string[] = [];
-  // What is fenced does not start at a boot.
+  // A fenced unit does not start at boot, so it needs no boot gate.
   const isChecked = !it.fenced && item.boot.booleanOr("isChecked", false);
   if (isChecked) lines.push(`Wants=${gateUnit}`);
   let after: string[] = host.systemd == "user" ? [] : ["network.target"];
@@ -85,7 +87,7 @@ function startLines(item: Item, it: Definition, host: Host): string[] {
     lines.push(`StartLimitIntervalSec=${timeSpan(it.startLimitMs)}`);
     lines.push(`StartLimitBurst=${it.startLimit}`);
   } else {
-    // Managers have a limit of their own where a unit names none: five starts within ten seconds.
+    // Disable systemd's default limit of five starts in ten seconds.
     lines.push("StartLimitIntervalSec=0");
   }
   return it.fenced ? lines.concat([`BindsTo=${fenceUnit}`, `After=${fenceUnit}`]) : lines;
@@ -94,7 +96,7 @@ function startLines(item: Item, it: Definition, host: Host): string[] {
 function variableLines(item: Item, it: Definition, host: Host): string[] {
   if (it.environment.keys().length == 0) return [];
   if (!it.isInline) return [`EnvironmentFile=${plainValue(variablesPath(item, host))}`];
-  // A given text has its inline variables already.
+  // A supplied unit text already contains its inline variables.
   return it.text.length > 0 ? [] : [`Environment=${assignments(it)}`];
 }
 
@@ -139,14 +141,17 @@ function header(item: Item, it: Definition): string {
   return plainValue(parts.join(", "));
 }
 
-/** Returns the command as `ExecStart` has it. */
+/** Quotes and joins a command for `ExecStart`. */
 export function commandLine(command: string[]): string {
   const words: string[] = [];
   for (let i = 0; i < command.length; i++) words.push(quoteArgument(command[i]));
   return words.join(" ");
 }
 
-/** The comment names the secrets, so that the text differs where a variable gets another one. */
+/**
+ * Returns the lines that load secret values. The comment names the secrets, so that using another secret triggers a
+ * restart.
+ */
 function secretValueLines(it: Definition): string[] {
   if (it.secretValuesFile.length == 0) return [];
   const names = it.secretValues.keys();
@@ -154,7 +159,7 @@ function secretValueLines(it: Definition): string[] {
   for (let i = 0; i < names.length; i++) {
     words.push(`${names[i]} is "${it.secretValues.at(names[i]).asText()}"`);
   }
-  // What prepares the start writes it: it is not there yet then.
+  // The "-" prefix makes the file optional, because `ExecStartPre` writes it and runs before it exists.
   return [
     plainValue(`# Secrets: ${words.join(", ")}`),
     `EnvironmentFile=-${plainValue(it.secretValuesFile)}`,

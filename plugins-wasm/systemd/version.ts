@@ -2,16 +2,16 @@ import { exec, Host } from "../../plugin-pdk/assemblyscript/mod";
 import { systemctl } from "./unit_state";
 
 /**
- * Returns the release of this host's manager, such as 252; 0 where it does not say.
+ * Returns the systemd version, such as 252, or 0 if it is unknown.
  *
- * It is asked each time: systemd is upgraded while an agent runs.
+ * The version is not cached, because systemd can be upgraded while the agent runs.
  */
 export function managerVersion(host: Host): i32 {
   const result = exec(systemctl(host, ["show", "--property=Version", "--"]));
   if (!result.isOk) return 0;
   const text = result.stdout.trim();
   let version = 0;
-  // `Version=252.39-1~deb12u2`, also with a `v` before the number.
+  // The output looks like `Version=252.39-1~deb12u2`, sometimes with a `v` before the number.
   for (let i = text.indexOf("=") + 1; i < text.length; i++) {
     const code = text.charCodeAt(i);
     const isDigit = code >= 0x30 && code <= 0x39;

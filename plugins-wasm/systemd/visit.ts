@@ -1,20 +1,23 @@
 import { Item, Json } from "../../plugin-pdk/assemblyscript/mod";
 
-/** A command that is run where an item runs: with its environment, directory, user and group. */
+/** An `interact` command, with the environment, directory, user and group of the item's program. */
 export class Visit {
   readonly directory: string;
-  /** Empty where none is named, as is the group. */
+  /** Empty if not set, like `group`. */
   readonly user: string;
   readonly group: string;
   readonly environment: Json;
-  /** Files with further variables. */
+  /** Paths of additional environment files. */
   readonly environmentFiles: string[];
-  /** One with the values of secrets; empty where there is none. */
+  /** The environment file with secret values. Empty if there is none. */
   readonly secretValuesFile: string;
-  /** The command, with its own `PATH`: what comes before it has to be found in the host's. */
+  /**
+   * The command, prefixed with the program's `PATH`. Wrappers such as `systemd-run` must still be found in the host's
+   * `PATH`.
+   */
   readonly argv: string[];
 
-  /** @param isCheck Whether it is a health check: run again and again, it shall leave no traces. */
+  /** @param isCheck Whether the command is a health check, which runs often and must not fill the journal. */
   constructor(item: Item, argv: string[], readonly isCheck: bool = false) {
     const json = item.properties;
     const directory = json.textOr("workingDirectory", "");

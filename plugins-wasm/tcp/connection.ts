@@ -3,9 +3,9 @@ import { Answer, Item, Json, panic, Relation } from "../../plugin-pdk/assemblysc
 const reserves = "org.khutulun:1.0::Reserves";
 
 /**
- * Answers what the source of a connection is to know: the address and port of the target's reserved port.
+ * Returns the address and port that the source of a connection uses to reach the target.
  *
- * Both follow from the target's claim, so they are known before anything runs.
+ * Both follow from the target's port claim, so they are known before anything runs.
  */
 export function connect(item: Item): Answer {
   if (item.relations.length != 1) {
@@ -28,7 +28,7 @@ export function connect(item: Item): Answer {
   return answer.attribute("port", number).attribute("address", Json.text(address)).phase("ready");
 }
 
-/** Returns the port of the target that the connection's property `port_name` names, or the first one. */
+/** Returns the target's port that `port_name` selects, or the target's first port if `port_name` is not set. */
 function choosePort(item: Item, relation: Relation): Relation | null {
   const wanted = item.properties.textOr("port_name", "");
   for (let i = 0; i < relation.beyond.length; i++) {
@@ -39,7 +39,7 @@ function choosePort(item: Item, relation: Relation): Relation | null {
   return null;
 }
 
-/** Returns the node of an instance id: `http` of `http-0`. */
+/** Returns the node name of an instance id, such as `http` for `http-0`. */
 function nodeOf(instance: string): string {
   const dash = instance.lastIndexOf("-");
   return dash < 0 ? instance : instance.substring(0, dash);

@@ -1,20 +1,23 @@
 import { exec, readFile } from "../../plugin-pdk/assemblyscript/mod";
 
-/** A socket that listens on this host. */
+/** A listening socket on this host. */
 export class Listener {
   constructor(
     /** `tcp` or `udp`. */
     readonly protocol: string,
     readonly address: string,
     readonly port: i64,
-    /** The command and pid of whoever has it, in pairs; empty where we may not see. */
+    /**
+     * The commands and pids of the processes that hold the socket, as parallel lists. Empty if the agent may not see
+     * them.
+     */
     readonly commands: string[],
     readonly pids: i64[],
-    /** The user that has it, where only that is known; -1 otherwise. */
+    /** The socket owner's uid if the processes are unknown, or else -1. */
     readonly uid: i64,
   ) {}
 
-  /** Returns who listens, for people: `python3 (pid 812)`. */
+  /** Describes the socket's holder for users, such as `python3 (pid 812)`. */
   describe(): string {
     if (this.pids.length > 0) return `${this.commands[0]} (pid ${this.pids[0]})`;
     if (this.uid >= 0) return `a process of user ${this.uid} (install ss of iproute2 to see which)`;
@@ -22,7 +25,7 @@ export class Listener {
   }
 }
 
-/** Returns every listening socket: by `ss`, or where there is none, by the kernel's own tables. */
+/** Lists all listening sockets with `ss`, or from /proc/net if `ss` is unavailable. */
 export function findListeners(): Listener[] {
   const result = exec(["ss", "-Hlntup"]);
   if (result.isOk) return parseSocketStatistics(result.stdout);
@@ -52,7 +55,7 @@ function parseSocketStatistics(text: string): Listener[] {
   return listeners;
 }
 
-/** Reads `users:(("nginx",pid=7,fd=3),("nginx",pid=8,fd=3))` once; later words of the line are part of it. */
+/** Parses the process list of an `ss` line, such as `users:(("nginx",pid=7,fd=3),("nginx",pid=8,fd=3))`. */
 function readUsers(text: string, commands: string[], pids: i64[]): void {
   if (!text.startsWith("users:(")) return;
   const parts = text.split('("');
@@ -79,7 +82,7 @@ function addTable(listeners: Listener[], protocol: string, path: string, state: 
   }
 }
 
-/** Returns an address of the kernel's tables as people write it; one of IPv6 only where it means "any". */
+/** Decodes a hex address from /proc/net. IPv6 addresses stay in hex, except for the wildcard address. */
 function kernelAddress(hex: string): string {
   if (hex.length != 8) return hex == "0".repeat(32) ? "::" : hex;
   const parts: string[] = [];
@@ -89,7 +92,7 @@ function kernelAddress(hex: string): string {
   return parts.join(".");
 }
 
-/** Takes the brackets and the interface off an address: `[::]`, `127.0.0.53%lo`. */
+/** Strips brackets and the interface suffix from an address such as `[::]` or `127.0.0.53%lo`. */
 function plainAddress(text: string): string {
   let address = text.startsWith("[") ? text.substring(1, text.length - 1) : text;
   const percent = address.indexOf("%");
@@ -97,7 +100,7 @@ function plainAddress(text: string): string {
   return address.startsWith("::ffff:") ? address.substring(7) : address;
 }
 
-/** Whether an address means every address of the host. */
+/** Whether an address is a wildcard, which matches every address of the host. */
 export function isAnyAddress(address: string): bool {
   return address == "" || address == "*" || address == "0.0.0.0" || address == "::";
 }

@@ -7,14 +7,14 @@ import {
   Request,
 } from "../../plugin-pdk/assemblyscript/mod";
 
-/** Marks what the plugin "firewall" has added to the rules of the host. */
+/** Resource prefix for the rules that the firewall plugin has added. */
 const rule = "rule:";
 
 /**
- * Has the plugin "firewall" see to who may connect to ports, where they say that or have said it, and adds what it answers. All others
- * are left to the host. While another program holds a port, as sshd may, nobody is refused there who was not before.
+ * Calls the firewall plugin for ports that have or had `open_to`, and merges its answers. No rules are added while
+ * another program holds the port, because they could lock users out of a service such as sshd.
  *
- * @param answers What is known of the items without that, in their order.
+ * @param answers The items' answers so far, in the order of the items.
  */
 export function openPorts(request: Request, answers: Answer[]): void {
   const given: Json[] = [];
@@ -35,7 +35,10 @@ export function openPorts(request: Request, answers: Answer[]): void {
   }
 }
 
-/** Whether somebody is to be refused at a port, for which a host has to have nftables. Other types may mean something else by it. */
+/**
+ * Whether a port restricts its clients, which needs nftables. Derived types are skipped, as they may use `open_to`
+ * differently.
+ */
 export function refusesSome(item: Item): bool {
   if (!isOpened(item) || item.types[0] != "org.khutulun:1.0::Port") return false;
   return !item.properties.at("open_to").asTexts().includes("all");
@@ -51,7 +54,7 @@ function hasRules(item: Item): bool {
   return false;
 }
 
-/** That somebody else holds the port matters more than who could connect to it. */
+/** Merges the firewall's answer into the port's answer. A port conflict takes priority over a firewall problem. */
 function join(answer: Answer, found: Json): void {
   const phase = found.at("phase").asText();
   if (answer.json.at("phase").asText() == "ready" && phase != "ready") {

@@ -1,6 +1,7 @@
 /**
- * Ports: a reservation is a claim and nothing else on the host. Before the user of a port starts, the port is looked
- * up among the listening sockets, so that a foreign holder is named instead of a start failing for no visible reason.
+ * The tcp plugin reserves ports. A reservation is only a claim, and changes nothing on the host. Before a workload
+ * starts, the plugin checks the listening sockets, so that a port conflict is reported with the name of the other
+ * program.
  */
 import {
   Answer,
@@ -45,7 +46,7 @@ class Tcp extends Plugin {
     return answers;
   }
 
-  /** The claim is the placer's to free. */
+  /** Removes only the firewall rules, because the placer releases the claim. */
   override remove(request: Request): Answer[] {
     const answers: Answer[] = [];
     for (let i = 0; i < request.items.length; i++) answers.push(gone(request.items[i]));
@@ -73,7 +74,7 @@ function placePort(item: Item, host: Host): Answer {
   return item.claims.has(claimName) ? tellPort(answer, item, host.address) : answer;
 }
 
-/** Answers what is known of a port once it is claimed. */
+/** Adds the number and address of a claimed port to the answer. */
 function tellPort(answer: Answer, item: Item, hostAddress: string): Answer {
   const bound = item.properties.textOr("address", "");
   return answer.attribute("port", Json.number(claimedPort(item) as f64))
@@ -97,7 +98,7 @@ function observe(request: Request): Answer[] {
   return answers;
 }
 
-/** A port is ready while nobody else listens on it; its user listening is as it should be. */
+/** Reports a port as ready unless a program other than the reserving workload listens on it. */
 function observePort(item: Item, request: Request, listeners: Listener[]): Answer {
   const port = claimedPort(item);
   const answer = tellPort(new Answer(item.id), item, request.host.address)

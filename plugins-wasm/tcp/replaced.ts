@@ -12,14 +12,17 @@ import { Listener } from "./listeners";
 const container = "org.khutulun:1.0::Container";
 const process = "org.khutulun:1.0::Process";
 
-/** Whether the socket belongs to what the port's user is to replace: it will be free when that starts. */
+/**
+ * Whether the socket belongs to the service or container that the workload replaces. The port is then freed before the
+ * start.
+ */
 export function isHeldByReplaced(item: Item, listener: Listener, host: Host): bool {
   for (let i = 0; i < item.relations.length; i++) {
     const relation = item.relations[i];
     if (!canReplace(relation)) continue;
     const types = relation.other.at("types").asTexts();
     const name = relation.other.at("properties").textOr("replaces", "");
-    // Who starts it again later wants it to have the port.
+    // After the replacement, a listener with that name was restarted on purpose, and counts as a conflict.
     const isDone = relation.other.at("attributes").textOr("replaced", "") == name;
     if (name.length == 0 || isDone) continue;
     const isContainer = types.includes(container) && !name.endsWith(".service");
@@ -28,7 +31,7 @@ export function isHeldByReplaced(item: Item, listener: Listener, host: Host): bo
   return false;
 }
 
-/** Whether a relation of a port leads to a user whose type has the property `replaces`. */
+/** Whether a port's relation leads to a workload whose type has the `replaces` property. */
 export function canReplace(relation: Relation): bool {
   const types = relation.other.at("types").asTexts();
   return relation.side == "target" && (types.includes(process) || types.includes(container));
@@ -40,7 +43,7 @@ function isOfUnit(listener: Listener, name: string, host: Host): bool {
   return group.startsWith("ControlGroup=/") && isInGroup(listener, group.substring(13));
 }
 
-/** Containers have their ports by programs of podman, or, in the network of their host, themselves. */
+/** Whether a container holds the socket, either directly on the host network or through a published port. */
 export function isOfContainer(listener: Listener, name: string): bool {
   const format = "{{.Id}} {{json .NetworkSettings.Ports}}";
   const found = exec(["podman", "container", "inspect", "--format", format, name]);
@@ -59,7 +62,7 @@ export function isOfContainer(listener: Listener, name: string): bool {
   return false;
 }
 
-/** Whether one of the listener's processes is in a control group with this in its path. */
+/** Whether any of the listener's processes has a control group path that contains `part`. */
 function isInGroup(listener: Listener, part: string): bool {
   for (let i = 0; i < listener.pids.length; i++) {
     const file = readFile(`/proc/${listener.pids[i]}/cgroup`);

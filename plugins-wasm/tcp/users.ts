@@ -4,14 +4,14 @@ import { isOfContainer } from "./replaced";
 
 const found = "org.khutulun:1.0::Unit";
 
-/** Whether the socket belongs to one of the processes that reserved the port, or to what listens for them. */
+/** Whether the socket belongs to a workload that reserved the port, or to a proxy that listens on its behalf. */
 export function isHeldByUser(item: Item, listener: Listener, host: Host): bool {
   for (let i = 0; i < item.relations.length; i++) {
     const relation = item.relations[i];
     if (relation.side != "target") continue;
     const unit = relation.other.at("attributes").textOr("unit", "");
     if (unit.length == 0) continue;
-    // One that was started by hand is in no control group of its unit.
+    // A manually started container is outside its unit's control group.
     const container = relation.other.at("types").asTexts().includes(found)
       ? relation.other.at("properties").textOr("container", "")
       : "";
@@ -20,14 +20,14 @@ export function isHeldByUser(item: Item, listener: Listener, host: Host): bool {
       ? isInUnit(listener, unit)
       : isSupervised(listener, unit, host);
     if (isOwn) return true;
-    // Without ss nobody can tell whose the socket is: while the user runs, it is taken for the user's.
+    // Without `ss` the socket's holder is unknown, so assume that it is the workload if the workload is running.
     const isUnknown = listener.pids.length == 0 && listener.uid >= 0;
     if ((isUnknown || isFront(listener, relation.other)) && isUp(unit, host)) return true;
   }
   return false;
 }
 
-/** Returns who has reserved the port and runs; empty where nobody does. */
+/** Returns the id of a running instance that reserved the port, or an empty string if there is none. */
 export function runningUser(item: Item, host: Host): string {
   for (let i = 0; i < item.relations.length; i++) {
     const relation = item.relations[i];
@@ -57,7 +57,7 @@ function isSupervised(listener: Listener, name: string, host: Host): bool {
   return false;
 }
 
-/** Whether the listener is one of the programs that listen for a user elsewhere, as `docker-proxy` does for `docker run`. */
+/** Whether the listener is a known proxy for the workload, as `docker-proxy` is for `docker run`. */
 function isFront(listener: Listener, user: Json): bool {
   const told = user.at("attributes").textsOr("fronts", []);
   const fronts = told.concat(user.at("properties").textsOr("fronts", []));
@@ -67,7 +67,7 @@ function isFront(listener: Listener, user: Json): bool {
   return false;
 }
 
-/** Whether what was started under this name runs now. */
+/** Whether the unit or supervised process with this name is running. */
 function isUp(unit: string, host: Host): bool {
   if (!unit.endsWith(".service")) {
     const leader = leaderOf(unit, host);
@@ -77,13 +77,13 @@ function isUp(unit: string, host: Host): bool {
   return exec(argv.concat(["is-active", "--quiet", "--", unit])).isOk;
 }
 
-/** Returns the pid of the process that the agent started under this name; empty where there was none. */
+/** Returns the pid of the supervised process with this name, or an empty string if it has no pid file. */
 function leaderOf(name: string, host: Host): string {
   const file = readFile(`${host.runtime}/${name}.pid`);
   return file === null ? "" : file.text.split(" ")[0];
 }
 
-/** Returns a process's session: the fourth word after the command in /proc/PID/stat. */
+/** Returns a process's session id, which is the fourth field after the command in /proc/PID/stat. */
 function sessionOf(pid: i64): string {
   const file = readFile(`/proc/${pid}/stat`);
   if (file === null) return "";

@@ -1,6 +1,6 @@
 /**
- * Modules of OpenTofu and Terraform. A change takes two steps that may last: one saves a plan, the next applies that very plan. The
- * program is run when the node has changed or is restarted, and never else.
+ * The tofu plugin applies OpenTofu and Terraform modules. A change takes two background steps: the first saves a plan,
+ * and the second applies exactly that plan. A module is applied only if its node has changed or is restarted.
  */
 import {
   Answer,
@@ -25,7 +25,7 @@ import { contentOf, programOf, settingsOf } from "./settings";
 const ending = "module";
 const kind = "a module";
 
-/** The host that asks for a plan waits no longer than half a minute. */
+/** The timeout of a plan preview. The requesting host waits at most 30 seconds. */
 const previewMsMax: i32 = 20_000;
 
 const failedFix =
@@ -116,13 +116,13 @@ class Tofu extends Plugin {
   }
 }
 
-/** How far a module is on its host. */
+/** The plan and apply status of a module on its host. */
 class Module {
   private inputs: string = "";
-  /** Tells what is wanted from anything else. */
+  /** A digest of the desired state: the epoch, revision, inputs and files. */
   private mark: string = "";
   private isApplied: bool = false;
-  /** What the saved plan would do; empty where there is none. */
+  /** The summary of the saved plan. Empty if there is no current plan. */
   private summary: string = "";
 
   constructor(readonly item: Item, private readonly host: Host, private readonly folder: Folder) {}
@@ -139,12 +139,12 @@ class Module {
     if (planned.length > 1 && planned[0] == this.mark) this.summary = planned[1];
   }
 
-  /** @param isActing Whether steps follow. */
+  /** @param isActing Whether this call also appends steps. */
   tell(isActing: bool): Answer {
     const item = this.item;
     const answer = tellPlace(item, this.host);
     answer.owned(this.folder.isThere ? [this.folder.resource] : []);
-    // Until a change is through, its users have what they had.
+    // Keep the previous outputs for dependent instances until the change has been applied.
     if (item.attributes.has("applied")) {
       answer.attribute("applied", item.attributes.at("applied"))
         .attribute("outputs", item.attributes.objectOr("outputs"));
@@ -157,7 +157,7 @@ class Module {
     return answer.phase("pending", `that plan is applied${summary}`).again();
   }
 
-  /** Returns what the plan will say, if that can be told soon. */
+  /** Returns a preview of the plan's summary, or the reason why no preview is available in time. */
   private preview(): string {
     const files = this.item.properties.at("preview");
     const paths = files.keys();

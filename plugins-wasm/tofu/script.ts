@@ -214,7 +214,10 @@ case $verb in
 esac
 `;
 
-/** Plans in a folder that is thrown away, with the providers that the real one has: `preview FOLDER SCRIPT SETTINGS INPUTS FILE…`, files in base64. */
+/**
+ * Runs a plan in a temporary folder, with a copy of the module's providers. Usage: `preview FOLDER SCRIPT SETTINGS
+ * INPUTS FILE…`, with each file in base64.
+ */
 export const previewScript = `set -eu
 here=$(mktemp -d)
 trap 'rm -rf "$here"' EXIT

@@ -10,9 +10,9 @@ export function programOf(item: Item): string {
 }
 
 /**
- * Returns what the script is told of a module.
+ * Returns the `settings` file for a module's `run` script.
  *
- * @param given Paths of files that are not in the state yet, and are beside the script as `file.0`, `file.1`, …
+ * @param given Paths of files that are not on shared storage yet. They are next to the script as `file.0`, `file.1`, …
  */
 export function settingsOf(item: Item, host: Host, given: string[] = []): string {
   const program = programOf(item);
@@ -34,7 +34,7 @@ export function settingsOf(item: Item, host: Host, given: string[] = []): string
     .words("variables", variables).commands("sources", sourcesOf(item, given)).text;
 }
 
-/** Returns the commands that bring the module's files from the state. */
+/** Returns the commands that copy or unpack the module's files from shared storage. */
 function sourcesOf(item: Item, given: string[]): string[][] {
   const names = item.artifacts.keys();
   const commands: string[][] = [];
@@ -53,7 +53,10 @@ function sourcesOf(item: Item, given: string[]): string[][] {
   return commands;
 }
 
-/** Returns what tells a module's files and variables from others: their paths change with every other file of the template. */
+/**
+ * Returns the program, variables and file digests for change detection. Paths are excluded, as any template change
+ * alters them.
+ */
 export function contentOf(item: Item): string {
   const names = item.artifacts.keys();
   let content = programOf(item) + item.properties.objectOr("environment").toString();

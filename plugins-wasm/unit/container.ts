@@ -16,23 +16,23 @@ import { systemctl } from "./shown";
 const facts = "{{.State.Status}}|{{.ConmonPidFile}}|{{.HostConfig.AutoRemove}}|" +
   '{{.HostConfig.RestartPolicy.Name}}|{{index .Config.Labels "PODMAN_SYSTEMD_UNIT"}}';
 
-/** How podman itself was to start the container again, before its unit did. */
+/** Resource prefix that records a container's podman restart policy from before its adoption. */
 const policy = "other:restart-policy:";
 
 const startLine = "ExecStart=/usr/bin/podman start ";
 
-/** How long a container may take to end, as far as it says that itself. */
+/** The upper bound on waiting for a container to stop. The container's own stop timeout applies first. */
 const stopMs: i32 = 300_000;
 
 /**
- * A container that somebody has started by hand. It gets a unit, which is started while the container runs: systemd takes the program that
- * podman has beside each container for the unit's, and nothing is restarted. When the unit goes, the container stays.
+ * An adopted container that was started manually. Its new unit starts while the container runs, and systemd takes
+ * podman's monitor process as the main process, so nothing restarts. Removing the unit leaves the container running.
  */
 export class FoundContainer {
   private readonly path: string;
   private readonly unit: string;
   private readonly isWritten: bool;
-  /** The container that its unit starts; empty where that is not written. */
+  /** The container name in the existing unit file. Empty if the file does not exist. */
   private readonly written: string;
   private words: string[] = [];
   private canUpdate: bool = false;
@@ -53,13 +53,13 @@ export class FoundContainer {
     return name.length > 0 ? name : this.written;
   }
 
-  /** What the systemd plugin is told to find its unit, and the lines that podman has written for it. */
+  /** The properties with which the systemd plugin finds the container's unit and log lines. */
   get place(): Json {
     const unit = Json.object().setText("journal", `CONTAINER_NAME=${this.name}`);
     return Json.object().set("unit", unit);
   }
 
-  /** Looks at the container. Before the first step. */
+  /** Inspects the container, so it must be called before the first step. */
   look(): void {
     const found = exec(["podman", "container", "inspect", "--format", facts, this.name]);
     if (found.isOk) this.words = found.stdout.trim().split("|");
@@ -68,7 +68,7 @@ export class FoundContainer {
     }
   }
 
-  /** Returns what the systemd plugin makes the unit of. */
+  /** Returns the unit definition for the systemd plugin. */
   definition(): Json {
     this.check();
     const name = quoteWord(this.name);
@@ -90,7 +90,7 @@ export class FoundContainer {
       .set("unwell", Json.boolean(this.item.properties.booleanOr("unwell", false)));
   }
 
-  /** Two that start it again would be in each other's way. */
+  /** Turns off podman's restart policy, because it would conflict with systemd's restarts. */
   takeOver(): void {
     if (!this.isRestarted || !this.canUpdate) return;
     const why = `leave it to systemd to start container ${this.name} again`;
@@ -98,12 +98,12 @@ export class FoundContainer {
       .exec(["podman", "update", "--restart=no", this.name]);
   }
 
-  /** Appends the steps that take its unit away, and leave the container as it runs. */
+  /** Appends the steps that remove the unit and restore the restart policy. The container keeps running. */
   leave(): void {
     const item = this.item;
     const unit = this.unit;
     const before = this.policyBefore;
-    // The unit's file goes last: it alone names the container where the item has no properties.
+    // Remove the unit file last, because only that file names the container after the item has lost its properties.
     const needs = [`disable ${unit}`];
     if (before.length > 0 && this.name.length > 0) {
       needs.push(`update ${this.name}`);
@@ -120,7 +120,7 @@ export class FoundContainer {
       .needing(`remove ${unit}`).exec(systemctl(this.host, ["daemon-reload"]));
   }
 
-  /** Adds to what the systemd plugin says of its unit. */
+  /** Adds the recorded restart policy to the resources that the systemd plugin reported. */
   tell(answer: Answer, owned: string[]): Answer {
     const before = this.policyBefore;
     return answer.owned(before.length > 0 ? owned.concat([policy + before]) : owned);

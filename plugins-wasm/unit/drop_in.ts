@@ -3,7 +3,7 @@ import { systemctl } from "./shown";
 
 export const dropInName = "50-khutulun.conf";
 
-/** The limits of a unit, in a file of ours beside its own: systemd takes them up for what runs, without a restart. */
+/** A drop-in file with an adopted unit's resource limits. systemd applies the limits without a restart. */
 export class DropIn {
   private readonly path: string;
   private readonly known: string;
@@ -15,7 +15,7 @@ export class DropIn {
     this.known = file === null ? "" : file.text;
   }
 
-  /** Appends the steps after which it is as the item wants it. */
+  /** Appends the steps that write or remove the drop-in to match the item's limits. */
   write(): void {
     const lines = limitLines(this.item);
     if (lines.length == 0) return this.remove();
@@ -50,7 +50,7 @@ export function isLimited(item: Item): bool {
 function limitLines(item: Item): string[] {
   const lines: string[] = [];
   const memory = item.properties.find("memory_limit");
-  // The host gives sizes as `1048576 B`.
+  // The agent passes sizes in the format `1048576 B`.
   if (memory !== null && memory.kind == JsonKind.Text) {
     lines.push(`MemoryMax=${memory.asText().split(" ")[0]}`);
   }

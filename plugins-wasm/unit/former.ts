@@ -1,4 +1,7 @@
-/** What an item stood for whose node has left its template: it has no properties any more, and its host's ledger alone tells. */
+/**
+ * Whether the item's node was removed from the template. Such an item has no properties, so only the ledger identifies
+ * its unit.
+ */
 import { Item } from "../../plugin-pdk/assemblyscript/mod";
 import { dropInName } from "./drop_in";
 import { Marks } from "./marks";
@@ -8,12 +11,15 @@ export function isFormer(item: Item): bool {
     item.properties.textOr("container", "").length == 0;
 }
 
-/** Containers alone get a unit of ours. */
+/** Whether a removed item was a container. Only adopted containers own a unit. */
 export function wasContainer(item: Item): bool {
   return isFormer(item) && item.owns(`unit:${item.name}.service`);
 }
 
-/** Returns the unit that got limits, or was started, for an item; else one that is not there. */
+/**
+ * Returns the unit that was limited or started for a removed item. Falls back to the name of a unit that does not
+ * exist.
+ */
 export function formerUnit(item: Item): string {
   const end = `.d/${dropInName}`;
   for (let i = 0; i < item.owned.length; i++) {

@@ -4,10 +4,10 @@ import { Marks } from "./marks";
 import { unitNamed } from "./refused";
 import { Shown, systemctl } from "./shown";
 
-/** How long a stop may take where the unit itself says when it is killed. */
+/** The upper bound on waiting for a stop. The unit's own stop timeout applies first. */
 const stopTimeoutMs: i32 = 300_000;
 
-/** A unit of somebody else: it is started and stopped when that is asked, and none of its files is changed. */
+/** An adopted systemd unit. The plugin starts and stops it on request, but never changes its unit file. */
 export class FoundUnit {
   readonly unit: string;
   private readonly shown: Shown;
@@ -23,7 +23,7 @@ export class FoundUnit {
     this.dropIn = new DropIn(item, host, unit);
   }
 
-  /** Appends the steps after which it is as its item wants it. */
+  /** Appends the steps that bring the unit to the item's desired state. */
   reconcile(): void {
     if (this.item.want == "absent") return this.leave();
     this.check();
@@ -41,13 +41,13 @@ export class FoundUnit {
     } else if (!this.shown.isLive && (isOwed || this.isStartOwed)) this.start();
   }
 
-  /** Leaves it as it runs, unless it was started for its service. */
+  /** Stops managing the unit. The unit keeps running, unless it was started for this service. */
   leave(): void {
     this.dropIn.remove();
     if (this.marks.started.length > 0) this.stop(this.marks.started);
   }
 
-  /** Adds to what the systemd plugin says of it. */
+  /** Adds the item's resources to the answer, and reports a missing unit as failed. */
   tell(answer: Answer): Answer {
     if (this.item.want == "absent") return answer.phase("absent").owned([]);
     if (this.shown.get("LoadState") == "not-found") {
@@ -57,14 +57,14 @@ export class FoundUnit {
     return answer.owned(this.marks.resources().concat(this.dropIn.resources()));
   }
 
-  /** What the systemd plugin is told to find it. It is to look for no file. */
+  /** The properties with which the systemd plugin finds the unit. They prevent it from reading a unit file. */
   get place(): Json {
     const unit = Json.object().setText("name", this.unit).setText("text", "")
       .setText("enabling", "section");
     return Json.object().set("unit", unit);
   }
 
-  /** The same, with whose rights its programs have: commands are run with them. */
+  /** Like `location`, plus the unit's user, group and working directory for running commands. */
   get visit(): Json {
     const directory = this.shown.get("WorkingDirectory");
     return this.place.setText("user", this.shown.get("User"))
@@ -72,7 +72,7 @@ export class FoundUnit {
       .setText("workingDirectory", directory.startsWith("/") ? directory : "");
   }
 
-  /** Refuses what cannot be held up or let go by a start and a stop of the unit alone. */
+  /** Rejects units that start and stop cannot control: oneshot services and socket-activated services. */
   private check(): void {
     const item = this.item;
     const shown = this.shown;
@@ -95,7 +95,7 @@ export class FoundUnit {
     );
   }
 
-  /** Whether what does not run is to be started, by its restart policy. */
+  /** Whether a stopped unit must be started, according to its restart policy. */
   private get isStartOwed(): bool {
     const restart = this.item.properties.textOr("restart", "on-failure");
     if (!this.shown.hasStarted || !this.marks.isKnown || this.marks.isStopped) return true;
@@ -128,7 +128,7 @@ export class FoundUnit {
   }
 }
 
-/** Returns which of a unit's drop-ins are not ours. */
+/** Returns the drop-in paths that this plugin did not write. */
 export function othersOf(paths: string[]): string[] {
   const found: string[] = [];
   for (let i = 0; i < paths.length; i++) if (!paths[i].endsWith(dropInName)) found.push(paths[i]);

@@ -1,18 +1,26 @@
 import { Item } from "../../plugin-pdk/assemblyscript/mod";
 
-/** A unit that did not run before its service was deployed: it goes with that. */
+/**
+ * Resource prefix for a unit that was not running before the deploy. Such a unit is stopped when the service is
+ * deleted.
+ */
 const started = "other:started:";
 
-/** The revision that a unit runs in: a higher one is a restart that was asked for. */
+/** Resource prefix for the revision that a unit runs. A higher item revision means that a restart was requested. */
 const revision = "other:revision:";
 
-/** In front of a revision and an invocation: the restart is owed for as long as that one runs. */
+/** Resource prefix for `REVISION:INVOCATION`. The restart is pending as long as that invocation is running. */
 const restarting = "other:restarting:";
 
-/** In front of the invocation that was stopped for the service: it is started again with that. */
+/**
+ * Resource prefix for an invocation that was stopped with the service. The unit starts again when the service starts.
+ */
 const stopped = "other:stopped:";
 
-/** What the ledger remembers of a unit, whose text is not ours to write into. */
+/**
+ * The ledger records of an adopted unit. They hold state that cannot be stored in the unit file, which the plugin does
+ * not own.
+ */
 export class Marks {
   constructor(private readonly item: Item, private readonly invocation: string) {}
 
@@ -20,12 +28,12 @@ export class Marks {
     return this.valueOf(revision).length > 0 || this.valueOf(restarting).length > 0;
   }
 
-  /** The unit that was started for the service; empty where it ran before. */
+  /** The unit that was started for the service. Empty if the unit was already running. */
   get started(): string {
     return this.valueOf(started);
   }
 
-  /** Whether somebody has asked for a restart since it was started. */
+  /** Whether a restart was requested after the unit last started. */
   get isRestartOwed(): bool {
     if (!this.isKnown) return false;
     const words = this.valueOf(restarting).split(":");
@@ -33,7 +41,7 @@ export class Marks {
     return !isDone && this.valueOf(revision) != this.revision;
   }
 
-  /** Whether it was stopped for its service, and did not run since. */
+  /** Whether the unit was stopped with its service and has not run since. */
   get isStopped(): bool {
     return this.invocation.length > 0 && this.valueOf(stopped) == this.invocation;
   }
@@ -50,7 +58,7 @@ export class Marks {
     return `${restarting}${this.revision}:${this.invocation}`;
   }
 
-  /** Returns what the ledger is to remember from now on. */
+  /** Returns the updated records to store in the ledger. */
   resources(): string[] {
     if (this.isRestartOwed) return this.item.owned;
     const kept = [revision + this.revision];

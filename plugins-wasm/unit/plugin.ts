@@ -1,6 +1,6 @@
 /**
- * Services that the host had before Khutulun: units of packages and administrators, and containers that were started by hand. They run
- * on as they are, and when their service is deleted too.
+ * The unit plugin adopts pre-existing workloads: systemd units and manually started containers. They keep running
+ * unchanged, even after their service is deleted.
  */
 import {
   Answer,
@@ -83,7 +83,9 @@ class Unit extends Plugin {
   }
 }
 
-/** What a call is about, as the host has it. It is looked at before the first step. */
+/**
+ * The adopted units and containers of a call. The constructor observes the host, so it must run before the first step.
+ */
 class Found {
   readonly units: Map<string, FoundUnit> = new Map();
   readonly containers: Map<string, FoundContainer> = new Map();
@@ -97,7 +99,7 @@ class Found {
     }
   }
 
-  /** Returns the items as the systemd plugin finds their units. */
+  /** Returns the items with the properties that the systemd plugin needs to find their units. */
   places(): Json[] {
     const given: Json[] = [];
     for (let i = 0; i < this.request.items.length; i++) {
@@ -167,7 +169,7 @@ function check(item: Item, host: Host): void {
   if (hasUnit == (containerOf(item).length > 0)) {
     panic(`${item.id}: it must have either "unit" or "container"`);
   }
-  // It would take the container's program for none of the unit's, and end it.
+  // A user instance of systemd would not accept the container's process as part of the unit, and would kill it.
   if (!hasUnit && host.systemd == "user") {
     panic(
       `${item.id}: the service manager of a user cannot take over a container that runs outside of its unit`,
@@ -177,13 +179,13 @@ function check(item: Item, host: Host): void {
   checkProperties(item);
 }
 
-/** Answers what follows from the place alone. */
+/** Adds the attributes that follow from the placement alone. */
 function tellPlace(answer: Answer, item: Item, host: Host): Answer {
   return answer.attribute("host", Json.text(host.id)).attribute("address", Json.text(host.address))
     .attribute("unit", Json.text(isContainer(item) ? `${item.name}.service` : unitNamed(item)));
 }
 
-/** Hands on what the systemd plugin says of a unit. */
+/** Copies the systemd plugin's status of a unit into the answer. */
 function relay(answer: Answer, seen: Json): Answer {
   answer.phase(seen.at("phase").asText(), seen.textOr("why", ""));
   if (seen.has("fix")) answer.fix(seen.at("fix").asText());

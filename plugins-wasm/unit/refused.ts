@@ -1,17 +1,17 @@
 import { Item, panic } from "../../plugin-pdk/assemblyscript/mod";
 import { formerUnit, isFormer } from "./former";
 
-/** What a host cannot be without, or cannot be reached without. What ends with `-`, `@` or `.` is the beginning of a name. */
+/** Name prefixes of units that the host needs in order to run or to stay reachable. */
 const needed = ["ssh.", "sshd.", "ssh@", "sshd@", "dbus.", "dbus-broker.", "systemd-", "user@"]
   .concat(["user-runtime-dir@", "getty@", "serial-getty@", "console-getty.", "init."])
   .concat(["NetworkManager.", "networking.", "polkit."]);
 
 const own = ["khutulun.", "khutulun-"];
 
-/** Properties of workloads that only the unit itself can say. */
+/** Workload properties that have no effect on an adopted unit. */
 const others = ["secrets", "secret_values", "schedule", "retries", "retry_delay", "time_limit"];
 
-/** Returns the unit that an item names; refuses one that nobody but its host should start and stop. */
+/** Returns the unit that an item names. Rejects Khutulun's own units and units that the host depends on. */
 export function unitNamed(item: Item): string {
   if (isFormer(item)) return formerUnit(item);
   const unit = item.properties.textOr("unit", "");
@@ -31,7 +31,7 @@ export function unitNamed(item: Item): string {
   return unit;
 }
 
-/** Refuses properties that would have no effect. */
+/** Rejects properties that would have no effect on an adopted unit. */
 export function checkProperties(item: Item): void {
   for (let i = 0; i < others.length; i++) {
     const value = item.properties.find(others[i]);

@@ -3,7 +3,7 @@ import { exec, Host } from "../../plugin-pdk/assemblyscript/mod";
 const properties = "Id,LoadState,ActiveState,UnitFileState,Type,TriggeredBy,InvocationID,Job," +
   "ExecMainStartTimestampMonotonic,NeedDaemonReload,User,Group,WorkingDirectory";
 
-/** What the host's service manager says of a unit. */
+/** The properties of one unit, from `systemctl show`. */
 export class Shown {
   private readonly facts: Map<string, string> = new Map();
 
@@ -20,7 +20,7 @@ export class Shown {
     return this.facts.has(name) ? this.facts.get(name) : "";
   }
 
-  /** Whether it runs, or is on its way. */
+  /** Whether the unit is running, queued, starting or stopping. */
   get isLive(): bool {
     const state = this.get("ActiveState");
     const isQueued = this.get("Job").length > 0 && this.get("Job") != "0";
@@ -32,13 +32,13 @@ export class Shown {
     return this.get("ActiveState") == "failed";
   }
 
-  /** Whether it was started since the boot. */
+  /** Whether the unit has been started since boot. */
   get hasStarted(): bool {
     const at = this.get("ExecMainStartTimestampMonotonic");
     return at.length > 0 && at != "0";
   }
 
-  /** The sockets that start it when somebody connects. */
+  /** The socket units that activate this unit. */
   get sockets(): string[] {
     const found: string[] = [];
     const units = this.get("TriggeredBy").split(" ");
@@ -47,7 +47,7 @@ export class Shown {
   }
 }
 
-/** Returns the command of this host's manager. */
+/** Returns a `systemctl` command, with `--user` if the host uses a user instance of systemd. */
 export function systemctl(host: Host, words: string[]): string[] {
   const argv = host.systemd == "user" ? ["systemctl", "--user"] : ["systemctl"];
   return argv.concat(words);

@@ -1,4 +1,4 @@
-/** The agent, the included plugins, real processes: what the parts' own tests cannot see is how they meet. */
+/** Integration test of the agent with the built-in plugins and real processes. */
 import assert from "node:assert/strict";
 import type { Agent } from "../../core/agent/mod.ts";
 import { createAgent, seedCluster, unreachablePeers } from "../../core/agent/mod.ts";
@@ -13,7 +13,7 @@ const ref = { namespace: "default", service: "hello" };
 const script = '#!/bin/sh\nprintf \'%s|\' "$GREETING" "$PORT" "$@"\nexec sleep 1000\n';
 const awkward = "a \"b\" 'c' %d $E \\ é漢\n🦊";
 
-Deno.test("the included plugins run a service from deploy to delete, without systemd", async () => {
+Deno.test("the built-in plugins run a service from deploy to delete without systemd", async () => {
   const root = await Deno.makeTempDir({ prefix: "khutulun-plugins-" });
   const lines: string[] = [];
   const logger = lineLogger({ write: (line) => void lines.push(line) });
@@ -132,7 +132,7 @@ async function textOf(path: string, isWhole: (text: string) => boolean): Promise
   return await Deno.readTextFile(path);
 }
 
-/** Ends what a failed test left running. */
+/** Kills the processes that a failed test left running. */
 async function endAll(runtime: string): Promise<void> {
   for (const path of walk(runtime)) {
     if (!path.endsWith(".pid")) continue;
@@ -140,7 +140,7 @@ async function endAll(runtime: string): Promise<void> {
     try {
       Deno.kill(pid, "SIGKILL");
     } catch {
-      // It has ended.
+      // The process has already exited.
     }
   }
 }
@@ -152,6 +152,6 @@ function* walk(directory: string, prefix = ""): Generator<string> {
       else yield `${prefix}${entry.name}`;
     }
   } catch {
-    // It is not there.
+    // The directory does not exist.
   }
 }

@@ -1,4 +1,4 @@
-/** Archives of the template that are unpacked on the host. */
+/** Tests for archive artifacts, which the process plugin unpacks on the host. */
 import assert from "node:assert/strict";
 import type { Item } from "../../core/plugin/mod.ts";
 import type { FakeCommand, FakeMachine } from "../../core/sim/mod.ts";
@@ -9,10 +9,10 @@ import { item } from "../support/plugin_requests.ts";
 const directory = "/var/lib/khutulun/data/khutulun.shop.web-0";
 const unit = "khutulun.shop.web-0.service";
 
-/** Returns the folder of a version of the archive, as the agent names it. */
+/** Returns the folder into which this version of the archive is unpacked. */
 const folderOf = (version: string) => `${directory}/app-${sha256(version).slice(7, 15)}`;
 
-/** A process whose program is in an archive. */
+/** Returns a Process item whose program is in an archive. */
 function web(version: string, fileName = "app.tar.gz"): Item {
   const hostPath = folderOf(version);
   return item({
@@ -32,7 +32,7 @@ function web(version: string, fileName = "app.tar.gz"): Item {
   });
 }
 
-/** Commands as a host has them; `find` finds what is in `touched`. */
+/** Returns fake host commands. The fake `find` reports the folders in `touched` as modified. */
 function commands(touched: ReadonlySet<string>): Record<string, FakeCommand> {
   return {
     mkdir: (argv, { disk }) => {
@@ -88,7 +88,7 @@ Deno.test("process reconcile unpacks an archive before the program starts", asyn
   });
 });
 
-Deno.test("process reconcile restarts with another archive, and removes the folder of the last one after that", async () => {
+Deno.test("the process plugin restarts the program for a new archive, then removes the old archive's folder", async () => {
   await onHost(async (host) => {
     await host.apply("process", "reconcile", [web("one")]);
     const { steps } = await host.apply("process", "reconcile", [web("two")]);
@@ -104,7 +104,7 @@ Deno.test("process reconcile restarts with another archive, and removes the fold
   });
 });
 
-Deno.test("process reconcile and remove leave the folder of an archive to which something was written", async () => {
+Deno.test("the process plugin keeps an unpacked archive folder that was modified, on both update and removal", async () => {
   await onHost(async (host, touched) => {
     await host.apply("process", "reconcile", [web("one")]);
     touched.add(folderOf("one"));
@@ -116,7 +116,7 @@ Deno.test("process reconcile and remove leave the folder of an archive to which 
   });
 });
 
-Deno.test("process place asks for the program that unpacks an archive", async () => {
+Deno.test("process place requires tar or bsdtar, depending on the archive's format", async () => {
   await onHost(async (host) => {
     const needs = async (fileName: string) =>
       (await host.call("process", "place", [web("one", fileName)])).items[0].needsCommands;
@@ -125,7 +125,7 @@ Deno.test("process place asks for the program that unpacks an archive", async ()
   });
 });
 
-Deno.test("process reconcile leaves what a program has written beside a file of the template that is called as an archive", async () => {
+Deno.test("the process plugin does not mistake a template file named *.archive for an unpacked archive", async () => {
   await onHost(async (host) => {
     const { disk } = host.machine;
     const site = item({

@@ -13,7 +13,7 @@ function files(properties: Item["properties"] = {}, parts: Partial<Item> = {}): 
 const commands = (steps: readonly { do: object }[]) =>
   steps.map((step) => (step.do as { exec: { argv: string[] } }).exec.argv.join(" "));
 
-Deno.test("directory plan equals apply: made, left alone, changed by what differs, removed", async () => {
+Deno.test("the directory plugin creates a directory, corrects only settings that differ, and removes the directory", async () => {
   await PluginHost.with({}, async (host) => {
     const made = await host.apply("directory", "reconcile", [files()]);
     assert.deepEqual(commands(made.steps), [`mkdir -p -m 0755 -- ${path}`]);
@@ -37,7 +37,7 @@ Deno.test("directory plan equals apply: made, left alone, changed by what differ
   });
 });
 
-Deno.test("directory leaves owner and mode to the image of a container that fills it", async () => {
+Deno.test("the directory plugin keeps the owner and mode that a container image has set", async () => {
   await PluginHost.with({}, async (host) => {
     const types = ["org.khutulun:1.0::Uses"];
     const other = { id: "db-0", types: ["org.khutulun:1.0::Container"] };
@@ -53,7 +53,7 @@ Deno.test("directory leaves owner and mode to the image of a container that fill
   });
 });
 
-Deno.test("directory remove becomes the users of a user's containers where they have written", async () => {
+Deno.test("in user mode, the directory plugin uses podman unshare to remove files that containers wrote", async () => {
   let below = "";
   const find = () => ({ stdout: below });
   await PluginHost.with({ systemd: "user", commands: { find } }, async (host) => {
@@ -73,7 +73,7 @@ Deno.test("directory remove becomes the users of a user's containers where they 
   });
 });
 
-Deno.test("directory remove keeps what is to be kept, also when its properties are forgotten", async () => {
+Deno.test("a directory with keep is not removed, even if the item has lost its properties", async () => {
   await PluginHost.with({}, async (host) => {
     await host.apply("directory", "reconcile", [files({ keep: true })]);
     const gone = files({}, { want: "absent", properties: {} });
@@ -83,7 +83,7 @@ Deno.test("directory remove keeps what is to be kept, also when its properties a
   });
 });
 
-Deno.test("directory reconcile takes keep as it is now", async () => {
+Deno.test("turning off keep marks a directory for removal with its item", async () => {
   await PluginHost.with({}, async (host) => {
     await host.apply("directory", "reconcile", [files({ keep: true })]);
     const { items, steps } = await host.apply("directory", "reconcile", [files()]);
@@ -92,7 +92,7 @@ Deno.test("directory reconcile takes keep as it is now", async () => {
   });
 });
 
-Deno.test("directory neither changes nor removes a directory that it did not make", async () => {
+Deno.test("the directory plugin neither changes nor removes a pre-existing directory by default", async () => {
   await PluginHost.with({}, async (host) => {
     host.machine.disk.makeDirectory("/srv/shop", 0o700, true);
     const found = await host.apply("directory", "reconcile", [files({ path: "/srv/shop" })]);
@@ -105,7 +105,7 @@ Deno.test("directory neither changes nor removes a directory that it did not mak
   });
 });
 
-Deno.test("directory sets owner and mode of what was there before, where its item names them, and once", async () => {
+Deno.test("the directory plugin applies an explicit owner and mode to a pre-existing directory only once", async () => {
   await PluginHost.with({}, async (host) => {
     const { disk } = host.machine;
     disk.makeDirectory("/srv/shop", 0o755, true);
@@ -125,7 +125,7 @@ Deno.test("directory sets owner and mode of what was there before, where its ite
   });
 });
 
-Deno.test("directory reconcile leaves the data where it was when the path changes, and removes it in the end", async () => {
+Deno.test("changing a directory's path keeps the old directory until the item is removed", async () => {
   await PluginHost.with({}, async (host) => {
     await host.apply("directory", "reconcile", [files()]);
     const moved = await host.apply("directory", "reconcile", [files({ path: "/srv/new" })]);
@@ -136,7 +136,7 @@ Deno.test("directory reconcile leaves the data where it was when the path change
   });
 });
 
-Deno.test("directory reconcile refuses a path that is a file, or that climbs", async () => {
+Deno.test("the directory plugin rejects a path that is a file or contains ..", async () => {
   await PluginHost.with({}, async (host) => {
     host.machine.disk.makeDirectory("/srv", 0o755, true);
     host.machine.disk.writeNew("/srv/file", new TextEncoder().encode("x"), 0o644);
@@ -164,7 +164,7 @@ function mounted(properties: Item["properties"] = {}, parts: Partial<Item> = {})
 
 const keys = (steps: readonly { key: string }[]) => steps.map((step) => step.key);
 
-Deno.test("directory plan equals apply for a mount: made, left alone, mounted again, unmounted", async () => {
+Deno.test("the directory plugin mounts a source, remounts it if necessary, and unmounts it on removal", async () => {
   await PluginHost.with({}, async (host) => {
     const made = await host.apply("directory", "reconcile", [mounted({ owner: "web" })]);
     assert.deepEqual(keys(made.steps), [
@@ -212,7 +212,7 @@ WantedBy=remote-fs.target
   });
 });
 
-Deno.test("directory uses what is mounted already, and neither changes nor unmounts it", async () => {
+Deno.test("the directory plugin uses an existing mount without changing or unmounting it", async () => {
   for (const systemd of ["system", "user", "none"] as const) {
     await PluginHost.with({ systemd }, async (host) => {
       mountByHand(host, `nas:/export/web/`);
@@ -240,7 +240,7 @@ function mountByHand({ machine: { disk } }: PluginHost, source: string): void {
 const refusal = (pattern: RegExp) => ({ problem }: { problem: { why: string } } & Error) =>
   pattern.test(problem.why);
 
-Deno.test("directory refuses a mount that it cannot make, or that would have a service go on without its files", async () => {
+Deno.test("the directory plugin rejects a mount that it cannot perform or that would hide the service's files", async () => {
   for (
     const [systemd, who] of [["user", "runs as root"], [
       "none",
@@ -285,8 +285,8 @@ Deno.test("directory refuses a mount that it cannot make, or that would have a s
   });
 });
 
-Deno.test("directory leaves mounted what another service needs", async () => {
-  // The second one is of a namespace that is called as the service is.
+Deno.test("the directory plugin does not unmount a mount that another service requires", async () => {
+  // The second unit belongs to a namespace with the same name as the service.
   for (const user of ["khutulun.wiki.web-0.service", "khutulun.shop.wiki.web-0.service"]) {
     await PluginHost.with({}, async (host) => {
       await host.apply("directory", "reconcile", [mounted()]);
@@ -300,14 +300,14 @@ Deno.test("directory leaves mounted what another service needs", async () => {
   }
 });
 
-Deno.test("directory unmounts what is mounted below another mount of the service together with that", async () => {
+Deno.test("the directory plugin unmounts nested mounts of one service together", async () => {
   await PluginHost.with({}, async (host) => {
     const below = { id: "logs-0", name: "khutulun.shop.logs-0" };
     await host.apply("directory", "reconcile", [
       mounted(),
       mounted({ path: `${share}/logs`, source: "nas:/export/logs" }, below),
     ]);
-    // As systemd has it for each mount below another.
+    // Model the dependency that systemd adds from a nested mount to its parent.
     const path = "/etc/systemd/system/srv-web\\x2dpages-logs.mount";
     const text = host.machine.disk.texts()[path].replace(
       "[Unit]",
@@ -327,7 +327,7 @@ Deno.test("directory unmounts what is mounted below another mount of the service
   });
 });
 
-Deno.test("directory unmounts what its node had mounted elsewhere, and does not take a derived type's own source for one", async () => {
+Deno.test("the directory plugin unmounts the old path after a path change, and ignores a derived type's own source property", async () => {
   await PluginHost.with({}, async (host) => {
     await host.apply("directory", "reconcile", [mounted()]);
     const moved = await host.apply("directory", "reconcile", [mounted({ path: "/srv/new" })]);

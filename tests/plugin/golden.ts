@@ -1,4 +1,7 @@
-/** The cases that the example of each language passes, and the examples that need no compiler of the machine. */
+/**
+ * Helpers that run the golden test cases against each kit's example plugin, and build the JavaScript and AssemblyScript
+ * examples.
+ */
 import assert from "node:assert/strict";
 import { parse, stringify } from "yaml";
 import { Bench, loadPlugin, readCases } from "../../core/author/mod.ts";
@@ -12,20 +15,23 @@ const golden = new URL("plugin-pdk/contract/golden/", root);
 export const readOfKits = (path: string) =>
   Deno.readTextFileSync(new URL(`plugin-pdk/${path}`, root));
 
-/** Returns the module of a plugin in JavaScript; the example's unless another is given. */
+/** Builds a JavaScript plugin module. The source defaults to the kit's example. */
 export function javascriptModule(source = readOfKits("javascript/example/plugin.js")): Uint8Array {
   const engine = Deno.readFileSync(new URL("build/engine/quickjs.wasm", root));
   return fillEngine(engine, [readOfKits("javascript/kit.js"), source]);
 }
 
-/** Returns the module of a plugin in AssemblyScript; the example's unless another is given. */
+/** Builds an AssemblyScript plugin module. The source defaults to the kit's example. */
 export function assemblyscriptModule(
   source = readOfKits("assemblyscript/example/plugin.ts"),
 ): Promise<Uint8Array> {
   return compileGuest(source.replace("./pdk/", "../kit/"));
 }
 
-/** Returns a module as the plugin that `plugin new` begins with. A busy machine is no fault of a kit: it has a minute. */
+/**
+ * Loads a module with the manifest that `plugin new` generates. The deadline is a minute, so that a busy machine does
+ * not fail tests.
+ */
 export function asFolder(code: Uint8Array, memory = "64 MiB") {
   const manifest = parse(readOfKits("contract/project/plugin.yaml"));
   const text = stringify({ ...manifest, limits: { deadline: "60 s", memory } });
@@ -33,7 +39,7 @@ export function asFolder(code: Uint8Array, memory = "64 MiB") {
   return loadPlugin(files, "folder");
 }
 
-/** Plays files of cases, given as texts; returns how many cases and habits there were. */
+/** Runs the test cases in these YAML texts, and returns the number of cases and conformance checks. */
 export async function playCases(
   plugin: ReturnType<typeof asFolder>,
   texts: readonly string[],
@@ -58,7 +64,7 @@ export async function playCases(
   return played;
 }
 
-/** Plays all golden cases, with no more memory than the row of a page's table has for the language. */
+/** Runs all golden cases, with the memory limit that the documentation's table lists for the language. */
 export async function playGolden(page: string, row: string, code: Uint8Array): Promise<void> {
   const line = readOfKits(page).split("\n").find((each) => each.startsWith(`| ${row} `));
   const memory = line?.match(/\d+ MiB/)?.[0];

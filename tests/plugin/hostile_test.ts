@@ -79,7 +79,7 @@ interface Attack {
   readonly call?: PluginCallOptions;
 }
 
-/** Calls a plugin that must fail with this code; the problem must name plugin, item and this cause. */
+/** Asserts that a plugin call fails with this code, and that the problem names the plugin, the item and the cause. */
 async function refuses(
   { invoker }: World,
   attack: Attack,
@@ -102,7 +102,7 @@ async function refuses(
   await behaves(invoker);
 }
 
-/** The runtime is as usable as before. */
+/** Asserts that the runtime still runs a well-behaved plugin. */
 async function behaves(invoker: PluginInvoker): Promise<void> {
   const asked = request("observe", [item({ id: "web-0" })], { options: { do: "behave" } });
   const { response } = await invoker.call({ name: "other" }, asked);
@@ -284,18 +284,18 @@ const attacks: readonly [string, Attack, ProblemCode, RegExp][] = [
   ],
 ];
 
-Deno.test("a hostile plugin is refused or stopped, with a problem that says why", async (context) => {
+Deno.test("a hostile plugin is rejected or stopped, and the problem states the reason", async (context) => {
   await inWorld(async (world) => {
     world.machine.disk.symlink("/etc", `${home}/khutulun.shop.web-0/link`);
     const before = world.machine.disk.texts();
     for (const [doing, attack, code, why] of attacks) {
-      await context.step(`one that ${doing}`, () => refuses(world, attack, code, why));
+      await context.step(`a plugin that ${doing}`, () => refuses(world, attack, code, why));
     }
     assert.deepEqual(world.machine.disk.texts(), before, "nothing on the host was changed");
   });
 });
 
-Deno.test("a chain of plugins that call plugins is cut", async () => {
+Deno.test("nested plugin calls are limited to a depth of 4", async () => {
   await inWorld(async (world) => {
     const chain = ["p2", "p3", "p4", "p5"].reduceRight<JsonObject>(
       (then, plugin) => ({ do: "call", plugin, then }),
@@ -305,7 +305,7 @@ Deno.test("a chain of plugins that call plugins is cut", async () => {
   });
 });
 
-Deno.test("a plugin that uses WASI finds no file and no environment", async () => {
+Deno.test("a plugin has no access to files or environment variables through WASI", async () => {
   await inWorld(async ({ invoker }) => {
     const asked = request("observe", [item({ id: "web-0" })], { options: { do: "open files" } });
     const { response } = await invoker.call({ name: "other" }, asked);
@@ -314,7 +314,7 @@ Deno.test("a plugin that uses WASI finds no file and no environment", async () =
   });
 });
 
-Deno.test("a plugin on the thread of one that is stopped fails clearly, and works the next time", async () => {
+Deno.test("a call that shares a thread with a terminated plugin fails with a clear error, and succeeds on retry", async () => {
   const runtime = new ExtismRuntime({ threadsMax: 1 });
   const machine = new FakeMachine({ clock: new VirtualClock() });
   let answer = () => {};
@@ -388,7 +388,7 @@ const codeAttacks: readonly [string, Uint8Array, RegExp][] = [
   ["does not compile", wasmModule(parts.types, parts.functions, parts.exports), /compiled/],
 ];
 
-Deno.test("a plugin whose code may not be run is refused before it is run", async (context) => {
+Deno.test("an invalid plugin module is rejected before it runs", async (context) => {
   const runtime = new ExtismRuntime();
   const machine = new FakeMachine({ clock: new VirtualClock() });
   const call = async (wasm: Uint8Array, digest?: string) => {
@@ -408,12 +408,12 @@ Deno.test("a plugin whose code may not be run is refused before it is run", asyn
   try {
     for (const [doing, wasm, why] of codeAttacks) {
       await context.step(
-        `one that ${doing}`,
+        `a module that ${doing}`,
         () => assert.rejects(call(wasm), check("PLUGIN_MODULE", why)),
       );
     }
     await context.step(
-      "one that is not the code that was pinned",
+      "a module that does not match the pinned digest",
       () => assert.rejects(call(rawWasm, "sha256:00"), check("PLUGIN_DIGEST", /wanted sha256:00/)),
     );
   } finally {
@@ -421,14 +421,14 @@ Deno.test("a plugin whose code may not be run is refused before it is run", asyn
   }
 });
 
-Deno.test("a plugin for another contract is refused", async () => {
+Deno.test("a plugin with an unsupported contract version is rejected", async () => {
   await assert.rejects(
     loadedPlugin({ name: "future", contract: 3 }, rawWasm),
     /PLUGIN_CONTRACT: Cannot use plugin "future"/,
   );
 });
 
-Deno.test("ExtismRuntime gives the processor back after it has stopped a spinning guest", async () => {
+Deno.test("ExtismRuntime stops using CPU after it terminates a plugin in an infinite loop", async () => {
   const script = new URL("spin_probe.ts", import.meta.url).pathname;
   const { code, stdout, stderr } = await new Deno.Command(Deno.execPath(), {
     args: ["run", "-A", script],

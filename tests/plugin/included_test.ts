@@ -1,4 +1,4 @@
-/** The included plugins in the situations of the golden cases, each with an item of its own type, and what `plugin test` asks of all. */
+/** Runs the golden case scenarios and the `plugin test` conformance checks against every built-in plugin. */
 import assert from "node:assert/strict";
 import { readCases } from "../../core/author/mod.ts";
 import { habitsOf } from "../../core/author/habits.ts";
@@ -55,7 +55,7 @@ const items: Record<string, Partial<Item>> = {
 const nothing = () => ({ exit: 1 });
 const commands = { nft: nothing, "dpkg-query": nothing, "apt-mark": () => ({}), ss: () => ({}) };
 
-Deno.test("each included plugin has an item here", () => {
+Deno.test("every built-in plugin has a test item in this file", () => {
   assert.deepEqual(Object.keys(items), includedNames());
 });
 
@@ -73,7 +73,7 @@ async function assertHabits(host: PluginHost, plugin: string, given: Item): Prom
 }
 
 for (const [plugin, parts] of Object.entries(items)) {
-  Deno.test(`plugin ${plugin} does what the golden cases ask of every plugin`, async () => {
+  Deno.test(`plugin ${plugin} passes the conformance checks`, async () => {
     await withPodman({ commands, facts: { distribution: "debian" } }, async (host) => {
       const given = item({ id: "größe-🦊-0", name: "khutulun.shop.size-0", ...parts });
       const unit = new TextEncoder().encode("[Service]\nExecStart=/usr/sbin/nginx\n");

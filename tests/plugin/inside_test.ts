@@ -24,7 +24,7 @@ function inside(
 
 const environment = { MODE: "a b", RATE: "50%" };
 
-Deno.test("process reconcile has a program run inside another instance, with its variables and directory", async () => {
+Deno.test("the process plugin runs a program inside another instance, with the program's variables and working directory", async () => {
   await PluginHost.with({}, async (host) => {
     const place = await host.call("process", "place", [inside()]);
     assert.deepEqual(place.items[0].needsCommands, ["podman"]);
@@ -53,7 +53,7 @@ Deno.test("process reconcile has a program run inside another instance, with its
   });
 });
 
-Deno.test("process runs nothing on the host that is to run inside an instance, and refuses what does not reach it there", async () => {
+Deno.test("a program inside another instance never falls back to the host, and host-only settings are rejected", async () => {
   await PluginHost.with({}, async (host) => {
     const unknown = inside({}, {});
     const { items } = await host.call("process", "place", [unknown]);
@@ -78,7 +78,7 @@ Deno.test("process runs nothing on the host that is to run inside an instance, a
   });
 });
 
-Deno.test("what a unit has started in a container ends with it, in its log and control group until then", async () => {
+Deno.test("processes that a unit starts in a container share its log and control group, and stop with the unit", async () => {
   const container = item({
     id: "db-0",
     types: ["org.khutulun:1.0::Container"],
@@ -107,7 +107,10 @@ Deno.test("what a unit has started in a container ends with it, in its log and c
   }
 });
 
-/** Runs the command for one of two starts of programs that ignore TERM: that one's are killed. */
+/**
+ * Starts two programs that ignore SIGTERM, and asserts that the command kills only the program with its own invocation
+ * id.
+ */
 async function endsItsOwn([command, ...args]: readonly string[]): Promise<void> {
   const [own, other] = [crypto.randomUUID(), crypto.randomUUID()].map((id) => {
     const env = { INVOCATION_ID: id, container: "podman" };

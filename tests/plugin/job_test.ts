@@ -1,4 +1,4 @@
-/** Programs that are to end: what a host has of them, and what is done when they are to run. */
+/** Tests for jobs: their units and timers, and the steps that run them. */
 import assert from "node:assert/strict";
 import type { Item } from "../../core/plugin/mod.ts";
 import { PluginHost } from "../support/plugin_host.ts";
@@ -17,7 +17,7 @@ function job(properties: Item["properties"], order: Item["properties"] = {}): It
 
 const keys = (steps: readonly { key: string }[]) => steps.map((step) => step.key);
 
-Deno.test("a job that is due at times has a timer beside its service, as an administrator would write them", async () => {
+Deno.test("a scheduled job gets a systemd service and a timer", async () => {
   await PluginHost.with({}, async (host) => {
     const nightly = { schedule: "*-*-* 03:15 Europe/Berlin", retries: 2, time_limit: "10800 s" };
     const { steps, items } = await host.apply("process", "reconcile", [job(nightly)]);
@@ -81,7 +81,7 @@ WantedBy=timers.target
   });
 });
 
-Deno.test("a job runs when that is asked, and not with its host", async () => {
+Deno.test("a by-hand job runs on request and not at boot", async () => {
   await PluginHost.with({}, async (host) => {
     await host.apply("process", "reconcile", [job({ schedule: "by-hand" })]);
     const { steps } = await host.call("process", "reconcile", [
@@ -92,7 +92,7 @@ Deno.test("a job runs when that is asked, and not with its host", async () => {
     assert.equal(host.machine.started.length, 1);
     host.machine.boot();
     assert.equal(host.machine.started.length, 1);
-    // Its run is over by now.
+    // The run has already finished.
     const stop = await host.call("process", "reconcile", [
       job({ schedule: "by-hand" }, { stop: true }),
     ]);
@@ -100,7 +100,7 @@ Deno.test("a job runs when that is asked, and not with its host", async () => {
   });
 });
 
-Deno.test("an exclusive job has its timer started by the agent, and its run ends with the fence", async () => {
+Deno.test("an exclusive job's timer is started by the agent, and its run stops with the fence", async () => {
   await PluginHost.with({}, async (host) => {
     const { steps } = await host.apply("process", "reconcile", [
       job({ schedule: "hourly", exclusive: true }),
@@ -119,7 +119,7 @@ Deno.test("an exclusive job has its timer started by the agent, and its run ends
   });
 });
 
-Deno.test("what ran on becomes a job, and back", async () => {
+Deno.test("a long-running process can be changed to a job and back", async () => {
   await PluginHost.with({}, async (host) => {
     const plain = item({ id: "backup-0", properties: { command: ["borg", "serve"] } });
     await host.apply("process", "reconcile", [plain]);
@@ -132,7 +132,7 @@ Deno.test("what ran on becomes a job, and back", async () => {
   });
 });
 
-Deno.test("a job that has run once can be started by the timer that it gets", async () => {
+Deno.test("a completed run-once job can be started by a timer after it gets a schedule", async () => {
   const program = () => ({ exitsAfterMs: 50 });
   await PluginHost.with({ program }, async (host) => {
     const { steps: first } = await host.call("process", "reconcile", [
@@ -148,7 +148,7 @@ Deno.test("a job that has run once can be started by the timer that it gets", as
   });
 });
 
-Deno.test("without systemd a job runs when the agent says so, once", async () => {
+Deno.test("without systemd, a job runs exactly once when the agent requests it", async () => {
   const program = () => ({ exitsAfterMs: 50, exitCode: 3 });
   await PluginHost.with({ systemd: "none", program }, async (host) => {
     const nightly = { schedule: "*-*-* 03:15", time_limit: "60 s" };
@@ -164,7 +164,7 @@ Deno.test("without systemd a job runs when the agent says so, once", async () =>
   });
 });
 
-Deno.test("a host whose agent knows no jobs refuses them", async () => {
+Deno.test("a job is rejected on a host whose agent does not support jobs", async () => {
   await PluginHost.with({}, async (host) => {
     const old = item({ id: "backup-0", properties: { command: ["borg"], schedule: "once" } });
     await assert.rejects(

@@ -8,7 +8,7 @@ const web = item({
   properties: { command: ["serve"], memory_limit: "1610612736 B", cpu_limit: 1.5 },
 });
 
-/** Returns the unit that a host writes, and what it tells of limits that have no effect. */
+/** Returns the generated unit, and the limits that are reported as ineffective. */
 async function reconcile(
   { controllers, path = "", ...options }: PluginHostOptions & {
     readonly controllers?: string;
@@ -31,13 +31,13 @@ async function reconcile(
   return found;
 }
 
-Deno.test("process reconcile bounds what a program gets", async () => {
+Deno.test("the process plugin writes memory and CPU limits to the unit", async () => {
   const { unit, why, idle } = await reconcile({ controllers: "cpuset cpu io memory pids\n" });
   assert.match(unit, /\nMemoryMax=1536M\nCPUQuota=150%\n/);
   assert.deepEqual([why, idle], ["write the unit of web-0", undefined]);
 });
 
-Deno.test("process reconcile gives the share of processors that was asked for, in whole percents", async () => {
+Deno.test("the process plugin rounds the CPU limit to a whole percentage", async () => {
   await PluginHost.with({}, async (host) => {
     const limits = { 1.1: "110%", 0.07: "7%", 0.55: "55%", 0.001: "1%" };
     for (const [limit, percent] of Object.entries(limits)) {
@@ -49,7 +49,7 @@ Deno.test("process reconcile gives the share of processors that was asked for, i
   });
 });
 
-Deno.test("process reconcile tells which limits its host cannot enforce", async () => {
+Deno.test("the process plugin reports limits that the host cannot enforce", async () => {
   const missing = await reconcile({ controllers: "cpuset cpu pids\n" });
   assert.equal(missing.why, "write the unit of web-0 (no effect on this host: memory_limit)");
   assert.deepEqual(missing.idle, {

@@ -1,4 +1,4 @@
-/** Who may connect to a port: what is done for `open_to`, on hosts whose firewalls are modelled. */
+/** Tests for a port's `open_to` property, on hosts with fake firewalls. */
 import assert from "node:assert/strict";
 import type { ProblemError } from "../../core/base/mod.ts";
 import type { Item, PeerHost } from "../../core/plugin/mod.ts";
@@ -18,9 +18,9 @@ const port = (openTo?: readonly string[], parts: Partial<Item> = {}) =>
     ...parts,
   });
 
-/** A host with nftables, and what else filters there. */
+/** A fake host with nftables and, optionally, other firewalls. */
 class Filtered {
-  /** What `nft list` shows, by table. */
+  /** The output of `nft list`, by table name. */
   readonly tables = new Map<string, string>();
   readonly peers: PeerHost[] = [{ id: "h2", address: "10.0.0.2" }, { id: "h3", address: "fd::3" }];
   host!: PluginHost;
@@ -58,7 +58,7 @@ class Filtered {
   }
 }
 
-/** Returns steps as a person would type them. */
+/** Formats steps as shell commands. */
 const typed = (steps: readonly { do: object }[]) =>
   steps.map(({ do: effect }) => {
     const { exec, write, remove } = effect as Record<string, { argv: string[]; path: string }>;
@@ -67,7 +67,7 @@ const typed = (steps: readonly { do: object }[]) =>
 
 const restart = [`write ${unit}`, "systemctl daemon-reload", `systemctl restart ${table}.service`];
 
-Deno.test("tcp has whom a port is not open to refused before its users start, also after a boot", async () => {
+Deno.test("clients that are not in open_to are blocked before the port's workload starts, also after a reboot", async () => {
   const filtered = new Filtered();
   await filtered.with(async (host) => {
     const opened = port(["cluster", "192.168.0.0/16"]);
@@ -86,7 +86,7 @@ Deno.test("tcp has whom a port is not open to refused before its users start, al
   });
 });
 
-Deno.test("tcp has the rules of a port follow its template and the hosts of the cluster", async () => {
+Deno.test("a port's firewall rules are updated when the template or the cluster's hosts change", async () => {
   const filtered = new Filtered();
   await filtered.with(async (host) => {
     const change = async (...openTo: string[]) =>
@@ -99,11 +99,11 @@ Deno.test("tcp has the rules of a port follow its template and the hosts of the 
     assert.deepEqual(await change("cluster"), restart);
     assert.match(filtered.tables.get(table)!, /ip saddr { 10\.0\.0\.2, 10\.0\.0\.4 } accept/);
     assert.deepEqual(await change("10.0.0.2"), restart);
-    // Somebody removes all rules.
+    // Simulate a flush of all rules.
     filtered.tables.clear();
     assert.equal(await phase("10.0.0.2"), "failed");
     assert.deepEqual(await change("10.0.0.2"), restart.slice(-1));
-    // It is stopped with the service that removes them.
+    // The table's unit stops together with nftables.service, which flushes the rules.
     host.machine.systemd!.run(["systemctl", "stop", `${table}.service`]);
     assert.deepEqual(await change("10.0.0.2"), [`systemctl start ${table}.service`]);
     const opened = await change("all");
@@ -113,7 +113,7 @@ Deno.test("tcp has the rules of a port follow its template and the hosts of the 
   });
 });
 
-Deno.test("tcp opens a port to the hosts that connect to its user, and to nobody else", async () => {
+Deno.test("open_to: connections admits only the hosts that connect to the port's workload", async () => {
   const filtered = new Filtered();
   await filtered.with(async (host) => {
     const change = async (...callers: string[]) => {
@@ -128,14 +128,14 @@ Deno.test("tcp opens a port to the hosts that connect to its user, and to nobody
   });
 });
 
-Deno.test("tcp leaves nothing of a port's rules when the port goes, and makes none where the host decides", async () => {
+Deno.test("removing a port removes all its firewall rules, and a port without open_to gets no rules", async () => {
   const filtered = new Filtered();
   await filtered.with(async (host) => {
     assert.deepEqual((await host.apply("tcp", "reconcile", [port()])).steps, []);
     const before = host.machine.disk.texts();
     await host.apply("tcp", "reconcile", [port([])]);
     assert.match(filtered.tables.get(table)!, /tcp dport 5432 jump callers/);
-    // The agent ends after each of the steps in turn.
+    // Simulate an agent crash before the last step.
     const gone = port([], { want: "absent", properties: {} });
     const { steps } = await host.call("tcp", "remove", [gone]);
     for (const step of steps.slice(0, -1)) await host.carryOut([{ ...step, needs: [] }]);
@@ -145,7 +145,7 @@ Deno.test("tcp leaves nothing of a port's rules when the port goes, and makes no
   });
 });
 
-Deno.test("tcp refuses nobody anew at a port that another program holds", async () => {
+Deno.test("no blocking rules are added for a port that another program holds", async () => {
   let listening = "";
   const ss: FakeCommand = () => ({ stdout: listening });
   const filtered = new Filtered();
@@ -162,7 +162,7 @@ Deno.test("tcp refuses nobody anew at a port that another program holds", async 
   }, { commands: { ss } });
 });
 
-/** A model of firewalld, with the rules that hold now and those that hold after a reload. */
+/** A fake firewalld with runtime and permanent rules. */
 class Firewalld {
   readonly running = new Set(["port=22/tcp"]);
   readonly permanent = new Set(["port=22/tcp"]);
@@ -183,7 +183,7 @@ class Firewalld {
     return {};
   };
 
-  /** Runs it as a unit, and calls back. */
+  /** Starts the fake firewalld as a unit, then calls `run`. */
   with(run: (host: PluginHost, filtered: Filtered) => Promise<void>): Promise<void> {
     const filtered = new Filtered();
     const commands = { "firewall-cmd": this.command };
@@ -203,7 +203,7 @@ const accept = (family: string, address: string) =>
 const ofFirewalld = (steps: Parameters<typeof typed>[0]) =>
   typed(steps).filter((each) => each.startsWith("firewall-"));
 
-Deno.test("tcp opens a port in firewalld for now and for good, without a reload, and closes it after its users stopped", async () => {
+Deno.test("a port is opened in firewalld's runtime and permanent rules without a reload, and closed after its workload stops", async () => {
   const firewalld = new Firewalld();
   await firewalld.with(async (host, { peers }) => {
     const { steps } = await host.apply("tcp", "reconcile", [port(["cluster"])]);
@@ -232,7 +232,7 @@ Deno.test("tcp opens a port in firewalld for now and for good, without a reload,
   });
 });
 
-Deno.test("tcp leaves rules of firewalld that were there before", async () => {
+Deno.test("pre-existing firewalld rules are not changed or removed", async () => {
   const firewalld = new Firewalld();
   await firewalld.with(async (host, { tables }) => {
     const ssh = { claims: { port: "22" } };
@@ -243,7 +243,7 @@ Deno.test("tcp leaves rules of firewalld that were there before", async () => {
   });
 });
 
-Deno.test("tcp opens a port in ufw where that is enabled", async () => {
+Deno.test("a port is opened in ufw if ufw is enabled", async () => {
   const rules = new Set(["allow 22/tcp"]);
   const ufw: FakeCommand = (argv) => {
     const words = argv.slice(1).join(" ");
@@ -270,8 +270,8 @@ Deno.test("tcp opens a port in ufw where that is enabled", async () => {
   }, { commands: { ufw } });
 });
 
-Deno.test("tcp writes callers as ufw lists them, and so finds their rules again", async () => {
-  // What a template may have, and a form in which ufw 0.36 leaves it.
+Deno.test("client addresses are normalized to ufw's format, so that existing rules are recognized", async () => {
+  // Each pair has an address from a template and the form in which ufw 0.36 lists it.
   const listed = [
     ["10.1.2.3/8", "10.0.0.0/8"],
     ["10.1.2.3/13", "10.0.0.0/13"],
@@ -298,7 +298,7 @@ Deno.test("tcp writes callers as ufw lists them, and so finds their rules again"
   }, { commands: { ufw } });
 });
 
-Deno.test("tcp sees to the one address that a port is reserved on, and leaves the others to the host", async () => {
+Deno.test("the rules for a port bound to one address do not affect the host's other addresses", async () => {
   const bound = (address: string, openTo: readonly string[]) =>
     port([], { properties: { address, open_to: openTo } });
   const callers = ["10.0.0.0/8", "fd::/64"];
@@ -339,7 +339,7 @@ Deno.test("tcp sees to the one address that a port is reserved on, and leaves th
   }, { commands: { ufw } });
 });
 
-Deno.test("tcp says which rule is missing where an administrator's own rules drop what comes", async () => {
+Deno.test("the missing nftables rule is reported if the administrator's rules drop a port's traffic", async () => {
   const rulesWith = (rule: string) =>
     [
       "table inet filter {",
@@ -379,7 +379,7 @@ Deno.test("tcp says which rule is missing where an administrator's own rules dro
   }, { commands: { nft } });
 });
 
-Deno.test("tcp refuses callers on a host without systemd too", async () => {
+Deno.test("open_to also blocks clients on a host without systemd", async () => {
   const filtered = new Filtered();
   await filtered.with(async (host) => {
     const udp = port(["cluster"], { properties: { open_to: ["cluster"], protocol: "udp" } });
@@ -394,7 +394,7 @@ Deno.test("tcp refuses callers on a host without systemd too", async () => {
   }, { systemd: "none" });
 });
 
-Deno.test("tcp says what root has to run where the agent may not refuse anybody", async () => {
+Deno.test("in user mode, the fix lists the firewall commands that root must run", async () => {
   await new Filtered().with(async (host) => {
     const { items: [{ phase, fix }], steps } = await host.call("tcp", "reconcile", [port([])]);
     assert.deepEqual([steps, phase], [[], "degraded"]);
@@ -412,7 +412,7 @@ Deno.test("tcp says what root has to run where the agent may not refuse anybody"
   }, { systemd: "user" });
 });
 
-Deno.test("tcp takes a caller that is none for a mistake, but for types that had a property of that name before", async () => {
+Deno.test("an invalid open_to entry is rejected, except in derived types that define their own open_to", async () => {
   await new Filtered().with(async (host) => {
     for (
       const wrong of ["everybody", "10.0.0.256", "10.0.0.0/33", "1.2.3", "fd::1::2", "fd::/129"]

@@ -1,4 +1,4 @@
-/** Packages of the distribution, on hosts whose package managers are modelled. */
+/** Tests for the package plugin, on hosts with fake package managers. */
 import assert from "node:assert/strict";
 import type { JsonObject, ProblemError } from "../../core/base/mod.ts";
 import type { Item } from "../../core/plugin/mod.ts";
@@ -20,12 +20,12 @@ function java(parts: Partial<Item> = {}): Item {
   });
 }
 
-/** Returns the last words of an installation: names, or files as `NAME_VERSION.deb`. */
+/** Returns the package names in an install command, which lists names or `NAME_VERSION.deb` files. */
 const installed = (argv: readonly string[]) =>
   argv.slice(argv.findLastIndex((each) => /^-|::/.test(each)) + 1)
     .map((each) => each.replace(/^.*\//, "").replace(/[_.].*$/, ""));
 
-/** Commands of a host that has these packages. */
+/** Returns fake package manager commands for a host with these packages installed. */
 function commands(packages: Set<string>): Record<string, FakeCommand> {
   const automatic = new Set<string>();
   const query: FakeCommand = (argv) => ({
@@ -75,7 +75,7 @@ function unshielded(argv: readonly string[]): readonly string[] {
   return argv.toSpliced(shell, 4);
 }
 
-/** Returns steps as a person would type them. */
+/** Formats steps as shell commands. */
 const typed = (steps: readonly { do: object }[]) =>
   steps.map(({ do: effect }) => {
     const { exec, write, remove } = effect as Record<string, { argv: string[]; path: string }>;
@@ -92,7 +92,7 @@ const aptInstall = "env DEBIAN_FRONTEND=noninteractive apt-get install --yes " +
   "--no-install-recommends --no-remove --option APT::Cmd::Pattern-Only=true " +
   "--option DPkg::Lock::Timeout=300 --option Dpkg::Options::=--force-confold";
 
-Deno.test("package installs what is lacking, and marks it as automatic when it is not used any more", async () => {
+Deno.test("a missing package is installed, and is marked as automatically installed when no service needs it", async () => {
   await onHost({}, async (host, packages) => {
     const made = await host.apply("package", "reconcile", [java()]);
     assert.deepEqual(typed(made.steps), [
@@ -111,7 +111,7 @@ Deno.test("package installs what is lacking, and marks it as automatic when it i
     assert.deepEqual(typed(steps), [`remove ${notes}/default-jre`, "apt-mark auto default-jre"]);
     assert(steps.every(({ sole }) => sole === "other:package:default-jre"));
     assert(packages.has("default-jre"));
-    // Whoever needs it before it is taken away keeps it.
+    // A package that is needed again before autoremove runs is marked as manually installed.
     const again = await host.apply("package", "reconcile", [java()]);
     assert.deepEqual(typed(again.steps), [
       "apt-mark manual default-jre",
@@ -120,7 +120,7 @@ Deno.test("package installs what is lacking, and marks it as automatic when it i
   });
 });
 
-Deno.test("package leaves alone what was there before", async () => {
+Deno.test("a pre-existing package is neither owned nor changed", async () => {
   await onHost({ packages: ["default-jre"] }, async (host) => {
     const { items, steps } = await host.apply("package", "reconcile", [java()]);
     assert.deepEqual([steps, items[0].phase, items[0].owned], [[], "ready", []]);
@@ -128,7 +128,7 @@ Deno.test("package leaves alone what was there before", async () => {
   });
 });
 
-Deno.test("package takes for installed what another package provides, and keeps that one", async () => {
+Deno.test("a virtual package counts as installed if a provider is installed, and the provider is protected from autoremove", async () => {
   const awk = java({ properties: { names: { debian: "awk", fedora: "awk" } } });
   const provides = (automatic: string): Record<string, FakeCommand> => ({
     ...commands(new Set()),
@@ -163,7 +163,7 @@ Deno.test("package takes for installed what another package provides, and keeps 
   );
 });
 
-Deno.test("package knows a package that another service has installed, and lets go of one that it needs no more", async () => {
+Deno.test("services share ownership of an installed package, and a package that is not needed any more is released", async () => {
   await onHost({}, async (host) => {
     await host.apply("package", "reconcile", [java()]);
     const other = java({ id: "jre-0", name: "khutulun.other.jre-0" });
@@ -179,12 +179,12 @@ Deno.test("package knows a package that another service has installed, and lets 
   });
 });
 
-Deno.test("package leaves no package that a service uses to an autoremove, though the agent ended in between", async () => {
+Deno.test("a package in use is protected from autoremove, even after an agent crash during an earlier removal", async () => {
   await onHost({}, async (host) => {
     await host.apply("package", "reconcile", [java()]);
     const { steps } = await host.call("package", "remove", [java()]);
     await host.carryOut(steps.slice(0, 1));
-    host.ledger.clear(); // As after the first step that takes away what others may use.
+    host.ledger.clear(); // The agent clears the ledger after the first step that releases a shared resource.
     await host.apply("package", "reconcile", [java()]);
     const argv = ["apt-mark", "showauto"];
     const { stdout } = await host.processes.run({ argv, timeoutMs: 1_000 });
@@ -192,7 +192,7 @@ Deno.test("package leaves no package that a service uses to an autoremove, thoug
   });
 });
 
-Deno.test("package refuses a name by which apt would remove something", async () => {
+Deno.test("a package name with a trailing dash is rejected, because apt would remove that package", async () => {
   await onHost({ packages: ["nginx"] }, async (host) => {
     const nginx = java({ properties: { names: { debian: "nginx-" } } });
     const call = host.call("package", "reconcile", [nginx]);
@@ -200,7 +200,7 @@ Deno.test("package refuses a name by which apt would remove something", async ()
   });
 });
 
-Deno.test("package installs files of the template, and other ones anew, without a source of packages", async () => {
+Deno.test("package files from the template are installed without a repository, and reinstalled when they change", async () => {
   await onHost({}, async (host) => {
     const { disk } = host.machine;
     disk.makeDirectory("/state", 0o755, true);
@@ -228,7 +228,7 @@ Deno.test("package installs files of the template, and other ones anew, without 
   });
 });
 
-Deno.test("package takes dnf where the distribution is like Fedora", async () => {
+Deno.test("the package plugin uses dnf on Fedora-like distributions", async () => {
   await onHost({ distribution: "rocky rhel centos fedora" }, async (host) => {
     const { steps } = await host.apply("package", "reconcile", [java()]);
     assert.deepEqual(typed(steps), [
@@ -240,7 +240,7 @@ Deno.test("package takes dnf where the distribution is like Fedora", async () =>
   });
 });
 
-Deno.test("package says which distribution has no name, and what to type where it may not install", async () => {
+Deno.test("the package plugin reports unsupported distributions, and shows the install command in user mode", async () => {
   await onHost({ distribution: "arch" }, async (host) => {
     const call = host.call("package", "reconcile", [java()]);
     await assert.rejects(

@@ -17,12 +17,12 @@ const page = await Deno.readTextFile(
   new URL("../../plugin-pdk/assemblyscript/all-verbs.md", import.meta.url),
 );
 
-/** Returns the first block of a language. */
+/** Returns the page's first code block in this language. */
 function block(language: string): string {
   return page.split("```" + language + "\n")[1].split("```")[0];
 }
 
-Deno.test("the plugin of the kit's page on all verbs writes, leaves alone and removes a note", async () => {
+Deno.test("the example plugin in all-verbs.md writes a note, leaves it unchanged, and removes it", async () => {
   const wasm = await compileGuest(block("ts").replace("./pdk/", "../kit/"));
   const machine = new FakeMachine({ clock: new VirtualClock() });
   const runtime = new ExtismRuntime();
@@ -76,7 +76,7 @@ export function call(): i32 {
   return serve(new Image());
 }`;
 
-Deno.test("the kit's steps may last, and take away what others may use, in a plugin of contract 2", async () => {
+Deno.test("the kit's lasting and sole step options work only with contract 2", async () => {
   const wasm = await compileGuest(imageText);
   const runtime = new ExtismRuntime();
   const machine = new FakeMachine({ clock: new VirtualClock() });
@@ -122,7 +122,7 @@ export function call(): i32 {
   return 0;
 }`;
 
-Deno.test("parseJson() and toString() give back any JSON as it was", async () => {
+Deno.test("parseJson() and toString() round-trip any JSON value", async () => {
   const { module } = await loadedPlugin({ name: "echo" }, await compileGuest(echoText));
   const runtime = new ExtismRuntime();
   const limits = { deadlineMs: 10_000, memoryBytesMax: 1 << 24, outputBytesMax: 1 << 20 };

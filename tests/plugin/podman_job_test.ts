@@ -1,4 +1,4 @@
-/** Containers that are to end. */
+/** Tests for containers that run as jobs. */
 import assert from "node:assert/strict";
 import { item } from "../support/plugin_requests.ts";
 import { withPodman } from "../support/podman_host.ts";
@@ -16,7 +16,7 @@ const job = (properties: object) =>
   });
 
 for (const version of ["4.3.1", "5.4.2"]) {
-  Deno.test(`a container that is to end is a unit whose run ends with it (podman ${version})`, async () => {
+  Deno.test(`a container job gets a oneshot unit that finishes when the container exits (podman ${version})`, async () => {
     await withPodman({ version }, async (host) => {
       const once = { schedule: "once", retries: 1, retry_delay: "0.5 s" };
       await host.apply("podman", "reconcile", [job(once)]);

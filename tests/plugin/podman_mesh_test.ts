@@ -1,4 +1,4 @@
-/** Containers that may ask the agent, and programs in them. */
+/** Tests for mesh socket access from containers and from programs inside containers. */
 import assert from "node:assert/strict";
 import { item, relation } from "../support/plugin_requests.ts";
 import { withPodman } from "../support/podman_host.ts";
@@ -20,7 +20,7 @@ const box = item({
 });
 
 for (const version of ["5.4.2", "4.3.1"]) {
-  Deno.test(`podman ${version} mounts the directory of a container's socket, and makes it where the agent starts later`, async () => {
+  Deno.test(`podman ${version} mounts the mesh socket's directory, and the unit creates it in case the agent starts later`, async () => {
     await withPodman({ version }, async (host) => {
       await host.apply("podman", "reconcile", [box]);
       const path = version === "5.4.2"
@@ -36,7 +36,7 @@ for (const version of ["5.4.2", "4.3.1"]) {
   });
 }
 
-Deno.test("process has a program inside a container find the socket that it has there", async () => {
+Deno.test("a program inside a container gets the mesh socket's path as seen in the container", async () => {
   await withPodman({}, async (host) => {
     const job = item({
       id: "job-0",

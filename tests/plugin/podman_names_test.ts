@@ -19,7 +19,7 @@ function web(parts: Partial<Item> = {}): Item {
   });
 }
 
-/** Returns whether a container asks its host for names, as it is written down for each of these items in turn. */
+/** Reconciles each item in order, and returns for each whether the container's unit uses the host's DNS resolver. */
 async function asked(
   items: readonly Item[],
   names: readonly (string | undefined)[],
@@ -38,7 +38,7 @@ async function asked(
   return found;
 }
 
-Deno.test("podman has a container ask its host for names once it starts again, and does not restart it for that", async () => {
+Deno.test("a container switches to the host's DNS resolver at its next restart, and is not restarted for that change", async () => {
   const again = web({ revision: 2 });
   const later = web({ revision: 3 });
   assert.deepEqual(
@@ -47,7 +47,7 @@ Deno.test("podman has a container ask its host for names once it starts again, a
   );
 });
 
-Deno.test("podman leaves containers alone that know the names, or whose template says whom they ask", async () => {
+Deno.test("the host's DNS resolver is not set for containers that already resolve service names or set their own DNS", async () => {
   const network = relation({
     requirement: "network",
     types: [type("Uses")],

@@ -35,7 +35,7 @@ for (
     ["4.3.1", "/etc/systemd/system/khutulun.shop.web-0.service", "networked.service"],
   ]
 ) {
-  Deno.test(`podman ${version} makes a network, on which a container has the name of its node`, async () => {
+  Deno.test(`podman ${version} creates a network on which a container is reachable by its node name`, async () => {
     await withPodman({ version }, async (host, podman) => {
       const items = [back({ subnet: "10.78.0.0/24", internal: true }), web({ aliases: ["www"] })];
       const { steps } = await host.apply("podman", "reconcile", items);
@@ -60,7 +60,7 @@ for (
   });
 }
 
-Deno.test("podman makes a network again that was pruned while nothing ran on it", async () => {
+Deno.test("the podman plugin recreates a network that was pruned while unused", async () => {
   await withPodman({}, async (host, podman) => {
     await host.apply("podman", "reconcile", [back(), web()]);
     await host.apply("podman", "reconcile", [back(), web({}, { want: "stopped" })]);
@@ -70,7 +70,7 @@ Deno.test("podman makes a network again that was pruned while nothing ran on it"
   });
 });
 
-Deno.test("podman leaves a network that was there before, and says that one cannot be changed", async () => {
+Deno.test("the podman plugin keeps a pre-existing network, and reports that a network's options cannot be changed", async () => {
   await withPodman({}, async (host, podman) => {
     podman.networks.add(name);
     await host.apply("podman", "reconcile", [back()]);
@@ -84,7 +84,7 @@ Deno.test("podman leaves a network that was there before, and says that one cann
   });
 });
 
-Deno.test("podman removes no network on which somebody has a container, and says so", async () => {
+Deno.test("removing a network that another container uses fails with advice on finding that container", async () => {
   await withPodman({}, async (host, podman) => {
     await host.apply("podman", "reconcile", [back()]);
     const gone = [item({ id: "back-0", want: "absent" })];
@@ -100,7 +100,7 @@ Deno.test("podman removes no network on which somebody has a container, and says
   });
 });
 
-Deno.test("podman refuses names on a network for what is on none", async () => {
+Deno.test("the podman plugin rejects aliases for a container that is on no network", async () => {
   await withPodman({}, async (host) => {
     const refused = async (asked: Item, why: RegExp) => {
       await assert.rejects(

@@ -13,7 +13,7 @@ function call(host: string) {
   });
 }
 
-/** One copy of a node knows where another one is, or itself. */
+/** Returns a Watch relation to the instance with this id, which may be the watcher itself. */
 function watch(id: string) {
   const types = [type("Watch")];
   return relation({ requirement: "watch", types, other: { id, host: "h1", types } });
@@ -32,7 +32,7 @@ const own = "pasta:-a,169.254.2.1";
 const names = ["host.containers.internal", "host.docker.internal"]
   .map((name) => `--add-host=${name}:10.0.0.1`).join(" ");
 
-/** Returns the units that are written for items on host h1. */
+/** Returns the units that are generated for these items on host h1. */
 async function written(
   items: readonly Item[],
   options: Parameters<typeof withPodman>[0] = { systemd: "user" },
@@ -49,17 +49,17 @@ async function written(
   return texts;
 }
 
-Deno.test("podman gives a user's container that calls its own host an address of its own", async () => {
+Deno.test("a rootless container that connects to its own host gets a separate address", async () => {
   const text = await written([visitor([call("h1")])]);
   assert(text.includes(`\nNetwork=${own}\nPodmanArgs=${names}\n`), text);
 });
 
-Deno.test("podman gives a user's container that knows another copy on its host an address of its own", async () => {
+Deno.test("a rootless container that watches another replica on its host gets a separate address", async () => {
   const text = await written([visitor([watch("visitor-0"), watch("visitor-1")])]);
   assert(text.includes(`\nNetwork=${own}\n`), text);
 });
 
-Deno.test("podman gives a user's pod an address of its own if one of its containers calls its own host", async () => {
+Deno.test("a rootless pod gets a separate address if one of its containers connects to its own host", async () => {
   const inPod = { types: [type("Inside"), type("Dependency")] };
   const pod = item({
     id: "front-0",
@@ -77,7 +77,7 @@ Deno.test("podman gives a user's pod an address of its own if one of its contain
   assert(text.includes(`.pid --network=${own} ${names}\n`), text);
 });
 
-Deno.test("podman leaves all other containers the address that it gives them", async () => {
+Deno.test("containers that do not need a separate address keep podman's default address", async () => {
   const network = relation({
     types: [type("Uses"), type("Dependency")],
     other: {

@@ -48,7 +48,7 @@ for (
     ["4.3.1", "/etc/systemd/system/khutulun.shop.web-0.service", "in_pod.service"],
   ]
 ) {
-  Deno.test(`podman ${version} runs containers in a pod, restarts one alone, and all with their pod`, async () => {
+  Deno.test(`podman ${version} runs containers in a pod, restarts a changed container alone, and restarts all with the pod`, async () => {
     await withPodman({ version }, async (host) => {
       const before = host.machine.disk.texts();
       const asked = (web = "localhost/web:1", inside = 80) => [
@@ -78,7 +78,7 @@ for (
   });
 }
 
-Deno.test("podman before 4.6 has a user's pod waited for, since it runs outside of its unit", async () => {
+Deno.test("before podman 4.6, a rootless pod's unit uses podman wait, because the pod runs outside the unit", async () => {
   const isWaitedFor = async (version: string, systemd: "system" | "user") => {
     let start = "";
     await withPodman({ version, systemd }, async (host) => {
@@ -98,7 +98,7 @@ Deno.test("podman before 4.6 has a user's pod waited for, since it runs outside 
   assert.equal(await isWaitedFor("4.3.1", "user"), true);
 });
 
-Deno.test("podman place refuses what a pod and its containers cannot have, in a sentence", async () => {
+Deno.test("podman place rejects invalid settings of a pod and its containers with a clear message", async () => {
   await withPodman({}, async (host) => {
     const refused = async (asked: Item, why: RegExp) => {
       await assert.rejects(

@@ -1,4 +1,4 @@
-/** Containers whose programs read rendered files again upon a signal. */
+/** Tests for containers that reload rendered files on a signal. */
 import assert from "node:assert/strict";
 import type { Item } from "../../core/plugin/mod.ts";
 import { sha256 } from "../../core/store/sha256.ts";
@@ -73,7 +73,7 @@ for (const version of ["5.4.2", "4.3.1"]) {
       });
     });
 
-  Deno.test(`podman ${version} reconcile has a container read its files again without a restart`, async () => {
+  Deno.test(`podman ${version} reloads a container's changed files without a restart`, async () => {
     await onHost(async (reconcile, text) => {
       const first = await reconcile(balancer("one"));
       assert(
@@ -99,7 +99,7 @@ for (const version of ["5.4.2", "4.3.1"]) {
     });
   });
 
-  Deno.test(`podman ${version} reconcile restarts a container for files that it reads at its start alone`, async () => {
+  Deno.test(`podman ${version} restarts a container if a changed file cannot be reloaded`, async () => {
     const variables = { environment_files: ["config"], files: {} };
     for (const properties of [{ reload_signal: "" }, variables]) {
       await onHost(async (reconcile, text) => {

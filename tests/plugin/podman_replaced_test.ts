@@ -1,4 +1,4 @@
-/** Containers and services of the host whose place a container takes. */
+/** Tests for containers that replace a pre-existing container or systemd service. */
 import assert from "node:assert/strict";
 import type { ProblemError } from "../../core/base/mod.ts";
 import type { Item } from "../../core/plugin/mod.ts";
@@ -14,7 +14,7 @@ function web(properties: Item["properties"] = {}): Item {
 }
 
 for (const version of ["5.4.2", "4.3.1"]) {
-  Deno.test(`podman ${version} reconcile stops a container that it replaces once its image is there, and keeps it`, async () => {
+  Deno.test(`podman ${version} stops and renames a replaced container after the new image is pulled`, async () => {
     await withPodman({ version }, async (host, podman) => {
       podman.containers.set("web", "false||\n");
       const { steps, items } = await host.apply("podman", "reconcile", [web()]);
@@ -28,7 +28,7 @@ for (const version of ["5.4.2", "4.3.1"]) {
       ]);
       assert.deepEqual([...podman.containers.keys()], ["web.before"]);
       assert.equal(items[0].attributes?.replaced, "web");
-      // Somebody makes another of that name, or has taken the way back.
+      // A user creates another container with that name, or restores the old container.
       podman.containers.set("web", "false||\n");
       const changed = await host.apply("podman", "reconcile", [web({ command: ["serve"] })]);
       assert.deepEqual(changed.steps.filter(({ key }) => /replace|rename/.test(key)), []);
@@ -36,7 +36,7 @@ for (const version of ["5.4.2", "4.3.1"]) {
   });
 }
 
-Deno.test("podman reconcile writes down what a container has replaced", async () => {
+Deno.test("a container's quadlet records which container it replaced", async () => {
   await withPodman({}, async (host, podman) => {
     podman.containers.set("web", "false|always|\n");
     const { steps } = await host.apply("podman", "reconcile", [web()]);
@@ -46,7 +46,7 @@ Deno.test("podman reconcile writes down what a container has replaced", async ()
   });
 });
 
-Deno.test("podman reconcile goes on where it was cut short while it replaced a container", async () => {
+Deno.test("an interrupted container replacement resumes at the next reconcile", async () => {
   for (const done of [1, 2, 3, 4, 5]) {
     await withPodman({}, async (host, podman) => {
       podman.containers.set("web", "false||\n");
@@ -58,7 +58,7 @@ Deno.test("podman reconcile goes on where it was cut short while it replaced a c
   }
 });
 
-Deno.test("podman reconcile stops the service that a container belongs to, or that is named", async () => {
+Deno.test("replaces stops the named systemd service, or the service that runs the named container", async () => {
   for (const replaces of ["web", "www.service"]) {
     await withPodman({}, async (host, podman) => {
       podman.containers.set("web", "true||www.service\n");
@@ -75,9 +75,9 @@ Deno.test("podman reconcile stops the service that a container belongs to, or th
   }
 });
 
-Deno.test("podman reconcile stops no service for one of its containers, and a container whose service there is not", async () => {
+Deno.test("replacing one of a service's several containers is rejected, unless the labelled service does not exist", async () => {
   await withPodman({}, async (host, podman) => {
-    // podman-compose names a service in each, whether there is one or not.
+    // podman-compose labels each container with a service, even if that service does not exist.
     const unit = "podman-compose@site.service";
     for (const name of ["web", "site_db_1"]) podman.containers.set(name, `false||${unit}\n`);
     const file = `/etc/systemd/system/${unit}`;
@@ -95,7 +95,7 @@ Deno.test("podman reconcile stops no service for one of its containers, and a co
   });
 });
 
-Deno.test("podman reconcile replaces no container that would be gone, would come back, or is Khutulun's own", async () => {
+Deno.test("the podman plugin refuses to replace a container that would be deleted, would restart at boot, or belongs to Khutulun", async () => {
   const wrong: [
     version: string,
     replaces: string,

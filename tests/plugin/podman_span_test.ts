@@ -1,4 +1,4 @@
-/** Networks across hosts: a unit with a bridge and a VXLAN, whose list of hosts changes while containers run. */
+/** Tests for cross-host networks: a unit with a bridge and a VXLAN device, whose peers change while containers run. */
 import assert from "node:assert/strict";
 import type { ProblemError } from "../../core/base/mod.ts";
 import type { Item, SeenInstance } from "../../core/plugin/mod.ts";
@@ -16,7 +16,7 @@ function back(properties: Item["properties"] = wide): Item {
   return item({ id: "back-1", types: [type("Network")], properties });
 }
 
-/** It is on the network, and requires `db`, which is on another host. */
+/** Returns a container on the network that requires `db`, which runs on another host. */
 function web(parts: Partial<Item> = {}): Item {
   const network = {
     id: "back-1",
@@ -44,7 +44,7 @@ function part(index: number): SeenInstance {
   return { ...at, want: "running", types: [], properties: {}, attributes: {} };
 }
 
-/** The list of a VXLAN that the unit has made. */
+/** Returns a fake `bridge` command that manages the VXLAN device's peer list. */
 function fakeBridge(hosts: Set<string>): FakeCommand {
   return (argv) => {
     const host = argv.at(-1)!;
@@ -57,7 +57,7 @@ function fakeBridge(hosts: Set<string>): FakeCommand {
   };
 }
 
-Deno.test("podman joins the parts of a network, and tells them of each other without a restart", async () => {
+Deno.test("a cross-host network connects its hosts, and updates its VXLAN peers without a restart", async () => {
   const known = new Set<string>();
   let parts = [1, 2, 3].map(part);
   const options = { commands: { bridge: fakeBridge(known) }, seen: () => parts };
@@ -72,7 +72,7 @@ Deno.test("podman joins the parts of a network, and tells them of each other wit
     const start = steps.find(({ key }) => key === `start ${unit}`)!;
     assert(start.needs.includes("make network khutulun.shop.back-1"));
 
-    // As its unit has told it.
+    // Add the peers that the unit configures at start.
     for (const each of ["10.0.0.2", "10.0.0.3"]) known.add(each);
     assert.deepEqual((await host.call("podman", "reconcile", [back(), web()])).steps, []);
     parts = [1, 3, 4].map(part);
@@ -85,7 +85,7 @@ Deno.test("podman joins the parts of a network, and tells them of each other wit
     ]);
     assert.deepEqual([...known], ["10.0.0.3", "10.0.0.4"]);
 
-    // Whoever stops its unit by hand finds it started again: what is on it needs it.
+    // A manually stopped network unit is started again, because its containers require it.
     host.machine.systemd!.run(["systemctl", "stop", unit]);
     const started = await host.apply("podman", "reconcile", [back(), web()]);
     assert.deepEqual(started.steps.map(({ key }) => key), [`start ${unit}`]);
@@ -97,7 +97,7 @@ Deno.test("podman joins the parts of a network, and tells them of each other wit
   });
 });
 
-Deno.test("podman gives each container on a network across hosts an address that its host alone gives", async () => {
+Deno.test("a container on a cross-host network gets an address from its host's own range", async () => {
   await withPodman({}, async (host) => {
     const placed = async (claims: Item["claims"]) =>
       (await host.call("podman", "place", [web({ claims })])).items[0];
@@ -109,7 +109,7 @@ Deno.test("podman gives each container on a network across hosts an address that
   });
 });
 
-Deno.test("a pod on a network across hosts finds what its containers require", async () => {
+Deno.test("a pod on a cross-host network gets host entries for the nodes that its containers require", async () => {
   await withPodman({}, async (host) => {
     const { relations: [network, db], ...rest } = web();
     const app = { id: "app-0", relations: [db] };
@@ -126,7 +126,7 @@ Deno.test("a pod on a network across hosts finds what its containers require", a
   });
 });
 
-Deno.test("podman refuses a network across hosts that cannot be, before anything changes", async () => {
+Deno.test("an invalid or unsupported cross-host network is rejected before any change", async () => {
   const refuse = async (
     options: Parameters<typeof withPodman>[0],
     verb: "place" | "reconcile",

@@ -40,7 +40,7 @@ function directory(properties: Relation["properties"], path?: string): Relation 
   });
 }
 
-/** A database as most people would ask for it. */
+/** Returns a typical database container. */
 function db(properties: Item["properties"] = {}, parts: Partial<Item> = {}): Item {
   return item({
     id: "db-0",
@@ -61,7 +61,7 @@ function db(properties: Item["properties"] = {}, parts: Partial<Item> = {}): Ite
   });
 }
 
-/** Returns the step that notes that an image is pulled for services. */
+/** Returns the key of the step that records an image as pulled for services. */
 const note = (name: string) =>
   `write /var/lib/khutulun/data/khutulun.images/${name.replaceAll("/", "%2F")}`;
 
@@ -75,7 +75,7 @@ const forms = [
 for (const [version, path, golden] of forms) {
   const enable = version === "4.3.1" ? [`enable ${unit}`] : [];
 
-  Deno.test(`podman ${version} reconcile pulls the image, and writes what a person would write`, async () => {
+  Deno.test(`podman ${version} reconcile pulls the image and writes the expected unit`, async () => {
     await withPodman({ version }, async (host, podman) => {
       const { steps, items } = await host.apply("podman", "reconcile", [db()]);
       assert.deepEqual(keys(steps), [
@@ -100,7 +100,7 @@ for (const [version, path, golden] of forms) {
     });
   });
 
-  Deno.test(`podman ${version} reconcile restarts nothing for a missing note of a pull`, async () => {
+  Deno.test(`podman ${version} reconcile restores a missing pull record without a restart`, async () => {
     await withPodman({ version }, async (host) => {
       await host.apply("podman", "reconcile", [db()]);
       host.machine.disk.remove(note(image).slice("write ".length));
@@ -110,7 +110,7 @@ for (const [version, path, golden] of forms) {
     });
   });
 
-  Deno.test(`podman ${version} remove leaves nothing, and knows no properties`, async () => {
+  Deno.test(`podman ${version} remove deletes all of a container's resources without needing its properties`, async () => {
     await withPodman({ version }, async (host, podman) => {
       const before = host.machine.disk.texts();
       await host.apply("podman", "reconcile", [db()]);
@@ -128,7 +128,7 @@ for (const [version, path, golden] of forms) {
     });
   });
 
-  Deno.test(`podman ${version} is not asked while a container runs as it is wanted`, async () => {
+  Deno.test(`podman ${version} is not queried while a container is running and up to date`, async () => {
     await withPodman({ version }, async (host, podman) => {
       const known = async () => {
         const { items } = await host.call("podman", "observe", [db()]);
@@ -144,7 +144,7 @@ for (const [version, path, golden] of forms) {
   });
 }
 
-Deno.test("podman reconcile restarts a container alone when its image changes, and keeps the last image as the way back", async () => {
+Deno.test("an image change restarts only that container, and keeps the previous image for rollback", async () => {
   await withPodman({}, async (host, podman) => {
     const other = item({
       id: "cache-0",
@@ -168,7 +168,7 @@ Deno.test("podman reconcile restarts a container alone when its image changes, a
   });
 });
 
-Deno.test("podman is asked once for an image, however many containers use it", async () => {
+Deno.test("an image that several containers use is inspected only once", async () => {
   await withPodman({}, async (host, podman) => {
     const many = Array.from(
       { length: 3 },
@@ -183,7 +183,7 @@ Deno.test("podman is asked once for an image, however many containers use it", a
   });
 });
 
-Deno.test("podman reconcile has no container wait for the image of another", async () => {
+Deno.test("a container does not wait for the image pull of another container", async () => {
   await withPodman({}, async (host, podman) => {
     podman.images.add("localhost/cache:1");
     const properties = { image: "localhost/cache:1" };
@@ -200,7 +200,7 @@ Deno.test("podman reconcile has no container wait for the image of another", asy
   });
 });
 
-Deno.test("podman reconcile leaves an image that was there before, and pulls one again that is gone when it is needed", async () => {
+Deno.test("a pre-existing image is not pulled, but is pulled later if it is missing at a start", async () => {
   await withPodman({}, async (host, podman) => {
     podman.images.add(image);
     const { steps } = await host.apply("podman", "reconcile", [db()]);
@@ -213,7 +213,7 @@ Deno.test("podman reconcile leaves an image that was there before, and pulls one
   });
 });
 
-Deno.test("podman reconcile has each container own an image that was pulled for one of them", async () => {
+Deno.test("all containers that use a pulled image share its ownership", async () => {
   const cache = item({ id: "cache-0", types: [type("Container")], properties: { image } });
   const owned = (host: PluginHost) =>
     ["db-0", "cache-0"].map((id) => host.ledger.get(id)!.has(`other:image:${image}`));
@@ -233,7 +233,7 @@ Deno.test("podman reconcile has each container own an image that was pulled for 
   });
 });
 
-Deno.test("podman reconcile pulls an image anew with each revision where it always is to be pulled", async () => {
+Deno.test("with pull: always, the image is pulled again for each revision", async () => {
   await withPodman({}, async (host) => {
     const always = (revision: number) => db({ pull: "always" }, { revision });
     await host.apply("podman", "reconcile", [always(1)]);
@@ -248,14 +248,14 @@ Deno.test("podman reconcile pulls an image anew with each revision where it alwa
   });
 });
 
-/** Returns a file that came with the template. */
+/** Returns an artifact of the template. */
 function artifact(path: string, digest: string): Item["artifacts"][string] {
   const fileName = path.slice(path.lastIndexOf("/") + 1);
   const hostPath = `/var/lib/khutulun/data/khutulun.shop.db-0/${fileName}`;
   return { types: [], path, digest, fileName, hostPath, properties: {} };
 }
 
-Deno.test("podman reconcile loads or builds an image that comes with the template, under a name that tells its content", async () => {
+Deno.test("an image from the template is loaded or built under a content-based name", async () => {
   await withPodman({}, async (host, podman) => {
     const archive = (digest: string) =>
       db({ image: "app:1" }, { artifacts: { image: artifact("/state/app.tar", digest) } });
@@ -284,7 +284,7 @@ Deno.test("podman reconcile loads or builds an image that comes with the templat
   });
 });
 
-Deno.test("podman reconcile builds an image as its containerfile's properties say, and another for others", async () => {
+Deno.test("a Containerfile's properties become build options, and different options give a different image", async () => {
   const options = async (properties: Item["properties"]) => {
     const file = artifact("/state/app/Containerfile", "sha256:aa");
     const containerfile = { ...file, types: [type("Containerfile"), type("File")], properties };
@@ -302,7 +302,7 @@ Deno.test("podman reconcile builds an image as its containerfile's properties sa
   assert.notEqual(tag, plain);
 });
 
-Deno.test("podman reconcile loads archives one after the other whose images have the same name", async () => {
+Deno.test("archives that contain the same image name are loaded one at a time", async () => {
   await withPodman({}, async (host) => {
     const of = (id: string, digest: string) =>
       item({
@@ -322,7 +322,7 @@ Deno.test("podman reconcile loads archives one after the other whose images have
   });
 });
 
-Deno.test("podman reconcile hands on words that podman's generator would lose", async () => {
+Deno.test("empty and semicolon arguments are escaped so that the quadlet generator keeps them", async () => {
   await withPodman({}, async (host) => {
     const command = ["find", ";", "", "a b"];
     await host.apply("podman", "reconcile", [db({ command })]);
@@ -330,7 +330,7 @@ Deno.test("podman reconcile hands on words that podman's generator would lose", 
   });
 });
 
-Deno.test("podman reconcile keeps the generator from taking an image for another file of its own", async () => {
+Deno.test("an image name ending in .image or .build is escaped so that the generator does not treat it as a quadlet", async () => {
   await withPodman({}, async (host) => {
     for (const name of ["localhost/shop.image", "localhost/shop:1.build"]) {
       await host.apply("podman", "reconcile", [db({ image: name })]);
@@ -340,7 +340,7 @@ Deno.test("podman reconcile keeps the generator from taking an image for another
   });
 });
 
-Deno.test("podman reconcile begins nothing with a podman that is too old, and leaves what runs", async () => {
+Deno.test("a podman version that is too old rejects new containers but keeps running containers", async () => {
   const found = (version: string) => {
     let why: string | undefined;
     return withPodman({ version }, async (host) => {
@@ -361,7 +361,7 @@ Deno.test("podman reconcile begins nothing with a podman that is too old, and le
   });
 });
 
-Deno.test("podman observe tells of volumes of an image that no directory keeps", async () => {
+Deno.test("podman observe reports image volumes that have no persistent directory", async () => {
   await withPodman({}, async (host, podman) => {
     podman.declared = ["/var/lib/postgresql/data", "/var/cache/db"];
     const { items } = await host.apply("podman", "reconcile", [db()]);
@@ -378,7 +378,7 @@ Deno.test("podman observe tells of volumes of an image that no directory keeps",
   });
 });
 
-Deno.test("podman place refuses what cannot be, in a sentence", async () => {
+Deno.test("podman place rejects invalid properties with a clear message", async () => {
   await withPodman({}, async (host) => {
     const refused = async (properties: Item["properties"], why: RegExp, parts = {}) => {
       await assert.rejects(
@@ -394,7 +394,7 @@ Deno.test("podman place refuses what cannot be, in a sentence", async () => {
   });
 });
 
-Deno.test("podman logs and interact answer commands for what runs in the container", async () => {
+Deno.test("podman logs and interact return commands that target the container", async () => {
   await withPodman({}, async (host) => {
     const { items } = await host.call("podman", "interact", [db()], { argv: ["sh", "-c", "id"] });
     assert.equal(
@@ -406,7 +406,7 @@ Deno.test("podman logs and interact answer commands for what runs in the contain
   });
 });
 
-Deno.test("podman reconcile quotes any value so that systemd reads it back", async () => {
+Deno.test("podman reconcile quotes any value so that systemd parses it unchanged", async () => {
   await withPodman({ version: "4.3.1" }, async (host, podman) => {
     podman.images.add(image);
     const text = fc.string({
@@ -457,7 +457,7 @@ Deno.test("podman passes the user as an option, and an older quadlet changes onl
   }
 });
 
-Deno.test("podman says what a user can do about an image that cannot be had", async () => {
+Deno.test("a missing or failed image comes with advice on how to fix it", async () => {
   await withPodman({}, async (host) => {
     await assert.rejects(
       host.call("podman", "reconcile", [db({ pull: "never" })]),
@@ -478,7 +478,7 @@ Deno.test("podman says what a user can do about an image that cannot be had", as
   });
 });
 
-Deno.test("podman observe says how a container starts again that was stopped by hand", async () => {
+Deno.test("podman observe suggests the restart command for a manually stopped container", async () => {
   await withPodman({}, async (host) => {
     await host.apply("podman", "reconcile", [db()]);
     await host.processes.run({ argv: ["systemctl", "stop", unit], timeoutMs: 1_000 });
@@ -491,7 +491,7 @@ Deno.test("podman observe says how a container starts again that was stopped by 
   });
 });
 
-Deno.test("podman reconcile pulls an image anew once for each revision, also where files come with the template", async () => {
+Deno.test("with pull: always, the image is pulled only once per revision even if the container has artifacts", async () => {
   await withPodman({}, async (host) => {
     const artifacts = {
       site: artifact(
@@ -508,7 +508,7 @@ Deno.test("podman reconcile pulls an image anew once for each revision, also whe
 });
 
 for (const version of ["5.4.2", "4.3.1"]) {
-  Deno.test(`podman ${version} reconcile pulls an image whose name is the start of the last one's`, async () => {
+  Deno.test(`podman ${version} pulls a new image whose name is a prefix of the previous image's name`, async () => {
     await withPodman({ version }, async (host) => {
       await host.apply("podman", "reconcile", [db({ image: "localhost/db:17.2" })]);
       const { steps } = await host.apply("podman", "reconcile", [db({ image: "localhost/db:17" })]);
@@ -517,7 +517,7 @@ for (const version of ["5.4.2", "4.3.1"]) {
   });
 }
 
-Deno.test("podman reconcile changes no SELinux label of a file of the host", async () => {
+Deno.test("the podman plugin does not change the SELinux label of a mounted host file", async () => {
   await withPodman({}, async (host, podman) => {
     podman.images.add(image);
     host.machine.disk.makeDirectory("/sys/fs/selinux", 0o755, true);
@@ -538,7 +538,7 @@ Deno.test("podman reconcile changes no SELinux label of a file of the host", asy
   });
 });
 
-Deno.test("podman tells that limits do not hold a user's container that has no quadlet", async () => {
+Deno.test("limits are reported as ineffective for a rootless container without a quadlet", async () => {
   const idle = async (version: string) => {
     let found: unknown;
     await withPodman({ version, systemd: "user" }, async (host, podman) => {

@@ -1,4 +1,4 @@
-/** Programs that read their rendered files again upon a signal. */
+/** Tests for programs that reload rendered files on a signal. */
 import assert from "node:assert/strict";
 import type { Item } from "../../core/plugin/mod.ts";
 import { sha256 } from "../../core/store/sha256.ts";
@@ -30,7 +30,7 @@ function balancer(text: string, properties: Item["properties"] = {}): Item {
 async function onHost(
   options: PluginHostOptions,
   run: (host: PluginHost, reconcile: (text: string) => Promise<string[]>) => Promise<void>,
-  /** How much later /proc/uptime begins than the clock that systemd goes by. */
+  /** The offset between /proc/uptime and systemd's monotonic clock. */
   laterMs = 0,
 ): Promise<void> {
   await PluginHost.with(options, async (host) => {
@@ -50,7 +50,7 @@ async function onHost(
   });
 }
 
-Deno.test("process reconcile has a program read its files again twice, and leaves it alone before", async () => {
+Deno.test("a changed file sends the reload signal twice, with a minimum delay before each signal", async () => {
   await onHost({}, async (host, reconcile) => {
     assert.deepEqual((await reconcile("one")).slice(-1), [`start ${unit}`]);
     const text = host.machine.disk.texts()[`/etc/systemd/system/${unit}`];
@@ -75,7 +75,7 @@ Deno.test("process reconcile has a program read its files again twice, and leave
   });
 });
 
-Deno.test("process reconcile has a program read files of which a crash kept it from being told", async () => {
+Deno.test("the reload signal is still sent if the agent crashed after writing the file", async () => {
   await onHost({}, async (host, reconcile) => {
     await reconcile("one");
     await host.clock.advance(60_000);
@@ -85,7 +85,7 @@ Deno.test("process reconcile has a program read files of which a crash kept it f
   });
 });
 
-Deno.test("process reconcile restarts a program for files with its variables", async () => {
+Deno.test("a changed environment file restarts the program instead of reloading it", async () => {
   await PluginHost.with({}, async (host) => {
     host.machine.disk.makeDirectory("/packages", 0o755, true);
     host.machine.disk.writeNew("/packages/one", new TextEncoder().encode("one"), 0o644);
@@ -98,7 +98,7 @@ Deno.test("process reconcile restarts a program for files with its variables", a
   });
 });
 
-Deno.test("process reconcile restarts a program for its files where systemd cannot tell it", async () => {
+Deno.test("without systemd, a changed file restarts the program instead of reloading it", async () => {
   await onHost({ systemd: "none" }, async (_host, reconcile) => {
     await reconcile("one");
     assert.deepEqual((await reconcile("two")).slice(-1), ["start khutulun.shop.balancer-0"]);
@@ -106,7 +106,7 @@ Deno.test("process reconcile restarts a program for its files where systemd cann
   });
 });
 
-Deno.test("process reconcile has a program read its files in a system container, which has an uptime of its own", async () => {
+Deno.test("reloading works in a system container, whose uptime differs from systemd's clock", async () => {
   const hourMs = 3_600_000;
   await onHost({}, async (host, reconcile) => {
     await host.clock.advance(hourMs);

@@ -1,4 +1,4 @@
-/** Services of the host whose place a process takes. */
+/** Tests for processes that replace a pre-existing systemd service. */
 import assert from "node:assert/strict";
 import type { ProblemError } from "../../core/base/mod.ts";
 import type { Item } from "../../core/plugin/mod.ts";
@@ -21,7 +21,7 @@ function web(properties: Item["properties"] = {}, parts: Partial<Item> = {}): It
 
 const nginx = "[Service]\nExecStart=/usr/sbin/nginx\n\n[Install]\nWantedBy=multi-user.target\n";
 
-/** Runs with a host on which somebody has started nginx by hand, to be started at each boot. */
+/** Calls `run` with a host on which nginx was manually started and enabled. */
 async function withNginx(run: (host: PluginHost) => Promise<void>): Promise<void> {
   await PluginHost.with({}, async (host) => {
     host.machine.disk.writeNew(`${units}/nginx.service`, new TextEncoder().encode(nginx), 0o644);
@@ -37,7 +37,7 @@ async function byHand(host: PluginHost, verb: "enable" | "disable"): Promise<voi
 const keys = (steps: readonly { key: string }[]) => steps.map((step) => step.key);
 const running = (host: PluginHost) => host.machine.running().map(({ argv }) => argv[0]).sort();
 
-Deno.test("process reconcile stops the service that it replaces for good before it writes its own, and leaves its file", async () => {
+Deno.test("a replaced service is stopped and disabled before the new unit is written, and keeps its unit file", async () => {
   await withNginx(async (host) => {
     const unitLines = {
       environment_files: ["/etc/default/nginx"],
@@ -63,7 +63,7 @@ Deno.test("process reconcile stops the service that it replaces for good before 
   });
 });
 
-Deno.test("process reconcile replaces a service only after the package that brings it is installed", async () => {
+Deno.test("a service is replaced only after the package that provides it is installed", async () => {
   const needing = (attributes: Item["attributes"]) =>
     web({}, {
       relations: [relation({ other: { types: ["org.khutulun:1.0::Package"], attributes } })],
@@ -79,7 +79,7 @@ Deno.test("process reconcile replaces a service only after the package that brin
   });
 });
 
-Deno.test("process reconcile leaves a service alone that is started again after it was replaced, whatever changes", async () => {
+Deno.test("a replaced service that is manually started again is left alone by later changes", async () => {
   await withNginx(async (host) => {
     await host.apply("process", "reconcile", [web()]);
     await byHand(host, "enable");
@@ -96,7 +96,7 @@ Deno.test("process reconcile leaves a service alone that is started again after 
   });
 });
 
-Deno.test("process reconcile goes on where it was cut short, and never runs beside what it replaces", async () => {
+Deno.test("an interrupted replacement resumes, and the old and new programs never run at the same time", async () => {
   for (let done = 0; done <= 5; done++) {
     await withNginx(async (host) => {
       const { steps } = await host.call("process", "reconcile", [web()]);
@@ -109,7 +109,7 @@ Deno.test("process reconcile goes on where it was cut short, and never runs besi
   }
 });
 
-Deno.test("a running process that comes to replace a service, or no longer does, is not restarted", async () => {
+Deno.test("adding or removing replaces does not restart a running process", async () => {
   await withNginx(async (host) => {
     await host.apply("process", "reconcile", [web({ replaces: "" })]);
     const { steps } = await host.apply("process", "reconcile", [web()]);
@@ -123,13 +123,13 @@ Deno.test("a running process that comes to replace a service, or no longer does,
   });
 });
 
-Deno.test("process reconcile masks what a generator makes, and stops what would start a service", async () => {
+Deno.test("replacing a service masks a generated unit, and disables the sockets and timers that trigger it", async () => {
   const shown = (facts: string): FakeCommand => (argv) => ({
     stdout: argv.includes("nginx.service") ? `LoadState=loaded\nActiveState=active\n${facts}` : "",
   });
   const cases = {
     "Id=nginx.service\nUnitFileState=generated\n": ["mask --now nginx.service"],
-    // A timer that has a file cannot be masked.
+    // A timer with a unit file cannot be masked.
     "Id=nginx.service\nUnitFileState=generated\nTriggeredBy=nginx.timer\n": [
       "disable --now nginx.timer",
       "mask --now nginx.service",
@@ -149,7 +149,7 @@ Deno.test("process reconcile masks what a generator makes, and stops what would 
   }
 });
 
-Deno.test("process refuses to replace what is Khutulun's own, what would be gone, and what is no service", async () => {
+Deno.test("the process plugin refuses to replace Khutulun's own units, transient units and units that are not services", async () => {
   const own = "it cannot replace khutulun.blog.web-0.service, which is Khutulun's own";
   const wrong: [replaces: string, facts: string, why: string][] = [
     ["khutulun.blog.web-0", "", own],
@@ -172,7 +172,7 @@ Deno.test("process refuses to replace what is Khutulun's own, what would be gone
   }
 });
 
-/** Returns how a port is that pid 7 listens on, which is in this control group. */
+/** Returns the phase of a port on which pid 7 listens from this control group. */
 async function phaseOf(
   { user, group, commands = {} }: {
     readonly user: Parameters<typeof relation>[0]["other"];
@@ -199,7 +199,7 @@ async function phaseOf(
   return phase;
 }
 
-Deno.test("tcp observe takes a port for free that the service holds which is to be replaced, once", async () => {
+Deno.test("a port held by the service to be replaced counts as free until the replacement is done", async () => {
   const group = "/system.slice/nginx.service";
   const systemctl: FakeCommand = (argv) => ({
     stdout: argv.at(-1) === "nginx" ? `ControlGroup=${group}\n` : "ControlGroup=\n",
@@ -212,7 +212,7 @@ Deno.test("tcp observe takes a port for free that the service holds which is to 
   assert.equal(await phaseOf({ user: done, group, commands }), "failed");
 });
 
-Deno.test("tcp observe takes a port for free that the container has which is to be replaced", async () => {
+Deno.test("a port held by the container to be replaced counts as free", async () => {
   const id = "cedfd28255823a3a98124f444d4275f66cdbf046f2cf5db93d3b9315bc4c6197";
   const podman = (ports: string): FakeCommand => (argv) =>
     argv.at(-1) === "web" ? { stdout: `${id} ${ports}\n` } : { exit: 125 };

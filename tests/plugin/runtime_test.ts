@@ -12,7 +12,7 @@ async function moduleOf(source: string) {
   return (await loadedPlugin({ name: "guest" }, await compileGuest(source))).module;
 }
 
-/** Calls `log` with its input, then answers how often this very instance was called. */
+/** A plugin that passes its input to `log`, and returns how often this WebAssembly instance has been called. */
 const counting = `
 import { log } from "../kit/host";
 import { readInput, writeOutput } from "../kit/kernel";
@@ -24,7 +24,7 @@ export function call(): i32 {
   return 0;
 }`;
 
-Deno.test("ExtismRuntime runs calls that wait for the host side by side, on few threads", async () => {
+Deno.test("ExtismRuntime runs many calls concurrently on few threads while they wait for host functions", async () => {
   const runtime = new ExtismRuntime({ threadsMax: 2 });
   const module = await moduleOf(counting);
   let waiting = 0;
@@ -45,7 +45,7 @@ Deno.test("ExtismRuntime runs calls that wait for the host side by side, on few 
   }
 });
 
-Deno.test("ExtismRuntime hands a guest the bytes that it is given, and not those around them", async () => {
+Deno.test("ExtismRuntime passes only the given slice of a buffer to a plugin", async () => {
   const runtime = new ExtismRuntime();
   const module = await moduleOf(counting);
   const bytes = new TextEncoder().encode("before hello after").subarray(7, 12);
@@ -62,7 +62,7 @@ Deno.test("ExtismRuntime hands a guest the bytes that it is given, and not those
   }
 });
 
-Deno.test("ExtismRuntime starts no thread before the first call, and ends those that are idle with their memory", async () => {
+Deno.test("ExtismRuntime starts threads lazily, and stops idle threads to free their memory", async () => {
   let returns = 0;
   const runtime = new ExtismRuntime({ idleMs: 30, returnMemory: () => void returns++ });
   const module = await moduleOf(counting);
@@ -81,7 +81,7 @@ Deno.test("ExtismRuntime starts no thread before the first call, and ends those 
   }
 });
 
-Deno.test("ExtismRuntime initializes a guest before its call, with WASI at hand", async () => {
+Deno.test("ExtismRuntime runs a plugin's _initialize before the call, with WASI available", async () => {
   const runtime = new ExtismRuntime();
   const module = await moduleOf(`
 import { writeOutput } from "../kit/kernel";
@@ -109,7 +109,7 @@ export function call(): i32 {
   }
 });
 
-Deno.test("ExtismRuntime does not count the host's time against a guest's deadline", async () => {
+Deno.test("ExtismRuntime does not count time in host functions against a plugin's deadline", async () => {
   const runtime = new ExtismRuntime();
   const module = await moduleOf(counting);
   const slow: HostFunction = async () => {
@@ -125,7 +125,7 @@ Deno.test("ExtismRuntime does not count the host's time against a guest's deadli
   }
 });
 
-Deno.test("ExtismRuntime does not count the time in which another guest has the thread", async () => {
+Deno.test("ExtismRuntime does not count another plugin's time on a shared thread against a plugin's deadline", async () => {
   const runtime = new ExtismRuntime({ threadsMax: 1 });
   const busy = await moduleOf(`
 import { writeOutput } from "../kit/kernel";
@@ -156,7 +156,7 @@ export function call(): i32 {
   }
 });
 
-Deno.test("ExtismRuntime fails what runs when it is closed, and takes nothing more", async () => {
+Deno.test("closing ExtismRuntime fails running calls and rejects new calls", async () => {
   const runtime = new ExtismRuntime();
   const module = await moduleOf(counting);
   let asked = () => {};
@@ -175,7 +175,9 @@ Deno.test("ExtismRuntime fails what runs when it is closed, and takes nothing mo
   await assert.rejects(runtime.call(module, none, silent, limits), /PLUGIN_WORKER/);
 });
 
-/** Appends 500 steps and asks for one thing after that; then it traps where its input is not empty. */
+/**
+ * A plugin that appends 500 steps and then calls one more host function. It traps afterwards if its input is not empty.
+ */
 const appending = `
 import { log } from "../kit/host";
 import { readInput, writeOutput } from "../kit/kernel";
@@ -189,7 +191,7 @@ export function call(): i32 {
   return 0;
 }`;
 
-Deno.test("ExtismRuntime lets no guest wait for its steps, and hands them over in their order", async () => {
+Deno.test("ExtismRuntime delivers steps in order without a round trip for each step", async () => {
   const runtime = new ExtismRuntime();
   const module = await moduleOf(appending);
   const answers: string[] = [];
@@ -215,7 +217,7 @@ Deno.test("ExtismRuntime lets no guest wait for its steps, and hands them over i
   }
 });
 
-Deno.test("ExtismRuntime tells of the step that was refused, whatever became of its guest", async () => {
+Deno.test("ExtismRuntime reports a rejected step, even if the plugin traps afterwards", async () => {
   const runtime = new ExtismRuntime();
   const module = await moduleOf(appending);
   const host: HostFunction = (name, input) =>

@@ -1,4 +1,4 @@
-/** Scripts of operations: which of them run when, and what runs them. */
+/** Tests for lifecycle scripts: which operations run when, and the `once` wrapper that runs them. */
 import { deepEqual, equal, match, rejects } from "node:assert/strict";
 import type { JsonObject } from "../../core/base/mod.ts";
 import type { Item, ItemOperation } from "../../core/plugin/mod.ts";
@@ -21,7 +21,7 @@ function operation(name: string, inputs: JsonObject = {}): ItemOperation {
   };
 }
 
-/** A node with a script for each of these, whose names may have inputs. */
+/** Returns an item with a script for each of these operations. `all` maps operation names to inputs. */
 function tables(all: Readonly<Record<string, JsonObject>>, parts: Partial<Item> = {}): Item {
   const operations = Object.entries(all)
     .map(([name, inputs]) => [`standard.${name}`, operation(name, inputs)]);
@@ -33,7 +33,7 @@ function tables(all: Readonly<Record<string, JsonObject>>, parts: Partial<Item> 
   });
 }
 
-/** What the program of that name does with its notes. */
+/** A fake `once` wrapper, which only updates the operations' records. */
 const once: FakeCommand = ([path, name, mark, _script, ...undone], { disk }) => {
   const at = path.slice(0, path.lastIndexOf("/"));
   const former = [`${name}.out`, ...[name, ...undone].map((each) => `${each}.done`)];
@@ -45,7 +45,7 @@ const once: FakeCommand = ([path, name, mark, _script, ...undone], { disk }) => 
   return {};
 };
 
-/** Carries out what the plugin wants; returns the operations that have run. */
+/** Applies the plugin's steps, and returns the names of the operations that ran. */
 async function run(host: PluginHost, wanted: Item, verb: "reconcile" | "remove" = "reconcile") {
   const { steps } = await host.apply("script", verb, [wanted]);
   return steps.flatMap(({ do: effect }) => "exec" in effect ? [effect.exec.argv[1]] : []).join(" ");
@@ -62,7 +62,7 @@ function onHost(work: (host: PluginHost) => Promise<void>): Promise<void> {
   });
 }
 
-Deno.test("operations run once, and again where their inputs have changed", () =>
+Deno.test("operations run once, and rerun if their inputs change", () =>
   onHost(async (host) => {
     const all = { create: {}, configure: { port: 80 }, start: {}, stop: {}, delete: {} };
     const { steps, items } = await host.apply("script", "reconcile", [tables(all)]);
@@ -87,7 +87,7 @@ Deno.test("operations run once, and again where their inputs have changed", () =
     deepEqual(host.machine.disk.find(folder), undefined);
   }));
 
-Deno.test("modify runs in place of what set a node up", () =>
+Deno.test("after a change, modify runs instead of the setup operations", () =>
   onHost(async (host) => {
     const all = { configure: { port: 80 }, start: {}, modify: { primary: "true" } };
     equal(await run(host, tables(all)), "configure start");
@@ -95,7 +95,7 @@ Deno.test("modify runs in place of what set a node up", () =>
     equal(await run(host, tables({ ...all, configure: { port: 81 } })), "modify");
   }));
 
-Deno.test("what has moved is stopped and not deleted, and so is nothing that never began", () =>
+Deno.test("delete does not run for a moved node, and no script runs for a node that was never set up", () =>
   onHost(async (host) => {
     const all = { create: {}, start: {}, stop: {}, delete: {} };
     const gone = tables(all, { want: "absent" });
@@ -104,13 +104,13 @@ Deno.test("what has moved is stopped and not deleted, and so is nothing that nev
     equal(await run(host, { ...gone, isMoved: true }, "remove"), "stop");
   }));
 
-Deno.test("a node that has nothing but a script for its end runs that", () =>
+Deno.test("a node with only a delete script runs that script on removal", () =>
   onHost(async (host) => {
     equal(await run(host, tables({ delete: {} })), "");
     equal(await run(host, tables({}, { want: "absent", types: [] }), "remove"), "delete");
   }));
 
-Deno.test("a node with two scripts for one operation is refused: one of them would never run", () =>
+Deno.test("a node with two scripts for the same operation is rejected", () =>
   onHost(async (host) => {
     const one = tables({ create: {} });
     const both = { ...one.operations, "other.create": operation("create") };
@@ -120,7 +120,7 @@ Deno.test("a node with two scripts for one operation is refused: one of them wou
     );
   }));
 
-Deno.test("scripts of a process come before its start, and after its stop", () =>
+Deno.test("a process's setup scripts run before its start, and its teardown scripts run after its stop", () =>
   onHost(async (host) => {
     const web = (size: number, parts: Partial<Item> = {}) =>
       tables({ configure: { size }, stop: {}, delete: {} }, {
@@ -141,7 +141,7 @@ Deno.test("scripts of a process come before its start, and after its stop", () =
     equal(await commands(gone, "remove"), "systemctl stop, once stop, once delete");
   }));
 
-/** Writes the program that runs scripts, as the plugin has it, into a folder with one script. */
+/** Writes the real `once` wrapper and one script to a temporary folder, then calls `work`. */
 async function withOnce(
   script: string,
   work: (
@@ -169,14 +169,14 @@ async function withOnce(
   }
 }
 
-Deno.test("a script that has succeeded does not run twice, also where two ask for it at once", () =>
+Deno.test("a successful script does not run twice, even with concurrent calls", () =>
   withOnce("sleep 0.2; echo ran", async (run) => {
     deepEqual((await Promise.all([run("create", "-"), run("create", "-")])).sort(), ["0", "ran 0"]);
     deepEqual([await run("configure", "a"), await run("configure", "a")], ["ran 0", "0"]);
     equal(await run("configure", "b"), "ran 0");
   }));
 
-Deno.test("a script that has failed runs again, and knows what it had given", () =>
+Deno.test("a failed script is retried, and receives the outputs of its failed run", () =>
   withOnce(
     'echo "id=$id"; [ "$id" = 7 ] || { echo id=7 >>"$KHUTULUN_OUTPUTS"; exit 3; }',
     async (run, path) => {
@@ -187,7 +187,7 @@ Deno.test("a script that has failed runs again, and knows what it had given", ()
     },
   ));
 
-Deno.test("a script has its own inputs, whatever their names are and others have given", () =>
+Deno.test("a script's inputs take precedence over earlier outputs and the wrapper's variables", () =>
   withOnce(
     'echo "$size $mark $id"; printf "size=%s\\nid=7" "$size" >>"$KHUTULUN_OUTPUTS"',
     async (run) => {
@@ -196,7 +196,7 @@ Deno.test("a script has its own inputs, whatever their names are and others have
     },
   ));
 
-Deno.test("a script does not run twice at once while a new version of the agent brings what runs it", () =>
+Deno.test("a script does not run concurrently even if the once wrapper is replaced during the run", () =>
   withOnce(
     "touch begun; until [ -e go ]; do sleep 0.05; done; echo ran",
     async (run, path) => {
@@ -213,7 +213,7 @@ Deno.test("a script does not run twice at once while a new version of the agent 
     },
   ));
 
-Deno.test("that a script has succeeded is on the disk before anything else begins", () =>
+Deno.test("a script's success record is synced to disk before the wrapper exits", () =>
   withOnce("true", async (run, path) => {
     await Deno.mkdir(`${path}/bin`);
     const sync = '#!/bin/sh\n[ ! -e create.done ] || echo "$@" >>kept\n';

@@ -11,11 +11,11 @@ const web = (secret: string) =>
     properties: {
       command: ["serve"],
       secret_values: { PASSWORD: secret },
-      secret_values_file: file, // as the agent adds it
+      secret_values_file: file, // The agent adds this property.
     },
   });
 
-Deno.test("process reconcile has systemd read values of secrets, and restarts for another secret", async () => {
+Deno.test("systemd loads secret values from a file, and using another secret restarts the process", async () => {
   await PluginHost.with({}, async (host) => {
     await host.apply("process", "reconcile", [web("db")]);
     const unit = host.machine.disk.texts()["/etc/systemd/system/khutulun.shop.web-0.service"];
@@ -25,7 +25,7 @@ Deno.test("process reconcile has systemd read values of secrets, and restarts fo
   });
 });
 
-Deno.test("a process without systemd, and what is run where a process runs, read them from their file", async () => {
+Deno.test("supervised processes and exec commands load secret values from the file", async () => {
   for (const systemd of ["system", "none"] as const) {
     await PluginHost.with({ systemd }, async (host) => {
       if (systemd === "none") {

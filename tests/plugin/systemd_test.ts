@@ -1,4 +1,4 @@
-/** Units whose text another plugin has written. */
+/** Tests for units whose text another plugin supplies. */
 import assert from "node:assert/strict";
 import type { Item } from "../../core/plugin/mod.ts";
 import type { FakeCommand } from "../../core/sim/mod.ts";
@@ -35,7 +35,7 @@ function container(given: object = {}, properties: object = {}, parts: Partial<I
 
 const keys = (steps: readonly { key: string }[]) => steps.map((step) => step.key);
 
-Deno.test("systemd reconcile gives a file of podman's generator what all programs have, and starts what is made of it", async () => {
+Deno.test("the systemd plugin adds the standard program lines to a quadlet, and starts the generated unit", async () => {
   await PluginHost.with({}, async (host) => {
     const { steps, items } = await host.apply("systemd", "reconcile", [container()]);
     assert.deepEqual(keys(steps), [`write ${unit}`, "daemon-reload", `start ${unit}`]);
@@ -66,7 +66,7 @@ WantedBy=multi-user.target
   });
 });
 
-Deno.test("systemd reconcile starts what is made of a file that was written, and not yet read, when the agent ended", async () => {
+Deno.test("a quadlet is loaded and started if the agent crashed between writing it and the daemon-reload", async () => {
   await PluginHost.with({}, async (host) => {
     await host.carryOut((await host.call("systemd", "reconcile", [container()])).steps.slice(0, 1));
     const { steps } = await host.apply("systemd", "reconcile", [container()]);
@@ -74,7 +74,7 @@ Deno.test("systemd reconcile starts what is made of a file that was written, and
   });
 });
 
-Deno.test("systemd reconcile restarts what is made of a file when that says another program, and for nothing else", async () => {
+Deno.test("a changed quadlet restarts its unit only if the change affects the program", async () => {
   await PluginHost.with({}, async (host) => {
     await host.apply("systemd", "reconcile", [container()]);
     const patient = await host.apply("systemd", "reconcile", [container({}, { stopMs: 60_000 })]);
@@ -85,7 +85,7 @@ Deno.test("systemd reconcile restarts what is made of a file when that says anot
   });
 });
 
-Deno.test("systemd reconcile takes what is stopped, and made of a file, out of the boot", async () => {
+Deno.test("a stopped quadlet unit does not start at boot", async () => {
   await PluginHost.with({}, async (host) => {
     await host.apply("systemd", "reconcile", [container()]);
     const stopped = container({}, {}, { want: "stopped" });
@@ -101,7 +101,7 @@ Deno.test("systemd reconcile takes what is stopped, and made of a file, out of t
   });
 });
 
-Deno.test("systemd remove leaves nothing of a unit that is made of a file", async () => {
+Deno.test("removing a quadlet unit leaves no files behind", async () => {
   await PluginHost.with({}, async (host) => {
     const before = host.machine.disk.texts();
     await host.apply("systemd", "reconcile", [container()]);
@@ -118,7 +118,7 @@ Deno.test("systemd remove leaves nothing of a unit that is made of a file", asyn
   });
 });
 
-Deno.test("systemd observe tells what podman's generator says of a file that it refuses, and starts nothing until that is another", async () => {
+Deno.test("a rejected quadlet reports the generator's error, and is not started until it changes", async () => {
   await PluginHost.with({}, async (host) => {
     const wrong = container({ text: text.replace("Image=", "Imag=") });
     const { items } = await host.apply("systemd", "reconcile", [wrong]);
@@ -132,7 +132,7 @@ Deno.test("systemd observe tells what podman's generator says of a file that it 
   });
 });
 
-Deno.test("systemd observe has podman's generator look for the files of a user where those are", async () => {
+Deno.test("in user mode, the quadlet generator is pointed at the user's configuration directory", async () => {
   const asked = new Set<string>();
   const env: FakeCommand = (argv, machine) => {
     asked.add(argv.slice(0, 2).join(" "));
@@ -146,7 +146,7 @@ Deno.test("systemd observe has podman's generator look for the files of a user w
   assert.deepEqual([...asked], ["env XDG_CONFIG_HOME=/etc"]);
 });
 
-Deno.test("systemd reconcile leaves the text of what is no program as it is given", async () => {
+Deno.test("the systemd plugin adds no program lines to a unit that is not a program, such as a mount", async () => {
   await PluginHost.with({}, async (host) => {
     const name = "srv-share.mount";
     const path = `/etc/systemd/system/${name}`;

@@ -39,7 +39,7 @@ async function withTcp(
 
 const listening = (line: string): FakeCommand => () => ({ stdout: `${line}\n` });
 
-Deno.test("tcp observe names who holds a port that is not the user's", async () => {
+Deno.test("tcp observe names the foreign program that holds a port", async () => {
   await withTcp(async (invoker) => {
     const { response } = await invoker.call({ name: "tcp" }, request("reconcile", [port()]));
     assert.deepEqual(response.items, [{
@@ -76,7 +76,7 @@ Deno.test("tcp observe suggests replacing the service that holds a port", async 
   }, listening(`tcp LISTEN 0 5 0.0.0.0:9001 0.0.0.0:* users:(("nginx",pid=7,fd=3))`));
 });
 
-Deno.test("tcp observe lets a port's own user listen, by its unit's control group", async () => {
+Deno.test("tcp observe accepts a listener in the control group of the workload that reserved the port", async () => {
   await withTcp(async (invoker, machine) => {
     machine.disk.makeDirectory("/proc/7", 0o755, true);
     const cgroup = "0::/system.slice/khutulun.shop.web-0.service\n";
@@ -91,7 +91,7 @@ Deno.test("tcp observe lets a port's own user listen, by its unit's control grou
   }, listening(`tcp LISTEN 0 5 [::]:9001 [::]:* users:(("python3",pid=7,fd=3))`));
 });
 
-Deno.test("tcp place tells a connection the port that the target reserved", async () => {
+Deno.test("tcp place gives a connection the port that its target reserved", async () => {
   await withTcp(async (invoker) => {
     const reserved = relation({
       types: ["org.khutulun:1.0::Reserves"],
@@ -114,7 +114,7 @@ Deno.test("tcp place tells a connection the port that the target reserved", asyn
   });
 });
 
-Deno.test("tcp place answers the claim that a port wants, and its attributes once it is claimed", async () => {
+Deno.test("tcp place returns a port's claim, and returns its attributes after the claim is granted", async () => {
   await withTcp(async (invoker) => {
     const { response, steps } = await invoker.call(
       { name: "tcp" },
@@ -139,7 +139,7 @@ Deno.test("tcp place answers the claim that a port wants, and its attributes onc
 
 const noSocketStatistics: FakeCommand = () => ({ exit: undefined, failure: "not-found" });
 
-Deno.test("tcp observe reads the kernel's tables where there is no ss", async () => {
+Deno.test("tcp observe reads /proc/net if ss is not installed", async () => {
   await withTcp(async (invoker, machine) => {
     const write = (path: string, text: string) => {
       machine.disk.makeDirectory(path.slice(0, path.lastIndexOf("/")), 0o755, true);
@@ -167,7 +167,7 @@ Deno.test("tcp observe reads the kernel's tables where there is no ss", async ()
   }, noSocketStatistics);
 });
 
-/** Runs a unit that has reserved the port, and returns how the port is while it runs and once it has ended. */
+/** Starts a unit that reserved the port, and returns the port's status while the unit runs and after it stops. */
 async function phasesWithUnit(
   ss: FakeCommand,
   properties: Item["properties"] = {},
@@ -195,12 +195,12 @@ async function phasesWithUnit(
   return found;
 }
 
-Deno.test("tcp observe takes a port without ss for its unit's while that runs", async () => {
+Deno.test("without ss, tcp observe attributes a port to its workload while the workload runs", async () => {
   const phases = (await phasesWithUnit(noSocketStatistics)).map(({ phase }) => phase);
   assert.deepEqual(phases, ["ready", "failed"]);
 });
 
-Deno.test("tcp observe lets another program listen for a port's user that names it, and says how", async () => {
+Deno.test("tcp observe accepts a proxy listed in fronts, and suggests fronts for an unlisted proxy", async () => {
   const proxy = listening(`tcp LISTEN 0 5 *:9001 *:* users:(("docker-proxy",pid=7,fd=3))`);
   const [unnamed] = await phasesWithUnit(proxy);
   assert.equal(unnamed.phase, "failed");
@@ -209,7 +209,7 @@ Deno.test("tcp observe lets another program listen for a port's user that names 
   assert.deepEqual(named.map(({ phase }) => phase), ["ready", "failed"]);
 });
 
-Deno.test("tcp observe lets the children of a supervised process listen, by their session", async () => {
+Deno.test("tcp observe accepts a listener in the session of a supervised process", async () => {
   await withTcp(async (invoker, machine) => {
     const write = (path: string, text: string) => {
       machine.disk.makeDirectory(path.slice(0, path.lastIndexOf("/")), 0o755, true);
@@ -228,7 +228,7 @@ Deno.test("tcp observe lets the children of a supervised process listen, by thei
   }, listening(`tcp LISTEN 0 5 0.0.0.0:9001 0.0.0.0:* users:(("a (b) c",pid=71,fd=3))`));
 });
 
-Deno.test("tcp plan equals apply: a port is its claim, and there is never a step", async () => {
+Deno.test("reserving a port needs only a claim and never a step", async () => {
   await withTcp(async (invoker) => {
     const each: Item["properties"][] = [
       {},
@@ -248,7 +248,7 @@ Deno.test("tcp plan equals apply: a port is its claim, and there is never a step
   });
 });
 
-Deno.test("tcp place refuses a port that is none", async () => {
+Deno.test("tcp place rejects invalid port numbers, ranges and protocols", async () => {
   await withTcp(async (invoker) => {
     const wrong: [Item["properties"], RegExp][] = [
       [{ port: 70_000 }, /port must be in 1–65535, found 70000/],

@@ -1,4 +1,4 @@
-/** Further lines and variables of a process's unit, as people bring them from units of their own. */
+/** Tests for a process's `settings` and `environment_files` properties. */
 import assert from "node:assert/strict";
 import type { ProblemError } from "../../core/base/mod.ts";
 import type { Item } from "../../core/plugin/mod.ts";
@@ -23,7 +23,7 @@ async function textOf(host: PluginHost, item: Item): Promise<string> {
   return steps.flatMap((step) => "write" in step.do ? [step.do.write.text ?? ""] : []).join("");
 }
 
-Deno.test("process reconcile writes settings into the unit as they are, and restarts for another", async () => {
+Deno.test("settings are written to the unit unchanged, and changed settings restart the process", async () => {
   await PluginHost.with({}, async (host) => {
     const settings = { PrivateTmp: "true", ReadWritePaths: "%S/web -/srv/web" };
     const text = await textOf(host, web({ settings }));
@@ -37,7 +37,7 @@ Deno.test("process reconcile writes settings into the unit as they are, and rest
   });
 });
 
-Deno.test("process place refuses settings that fight with its own lines, all at once, and what is no line", async () => {
+Deno.test("process place rejects malformed settings, and lists all settings that conflict with generated directives", async () => {
   const wrong: [properties: Item["properties"], why: string, systemd?: "none"][] = [
     [
       { settings: { User: "web", PrivateTmp: "true", Type: "forking" } },
@@ -71,7 +71,7 @@ Deno.test("process place refuses settings that fight with its own lines, all at 
   }
 });
 
-Deno.test("process reconcile has systemd read files with variables, of the host and of the template", async () => {
+Deno.test("the unit loads environment files from both host paths and artifacts", async () => {
   await PluginHost.with({}, async (host) => {
     const artifact = { types: [], path: "/x/web.env", digest: "sha256:0", fileName: "web.env" };
     const artifacts = { defaults: { ...artifact, hostPath, properties: {} } };
@@ -84,7 +84,7 @@ Deno.test("process reconcile has systemd read files with variables, of the host 
   });
 });
 
-Deno.test("what systemd does not start has the variables of files as systemd reads them", async () => {
+Deno.test("commands outside a unit parse environment files as systemd does", async () => {
   const path = await Deno.makeTempFile();
   try {
     await Deno.writeTextFile(path, `# A=no\nB="b c"\nC='c'\n\nnothing\nD=d=d\nE-F=no\nG=$B`);
@@ -110,7 +110,7 @@ Deno.test("what systemd does not start has the variables of files as systemd rea
   }
 });
 
-Deno.test("a process without systemd starts with the variables of its files", async () => {
+Deno.test("a process without systemd starts with the variables from its environment files", async () => {
   await PluginHost.with({ systemd: "none" }, async (host) => {
     const { steps } = await host.call("process", "reconcile", [web(files)]);
     const [spawned] = steps.flatMap((step) => "spawn" in step.do ? [step.do.spawn] : []);

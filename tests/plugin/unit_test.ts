@@ -1,4 +1,4 @@
-/** Services that a host has already, and that run on as they are. */
+/** Tests for the unit plugin, which adopts pre-existing services. */
 import assert from "node:assert/strict";
 import type { ProblemError } from "../../core/base/mod.ts";
 import type { Item } from "../../core/plugin/mod.ts";
@@ -36,7 +36,7 @@ async function byHand(host: PluginHost, ...words: string[]): Promise<void> {
 const keys = (steps: readonly { key: string }[]) => steps.map((step) => step.key);
 const pids = (host: PluginHost) => host.machine.running().map(({ pid }) => pid);
 
-Deno.test("unit leaves a service that runs as it is, also when it goes", async () => {
+Deno.test("adopting a running service does not restart it, and removing the item leaves it running", async () => {
   await withNginx(true, async (host) => {
     const before = pids(host);
     const { steps, items } = await host.apply("unit", "reconcile", [web()]);
@@ -49,7 +49,7 @@ Deno.test("unit leaves a service that runs as it is, also when it goes", async (
   });
 });
 
-Deno.test("unit starts a service that did not run, and stops it when it goes", async () => {
+Deno.test("an adopted service that was not running is started, and is stopped again on removal", async () => {
   await withNginx(false, async (host) => {
     const { steps } = await host.apply("unit", "reconcile", [web()]);
     assert.deepEqual(keys(steps), ["start nginx.service"]);
@@ -59,7 +59,7 @@ Deno.test("unit starts a service that did not run, and stops it when it goes", a
   });
 });
 
-Deno.test("unit stops, starts and restarts a service when that is asked, each once", async () => {
+Deno.test("an adopted service is stopped, started and restarted exactly once per request", async () => {
   await withNginx(true, async (host) => {
     await host.apply("unit", "reconcile", [web()]);
     const asked = [
@@ -79,7 +79,7 @@ Deno.test("unit stops, starts and restarts a service when that is asked, each on
   });
 });
 
-Deno.test("unit runs commands with the rights of its service, and shows its own log", async () => {
+Deno.test("exec runs with an adopted service's privileges, and logs shows that service's journal", async () => {
   await withNginx(true, async (host) => {
     const asked = { argv: ["id", "-un"] };
     const { items: [entered] } = await host.call("unit", "interact", [web()], asked);
@@ -93,7 +93,7 @@ Deno.test("unit runs commands with the rights of its service, and shows its own 
   });
 });
 
-Deno.test("unit does not start again what its administrator has stopped", async () => {
+Deno.test("an adopted service that an administrator stopped is not restarted", async () => {
   await withNginx(true, async (host) => {
     await host.apply("unit", "reconcile", [web()]);
     await byHand(host, "stop");
@@ -101,7 +101,7 @@ Deno.test("unit does not start again what its administrator has stopped", async 
   });
 });
 
-Deno.test("unit writes limits beside a unit, and removes them with its service", async () => {
+Deno.test("limits for an adopted service are written to a drop-in, which is deleted on removal", async () => {
   await withNginx(true, async (host) => {
     const properties = { unit: "nginx.service", memory_limit: "1048576 B", cpu_limit: 0.5 };
     const { steps } = await host.apply("unit", "reconcile", [web({ properties })]);
@@ -113,7 +113,7 @@ Deno.test("unit writes limits beside a unit, and removes them with its service",
   });
 });
 
-Deno.test("unit takes back what it did for a node that has left its template", async () => {
+Deno.test("an adopted service's drop-in and start are undone after its node is removed from the template", async () => {
   const former = web({ want: "absent", properties: {}, types: [] });
   for (const limits of [{}, { cpu_limit: 0.5 }] as Item["properties"][]) {
     await withNginx(false, async (host) => {
@@ -126,7 +126,7 @@ Deno.test("unit takes back what it did for a node that has left its template", a
   }
 });
 
-Deno.test("unit gives a container back whose node has left its template", async () => {
+Deno.test("an adopted container gets its restart policy back after its node is removed from the template", async () => {
   const podman: FakeCommand = ([, verb]) => ({
     stdout: verb === "container" ? "running|/run/shop.pid|false|always|\n" : "--restart string\n",
   });
@@ -142,7 +142,7 @@ Deno.test("unit gives a container back whose node has left its template", async 
   });
 });
 
-Deno.test("unit refuses a container of a user, which systemd would end", async () => {
+Deno.test("adopting a container is rejected in user mode, because systemd would kill the container", async () => {
   await PluginHost.with({ systemd: "user" }, async (host) => {
     const properties = { container: "shop" };
     for (const verb of ["place", "reconcile"] as const) {
@@ -154,7 +154,7 @@ Deno.test("unit refuses a container of a user, which systemd would end", async (
   });
 });
 
-Deno.test("unit refuses what its host needs, what ends by itself and what sockets start", async () => {
+Deno.test("adopting essential, oneshot and socket-activated services is rejected", async () => {
   const shown: FakeCommand = (argv) => ({
     stdout: `LoadState=loaded\nActiveState=active\n${
       argv.includes("job.service") ? "Type=oneshot" : "TriggeredBy=docker.socket"

@@ -1,4 +1,7 @@
-/** Variables are in private files, and move there from the units of earlier versions only with a restart. */
+/**
+ * Tests that variables are stored in private files, and that older units with inline variables migrate only at a
+ * restart.
+ */
 import assert from "node:assert/strict";
 import type { Item } from "../../core/plugin/mod.ts";
 import { PluginHost } from "../support/plugin_host.ts";
@@ -79,7 +82,7 @@ const containerForms = [
 ];
 
 for (const [version, unit, fileOption, inlineOption] of containerForms) {
-  Deno.test(`podman ${version} gets variables from private files from the next restart on`, async () => {
+  Deno.test(`podman ${version} moves inline variables to private files at the next restart`, async () => {
     await withPodman({ version }, async (host) => {
       const { disk } = host.machine;
       const file = `${stem}.podman.env`;

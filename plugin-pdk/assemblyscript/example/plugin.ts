@@ -3,7 +3,7 @@ import { Answer, Item, ItemPlugin, pending, Plan, ready, SeenHost } from "./pdk/
 class Seen {
   constructor(
     readonly path: string,
-    /** Empty where the directory is not there. */
+    /** Empty if the directory does not exist. */
     readonly mode: string,
   ) {}
 }

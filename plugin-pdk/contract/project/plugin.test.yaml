@@ -1,9 +1,9 @@
-# Played by: khutulun plugin test
+# Run these test cases with: khutulun plugin test
 items: [{ id: box-0, properties: { mode: "750" } }]
 calls:
   - name: nothing is there
     verb: reconcile
-    # What the plugin finds on the host. Leave it out, and --record writes what this machine says.
+    # The host's responses to the plugin. If you omit this, --record fills it in from this machine.
     host: { "stat -c %a -- {data}/{name}": { exit: 1, stderr: No such file or directory } }
     answers: { box-0: { phase: pending } }
     steps: ["mkdir -p -m 750 -- {data}/{name}"]

@@ -1,4 +1,4 @@
-// A plugin that makes directories with a mode.
+// An example plugin that creates directories with a given mode.
 package main
 
 import (

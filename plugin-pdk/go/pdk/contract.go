@@ -16,27 +16,29 @@ type ArtifactSource struct {
 	Digest string `json:"digest"`
 }
 
-// BootNeeds: What a unit has to say so that its program starts by itself as the agent would start it.
+// BootNeeds: The prerequisites that a unit must declare, so that systemd can start the program safely without
+// the agent.
 type BootNeeds struct {
-	// Whether it waits at a boot until the agent has looked whether it may run here: it has data or secrets.
+	// Whether the unit must wait at boot until the agent confirms that it may run here. Set if the item has data or
+	// secrets.
 	IsChecked bool `json:"isChecked,omitzero"`
-	// Directories that it uses: their file systems are mounted first.
+	// Directories whose file systems must be mounted before the program starts.
 	Mounts []string `json:"mounts,omitzero"`
-	// A shell script to be run before each start, with the agent's rights: the program is not started where it
-	// fails.
+	// A shell script that runs before each start, with the agent's privileges. If the script fails, the program is
+	// not started.
 	Script string `json:"script,omitzero"`
 }
 
 // CallPluginInput: What the host function `call_plugin` takes.
 type CallPluginInput struct {
 	Plugin string `json:"plugin"`
-	// Each item names one of the caller's own by `id`, and says what is different about it; identity, epoch and
-	// ledger stay the caller's item's.
+	// Each entry names one of the caller's items by `id`, and lists the fields to override. The item's identity,
+	// epoch and owned resources cannot be overridden.
 	Request CallPluginInputRequest `json:"request"`
 }
 
-// CallPluginInputRequest: Each item names one of the caller's own by `id`, and says what is different about it;
-// identity, epoch and ledger stay the caller's item's.
+// CallPluginInputRequest: Each entry names one of the caller's items by `id`, and lists the fields to override.
+// The item's identity, epoch and owned resources cannot be overridden.
 type CallPluginInputRequest struct {
 	Verb    Verb     `json:"verb"`
 	Items   []Object `json:"items"`
@@ -70,15 +72,16 @@ type ExecInput struct {
 	Env   map[string]string `json:"env,omitzero"`
 	Cwd   string            `json:"cwd,omitzero"`
 	Stdin string            `json:"stdin,omitzero"`
-	// Of an observing command; a changing one has it in its step.
+	// The timeout of an observing command. A changing command has its timeout in `step`.
 	TimeoutMs int64 `json:"timeoutMs,omitzero"`
-	// Of a changing command.
+	// For a changing command: the exit codes that count as success.
 	OkExit []int64 `json:"okExit,omitzero"`
-	// Of a changing command; see `ExecEffect`.
+	// For a changing command: allows batching with commands that differ only in the last argument.
 	Joinable bool `json:"joinable,omitzero"`
-	// Of a changing command; see `ExecEffect`. Since contract 2.
+	// For a changing command: runs it in the background, for up to two hours. Since contract 2.
 	Lasting bool `json:"lasting,omitzero"`
-	// Of a changing command; see `ExecEffect`. Since contract 2.
+	// For a changing command: marks it as atomic, so the item does not own the step's resources if it fails. Since
+	// contract 2.
 	Whole bool        `json:"whole,omitzero"`
 	Step  *StepHeader `json:"step,omitzero"`
 }
@@ -91,42 +94,41 @@ type ExecOutput struct {
 	Stderr  string `json:"stderr"`
 }
 
-// HostFacts: The host that the call is about, as a plugin may see it.
+// HostFacts: The host to which the call applies.
 type HostFacts struct {
 	ID string `json:"id"`
 	// One of `system`, `user`.
 	Mode string `json:"mode"`
-	// Which systemd manager runs the host's units; `none` means that the agent supervises by itself. One of
-	// `system`, `user`, `none`.
+	// The systemd instance that runs the host's units. `none` means that the agent supervises processes itself. One
+	// of `system`, `user`, `none`.
 	Systemd string `json:"systemd"`
-	// The address under which other hosts reach it.
+	// The address at which other hosts reach this host.
 	Address string    `json:"address"`
 	Paths   HostPaths `json:"paths"`
-	// The other hosts of the cluster by id, those that are down too. Since contract 2.
+	// The other hosts of the cluster, sorted by id, including hosts that are down. Since contract 2.
 	Peers []PeerHost `json:"peers,omitzero"`
-	// Anything else known of the host (`kernel`, `architecture`, `distribution`, `cpus`, …).
+	// Other host facts, such as `kernel`, `architecture`, `distribution` and `cpus`.
 	Facts Object `json:"facts"`
 }
 
-// HostPaths: Directories on the host, all absolute, all relocated by `--root`.
+// HostPaths: Absolute paths of directories on the host. `--root` relocates all of them.
 type HostPaths struct {
-	// Unit files.
+	// The directory for systemd unit files.
 	Units string `json:"units"`
-	// Whether the service manager does not look in `units` by itself, so that units have to be linked into it.
+	// Whether `units` is outside systemd's search path, so that each unit must be linked with `systemctl link`.
 	UnitsLinked bool `json:"unitsLinked"`
-	// Files of containers, of which podman's generator makes units; absent where it does not look there. Since
-	// contract 2.
+	// The directory for podman quadlet files. Absent if podman's generator would not read it. Since contract 2.
 	Quadlets string `json:"quadlets,omitzero"`
-	// Files that live as long as their instance: unpacked artifacts, rendered files. The agent has made it; the
-	// others may not be there before something is written in them.
+	// The directory for files that last as long as their instance, such as unpacked artifacts and rendered files.
+	// The agent creates this directory. The other directories may not exist until a file is written to them.
 	Data string `json:"data"`
-	// Pid files, sockets: gone after a boot.
+	// The directory for pid files and sockets. A reboot empties it.
 	Runtime string `json:"runtime"`
-	// Logs of processes that the agent supervises by itself.
+	// The directory for logs of processes that the agent supervises without systemd.
 	Logs string `json:"logs"`
-	// On the share: what an item has below its own name (`<kept>/<item.name>/…`) is there wherever the item is, and
-	// is deleted when the item is removed from its service. Every host reads it: secrets are there as ciphertext.
-	// Since contract 2.
+	// A directory on shared storage. Files under `<kept>/<item.name>/` follow the item to any host, and are deleted
+	// when the item is removed from its service. Every host can read the directory, so secrets must be stored
+	// encrypted. Since contract 2.
 	Kept string `json:"kept,omitzero"`
 }
 
@@ -146,56 +148,57 @@ type HttpOutput struct {
 	Failure string `json:"failure,omitzero"`
 }
 
-// Item: One instance, or one side of one edge.
+// Item: The unit of work for a plugin: one instance, or one side of an edge.
 type Item struct {
-	// `web-0`, or `client-0.server.0` (source instance, requirement, index).
+	// An instance id such as `web-0`, or an edge id such as `client-0.server.0` (source instance, requirement,
+	// index).
 	ID string `json:"id"`
 	// One of `instance`, `edge`.
 	Kind string `json:"kind"`
 	// One of `source`, `target`.
 	Side string `json:"side,omitzero"`
-	// The name for whatever is made of the item: `khutulun.shop.web-0`. Safe in a file name and as a unit name's
-	// stem.
+	// The base name for the item's resources, such as `khutulun.shop.web-0`. Safe in file names and unit names.
 	Name      string `json:"name"`
 	Namespace string `json:"namespace"`
 	Service   string `json:"service"`
 	Epoch     int64  `json:"epoch"`
-	// Nearest first, as in `clout/`.
+	// The item's type and its ancestors, most specific first.
 	Types    []string `json:"types"`
 	Want     Want     `json:"want"`
 	Revision int64    `json:"revision"`
-	// Every call in them is evaluated; integers beyond 2^53 come as decimal strings. With `place` some may wait for
-	// what is known later: then entries of maps are missing, and those of lists are empty texts.
+	// The property values, with all function calls evaluated. Integers above 2^53 are decimal strings. During
+	// `place`, some values may not be known yet: such map entries are omitted, and such list entries are empty
+	// strings.
 	Properties Object `json:"properties"`
 	Attributes Object `json:"attributes"`
-	// Which of them are the template's own, though the profile has the names with another meaning: told to plugins
-	// for types of templates. One for types of the profile gets no such values.
+	// Names of properties that the template's own type defines, although the profile uses the same names with
+	// another meaning. Only plugins for a template's own types receive these properties.
 	Own []string `json:"own,omitzero"`
-	// Keys of the claims it holds, by the name asked for: `{"port": "23456"}`.
+	// The keys of the item's claims, by claim name: `{"port": "23456"}`.
 	Claims       map[string]string           `json:"claims"`
 	Capabilities map[string]ItemCapabilities `json:"capabilities"`
 	Artifacts    map[string]ItemArtifact     `json:"artifacts"`
 	Relations    []Relation                  `json:"relations"`
-	// What the ledger says the item already has on this host.
+	// The resources that the item owns on this host, according to the agent's ledger.
 	Owned []ResourceId `json:"owned"`
-	// What comes before its start where a service manager starts it by itself: at a boot, or after it has ended.
+	// Prerequisites for starts that systemd performs without the agent: at boot, or after the program exits.
 	Boot *BootNeeds `json:"boot,omitzero"`
-	// The operations of its node that are scripts, by interface and name: `standard.create`. Since contract 2.
+	// The node's script operations, keyed by interface and operation name, such as `standard.create`. Since contract
+	// 2.
 	Operations map[string]ItemOperation `json:"operations,omitzero"`
-	// It is to go from here because another host has it now. Since contract 2.
+	// Whether the item is being removed from this host because it has moved to another host. Since contract 2.
 	IsMoved bool `json:"isMoved,omitzero"`
 }
 
-// ItemArtifact: An artifact whose bytes are in the state directory.
+// ItemArtifact: An artifact that is stored in the state directory.
 type ItemArtifact struct {
 	Types  []string `json:"types"`
 	Path   string   `json:"path"`
 	Digest string   `json:"digest"`
-	// The file's own name.
+	// The artifact's file name, without a directory.
 	FileName string `json:"fileName"`
-	// Where the item's plugin puts it on the host: `<paths.data>/<item.name>/<fileName>`; of an archive that is
-	// unpacked, the folder with what was in it. It is what `$get_artifact` gives in the item's properties, so a
-	// command line that names an artifact names this path.
+	// The path to which the plugin copies the artifact: `<paths.data>/<item.name>/<fileName>`. For an archive, the
+	// folder into which it is unpacked. `$get_artifact` returns this path in the item's properties.
 	HostPath   string `json:"hostPath"`
 	Properties Object `json:"properties"`
 }
@@ -205,14 +208,14 @@ type ItemCapabilities struct {
 	Attributes Object `json:"attributes"`
 }
 
-// ItemOperation: A script that a node's interface has for an operation.
+// ItemOperation: The script that implements an operation of a node's interface.
 type ItemOperation struct {
-	// Types of the interface, nearest first.
+	// The interface's type and its ancestors, most specific first.
 	Types []string `json:"types"`
-	// What is run, then the files that it needs beside it.
+	// The script, followed by the files that it depends on.
 	Files  []ItemOperationFiles `json:"files"`
 	Inputs Object               `json:"inputs"`
-	// Of the files and the inputs.
+	// A digest of the files and the inputs.
 	Digest string `json:"digest"`
 }
 
@@ -220,49 +223,49 @@ type ItemOperation struct {
 type ItemOperationFiles struct {
 	Path   string `json:"path"`
 	Digest string `json:"digest"`
-	// The file's own name.
+	// The artifact's file name, without a directory.
 	FileName string `json:"fileName"`
 }
 
 type ItemResponse struct {
 	ID    string `json:"id"`
 	Phase Phase  `json:"phase,omitzero"`
-	// A sentence for people where the phase is not `ready`.
+	// A message for users that explains why the phase is not `ready`.
 	Why string `json:"why,omitzero"`
-	// What to do about that, where its plugin can say more than to read the log. Since contract 2; before, `fix` in
-	// `data`.
+	// Advice for fixing the problem, beyond reading the log. Since contract 2. In contract 1, set `fix` in `data`.
 	Fix string `json:"fix,omitzero"`
-	// How what ran has ended, in a sentence, and with which exit code where it had one; `ended` in `data`.
+	// How the program exited: a message, and the exit code if there is one. A plugin sends this as `ended` in
+	// `data`.
 	Ended *ItemResponseEnded `json:"ended,omitzero"`
-	// Observed attributes; they replace those of the same name. `place` is asked again once the claims are
-	// tentative, and then gives the attributes that follow from the placement alone (a port, an address, a path),
-	// so that whatever is injected elsewhere is known before anything runs.
+	// Observed attributes, which replace stored attributes of the same name. `place` is called a second time with
+	// tentative claims. It then returns the attributes that follow from the placement alone (a port, an address, a
+	// path), so that other instances can use these values before anything runs.
 	Attributes Object `json:"attributes,omitzero"`
-	// What the item has on this host now.
+	// The resources that the item currently owns on this host.
 	Owned []ResourceId `json:"owned,omitzero"`
-	// `place`: claims that the instance needs wherever it lands.
+	// For `place`: the claims that the instance needs on any host.
 	Claims []ClaimWanted `json:"claims,omitzero"`
-	// `place`: a requirement on the host that a placer checks (commands that must exist).
+	// For `place`: commands that must be installed on the chosen host.
 	NeedsCommands []string `json:"needsCommands,omitzero"`
-	// `interact`, `logs`: the command to attach to.
+	// For `interact` and `logs`: the command that the agent runs and attaches the user to.
 	Command *ItemResponseCommand `json:"command,omitzero"`
-	// Call again: at once after the steps ran, or after a pause. Shown in a plan as "after that".
+	// Requests another call, either right after the steps have run or after a delay.
 	Again JSON `json:"again,omitzero"`
-	// `describe` and plugin-to-plugin answers.
+	// Free-form data for `describe` and for answers to other plugins.
 	Data JSON `json:"data,omitzero"`
 }
 
-// ItemResponseCommand: `interact`, `logs`: the command to attach to.
+// ItemResponseCommand: For `interact` and `logs`: the command that the agent runs and attaches the user to.
 type ItemResponseCommand struct {
 	Argv []string          `json:"argv"`
 	Env  map[string]string `json:"env,omitzero"`
 	Cwd  string            `json:"cwd,omitzero"`
-	// `logs`, where `times` were wanted: how its lines tell them; they are texts alone where this is absent.
+	// For `logs` with `times`: the timestamp format of the output. If absent, the lines have no timestamps.
 	Lines TimedLines `json:"lines,omitzero"`
 }
 
-// ItemResponseEnded: How what ran has ended, in a sentence, and with which exit code where it had one; `ended`
-// in `data`.
+// ItemResponseEnded: How the program exited: a message, and the exit code if there is one. A plugin sends this
+// as `ended` in `data`.
 type ItemResponseEnded struct {
 	How      string `json:"how"`
 	ExitCode *int64 `json:"exitCode,omitzero"`
@@ -286,39 +289,39 @@ type LogInput struct {
 	Message string `json:"message"`
 }
 
-// LookupInput: Asks for instances: of the items' own service, or of the service named, in the same namespace
-// (`*`: of all of them). `type` is a type's full name; subtypes are found too. How far a plugin sees is in its
-// manifest.
+// LookupInput: Finds instances in the items' own service, or in the named service of the same namespace (`*` for
+// all services). `type` is a full type name, and also matches subtypes. The manifest's `sees` limits the scope.
 type LookupInput struct {
 	Service string `json:"service,omitzero"`
 	Node    string `json:"node,omitzero"`
 	Type    string `json:"type,omitzero"`
 }
 
-// LookupOutput: By service and id. What it says is as of the call: a plugin that depends on it answers `again`.
+// LookupOutput: Sorted by service and id. The result is a snapshot: to see later changes, a plugin must answer
+// `again`.
 type LookupOutput struct {
 	Instances []SeenInstance `json:"instances"`
 }
 
-// PanicInput: A message `ID: WHY` with the id of an item refuses that item: its template or its host does not
-// allow it. Others tell of a mistake in the plugin. `fix`, which is since contract 2, says what a user can do
-// about it.
+// PanicInput: Aborts the call. A message of the form `ITEM_ID: REASON` rejects that item, because its template
+// or its host is unsuitable. Any other message reports a bug in the plugin. `fix` (since contract 2) is advice
+// for the user.
 type PanicInput struct {
 	Message string `json:"message"`
 	Fix     string `json:"fix,omitzero"`
 }
 
-// PeerHost: Another host of the cluster, and where the others reach it.
+// PeerHost: Another host of the cluster, with its address.
 type PeerHost struct {
 	ID      string `json:"id"`
 	Address string `json:"address"`
 }
 
-// Phase: How an item is. `ready` is what others wait for. One of `pending`, `starting`, `ready`, `degraded`,
-// `failed`, `stopped`, `absent`.
+// Phase: The status of an item. Dependent items wait until the item is `ready`. One of `pending`, `starting`,
+// `ready`, `degraded`, `failed`, `stopped`, `absent`.
 type Phase = string
 
-// ReadFileInput: With `digestOnly` the file may be larger, and its digest comes instead of its text.
+// ReadFileInput: With `digestOnly`, returns the file's digest instead of its text, and accepts larger files.
 type ReadFileInput struct {
 	Path       string `json:"path"`
 	DigestOnly bool   `json:"digestOnly,omitzero"`
@@ -329,30 +332,30 @@ type ReadFileOutput struct {
 	Exists bool `json:"exists"`
 	// One of `file`, `directory`, `symlink`, `other`.
 	Kind string `json:"kind,omitzero"`
-	// Of a file.
+	// The content, if the path is a file.
 	Text string `json:"text,omitzero"`
-	// Of a file, where `digestOnly` was asked: `sha256:…`
+	// The digest (`sha256:…`), if the path is a file and `digestOnly` was set.
 	Digest     string `json:"digest,omitzero"`
 	Mode       string `json:"mode,omitzero"`
 	ModifiedMs int64  `json:"modifiedMs,omitzero"`
 	SizeBytes  int64  `json:"sizeBytes,omitzero"`
 }
 
-// Relation: An edge as its item sees it: outgoing for `source`, incoming for `target`. An item of kind `edge`
-// has exactly one, itself: `other` is the instance at the far end of it.
+// Relation: An edge from the item's point of view: outgoing if `side` is `source`, incoming if it is `target`.
+// An item of kind `edge` has exactly one relation, which is the edge itself.
 type Relation struct {
 	// One of `source`, `target`.
 	Side        string   `json:"side"`
 	Requirement string   `json:"requirement"`
 	Index       int64    `json:"index"`
 	Types       []string `json:"types"`
-	// The instance at the other end, and what is known of it.
+	// The instance at the other end of the edge.
 	Other      RelationOther `json:"other"`
 	Properties Object        `json:"properties"`
 	Attributes Object        `json:"attributes"`
 }
 
-// RelationOther: The instance at the other end, and what is known of it.
+// RelationOther: The instance at the other end of the edge.
 type RelationOther struct {
 	ID         string   `json:"id"`
 	Host       string   `json:"host"`
@@ -360,7 +363,8 @@ type RelationOther struct {
 	Types      []string `json:"types"`
 	Properties Object   `json:"properties"`
 	Attributes Object   `json:"attributes"`
-	// The other end's own outgoing relations, one level deep: enough to find the port that a server reserved.
+	// The other instance's outgoing relations, one level deep. This is enough to find the port that a server
+	// reserved.
 	Relations []Relation `json:"relations,omitzero"`
 }
 
@@ -376,21 +380,21 @@ type RemoveFileInput struct {
 	Step    StepHeader `json:"step"`
 }
 
-// Request: One call: a verb for a batch of items of one service on one host.
+// Request: One plugin call: a verb applied to a batch of items of one service on one host.
 type Request struct {
-	// The version that the plugin was written for.
+	// The contract version in the plugin's manifest.
 	Contract ContractVersion `json:"contract"`
 	Verb     Verb            `json:"verb"`
 	Host     HostFacts       `json:"host"`
 	Items    []Item          `json:"items"`
-	// Which call this is, from 0: raised when the plugin answered `again`.
+	// The number of this call, from 0. It increases each time the plugin answers `again`.
 	Round int64 `json:"round"`
-	// `interact`: what to run (`argv`), whether it is a health check (`check`), which runs again and again, and,
-	// since contract 2, whether it gets a `terminal`; it always has an input, which may be empty. `logs`: how many
-	// `lines`, whether to `follow`, and whether only the program's `own` lines are wanted, without what its manager
-	// says of it; since when (`sinceMs`, milliseconds since 1970), and whether `all` since then are wanted rather
-	// than the last `lines`; with `times`, lines that tell their times, as `command.lines` says. A plugin that
-	// knows nothing of these gives its log as always. A plugin-to-plugin call: what the caller wants.
+	// Options of the verb. For `interact`: `argv` is the command, `check` marks a recurring health check, and
+	// `terminal` (since contract 2) requests a terminal. The command always has a standard input, which may be
+	// empty. For `logs`: `lines` is the number of lines, `follow` streams new lines, and `own` omits the service
+	// manager's messages. `sinceMs` is the start time in milliseconds since 1970, and `all` requests every line
+	// since then instead of the last `lines`. `times` requests timestamps in the format that `command.lines` names.
+	// A plugin may ignore these options. For a call from another plugin: any options that the caller passes.
 	Options Object `json:"options,omitzero"`
 }
 
@@ -398,7 +402,7 @@ type Request struct {
 // `claim:tcp/9001`.
 type ResourceId = string
 
-// Response: What a plugin answers, apart from the steps that it appended.
+// Response: A plugin's response. Steps are not part of it: the plugin adds steps by calling host functions.
 type Response struct {
 	Items []ItemResponse `json:"items"`
 }
@@ -411,8 +415,8 @@ type SecretSource struct {
 	Through []string `json:"through,omitzero"`
 }
 
-// SeenInstance: An instance as others see it: what is planned for the items' own service, what the state says of
-// another.
+// SeenInstance: An instance that `lookup` returns. It comes from the current plan for the items' own service,
+// and from the stored state for other services.
 type SeenInstance struct {
 	Service string `json:"service"`
 	Node    string `json:"node"`
@@ -420,9 +424,9 @@ type SeenInstance struct {
 	Host    string `json:"host"`
 	Address string `json:"address"`
 	Want    Want   `json:"want"`
-	// Nearest first.
+	// The instance's type and its ancestors, most specific first.
 	Types []string `json:"types"`
-	// As far as they are known.
+	// The property values that are known so far.
 	Properties Object `json:"properties"`
 	Attributes Object `json:"attributes"`
 }
@@ -440,7 +444,8 @@ type SpawnInput struct {
 	Step     StepHeader `json:"step"`
 }
 
-// StepHeader: The part of a step that a plugin writes with a changing host function; the runtime adds the rest.
+// StepHeader: The fields of a step that a plugin passes to a changing host function. The runtime fills in the
+// other fields.
 type StepHeader struct {
 	Key   string       `json:"key"`
 	Item  string       `json:"item"`
@@ -450,22 +455,22 @@ type StepHeader struct {
 	// `start`: held until every item that this one depends on is ready. `stop`: held until every item that depends
 	// on this one is stopped. Absent: runs as soon as its needs have. One of `start`, `stop`.
 	Gate string `json:"gate,omitzero"`
-	// See `Step`. Since contract 2.
+	// A shared resource. The step runs only if no other item on the host owns this resource. Since contract 2.
 	Sole ResourceId `json:"sole,omitzero"`
-	// See `Step`. Since contract 2.
+	// Advice for the user if the step fails. Since contract 2.
 	Fix       string `json:"fix,omitzero"`
 	TimeoutMs int64  `json:"timeoutMs,omitzero"`
 }
 
-// TimedLines: How lines tell their times: `timed` begins each with one (RFC 3339, or `-` where it is not known)
-// and a blank, as `docker logs --timestamps` does; `journal` is what `journalctl --output=json` prints. One of
-// `timed`, `journal`.
+// TimedLines: The timestamp format of log lines. With `timed`, each line starts with an RFC 3339 time (or `-` if
+// unknown) and a space, as in `docker logs --timestamps`. `journal` is the output of `journalctl
+// --output=json`. One of `timed`, `journal`.
 type TimedLines = string
 
-// Verb: What a plugin can be asked. `describe` says what it is; `place` answers hints and claims before a host
-// is chosen; `reconcile` makes the host as wanted; `observe` tells how things are; `remove` takes away;
-// `interact` and `logs` answer a command for `exec` and `logs`. One of `describe`, `place`, `reconcile`,
-// `observe`, `remove`, `interact`, `logs`.
+// Verb: The operation that a request asks of a plugin. `describe` returns a description of the plugin. `place`
+// returns placement hints and claims before a host is chosen. `reconcile` brings the host to the desired state.
+// `observe` reports the current state. `remove` deletes the items. `interact` and `logs` return the command to
+// run for `exec` and `logs`. One of `describe`, `place`, `reconcile`, `observe`, `remove`, `interact`, `logs`.
 type Verb = string
 
 // Want: What an instance should be doing. `absent` instances are tombstones, kept until their host has removed

@@ -31,15 +31,15 @@ func store(bytes []byte) uint64 {
 	return block
 }
 
-// ask calls a host function with JSON and reads its JSON answer.
+// ask calls a host function with JSON input and parses its JSON output.
 func ask[Output any](function func(uint64) uint64, input any) Output {
 	block := function(store(encode(input)))
 	return decode[Output](read(length(block), func(at uint64) uint64 { return loadU64(block + at) },
 		func(at uint64) uint32 { return loadU8(block + at) }))
 }
 
-// tellPanic has the host say why the plugin panics, and where: WebAssembly itself says "unreachable".
-func tellPanic() {
+// reportPanic sends a panic's message and location to the agent. WebAssembly itself would report only "unreachable".
+func reportPanic() {
 	why := recover()
 	if why == nil {
 		return

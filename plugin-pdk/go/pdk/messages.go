@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// Messages go through plain maps and lists. Package json studies each struct before it reads or writes the first one, and each call
-// is a first one: that took a fifth of its time.
+// Messages are converted through plain maps and slices. Package json analyzes each struct type on first use, which
+// would happen in every plugin call and cost a fifth of its time.
 
 func decode[Message any](text []byte) (message Message) {
 	var value any
@@ -56,7 +56,7 @@ func encode(message any) []byte {
 	return text
 }
 
-// plain returns a message without structs; what it leaves as it is, package json writes.
+// plain converts the structs in a message to maps. Other values are left for package json to encode.
 func plain(from reflect.Value) any {
 	switch from = reflect.Indirect(from); from.Kind() {
 	case reflect.Struct:

@@ -1,4 +1,5 @@
-// Package pdk lets a Go program be a Khutulun plugin: it looks at a host, tells how things are, and answers with steps.
+// Package pdk is the kit for Khutulun plugins in Go. A plugin observes a host, reports the status of items, and plans
+// steps.
 package pdk
 
 import (
@@ -6,34 +7,34 @@ import (
 	"slices"
 )
 
-// Plugin is asked for one item after the other. All are looked at first: after the first step nothing can be.
+// Plugin handles one item at a time. All items are observed first, because observing is forbidden after the first step.
 //
-// It may have more methods: LookAll(Host, []Item) []Seen, which is called in place of Look, and Other(Request, Item) Answer for the
-// verbs describe, place, interact and logs.
+// A plugin may have two optional methods: LookAll(Host, []Item) []Seen replaces Look, and Other(Request, Item) Answer
+// handles the verbs describe, place, interact and logs.
 type Plugin[Seen any] interface {
-	// Look finds out how an item is.
+	// Look returns the item's observed state.
 	Look(host Host, item Item) Seen
-	// Tell says that in an answer: Ready, Pending or another phase.
+	// Tell returns the item's status: Ready, Pending or another phase.
 	Tell(item Item, seen Seen) Answer
-	// Make appends the steps that make the item as it is wanted; none where it is.
+	// Make appends the steps that bring the item to its desired state, if any.
 	Make(item Item, seen Seen, plan Plan)
-	// Remove appends the steps that take the item away. Its properties may be gone by then.
+	// Remove appends the steps that remove the item. The item's properties may be missing.
 	Remove(item Item, seen Seen, plan Plan)
 }
 
-// Answer is what is told of an item.
+// Answer is the plugin's response for one item.
 type Answer = ItemResponse
 
-// Ready answers that all is as wanted, and which resources the item has: "file:/…", "unit:…".
+// Ready reports that the item is in its desired state and owns these resources, such as "file:/…" or "unit:…".
 func Ready(owned ...string) Answer { return Answer{Phase: "ready", Owned: owned} }
 
-// Pending answers that there is something to do.
+// Pending reports why the item is not in its desired state yet.
 func Pending(why string) Answer { return Answer{Phase: "pending", Why: why} }
 
-// Refuse ends the call: the template asks for what cannot be. A mistake of the plugin itself is a panic.
+// Refuse aborts the call because the item's template is invalid. For a bug in the plugin, panic instead.
 func Refuse(item Item, why string) { ask[Object](hostPanic, PanicInput{Message: item.ID + ": " + why}) }
 
-// Text returns a property, or what stands for it where there is none.
+// Text returns a string property, or otherwise if the property is not set.
 func (item Item) Text(name, otherwise string) string {
 	if text, ok := item.Properties[name].(string); ok {
 		return text
@@ -41,7 +42,7 @@ func (item Item) Text(name, otherwise string) string {
 	return otherwise
 }
 
-// Properties returns the item's properties as a struct, over the values that it has for those that are missing.
+// Properties decodes the item's properties into a struct. The values argument supplies the defaults.
 func Properties[Values any](item Item, values Values) Values {
 	text, _ := json.Marshal(item.Properties)
 	if err := json.Unmarshal(text, &values); err != nil {
@@ -50,59 +51,60 @@ func Properties[Values any](item Item, values Values) Values {
 	return values
 }
 
-// Host looks at the machine.
+// Host gives read-only access to the machine.
 type Host struct{ HostFacts }
 
-// Exec runs a command that the manifest has under "observe".
+// Exec runs a command that the manifest lists under "observe".
 func (host Host) Exec(argv ...string) ExecOutput { return host.Run(ExecInput{Argv: argv}) }
 
-// Run is Exec with variables, input or a time limit.
+// Run is like Exec, but accepts environment variables, standard input and a timeout.
 func (Host) Run(input ExecInput) ExecOutput { return ask[ExecOutput](hostExec, input) }
 
-// OK tells whether a command ended with exit code 0.
+// OK reports whether a command exited with code 0.
 func (ran ExecOutput) OK() bool { return ran.Exit != nil && *ran.Exit == 0 }
 
-// ReadFile returns a file's text, or that there is none.
+// ReadFile returns whether a file exists, and its text.
 func (Host) ReadFile(path string) ReadFileOutput {
 	return ask[ReadFileOutput](hostReadFile, ReadFileInput{Path: path})
 }
 
-// ListDir returns the names in a directory.
+// ListDir returns the entries of a directory.
 func (Host) ListDir(path string) ListDirOutput {
 	return ask[ListDirOutput](hostListDir, ListDirInput{Path: path})
 }
 
-// Lookup returns other instances.
+// Lookup returns the instances that match a query.
 func (Host) Lookup(input LookupInput) []SeenInstance {
 	return ask[LookupOutput](hostLookup, input).Instances
 }
 
-// HTTP sends a request.
+// HTTP sends an HTTP request.
 func (Host) HTTP(input HttpInput) HttpOutput { return ask[HttpOutput](hostHttp, input) }
 
-// Call asks another plugin, which may look at the host and not change it.
+// Call calls another plugin, which may observe the host but not change it.
 func (Host) Call(input CallPluginInput) Response { return ask[Response](hostCallPlugin, input) }
 
 // Log writes to the agent's log; level is "debug", "info", "warning" or "error".
 func Log(level, message string) { ask[Object](hostLog, LogInput{Level: level, Message: message}) }
 
-// Plan takes the steps of one item, which are carried out in this order.
+// Plan collects the steps of one item, which run in the order added.
 type Plan struct {
 	item string
 	keys *[]string
 }
 
-// Exec appends a command that the manifest has under "change". Owns is what it brings into being, or nothing.
+// Exec appends a command that the manifest lists under "change". owns is the resource that it creates, or an empty
+// string.
 func (plan Plan) Exec(why, owns string, argv ...string) {
 	plan.Step(StepHeader{Why: why, Owns: []string{owns}}, ExecInput{Argv: argv})
 }
 
-// Write appends a file; mode is such as "0644".
+// Write appends a step that writes a file with an octal mode such as "0644".
 func (plan Plan) Write(why, path, mode, text string) {
 	plan.Step(StepHeader{Why: why, Owns: []string{"file:" + path}}, WriteFileInput{Path: path, Mode: mode, Text: &text})
 }
 
-// Remove appends the removal of a file, or of a directory with all in it.
+// Remove appends a step that removes a file or a directory tree.
 func (plan Plan) Remove(why, path string) {
 	plan.Step(StepHeader{Why: why}, RemoveFileInput{Path: path, Recursive: true})
 }
@@ -122,7 +124,7 @@ func (input RemoveFileInput) appendAs(step StepHeader) {
 func (input SpawnInput) appendAs(step StepHeader) { input.Step = step; ask[Object](hostSpawn, input) }
 func (input EndInput) appendAs(step StepHeader)   { input.Step = step; ask[Object](hostEnd, input) }
 
-// Step appends an effect with all that a step can have.
+// Step appends an effect with a custom step header.
 func (plan Plan) Step(step StepHeader, effect Effect) {
 	before := *plan.keys
 	step.Item = plan.item
@@ -140,5 +142,5 @@ func (plan Plan) Step(step StepHeader, effect Effect) {
 	effect.appendAs(step)
 }
 
-// Call has another plugin append its steps.
+// Call calls another plugin, which appends its own steps.
 func (plan Plan) Call(input CallPluginInput) Response { return ask[Response](hostCallPlugin, input) }

@@ -2,12 +2,12 @@ package pdk
 
 import "fmt"
 
-// newestContract is the newest version of the contract that this kit knows.
+// newestContract is the newest contract version that this kit supports.
 const newestContract = 2
 
-// Serve answers one call.
+// Serve handles the current plugin call.
 func Serve[Seen any](plugin Plugin[Seen]) int32 {
-	defer tellPanic()
+	defer reportPanic()
 	request := decode[Request](read(inputLength(), inputLoadU64, inputLoadU8))
 	if request.Contract > newestContract {
 		panic(fmt.Sprintf("it was built with a kit for contract %d, and its manifest says %d", newestContract, request.Contract))

@@ -13,14 +13,15 @@ messages! {
 }
 
 messages! {
-    /// What a unit has to say so that its program starts by itself as the agent would start it.
+    /// The prerequisites that a unit must declare, so that systemd can start the program safely without the agent.
     BootNeeds {
-        /// Whether it waits at a boot until the agent has looked whether it may run here: it has data or secrets.
+        /// Whether the unit must wait at boot until the agent confirms that it may run here. Set if the item has data or
+        /// secrets.
         "isChecked" is_checked: Option<bool>,
-        /// Directories that it uses: their file systems are mounted first.
+        /// Directories whose file systems must be mounted before the program starts.
         "mounts" mounts: Option<Vec<String>>,
-        /// A shell script to be run before each start, with the agent's rights: the program is not started where it
-        /// fails.
+        /// A shell script that runs before each start, with the agent's privileges. If the script fails, the program is
+        /// not started.
         "script" script: Option<String>,
     }
 }
@@ -29,15 +30,15 @@ messages! {
     /// What the host function `call_plugin` takes.
     CallPluginInput {
         "plugin" plugin: String,
-        /// Each item names one of the caller's own by `id`, and says what is different about it; identity, epoch and
-        /// ledger stay the caller's item's.
+        /// Each entry names one of the caller's items by `id`, and lists the fields to override. The item's identity,
+        /// epoch and owned resources cannot be overridden.
         "request" request: CallPluginInputRequest,
     }
 }
 
 messages! {
-    /// Each item names one of the caller's own by `id`, and says what is different about it; identity, epoch and
-    /// ledger stay the caller's item's.
+    /// Each entry names one of the caller's items by `id`, and lists the fields to override. The item's identity,
+    /// epoch and owned resources cannot be overridden.
     CallPluginInputRequest {
         "verb" verb: Verb,
         "items" items: Vec<Object>,
@@ -77,15 +78,16 @@ messages! {
         "env" env: Option<BTreeMap<String, String>>,
         "cwd" cwd: Option<String>,
         "stdin" stdin: Option<String>,
-        /// Of an observing command; a changing one has it in its step.
+        /// The timeout of an observing command. A changing command has its timeout in `step`.
         "timeoutMs" timeout_ms: Option<i64>,
-        /// Of a changing command.
+        /// For a changing command: the exit codes that count as success.
         "okExit" ok_exit: Option<Vec<i64>>,
-        /// Of a changing command; see `ExecEffect`.
+        /// For a changing command: allows batching with commands that differ only in the last argument.
         "joinable" joinable: Option<bool>,
-        /// Of a changing command; see `ExecEffect`. Since contract 2.
+        /// For a changing command: runs it in the background, for up to two hours. Since contract 2.
         "lasting" lasting: Option<bool>,
-        /// Of a changing command; see `ExecEffect`. Since contract 2.
+        /// For a changing command: marks it as atomic, so the item does not own the step's resources if it fails. Since
+        /// contract 2.
         "whole" whole: Option<bool>,
         "step" step: Option<StepHeader>,
     }
@@ -102,44 +104,43 @@ messages! {
 }
 
 messages! {
-    /// The host that the call is about, as a plugin may see it.
+    /// The host to which the call applies.
     HostFacts {
         "id" id: String,
         /// One of `system`, `user`.
         "mode" mode: String,
-        /// Which systemd manager runs the host's units; `none` means that the agent supervises by itself. One of
-        /// `system`, `user`, `none`.
+        /// The systemd instance that runs the host's units. `none` means that the agent supervises processes itself. One
+        /// of `system`, `user`, `none`.
         "systemd" systemd: String,
-        /// The address under which other hosts reach it.
+        /// The address at which other hosts reach this host.
         "address" address: String,
         "paths" paths: HostPaths,
-        /// The other hosts of the cluster by id, those that are down too. Since contract 2.
+        /// The other hosts of the cluster, sorted by id, including hosts that are down. Since contract 2.
         "peers" peers: Option<Vec<PeerHost>>,
-        /// Anything else known of the host (`kernel`, `architecture`, `distribution`, `cpus`, …).
+        /// Other host facts, such as `kernel`, `architecture`, `distribution` and `cpus`.
         "facts" facts: Object,
     }
 }
 
 messages! {
-    /// Directories on the host, all absolute, all relocated by `--root`.
+    /// Absolute paths of directories on the host. `--root` relocates all of them.
     HostPaths {
-        /// Unit files.
+        /// The directory for systemd unit files.
         "units" units: String,
-        /// Whether the service manager does not look in `units` by itself, so that units have to be linked into it.
+        /// Whether `units` is outside systemd's search path, so that each unit must be linked with `systemctl link`.
         "unitsLinked" units_linked: bool,
-        /// Files of containers, of which podman's generator makes units; absent where it does not look there. Since
-        /// contract 2.
+        /// The directory for podman quadlet files. Absent if podman's generator would not read it. Since contract 2.
         "quadlets" quadlets: Option<String>,
-        /// Files that live as long as their instance: unpacked artifacts, rendered files. The agent has made it; the
-        /// others may not be there before something is written in them.
+        /// The directory for files that last as long as their instance, such as unpacked artifacts and rendered files.
+        /// The agent creates this directory. The other directories may not exist until a file is written to them.
         "data" data: String,
-        /// Pid files, sockets: gone after a boot.
+        /// The directory for pid files and sockets. A reboot empties it.
         "runtime" runtime: String,
-        /// Logs of processes that the agent supervises by itself.
+        /// The directory for logs of processes that the agent supervises without systemd.
         "logs" logs: String,
-        /// On the share: what an item has below its own name (`<kept>/<item.name>/…`) is there wherever the item is, and
-        /// is deleted when the item is removed from its service. Every host reads it: secrets are there as ciphertext.
-        /// Since contract 2.
+        /// A directory on shared storage. Files under `<kept>/<item.name>/` follow the item to any host, and are deleted
+        /// when the item is removed from its service. Every host can read the directory, so secrets must be stored
+        /// encrypted. Since contract 2.
         "kept" kept: Option<String>,
     }
 }
@@ -165,58 +166,59 @@ messages! {
 }
 
 messages! {
-    /// One instance, or one side of one edge.
+    /// The unit of work for a plugin: one instance, or one side of an edge.
     Item {
-        /// `web-0`, or `client-0.server.0` (source instance, requirement, index).
+        /// An instance id such as `web-0`, or an edge id such as `client-0.server.0` (source instance, requirement,
+        /// index).
         "id" id: String,
         /// One of `instance`, `edge`.
         "kind" kind: String,
         /// One of `source`, `target`.
         "side" side: Option<String>,
-        /// The name for whatever is made of the item: `khutulun.shop.web-0`. Safe in a file name and as a unit name's
-        /// stem.
+        /// The base name for the item's resources, such as `khutulun.shop.web-0`. Safe in file names and unit names.
         "name" name: String,
         "namespace" namespace: String,
         "service" service: String,
         "epoch" epoch: i64,
-        /// Nearest first, as in `clout/`.
+        /// The item's type and its ancestors, most specific first.
         "types" types: Vec<String>,
         "want" want: Want,
         "revision" revision: i64,
-        /// Every call in them is evaluated; integers beyond 2^53 come as decimal strings. With `place` some may wait for
-        /// what is known later: then entries of maps are missing, and those of lists are empty texts.
+        /// The property values, with all function calls evaluated. Integers above 2^53 are decimal strings. During
+        /// `place`, some values may not be known yet: such map entries are omitted, and such list entries are empty
+        /// strings.
         "properties" properties: Object,
         "attributes" attributes: Object,
-        /// Which of them are the template's own, though the profile has the names with another meaning: told to plugins
-        /// for types of templates. One for types of the profile gets no such values.
+        /// Names of properties that the template's own type defines, although the profile uses the same names with
+        /// another meaning. Only plugins for a template's own types receive these properties.
         "own" own: Option<Vec<String>>,
-        /// Keys of the claims it holds, by the name asked for: `{"port": "23456"}`.
+        /// The keys of the item's claims, by claim name: `{"port": "23456"}`.
         "claims" claims: BTreeMap<String, String>,
         "capabilities" capabilities: BTreeMap<String, ItemCapabilities>,
         "artifacts" artifacts: BTreeMap<String, ItemArtifact>,
         "relations" relations: Vec<Relation>,
-        /// What the ledger says the item already has on this host.
+        /// The resources that the item owns on this host, according to the agent's ledger.
         "owned" owned: Vec<ResourceId>,
-        /// What comes before its start where a service manager starts it by itself: at a boot, or after it has ended.
+        /// Prerequisites for starts that systemd performs without the agent: at boot, or after the program exits.
         "boot" boot: Option<BootNeeds>,
-        /// The operations of its node that are scripts, by interface and name: `standard.create`. Since contract 2.
+        /// The node's script operations, keyed by interface and operation name, such as `standard.create`. Since contract
+        /// 2.
         "operations" operations: Option<BTreeMap<String, ItemOperation>>,
-        /// It is to go from here because another host has it now. Since contract 2.
+        /// Whether the item is being removed from this host because it has moved to another host. Since contract 2.
         "isMoved" is_moved: Option<bool>,
     }
 }
 
 messages! {
-    /// An artifact whose bytes are in the state directory.
+    /// An artifact that is stored in the state directory.
     ItemArtifact {
         "types" types: Vec<String>,
         "path" path: String,
         "digest" digest: String,
-        /// The file's own name.
+        /// The artifact's file name, without a directory.
         "fileName" file_name: String,
-        /// Where the item's plugin puts it on the host: `<paths.data>/<item.name>/<fileName>`; of an archive that is
-        /// unpacked, the folder with what was in it. It is what `$get_artifact` gives in the item's properties, so a
-        /// command line that names an artifact names this path.
+        /// The path to which the plugin copies the artifact: `<paths.data>/<item.name>/<fileName>`. For an archive, the
+        /// folder into which it is unpacked. `$get_artifact` returns this path in the item's properties.
         "hostPath" host_path: String,
         "properties" properties: Object,
     }
@@ -230,14 +232,14 @@ messages! {
 }
 
 messages! {
-    /// A script that a node's interface has for an operation.
+    /// The script that implements an operation of a node's interface.
     ItemOperation {
-        /// Types of the interface, nearest first.
+        /// The interface's type and its ancestors, most specific first.
         "types" types: Vec<String>,
-        /// What is run, then the files that it needs beside it.
+        /// The script, followed by the files that it depends on.
         "files" files: Vec<ItemOperationFiles>,
         "inputs" inputs: Object,
-        /// Of the files and the inputs.
+        /// A digest of the files and the inputs.
         "digest" digest: String,
     }
 }
@@ -247,7 +249,7 @@ messages! {
     ItemOperationFiles {
         "path" path: String,
         "digest" digest: String,
-        /// The file's own name.
+        /// The artifact's file name, without a directory.
         "fileName" file_name: String,
     }
 }
@@ -256,45 +258,46 @@ messages! {
     ItemResponse {
         "id" id: String,
         "phase" phase: Option<Phase>,
-        /// A sentence for people where the phase is not `ready`.
+        /// A message for users that explains why the phase is not `ready`.
         "why" why: Option<String>,
-        /// What to do about that, where its plugin can say more than to read the log. Since contract 2; before, `fix` in
-        /// `data`.
+        /// Advice for fixing the problem, beyond reading the log. Since contract 2. In contract 1, set `fix` in `data`.
         "fix" fix: Option<String>,
-        /// How what ran has ended, in a sentence, and with which exit code where it had one; `ended` in `data`.
+        /// How the program exited: a message, and the exit code if there is one. A plugin sends this as `ended` in
+        /// `data`.
         "ended" ended: Option<ItemResponseEnded>,
-        /// Observed attributes; they replace those of the same name. `place` is asked again once the claims are
-        /// tentative, and then gives the attributes that follow from the placement alone (a port, an address, a path),
-        /// so that whatever is injected elsewhere is known before anything runs.
+        /// Observed attributes, which replace stored attributes of the same name. `place` is called a second time with
+        /// tentative claims. It then returns the attributes that follow from the placement alone (a port, an address, a
+        /// path), so that other instances can use these values before anything runs.
         "attributes" attributes: Option<Object>,
-        /// What the item has on this host now.
+        /// The resources that the item currently owns on this host.
         "owned" owned: Option<Vec<ResourceId>>,
-        /// `place`: claims that the instance needs wherever it lands.
+        /// For `place`: the claims that the instance needs on any host.
         "claims" claims: Option<Vec<ClaimWanted>>,
-        /// `place`: a requirement on the host that a placer checks (commands that must exist).
+        /// For `place`: commands that must be installed on the chosen host.
         "needsCommands" needs_commands: Option<Vec<String>>,
-        /// `interact`, `logs`: the command to attach to.
+        /// For `interact` and `logs`: the command that the agent runs and attaches the user to.
         "command" command: Option<ItemResponseCommand>,
-        /// Call again: at once after the steps ran, or after a pause. Shown in a plan as "after that".
+        /// Requests another call, either right after the steps have run or after a delay.
         "again" again: Option<Json>,
-        /// `describe` and plugin-to-plugin answers.
+        /// Free-form data for `describe` and for answers to other plugins.
         "data" data: Option<Json>,
     }
 }
 
 messages! {
-    /// `interact`, `logs`: the command to attach to.
+    /// For `interact` and `logs`: the command that the agent runs and attaches the user to.
     ItemResponseCommand {
         "argv" argv: Vec<String>,
         "env" env: Option<BTreeMap<String, String>>,
         "cwd" cwd: Option<String>,
-        /// `logs`, where `times` were wanted: how its lines tell them; they are texts alone where this is absent.
+        /// For `logs` with `times`: the timestamp format of the output. If absent, the lines have no timestamps.
         "lines" lines: Option<TimedLines>,
     }
 }
 
 messages! {
-    /// How what ran has ended, in a sentence, and with which exit code where it had one; `ended` in `data`.
+    /// How the program exited: a message, and the exit code if there is one. A plugin sends this as `ended` in
+    /// `data`.
     ItemResponseEnded {
         "how" how: String,
         "exitCode" exit_code: Option<i64>,
@@ -326,8 +329,8 @@ messages! {
 }
 
 messages! {
-    /// Asks for instances: of the items' own service, or of the service named, in the same namespace (`*`: of all of
-    /// them). `type` is a type's full name; subtypes are found too. How far a plugin sees is in its manifest.
+    /// Finds instances in the items' own service, or in the named service of the same namespace (`*` for all
+    /// services). `type` is a full type name, and also matches subtypes. The manifest's `sees` limits the scope.
     LookupInput {
         "service" service: Option<String>,
         "node" node: Option<String>,
@@ -336,15 +339,16 @@ messages! {
 }
 
 messages! {
-    /// By service and id. What it says is as of the call: a plugin that depends on it answers `again`.
+    /// Sorted by service and id. The result is a snapshot: to see later changes, a plugin must answer `again`.
     LookupOutput {
         "instances" instances: Vec<SeenInstance>,
     }
 }
 
 messages! {
-    /// A message `ID: WHY` with the id of an item refuses that item: its template or its host does not allow it.
-    /// Others tell of a mistake in the plugin. `fix`, which is since contract 2, says what a user can do about it.
+    /// Aborts the call. A message of the form `ITEM_ID: REASON` rejects that item, because its template or its host
+    /// is unsuitable. Any other message reports a bug in the plugin. `fix` (since contract 2) is advice for the
+    /// user.
     PanicInput {
         "message" message: String,
         "fix" fix: Option<String>,
@@ -352,19 +356,19 @@ messages! {
 }
 
 messages! {
-    /// Another host of the cluster, and where the others reach it.
+    /// Another host of the cluster, with its address.
     PeerHost {
         "id" id: String,
         "address" address: String,
     }
 }
 
-/// How an item is. `ready` is what others wait for. One of `pending`, `starting`, `ready`, `degraded`, `failed`,
-/// `stopped`, `absent`.
+/// The status of an item. Dependent items wait until the item is `ready`. One of `pending`, `starting`, `ready`,
+/// `degraded`, `failed`, `stopped`, `absent`.
 pub type Phase = String;
 
 messages! {
-    /// With `digestOnly` the file may be larger, and its digest comes instead of its text.
+    /// With `digestOnly`, returns the file's digest instead of its text, and accepts larger files.
     ReadFileInput {
         "path" path: String,
         "digestOnly" digest_only: Option<bool>,
@@ -377,9 +381,9 @@ messages! {
         "exists" exists: bool,
         /// One of `file`, `directory`, `symlink`, `other`.
         "kind" kind: Option<String>,
-        /// Of a file.
+        /// The content, if the path is a file.
         "text" text: Option<String>,
-        /// Of a file, where `digestOnly` was asked: `sha256:…`
+        /// The digest (`sha256:…`), if the path is a file and `digestOnly` was set.
         "digest" digest: Option<String>,
         "mode" mode: Option<String>,
         "modifiedMs" modified_ms: Option<i64>,
@@ -388,15 +392,15 @@ messages! {
 }
 
 messages! {
-    /// An edge as its item sees it: outgoing for `source`, incoming for `target`. An item of kind `edge` has exactly
-    /// one, itself: `other` is the instance at the far end of it.
+    /// An edge from the item's point of view: outgoing if `side` is `source`, incoming if it is `target`. An item of
+    /// kind `edge` has exactly one relation, which is the edge itself.
     Relation {
         /// One of `source`, `target`.
         "side" side: String,
         "requirement" requirement: String,
         "index" index: i64,
         "types" types: Vec<String>,
-        /// The instance at the other end, and what is known of it.
+        /// The instance at the other end of the edge.
         "other" other: RelationOther,
         "properties" properties: Object,
         "attributes" attributes: Object,
@@ -404,7 +408,7 @@ messages! {
 }
 
 messages! {
-    /// The instance at the other end, and what is known of it.
+    /// The instance at the other end of the edge.
     RelationOther {
         "id" id: String,
         "host" host: String,
@@ -412,7 +416,8 @@ messages! {
         "types" types: Vec<String>,
         "properties" properties: Object,
         "attributes" attributes: Object,
-        /// The other end's own outgoing relations, one level deep: enough to find the port that a server reserved.
+        /// The other instance's outgoing relations, one level deep. This is enough to find the port that a server
+        /// reserved.
         "relations" relations: Option<Vec<Relation>>,
     }
 }
@@ -432,21 +437,21 @@ messages! {
 }
 
 messages! {
-    /// One call: a verb for a batch of items of one service on one host.
+    /// One plugin call: a verb applied to a batch of items of one service on one host.
     Request {
-        /// The version that the plugin was written for.
+        /// The contract version in the plugin's manifest.
         "contract" contract: ContractVersion,
         "verb" verb: Verb,
         "host" host: HostFacts,
         "items" items: Vec<Item>,
-        /// Which call this is, from 0: raised when the plugin answered `again`.
+        /// The number of this call, from 0. It increases each time the plugin answers `again`.
         "round" round: i64,
-        /// `interact`: what to run (`argv`), whether it is a health check (`check`), which runs again and again, and,
-        /// since contract 2, whether it gets a `terminal`; it always has an input, which may be empty. `logs`: how many
-        /// `lines`, whether to `follow`, and whether only the program's `own` lines are wanted, without what its manager
-        /// says of it; since when (`sinceMs`, milliseconds since 1970), and whether `all` since then are wanted rather
-        /// than the last `lines`; with `times`, lines that tell their times, as `command.lines` says. A plugin that
-        /// knows nothing of these gives its log as always. A plugin-to-plugin call: what the caller wants.
+        /// Options of the verb. For `interact`: `argv` is the command, `check` marks a recurring health check, and
+        /// `terminal` (since contract 2) requests a terminal. The command always has a standard input, which may be
+        /// empty. For `logs`: `lines` is the number of lines, `follow` streams new lines, and `own` omits the service
+        /// manager's messages. `sinceMs` is the start time in milliseconds since 1970, and `all` requests every line
+        /// since then instead of the last `lines`. `times` requests timestamps in the format that `command.lines` names.
+        /// A plugin may ignore these options. For a call from another plugin: any options that the caller passes.
         "options" options: Option<Object>,
     }
 }
@@ -456,7 +461,7 @@ messages! {
 pub type ResourceId = String;
 
 messages! {
-    /// What a plugin answers, apart from the steps that it appended.
+    /// A plugin's response. Steps are not part of it: the plugin adds steps by calling host functions.
     Response {
         "items" items: Vec<ItemResponse>,
     }
@@ -473,7 +478,8 @@ messages! {
 }
 
 messages! {
-    /// An instance as others see it: what is planned for the items' own service, what the state says of another.
+    /// An instance that `lookup` returns. It comes from the current plan for the items' own service, and from the
+    /// stored state for other services.
     SeenInstance {
         "service" service: String,
         "node" node: String,
@@ -481,9 +487,9 @@ messages! {
         "host" host: String,
         "address" address: String,
         "want" want: Want,
-        /// Nearest first.
+        /// The instance's type and its ancestors, most specific first.
         "types" types: Vec<String>,
-        /// As far as they are known.
+        /// The property values that are known so far.
         "properties" properties: Object,
         "attributes" attributes: Object,
     }
@@ -505,7 +511,7 @@ messages! {
 }
 
 messages! {
-    /// The part of a step that a plugin writes with a changing host function; the runtime adds the rest.
+    /// The fields of a step that a plugin passes to a changing host function. The runtime fills in the other fields.
     StepHeader {
         "key" key: String,
         "item" item: String,
@@ -515,23 +521,23 @@ messages! {
         /// `start`: held until every item that this one depends on is ready. `stop`: held until every item that depends
         /// on this one is stopped. Absent: runs as soon as its needs have. One of `start`, `stop`.
         "gate" gate: Option<String>,
-        /// See `Step`. Since contract 2.
+        /// A shared resource. The step runs only if no other item on the host owns this resource. Since contract 2.
         "sole" sole: Option<ResourceId>,
-        /// See `Step`. Since contract 2.
+        /// Advice for the user if the step fails. Since contract 2.
         "fix" fix: Option<String>,
         "timeoutMs" timeout_ms: Option<i64>,
     }
 }
 
-/// How lines tell their times: `timed` begins each with one (RFC 3339, or `-` where it is not known) and a blank,
-/// as `docker logs --timestamps` does; `journal` is what `journalctl --output=json` prints. One of `timed`,
-/// `journal`.
+/// The timestamp format of log lines. With `timed`, each line starts with an RFC 3339 time (or `-` if unknown)
+/// and a space, as in `docker logs --timestamps`. `journal` is the output of `journalctl --output=json`. One of
+/// `timed`, `journal`.
 pub type TimedLines = String;
 
-/// What a plugin can be asked. `describe` says what it is; `place` answers hints and claims before a host is
-/// chosen; `reconcile` makes the host as wanted; `observe` tells how things are; `remove` takes away; `interact`
-/// and `logs` answer a command for `exec` and `logs`. One of `describe`, `place`, `reconcile`, `observe`,
-/// `remove`, `interact`, `logs`.
+/// The operation that a request asks of a plugin. `describe` returns a description of the plugin. `place` returns
+/// placement hints and claims before a host is chosen. `reconcile` brings the host to the desired state.
+/// `observe` reports the current state. `remove` deletes the items. `interact` and `logs` return the command to
+/// run for `exec` and `logs`. One of `describe`, `place`, `reconcile`, `observe`, `remove`, `interact`, `logs`.
 pub type Verb = String;
 
 /// What an instance should be doing. `absent` instances are tombstones, kept until their host has removed them.

@@ -1,16 +1,16 @@
 use std::collections::BTreeMap;
 
-/// Any value of JSON.
+/// Any JSON value.
 pub type Json = serde_json::Value;
 
-/// An object of JSON.
+/// A JSON object.
 pub type Object = serde_json::Map<String, Json>;
 
-/// What messages are made of. Reading is lenient: newer agents say more than this kit knows.
+/// Conversion to and from JSON. Unknown fields are ignored, because newer agents may send more than this kit supports.
 pub trait Form: Sized {
     fn read(json: &Json) -> Self;
 
-    /// Nothing where a part is left out.
+    /// Returns `None` for a field that is omitted.
     fn write(&self) -> Option<Json>;
 }
 
@@ -59,7 +59,7 @@ impl<T: Form> Form for BTreeMap<String, T> {
     }
 }
 
-/// Declares structs whose fields have names of their own in messages.
+/// Declares a struct whose fields have explicit JSON key names.
 macro_rules! messages {
     ($(#[$about:meta])* $name:ident { $($(#[$said:meta])* $key:literal $field:ident: $type:ty,)* }) => {
         $(#[$about])*

@@ -1,7 +1,7 @@
 use super::contract::{host, kernel, LogInput, PanicInput};
 use super::form::{Form, Json};
 
-/// Reads what is there in words of 8 bytes, and what is left in single ones.
+/// Reads a message from kernel memory in 8-byte words, and the remainder byte by byte.
 fn read<Message: Form>(length: u64, word: impl Fn(u64) -> u64, byte: impl Fn(u64) -> u32) -> Message {
     let words = length / 8 * 8;
     let mut bytes: Vec<u8> = (0..words).step_by(8).flat_map(|at| word(at).to_le_bytes()).collect();
@@ -38,7 +38,7 @@ fn store(text: &[u8]) -> u64 {
     }
 }
 
-/// Calls a host function with JSON and reads its JSON answer.
+/// Calls a host function with JSON input and parses its JSON output.
 pub fn ask<Output: Form>(function: unsafe extern "C" fn(u64) -> u64, input: &impl Form) -> Output {
     unsafe {
         let block = function(store(&text(input)));
@@ -51,7 +51,7 @@ pub fn log(level: &str, message: &str) {
     ask::<Json>(host::log, &LogInput { level: level.into(), message: message.into() });
 }
 
-/// Ends the call. The host says why: WebAssembly itself would say `unreachable`.
+/// Aborts the call with a message for the user. WebAssembly itself would report only `unreachable`.
 pub fn end_with(why: &str) -> ! {
     ask::<Json>(host::panic, &PanicInput { message: why.into(), ..PanicInput::default() });
     std::process::abort()

@@ -1,4 +1,4 @@
-//! Lets a Rust program be a Khutulun plugin: it looks at a host, tells how things are, and answers with steps.
+//! The kit for Khutulun plugins in Rust. A plugin observes a host, reports the status of items, and plans steps.
 #![allow(dead_code, unused_imports)]
 mod contract;
 mod form;
@@ -13,60 +13,61 @@ pub use serde_json::json;
 pub use serve::serve;
 use std::cell::RefCell;
 
-/// A plugin is asked for one item after the other. All are looked at first: after the first step nothing can be.
+/// A plugin handles one item at a time. All items are observed first, because observing is forbidden after the first
+/// step.
 pub trait Plugin {
-    /// What `look` has found out.
+    /// The observed state of one item.
     type Seen;
 
-    /// Finds out how an item is.
+    /// Returns the item's observed state.
     fn look(host: &Host, item: &Item) -> Self::Seen;
 
-    /// Says that in an answer: `ready`, `pending` or another phase.
+    /// Returns the item's status: `ready`, `pending` or another phase.
     fn tell(item: &Item, seen: &Self::Seen) -> Answer;
 
-    /// Appends the steps that make the item as it is wanted; none where it is.
+    /// Appends the steps that bring the item to its desired state, if any.
     fn make(item: &Item, seen: &Self::Seen, plan: &Plan);
 
-    /// Appends the steps that take the item away. Its properties may be gone by then.
+    /// Appends the steps that remove the item. The item's properties may be missing.
     fn remove(item: &Item, seen: &Self::Seen, plan: &Plan);
 
-    /// Finds out how all items are, where one command can tell.
+    /// Observes all items. Override this if one command can report on many items.
     fn look_all(host: &Host, items: &[Item]) -> Vec<Self::Seen> {
         items.iter().map(|item| Self::look(host, item)).collect()
     }
 
-    /// Answers the verbs `describe`, `place`, `interact` and `logs`.
+    /// Handles the verbs `describe`, `place`, `interact` and `logs`.
     fn other(_request: &Request, _item: &Item) -> Option<Answer> {
         None
     }
 }
 
-/// What is told of an item.
+/// The plugin's response for one item.
 pub type Answer = ItemResponse;
 
-/// Answers that all is as wanted, and which resources the item has: `file:/…`, `unit:…`.
+/// Reports that the item is in its desired state and owns these resources, such as `file:/…` or `unit:…`.
 pub fn ready(owned: &[&str]) -> Answer {
     Answer { phase: Some("ready".into()), owned: Some(texts(owned)), ..Answer::default() }
 }
 
-/// Answers that there is something to do.
+/// Reports why the item is not in its desired state yet.
 pub fn pending(why: &str) -> Answer {
     Answer { phase: Some("pending".into()), why: Some(why.into()), ..Answer::default() }
 }
 
 impl Item {
-    /// Returns a property, or what stands for it where there is none.
+    /// Returns a string property, or `otherwise` if the property is not set.
     pub fn text<'a>(&'a self, name: &str, otherwise: &'a str) -> &'a str {
         self.properties.get(name).and_then(Json::as_str).unwrap_or(otherwise)
     }
 
-    /// Ends the call: the template asks for what cannot be. A mistake of the plugin itself is a panic.
+    /// Aborts the call because the item's template is invalid. For a bug in the plugin, panic instead.
     pub fn refuse(&self, why: &str) -> ! {
         end_with(&format!("{}: {why}", self.id))
     }
 }
 
-/// Looks at the machine.
+/// Read-only access to the host.
 pub struct Host(pub HostFacts);
 
 impl std::ops::Deref for Host {
@@ -78,55 +79,56 @@ impl std::ops::Deref for Host {
 }
 
 impl Host {
-    /// Runs a command that the manifest has under `observe`.
+    /// Runs a command that the manifest lists under `observe`.
     pub fn exec(&self, argv: &[&str]) -> ExecOutput {
         self.run(ExecInput { argv: texts(argv), ..ExecInput::default() })
     }
 
-    /// Does so with variables, input or a time limit.
+    /// Like `exec`, but accepts environment variables, standard input and a timeout.
     pub fn run(&self, input: ExecInput) -> ExecOutput {
         ask(host::exec, &input)
     }
 
-    /// Returns a file's text, or that there is none.
+    /// Returns whether a file exists, and its text.
     pub fn read_file(&self, path: &str) -> ReadFileOutput {
         ask(host::read_file, &ReadFileInput { path: path.into(), ..ReadFileInput::default() })
     }
 
-    /// Returns the names in a directory.
+    /// Returns the entries of a directory.
     pub fn list_dir(&self, path: &str) -> ListDirOutput {
         ask(host::list_dir, &ListDirInput { path: path.into() })
     }
 
-    /// Returns other instances.
+    /// Returns the instances that match a query.
     pub fn lookup(&self, input: LookupInput) -> Vec<SeenInstance> {
         ask::<LookupOutput>(host::lookup, &input).instances
     }
 
-    /// Sends a request.
+    /// Sends an HTTP request.
     pub fn http(&self, input: HttpInput) -> HttpOutput {
         ask(host::http, &input)
     }
 
-    /// Asks another plugin, which may look at the host and not change it.
+    /// Calls another plugin, which may observe the host but not change it.
     pub fn call(&self, input: CallPluginInput) -> Response {
         ask(host::call_plugin, &input)
     }
 }
 
-/// Takes the steps of one item, which are carried out in this order.
+/// Collects the steps of one item, which run in the order added.
 pub struct Plan {
     item: String,
     keys: RefCell<Vec<String>>,
 }
 
 impl Plan {
-    /// Appends a command that the manifest has under `change`; `owns` is what it brings into being, or nothing.
+    /// Appends a command that the manifest lists under `change`. `owns` is the resource that it creates, or an empty
+    /// string.
     pub fn exec(&self, why: &str, owns: &str, argv: &[&str]) {
         self.step(why_and(why, owns), ExecInput { argv: texts(argv), ..ExecInput::default() });
     }
 
-    /// Appends a file; `mode` is such as `0644`.
+    /// Appends a step that writes a file with an octal mode such as `0644`.
     pub fn write(&self, why: &str, path: &str, mode: &str, text: &str) {
         let (path, mode, text) = (path.to_string(), mode.into(), Some(text.into()));
         self.step(
@@ -135,7 +137,7 @@ impl Plan {
         );
     }
 
-    /// Appends the removal of a file, or of a directory with all in it.
+    /// Appends a step that removes a file or a directory tree.
     pub fn remove(&self, why: &str, path: &str) {
         self.step(
             why_and(why, ""),
@@ -143,7 +145,8 @@ impl Plan {
         );
     }
 
-    /// Appends an `ExecInput`, `WriteFileInput`, `RemoveFileInput`, `SpawnInput` or `EndInput` with all that a step can have.
+    /// Appends an `ExecInput`, `WriteFileInput`, `RemoveFileInput`, `SpawnInput` or `EndInput` with a custom step
+    /// header.
     pub fn step(&self, mut step: StepHeader, effect: impl Effect) {
         let mut keys = self.keys.borrow_mut();
         step.item = self.item.clone();
@@ -158,13 +161,13 @@ impl Plan {
         effect.append(step);
     }
 
-    /// Has another plugin append its steps.
+    /// Calls another plugin, which appends its own steps.
     pub fn call(&self, input: CallPluginInput) -> Response {
         ask(host::call_plugin, &input)
     }
 }
 
-/// What a step can do.
+/// The input of a changing host function.
 pub trait Effect {
     fn append(self, step: StepHeader);
 }

@@ -1,9 +1,9 @@
 use super::{kernel, Answer, Host, Item, Plan, Plugin, Request, Response};
 
-/// The newest version of the contract that this kit knows.
+/// The newest contract version that this kit supports.
 const NEWEST_CONTRACT: i64 = 2;
 
-/// Answers one call.
+/// Handles the current plugin call.
 pub fn serve<P: Plugin>() -> i32 {
     std::panic::set_hook(Box::new(|why| kernel::end_with(&why.to_string().replace('\n', " "))));
     let request: Request = kernel::input();

@@ -1,4 +1,4 @@
-//! A plugin that makes directories with a mode.
+//! An example plugin that creates directories with a given mode.
 mod khutulun;
 
 use khutulun::{pending, ready, serve, Answer, Host, Item, Plan, Plugin};
@@ -6,7 +6,7 @@ use khutulun::{pending, ready, serve, Answer, Host, Item, Plan, Plugin};
 struct Folder;
 
 impl Plugin for Folder {
-    /// Its path, and its mode where it is there.
+    /// The directory's path and mode. The mode is empty if the directory does not exist.
     type Seen = (String, String);
 
     fn look(host: &Host, item: &Item) -> Self::Seen {

@@ -35,7 +35,10 @@ public class Folder extends Khutulun<Folder.Seen> {
     return new Folder().serve();
   }
 
-  /** TeaVM leaves out what `main` cannot reach. A plugin has no arguments, so this calls nothing. */
+  /**
+   * Keeps `call` reachable, because TeaVM drops code that `main` cannot reach. A plugin gets no arguments, so the call
+   * never happens.
+   */
   public static void main(String[] arguments) {
     if (arguments.length > 0) call();
   }

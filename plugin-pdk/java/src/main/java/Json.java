@@ -3,7 +3,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Just enough JSON: maps, lists, texts and null. Numbers, true and false are read as the texts that they are written as. */
+/** A minimal JSON codec for maps, lists, strings and null. Numbers and booleans are read as their source text. */
 class Json {
   private final String text;
   private int at;
@@ -16,7 +16,7 @@ class Json {
     return new Json(text).read();
   }
 
-  /** Returns what is at the end of these keys, or null. */
+  /** Returns the nested value under these keys, or null if it is missing. */
   static Object at(Object value, String... keys) {
     for (String key : keys) value = value instanceof Map ? ((Map<?, ?>) value).get(key) : null;
     return value;

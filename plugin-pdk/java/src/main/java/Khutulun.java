@@ -4,7 +4,10 @@ import java.util.List;
 import java.util.Map;
 import org.teavm.interop.Import;
 
-/** A plugin in four parts. All items are looked at before the first step. {@code Seen} is what {@code look} found of one. */
+/**
+ * Base class for plugins. All items are observed before the first step. {@code Seen} holds the observed state of one
+ * item.
+ */
 abstract class Khutulun<Seen> {
   abstract Seen look(Host host, Item item);
 
@@ -12,7 +15,7 @@ abstract class Khutulun<Seen> {
 
   abstract void make(Item item, Seen seen, Plan plan);
 
-  /** The item's properties may be gone. */
+  /** Appends the steps that remove the item. The item's properties may be missing. */
   abstract void remove(Item item, Seen seen, Plan plan);
 
   static class Item {
@@ -28,24 +31,24 @@ abstract class Khutulun<Seen> {
     }
   }
 
-  /** Looks at the machine. */
+  /** Read-only access to the host. */
   static class Host {
     Object json;
 
     String data() { return (String) Json.at(json, "paths", "data"); }
 
-    /** Runs a command that the manifest has under "observe", and returns what it printed. */
+    /** Runs a command that the manifest lists under "observe", and returns its standard output. */
     String exec(String... argv) {
       return (String) Json.at(load(hostExec(store(Map.of("argv", List.of(argv))))), "stdout");
     }
   }
 
-  /** Takes the steps of one item, which are carried out in this order. */
+  /** Collects the steps of one item, which run in the order added. */
   static class Plan {
     private String item;
     private List<String> before = List.of();
 
-    /** Appends a command that the manifest has under "change"; {@code owns} names what it brings into being. */
+    /** Appends a command that the manifest lists under "change". {@code owns} lists the resources that it creates. */
     void exec(String why, List<String> owns, String... argv) {
       String key = (before.isEmpty() ? item : before.get(0)) + ": " + why;
       Object step = Map.of("key", key, "item", item, "why", why, "owns", owns, "needs", before);
@@ -71,7 +74,7 @@ abstract class Khutulun<Seen> {
     return answer;
   }
 
-  /** Answers this call. What is thrown is told to people. */
+  /** Handles the current plugin call. An exception is reported to the user. */
   int serve() {
     try {
       byte[] input = new byte[(int) inputLength()];
