@@ -94,7 +94,7 @@ Deno.test("a plugin that needs properties to remove an item fails the conformanc
   await withPlugin([removal, needy], async (bench) => {
     const found = await failures(bench, wanted);
     assert.deepEqual(found.map(({ name, code }) => [name, code]), [
-      ["it removes what has no properties any more: other mode", "PLUGIN_PANIC"],
+      ["removes an item that has no properties: other mode", "PLUGIN_PANIC"],
     ]);
   });
 });

@@ -20,7 +20,7 @@ const compilers: Readonly<Record<Exclude<Language, "javascript">, Compiler>> = {
       ...["--use", "abort=pdk/panic/abort"],
     ],
     output: "dist",
-    get: "Install Node.js, which has npx",
+    get: "Install Node.js, which includes npx",
   },
   go: {
     argv: [
@@ -103,11 +103,11 @@ function lineOf({ argv, env = {} }: Compiler): string {
 function notCompiled(folder: string, { argv, get }: Compiler, code: number | undefined): never {
   const what = `Cannot build the plugin in "${folder}"`;
   if (code === undefined) {
-    fail("CLI_FILE", { what, why: `There is no program "${argv[0]}"`, fix: get });
+    fail("CLI_FILE", { what, why: `The program "${argv[0]}" is not installed`, fix: get });
   }
   fail("CLI_FILE", {
     what,
-    why: `The compiler ended with exit code ${code}`,
-    fix: "Correct what it says above, then build again",
+    why: `The compiler exited with code ${code}`,
+    fix: "Fix the compiler errors above, then build again",
   });
 }

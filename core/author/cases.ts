@@ -74,7 +74,7 @@ export function readCases(text: string, path: string): CaseFile {
   } catch (error) {
     if (!(error instanceof ShapeError)) throw error;
     fail("PLUGIN_CASE", {
-      what: `Cannot read the cases of "${path}"`,
+      what: `Cannot read the test cases in "${path}"`,
       where: { subject: path, path: error.path },
       why: error.path === "" ? error.why : `"${error.path}" ${error.why}`,
       fix: "For the format, see docs/plugins.md",

@@ -19,7 +19,7 @@ export function stepTexts({ steps }: PluginAnswer): string[] {
 /** Compares the answer with the case's expectations. Fields that the case omits are ignored. */
 export function differences(each: Case, answer: PluginAnswer): Difference[] {
   if (each.refused !== undefined) {
-    return [{ of: "refused", wanted: each.refused, found: "It answered" }];
+    return [{ of: "refused", wanted: each.refused, found: "The call succeeded" }];
   }
   const found: Difference[] = [];
   for (const [id, wanted] of Object.entries(each.answers)) {

@@ -19,11 +19,11 @@ export function habitsOf(cases: readonly Case[]): Habit[] {
     cases.filter((each) => each.verb === verb && each.refused === undefined && each.host);
   const making = of("reconcile");
   const habits: Habit[] = [
-    { name: "asked twice, it answers the same", cases: making, check: sameAgain },
-    { name: "it ignores what newer agents may say", cases: making, check: sameWithMore },
-    { name: "it observes without a step", cases: making, check: observes },
+    { name: "gives the same answer to a repeated request", cases: making, check: sameAgain },
+    { name: "ignores unknown fields from newer agents", cases: making, check: sameWithMore },
+    { name: "adds no steps when observing", cases: making, check: observes },
     {
-      name: "it removes what has no properties any more",
+      name: "removes an item that has no properties",
       cases: [...making, ...of("remove")],
       check: removes,
     },

@@ -35,7 +35,7 @@ export class KnownPlugins implements PluginSource {
     if (files !== undefined) return Promise.resolve(loadPlugin(files, name));
     fail("PLUGIN_CASE", {
       what: "",
-      why: `It calls plugin "${name}", which is not included, and the case has no answer of it`,
+      why: `The plugin calls plugin "${name}", which is not built in and has no recorded answer in the test case`,
       fix: `Add the answer under host: ${
         JSON.stringify(answerKey(name, "reconcile"))
       }: { items: [] }`,

@@ -21,9 +21,9 @@ export function languageOf(names: readonly string[], folder: string): Language {
   if (found !== undefined) return found[0] as Language;
   const marks = Object.values(languages).map(({ mark }) => `"${mark}"`).join(", ");
   fail("CLI_FILE", {
-    what: `Cannot tell the language of the plugin in "${folder}"`,
+    what: `Cannot detect the language of the plugin in "${folder}"`,
     why: `The folder has none of the files ${marks}`,
-    fix: "Name the plugin's folder, or begin one: khutulun plugin new NAME --language LANGUAGE",
+    fix: "Pass the plugin's folder, or create a plugin: khutulun plugin new NAME --language LANGUAGE",
   });
 }
 
@@ -31,9 +31,9 @@ export function languageOf(names: readonly string[], folder: string): Language {
 export function newProject(files: FileTree, name: string): FileTree {
   if (!isPluginName(name)) {
     fail("CLI_USAGE", {
-      what: `Cannot call a plugin "${name}"`,
+      what: `Cannot name a plugin "${name}"`,
       why:
-        'A name has lower-case letters, digits and "-", begins with a letter, and has 63 characters at most',
+        'A name must start with a letter and have at most 63 lower-case letters, digits and "-"',
       fix: "Choose another name",
     });
   }

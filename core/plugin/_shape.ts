@@ -31,7 +31,7 @@ export function readList(value: unknown, path: string): unknown[] {
 
 export function readText(value: unknown, path: string): string {
   if (typeof value !== "string") throw wrong(path, "a text", value);
-  if (value.includes("\0")) throw new ShapeError(path, "must not hold a NUL character");
+  if (value.includes("\0")) throw new ShapeError(path, "must not contain a NUL character");
   return value;
 }
 

@@ -59,7 +59,7 @@ export function wordProblem(word: string, isLast: boolean): string | undefined {
     return `is not a regular expression: ${word}`;
   }
   const plain = source.replaceAll(/\\[^\d]/g, "x").replaceAll(/\[[^\]]*\]/g, "x");
-  if (/\\\d|\\k/.test(source)) return "refers back to a group, which can be slow";
+  if (/\\\d|\\k/.test(source)) return "uses a backreference, which can be slow";
   if (/\)[*+?{]/.test(plain)) return "repeats a group, which can be slow";
   if ((plain.match(/[*+]|\{\d+,\}/g) ?? []).length > 2) {
     return "has more than two open-ended repetitions, which can be slow";

@@ -62,10 +62,10 @@ export function patternProblem(pattern: string, contract: ContractVersion): stri
   }
   for (const segment of others) {
     if (segment === "" || segment === "." || segment === "..") {
-      return `must have no empty, "." or ".." names`;
+      return `must have no empty, "." or ".." segments`;
     }
-    if (segment.replaceAll("{name}", "").match(/[{}]/)) return `knows no variable but {name} there`;
-    if (segment.includes("**") && segment !== "**") return `has "**" as part of a name`;
+    if (segment.replaceAll("{name}", "").match(/[{}]/)) return `may use only the variable {name} after the first segment`;
+    if (segment.includes("**") && segment !== "**") return `must use "**" only as a whole segment`;
   }
   return undefined;
 }

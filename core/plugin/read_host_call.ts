@@ -127,7 +127,7 @@ function stepReader(contract: ContractVersion, timeoutMsMax: number): StepReader
 
 function readStep(map: Input, path: string, timeoutMsMax: number): StepHeader {
   const key = readText(map.key, `${path}.key`);
-  if (key === "" || key.length > 1024) throw new ShapeError(`${path}.key`, "must be 1–1024 long");
+  if (key === "" || key.length > 1024) throw new ShapeError(`${path}.key`, "must have 1–1024 characters");
   return withoutAbsent({
     key,
     item: readText(map.item, `${path}.item`),
@@ -192,7 +192,7 @@ function readWrite(map: Input): WriteEffect {
   });
   const text = optional(map.text, "text", readText);
   if ((text === undefined) === (artifact === undefined)) {
-    throw new ShapeError("", 'exactly one of "text" and "artifact" is wanted');
+    throw new ShapeError("", 'exactly one of "text" and "artifact" is required');
   }
   const owner = optional(map.owner, "owner", readText);
   if (owner !== undefined && !/^[\w.-]+(:[\w.-]+)?$/.test(owner)) {

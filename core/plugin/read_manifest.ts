@@ -132,7 +132,7 @@ function readCommands(value: unknown): CommandRule[] {
     }
     const kind = entries[0][0] as CommandRule["kind"];
     const words = readTexts(entries[0][1], `${path}.${kind}`);
-    if (words.length === 0) throw new ShapeError(`${path}.${kind}`, "must have a word");
+    if (words.length === 0) throw new ShapeError(`${path}.${kind}`, "must not be empty");
     words.forEach((word, at) => {
       const why = wordProblem(word, at === words.length - 1);
       if (why) throw new ShapeError(`${path}.${kind}[${at}]`, why);
@@ -219,7 +219,7 @@ function wrongContract(name: string, contract: number): Problem {
   return problem("PLUGIN_CONTRACT", {
     what: `Cannot use plugin "${name}"`,
     where: { subject: `plugin ${name}` },
-    why: `It needs version ${contract} of the contract; the newest of this Khutulun is ${newest}`,
+    why: `It needs version ${contract} of the contract, but this Khutulun supports only versions up to ${newest}`,
     fix: "Use a newer Khutulun, or an older version of the plugin",
   });
 }

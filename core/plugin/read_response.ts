@@ -51,12 +51,12 @@ export function readResponse(
   const wanted = new Set(ids);
   const seen = new Set<string>();
   items.forEach(({ id }, index) => {
-    if (!wanted.has(id)) throw new ShapeError(`items[${index}].id`, `"${id}" was not asked about`);
+    if (!wanted.has(id)) throw new ShapeError(`items[${index}].id`, `"${id}" is not in the request`);
     if (seen.has(id)) throw new ShapeError(`items[${index}].id`, `"${id}" is answered twice`);
     seen.add(id);
   });
   const missing = completeVerbs.includes(verb) ? ids.find((id) => !seen.has(id)) : undefined;
-  if (missing !== undefined) throw new ShapeError("items", `nothing is answered for "${missing}"`);
+  if (missing !== undefined) throw new ShapeError("items", `has no answer for "${missing}"`);
   return { items };
 }
 
@@ -121,14 +121,14 @@ function readRange(value: unknown, path: string): readonly [number, number] {
   const [from, to, ...others] = readList(value, path);
   const first = readInteger(from, `${path}[0]`, 0, Number.MAX_SAFE_INTEGER);
   const last = readInteger(to, `${path}[1]`, first, Number.MAX_SAFE_INTEGER);
-  if (others.length > 0) throw new ShapeError(path, "must have two ends");
+  if (others.length > 0) throw new ShapeError(path, "must have exactly two numbers");
   return [first, last];
 }
 
 function readCommand(value: unknown, path: string): NonNullable<ItemResponse["command"]> {
   const map = readMap(value, path, ["argv", "env", "cwd", "lines"]);
   const argv = readTexts(map.argv, `${path}.argv`);
-  if (argv.length === 0) throw new ShapeError(`${path}.argv`, "must have a word");
+  if (argv.length === 0) throw new ShapeError(`${path}.argv`, "must not be empty");
   return withoutAbsent({
     argv,
     env: optional(map.env, `${path}.env`, readTextMap),

@@ -18,7 +18,7 @@ class Parser {
   constructor(private readonly text: string) {}
 
   value(depth: i32): Json {
-    if (depth > depthMax) this.fail("it is nested too deeply");
+    if (depth > depthMax) this.fail("the value is nested too deeply");
     this.skipSpace();
     const code = this.peek();
     switch (code) {
@@ -44,7 +44,7 @@ class Parser {
 
   end(): void {
     this.skipSpace();
-    if (this.at < this.text.length) this.fail("something follows its end");
+    if (this.at < this.text.length) this.fail("unexpected text after the value");
   }
 
   private object(depth: i32): Json {
@@ -53,12 +53,12 @@ class Parser {
     if (this.isNext(0x7d)) return object;
     do {
       this.skipSpace();
-      if (this.peek() != 0x22) this.fail("a key is wanted");
+      if (this.peek() != 0x22) this.fail("expected a key");
       const name = this.string();
-      if (!this.isNext(0x3a)) this.fail('":" is wanted');
+      if (!this.isNext(0x3a)) this.fail('expected ":"');
       object.set(name, this.value(depth + 1));
     } while (this.isNext(0x2c));
-    if (!this.isNext(0x7d)) this.fail('"}" is wanted');
+    if (!this.isNext(0x7d)) this.fail('expected "}"');
     return object;
   }
 
@@ -67,7 +67,7 @@ class Parser {
     this.at++;
     if (this.isNext(0x5d)) return list;
     do list.push(this.value(depth + 1)); while (this.isNext(0x2c));
-    if (!this.isNext(0x5d)) this.fail('"]" is wanted');
+    if (!this.isNext(0x5d)) this.fail('expected "]"');
     return list;
   }
 
@@ -77,7 +77,7 @@ class Parser {
     let parts: string[] | null = null;
     while (true) {
       const code = this.peek();
-      if (code < 0x20) this.fail("a text does not end");
+      if (code < 0x20) this.fail("unterminated string");
       if (code != 0x22 && code != 0x5c) {
         this.at++;
         continue;
@@ -114,7 +114,7 @@ class Parser {
         const digits = this.text.substr(this.at, 4);
         this.at += 4;
         const unit = digits.length == 4 ? parseInt(digits, 16) : NaN;
-        if (isNaN(unit)) this.fail("an escape is not one");
+        if (isNaN(unit)) this.fail("invalid escape sequence");
         return String.fromCharCode(unit as i32);
       }
       case 0x22:
@@ -122,7 +122,7 @@ class Parser {
       case 0x2f:
         return String.fromCharCode(code);
       default:
-        this.fail("an escape is not one");
+        this.fail("invalid escape sequence");
         return "";
     }
   }
@@ -132,12 +132,12 @@ class Parser {
     while (this.at < this.text.length && isNumberPart(this.text.charCodeAt(this.at))) this.at++;
     const text = this.text.substring(start, this.at);
     const value = text.length > 0 ? parseFloat(text) : NaN;
-    if (isNaN(value)) this.fail("a value is wanted");
+    if (isNaN(value)) this.fail("expected a value");
     return Json.writtenNumber(value, text);
   }
 
   private word(word: string): void {
-    if (this.text.substr(this.at, word.length) != word) this.fail("a value is wanted");
+    if (this.text.substr(this.at, word.length) != word) this.fail("expected a value");
     this.at += word.length;
   }
 

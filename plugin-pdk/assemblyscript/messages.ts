@@ -189,7 +189,7 @@ export class Request {
 
   constructor(json: Json) {
     const contract = json.at("contract").asInteger();
-    if (contract != 1 && contract != 2) panic("the host speaks another contract than 1 and 2");
+    if (contract != 1 && contract != 2) panic("this kit supports only contract versions 1 and 2");
     this.contract = contract;
     spoken = contract;
     this.verb = json.at("verb").asText();

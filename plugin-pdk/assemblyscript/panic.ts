@@ -26,7 +26,7 @@ export function abort(
   line: u32,
   column: u32,
 ): void {
-  const what = message === null ? "it aborted" : message;
+  const what = message === null ? "the plugin aborted" : message;
   const where = file === null ? "" : ` (${file}:${line}:${column})`;
   panic(what + where);
 }

@@ -22,7 +22,7 @@ export abstract class Plugin {
 
   /** Adds the steps that bring the host to the desired state. */
   reconcile(request: Request): Answer[] {
-    panic('it does not answer the verb "reconcile"');
+    panic('the plugin does not implement the verb "reconcile"');
     return [];
   }
 
@@ -33,7 +33,7 @@ export abstract class Plugin {
 
   /** Adds the steps that remove the items. */
   remove(request: Request): Answer[] {
-    panic('it does not answer the verb "remove"');
+    panic('the plugin does not implement the verb "remove"');
     return [];
   }
 
@@ -66,7 +66,7 @@ function answer(plugin: Plugin, request: Request): Answer[] {
   if (verb == "remove") return plugin.remove(request);
   if (verb == "interact") return plugin.interact(request);
   if (verb == "logs") return plugin.logs(request);
-  if (verb != "describe") panic(`it does not know the verb "${verb}"`);
+  if (verb != "describe") panic(`the plugin does not support the verb "${verb}"`);
   const answers: Answer[] = [];
   for (let i = 0; i < request.items.length; i++) {
     answers.push(new Answer(request.items[i].id).data(Json.text(plugin.describe())));

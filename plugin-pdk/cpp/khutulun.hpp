@@ -150,7 +150,7 @@ template <class Plugin> int32_t serve() {
   std::string input(k_input_length(), 0), answers;
   for (size_t i = 0; i < input.size(); i++) input[i] = char(k_input_byte(i));
   Json request = Json::parse(input);
-  if (atoi(request["contract"].text().c_str()) > 2) stop("the manifest names a newer contract than 2");
+  if (atoi(request["contract"].text().c_str()) > 2) stop("this kit supports only contract versions up to 2");
   std::string verb = request["verb"].text();
   const std::vector<Json> &items = request["items"].list();
   std::vector<typename Plugin::Seen> seen;

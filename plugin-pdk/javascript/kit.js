@@ -57,7 +57,7 @@
     globalThis.call = (request) => {
       const { contract, verb, items } = request;
       if (contract > newestContract) {
-        throw new Error(`its kit is for contract ${newestContract}, its manifest says ${contract}`);
+        throw new Error(`the kit supports contracts up to ${newestContract}, but the manifest has ${contract}`);
       }
       if (!(verb in parts)) return { items: plugin[verb]?.(request) ?? [] };
       const host = looking(request.host);

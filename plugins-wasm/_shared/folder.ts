@@ -60,7 +60,7 @@ export class Folder {
       const name = this.differing[i];
       const path = `${this.path}/${name}`;
       keys.push(`write ${path}`);
-      new Step(keys[i], this.item.id, `write "${name}" of ${this.item.id}`).owning(this.resource)
+      new Step(keys[i], this.item.id, `write the file "${name}" for ${this.item.id}`).owning(this.resource)
         .write(path, "0600", this.wanted.get(name));
     }
     return keys;

@@ -68,7 +68,7 @@ export function checkPath(item: Item, property: string, path: string): void {
 export function refuseAny(item: Item, kind: string, names: string[], fix: string = ""): void {
   for (let i = 0; i < names.length; i++) {
     if (!item.properties.has(names[i]) && relationsOf(item, names[i]).length == 0) continue;
-    panic(`${item.id}: ${kind} cannot have "${names[i]}"`, fix.length > 0 ? fix : "Leave it out");
+    panic(`${item.id}: ${kind} cannot have "${names[i]}"`, fix.length > 0 ? fix : "Remove the setting");
   }
 }
 
@@ -77,10 +77,10 @@ export function refuseAny(item: Item, kind: string, names: string[], fix: string
  * time.
  */
 export function refuseProgramParts(item: Item, kind: string): void {
-  const fix = "Give that to a Process or a Container";
+  const fix = "Use a Process or a Container for this feature";
   refuseAny(item, kind, ["schedule", "certificate"], fix);
   if (item.properties.has("trusted_files")) {
-    panic(`${item.id}: ${kind} cannot be an end of a Trusted connection`, fix);
+    panic(`${item.id}: ${kind} cannot be the source or target of a Trusted connection`, fix);
   }
 }
 
@@ -90,8 +90,8 @@ export function refuseInsidePorts(item: Item, kind: string): void {
   for (let i = 0; i < ports.length; i++) {
     if (!ports[i].properties.has("inside")) continue;
     panic(
-      `${item.id}: ${kind} has the network of its host, so a port cannot have "inside"`,
-      'Give the Port the number that the program listens on, as its property "port"',
+      `${item.id}: ${kind} uses the host's network, so a port cannot have "inside"`,
+      `Set the Port's property "port" to the number that the program listens on`,
     );
   }
 }

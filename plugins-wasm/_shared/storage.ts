@@ -50,7 +50,7 @@ export class Storage {
     const artifact = item.artifacts.find("image");
     if (path.length > 0) checkPath(item, "image", path);
     if (path.length > 0 && artifact !== null) {
-      panic(`${item.id}: it has an image as a property and as an artifact`, "Leave one out");
+      panic(`${item.id}: "image" is set both as a property and as an artifact`, "Remove one of the two");
     }
     this.place = `${relations.length > 0 ? pathOf(relations[0]) : ""}/${item.id}.${kind}`;
     this.image = artifact === null ? path : artifact.at("path").asText();
@@ -71,7 +71,7 @@ export class Storage {
     }
     if (!isOther) return [];
     return [
-      `Its ${this.kind} is data, and stays as it was made from another image. For a new one, rename the node`,
+      `The image has changed, but the existing ${this.kind} is kept because it holds data. To start from the new image, rename the node`,
     ];
   }
 
@@ -85,9 +85,9 @@ export class Storage {
   make(folder: Folder, after: string[]): string[] {
     if (!this.isDue && !folder.has("start_owed")) return [];
     const key = `make ${this.place}`;
-    new Step(key, this.item.id, `make the ${this.kind} of ${this.item.id} in "${this.place}"`)
+    new Step(key, this.item.id, `create the ${this.kind} of ${this.item.id} in "${this.place}"`)
       .needingAll(after).gated("start").lasting()
-      .fix("Put a whole image there, or make room; the agent tries again automatically")
+      .fix("Provide an undamaged image, or free disk space; the agent retries automatically")
       .exec(folder.run(["make"]));
     return [key];
   }

@@ -199,7 +199,7 @@ function answerOf(it: Machine, found: Json): Answer {
   if (phase == "stopped" && item.want == "running") {
     const namespace = item.json.at("namespace").asText();
     const service = namespace == "default" ? item.service : `${namespace}/${item.service}`;
-    answer.phase(phase, "It has shut down, or was stopped by hand, and is not restarted")
+    answer.phase(phase, "It has shut down or was stopped by hand, so it is not restarted")
       .fix(`To start it again: khutulun service restart ${service} ${item.id}`);
   }
   if (phase == "ready" && it.trouble.length > 0) {

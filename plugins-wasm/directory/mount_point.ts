@@ -80,7 +80,7 @@ export function sourceOf(item: Item): string {
   if (filesystem !== null) return filesystem.kind == JsonKind.Text ? text : "";
   if (item.types.length == 0 || item.types[0] != directory) return "";
   if (isRemote(text)) return text;
-  panic(`${item.id}: source "${text}" needs its filesystem, such as ext4: only HOST:/PATH is nfs`);
+  panic(`${item.id}: source "${text}" needs the property filesystem, such as ext4; only HOST:/PATH defaults to nfs`);
   return "";
 }
 

@@ -35,7 +35,7 @@ const usualMode = "0755";
 
 class Directory extends Plugin {
   describe(): string {
-    return "Makes local directories";
+    return "Creates local directories";
   }
 
   override place(request: Request): Answer[] {
@@ -204,13 +204,13 @@ function checkWritten(item: Item, path: string, mounts: Mounts): void {
     if (exec(["find", written, "-maxdepth", "0", "!", "-empty"]).stdout.length == 0) continue;
     panic(
       `${item.id}: "${written}" has files that the service wrote before it had a source. ` +
-        `Copy what it needs to the source, and move "${written}" away`,
+        `Copy the files that the service needs to the source, and move "${written}" away`,
     );
   }
 }
 
 function makePoint(item: Item, path: string): void {
-  new Step(makeKey(path), item.id, `make the directory "${path}"`).owning(madePoint + path)
+  new Step(makeKey(path), item.id, `create the directory "${path}"`).owning(madePoint + path)
     .exec(["mkdir", "-p", "-m", usualMode, "--", path]);
 }
 
@@ -230,7 +230,7 @@ function change(item: Item, path: string, found: Observed | null): void {
   const make = makeKey(path);
   const owner = item.properties.textOr("owner", "");
   if (found === null) {
-    new Step(make, item.id, `make the directory "${path}"`).owning(resourceOf(item, path))
+    new Step(make, item.id, `create the directory "${path}"`).owning(resourceOf(item, path))
       .exec(["mkdir", "-p", "-m", modeOf(item), "--", path]);
     if (owner.length > 0) giveTo(item, path, owner).needing(make).exec(chown(path, owner));
     return;
@@ -302,7 +302,7 @@ function hasOtherOwner(item: Item, found: Observed | null): bool {
 }
 
 function giveTo(item: Item, path: string, owner: string): Step {
-  return new Step(`set owner of ${path}`, item.id, `give "${path}" to ${owner}`);
+  return new Step(`set owner of ${path}`, item.id, `change the owner of "${path}" to ${owner}`);
 }
 
 function chown(path: string, owner: string): string[] {
@@ -317,7 +317,7 @@ function tell(
   mounts: Mounts,
 ): Answer {
   if (found === null && item.want == "absent") return answer.phase("absent").owned([]);
-  if (found === null) return answer.phase("pending", `"${path}" is not there`).owned(item.owned);
+  if (found === null) return answer.phase("pending", `"${path}" does not exist`).owned(item.owned);
   if (!found.isDirectory) {
     return answer.phase("failed", `"${path}" is not a directory`).owned(item.owned);
   }
@@ -387,7 +387,7 @@ function pathOf(item: Item, host: Host): string {
     panic(`${item.id}: path must be absolute and without "..", found "${path}"`);
   }
   for (let i = 0; i < path.length; i++) {
-    if (path.charCodeAt(i) < 0x20) panic(`${item.id}: path must not hold control characters`);
+    if (path.charCodeAt(i) < 0x20) panic(`${item.id}: path must not contain control characters`);
   }
   return path.length > 1 && path.endsWith("/") ? path.substring(0, path.length - 1) : path;
 }

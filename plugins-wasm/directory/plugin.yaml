@@ -1,7 +1,7 @@
 name: directory
 version: 0.1.0
 contract: 1
-description: Makes local directories, and takes away those that it made; mounts those that have a source
+description: Creates, mounts and removes local directories
 realises:
   nodes: ["org.khutulun:1.0::Directory"]
 commands:

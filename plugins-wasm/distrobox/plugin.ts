@@ -29,7 +29,7 @@ const kind = "a box";
 
 class Distrobox extends UnitPlugin {
   describe(): string {
-    return "Makes boxes with Distrobox";
+    return "Creates Distrobox containers";
   }
 
   placeOne(item: Item, host: Host, answer: Answer): void {
@@ -45,9 +45,9 @@ class Distrobox extends UnitPlugin {
     if (isRoot != item.properties.has("user") || userOf(item) == "root") {
       panic(
         isRoot
-          ? `${item.id}: ${kind} belongs to a user other than root`
+          ? `${item.id}: ${kind} must belong to a user other than root`
           : `${item.id}: user can be chosen in system mode only`,
-        isRoot ? 'Name one in its property "user"' : "Leave it out",
+        isRoot ? 'Set the property "user"' : "Remove the setting",
       );
     }
     optionsOf(item);
@@ -98,10 +98,10 @@ class Box extends Machine {
     if (!this.isDue) return [];
     const key = `make ${this.folder.path}`;
     const image = this.item.properties.at("image").asText();
-    new Step(key, this.item.id, `make the box of ${this.item.id} from "${image}"`)
+    new Step(key, this.item.id, `create the box of ${this.item.id} from "${image}"`)
       .needingAll(after).gated("start").lasting()
       .fix(
-        "Correct its image or packages, then deploy again; the agent also tries again automatically",
+        "Correct its image or packages, then deploy again; the agent also retries automatically",
       )
       .exec(this.folder.run(["make", this.version]));
     return [key];
@@ -136,7 +136,7 @@ function lingeringUid(item: Item, user: string): string {
   const uid = found.stdout.trim();
   if (uid.length == 0 || lingering !== null && lingering.includes(user)) return uid;
   panic(
-    `${item.id}: the containers of "${user}" would end with the last login`,
+    `${item.id}: the containers of "${user}" would stop when that user logs out`,
     `Run on this host, as root: loginctl enable-linger ${user}`,
   );
   return "";
@@ -174,7 +174,7 @@ function optionsOf(item: Item): string[] {
 function plainWords(item: Item, words: string[]): string {
   for (let i = 0; i < words.length; i++) {
     if (isPlain(words[i], "_./:=,@+-")) continue;
-    panic(`${item.id}: Distrobox cannot take "${words[i]}": it has a blank or a special character`);
+    panic(`${item.id}: Distrobox does not accept "${words[i]}", which contains a space or a special character`);
   }
   return words.join(" ");
 }

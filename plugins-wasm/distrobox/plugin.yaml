@@ -1,7 +1,7 @@
 name: distrobox
 version: 0.1.0
 contract: 2
-description: Makes boxes with Distrobox, in which processes of a user run as if on another distribution
+description: Creates Distrobox containers, in which a user's processes run on another distribution
 realises:
   nodes: ["org.khutulun:1.0::Box"]
 commands:

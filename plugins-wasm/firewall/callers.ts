@@ -54,7 +54,7 @@ export function callersOf(item: Item, host: Host): Callers | null {
     if (!groups.includes(word) && readAddress(word).length == 0) {
       if (!isPort) return null;
       panic(
-        `${item.id}: open_to takes ${groups.join(", ")}, addresses and subnets, found "${word}"`,
+        `${item.id}: open_to accepts ${groups.join(", ")}, addresses and subnets, found "${word}"`,
       );
     }
     words.push(word);

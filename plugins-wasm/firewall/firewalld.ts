@@ -26,7 +26,7 @@ class Place extends AddedRules {
     if (rules.length == 0) return;
     const id = port.item.id;
     const name = port.item.name;
-    const step = new Step(`open ${name}${this.when}`, id, `let callers of ${id} in${this.when}`);
+    const step = new Step(`open ${name}${this.when}`, id, `allow the clients of ${id} in firewalld${this.when}`);
     for (let i = 0; i < rules.length; i++) step.owning(this.mark + rules[i]);
     step.within(timeoutMs).exec(this.command.concat(options("add", rules)));
   }
@@ -37,7 +37,7 @@ class Place extends AddedRules {
     if (rules.length == 0) return;
     const id = port.item.id;
     const name = port.item.name;
-    const why = `let former callers of ${id} in no more${this.when}`;
+    const why = `remove the former clients of ${id} from firewalld${this.when}`;
     new Step(`close ${name}${this.when}`, id, why).gated("stop").within(timeoutMs)
       .exec(command.concat(options("remove", rules)));
   }

@@ -43,8 +43,8 @@ export class OwnRules {
       answer.phase("ready");
       return;
     }
-    answer.phase("degraded", `the host's own rules drop what comes to port ${port.number}`)
-      .fix(`Add a rule, also in the file that has them, such as /etc/nftables.conf: ${missing}`);
+    answer.phase("degraded", `the host's nftables rules drop traffic to port ${port.number}`)
+      .fix(`Add this rule, and also save it in your rules file, such as /etc/nftables.conf: ${missing}`);
   }
 
   private missingFor(port: Port): string {

@@ -23,7 +23,7 @@ import { Ufw } from "./ufw";
 
 class Firewall extends Plugin {
   describe(): string {
-    return "Lets in whom a port is open to, and refuses others";
+    return "Enforces the open_to property of ports";
   }
 
   override reconcile(request: Request): Answer[] {
@@ -144,13 +144,13 @@ class Visit {
     const item = port.item;
     const table = this.tables.get(item.id);
     if (this.guarded.has(item.id)) return;
-    new Step(`make table ${table.name}`, item.id, `refuse whom ${item.id} is not open to`)
+    new Step(`make table ${table.name}`, item.id, `block clients that are not in open_to of ${item.id}`)
       .owning(tableMark + table.name).exec(table.command);
   }
 
   private removeTable(item: Item): void {
     const table = tableOf(item.name);
-    const step = new Step(`remove table ${table}`, item.id, `let all callers of ${item.id} in`);
+    const step = new Step(`remove table ${table}`, item.id, `stop blocking clients of ${item.id}`);
     if (this.hasUnits) {
       const properties = Json.object().set("unit", unitPlace(item.name, this.request.host));
       const given = Json.object().setText("id", item.id).setText("want", "absent")
@@ -191,7 +191,7 @@ class Visit {
     }
     const lines: string[] = [];
     for (let i = 0; i < all.length; i++) lines.push(typed(all[i]));
-    const why = port.refuses ? "refuse callers" : "open it in the firewall of the host";
+    const why = port.refuses ? "block clients" : "open the port in the host's firewall";
     answer.phase("degraded", `only root can ${why}`).fix(`As root: ${lines.join("; ")}`);
   }
 
@@ -201,13 +201,13 @@ class Visit {
     const phase = said.textOr("phase", "ready");
     const callers = port.callers;
     if (phase != "ready") answer.phase(phase, said.textOr("why", ""));
-    else if (this.outdated.has(id)) answer.phase("pending", "its rules are being updated");
+    else if (this.outdated.has(id)) answer.phase("pending", "its firewall rules are being updated");
     else if (port.refuses && !this.guarded.has(id)) {
-      answer.phase("failed", "its rules are gone from nftables")
-        .fix("Find out what removes them, such as a script; the agent makes them again");
+      answer.phase("failed", "its rules are missing from nftables")
+        .fix("Find the program or script that removes the rules; the agent restores them automatically");
     } else if (callers !== null && callers.named.length > 0) {
       const host = callers.named[0];
-      answer.phase("degraded", `host "${host}" is refused: its address is a name`)
+      answer.phase("degraded", `host "${host}" is blocked, because its address is a DNS name and not an IP address`)
         .fix(`Add the address of host "${host}" to open_to`);
     } else this.ownRules.tell(port, answer);
   }

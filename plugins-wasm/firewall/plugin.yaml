@@ -1,7 +1,7 @@
 name: firewall
 version: 0.1.0
 contract: 2
-description: Refuses whom a port is not open to, and lets in whom it is open to
+description: Allows the clients in a port's open_to, and blocks all others
 commands:
   - observe: [nft, list, chains]
   - observe: [nft, list, table, "/ip|ip6|inet/", "*"]

@@ -33,13 +33,13 @@ export class Ufw {
     const wanted = wantedBy(port);
     const lacking = this.isEnabled ? this.rules.lacking(wanted) : [];
     for (let i = 0; i < lacking.length; i++) {
-      new Step(`ufw ${lacking[i]}`, id, `let a caller of ${id} in`)
+      new Step(`ufw ${lacking[i]}`, id, `allow a client of ${id} in ufw`)
         .owning(this.rules.mark + lacking[i])
         .exec(["ufw"].concat(lacking[i].split(" ")));
     }
     const extra = this.rules.isLookedUp ? this.rules.extra(port, wanted) : [];
     for (let i = 0; i < extra.length; i++) {
-      new Step(`ufw delete ${extra[i]}`, id, `let a former caller of ${id} in no more`)
+      new Step(`ufw delete ${extra[i]}`, id, `remove a former client of ${id} from ufw`)
         .gated("stop").exec(["ufw", "delete"].concat(extra[i].split(" ")));
     }
   }

@@ -37,8 +37,8 @@ class Libvirt extends UnitPlugin {
 
   placeOne(item: Item, host: Host, answer: Answer): void {
     refuseProgramParts(item, kind);
-    refuseAny(item, kind, ["memory_limit", "cpu_limit"], 'Its "memory" and "cpus" are its limits');
-    refuseAny(item, kind, ["secret_values"], 'Use "secrets": the guest has them as credentials');
+    refuseAny(item, kind, ["memory_limit", "cpu_limit"], 'Use "memory" and "cpus", which limit the guest');
+    refuseAny(item, kind, ["secret_values"], 'Use "secrets": the guest receives them as systemd credentials');
     new Storage(item, "disk");
     const sources = ["image", "iso", "kernel"];
     let isBootable = false;
@@ -56,7 +56,7 @@ class Libvirt extends UnitPlugin {
         item,
         `${kind} on a bridge`,
         ["port"],
-        "Leave the port out: it has its own address",
+        "Remove the port: on a bridge, the machine has its own address",
       );
     }
     answer.needsCommands(commands).attribute("machine", Json.text(machineName(item.name)))
@@ -72,7 +72,7 @@ class Libvirt extends UnitPlugin {
     if (options.booleanOr("check", false)) return argv;
     if (argv.length != 1 || argv[0] != "console" || !options.booleanOr("terminal", false)) {
       panic(
-        `${item.id}: it is ${kind}, which runs no commands of its host`,
+        `${item.id}: commands cannot be run in ${kind} from its host`,
         `Use ssh, or its console: khutulun service exec -it ${item.service} ${item.id} -- console`,
       );
     }
@@ -104,7 +104,7 @@ class VirtualMachine extends Machine {
       : `/var/log/libvirt/qemu/${machineName(this.item.name)}.console`;
     this.notices = this.storage.look();
     if (!it.hasKvm) {
-      this.notices.push("It is emulated, and many times slower: the agent cannot use /dev/kvm");
+      this.notices.push("The machine is emulated and runs much slower, because the agent cannot use /dev/kvm");
     }
     const file = readFile(`${it.runtime}/trouble`);
     if (file !== null) this.takeTrouble(file.text.trim());
@@ -114,15 +114,15 @@ class VirtualMachine extends Machine {
   private takeTrouble(state: string): void {
     if (state == "out of reach") {
       this.notices.push(
-        "libvirt does not answer. The guest runs on, but could not be started again",
+        "libvirt is not responding. The guest keeps running, but cannot be restarted",
       );
     } else if (state == "paused") {
       this.trouble = "It is paused";
       this.troubleFix = `virsh --connect=${uriOf(this.host)} resume ${machineName(this.item.name)}`;
     } else if (state == "paused by its disk") {
-      this.trouble = `It is paused, as there is no room for its disk in "${this.storage.place}"`;
+      this.trouble = `It is paused, because there is no free space for its disk in "${this.storage.place}"`;
       this.troubleFix =
-        "Make room there: the guest then continues automatically, and has lost nothing";
+        "Free space in that directory: the guest then resumes automatically, without data loss";
     }
   }
 
@@ -161,8 +161,8 @@ class VirtualMachine extends Machine {
     const parts = version.split(".");
     if (parts.length < 2 || parseInt(parts[0]) * 1_000 + parseInt(parts[1]) >= portsFrom) return;
     panic(
-      `${this.item.id}: libvirt ${version} cannot give a machine ports of its host; 9.2 and newer can`,
-      'Give it a "bridge" in place of ports, or keep it away from this host with a Placement policy',
+      `${this.item.id}: libvirt ${version} cannot forward host ports to a machine; this needs libvirt 9.2 or newer`,
+      'Use a "bridge" instead of ports, or exclude this host with a Placement policy',
     );
   }
 

@@ -48,8 +48,8 @@ class Nspawn extends UnitPlugin {
       const port = portOf(ports[i]);
       if (port == 0 || port >= 1024 || !hasPrivateUsers(item)) continue;
       panic(
-        `${item.id}: with users of its own, ${kind} cannot listen on port ${port} of its host`,
-        "Take a port from 1024 on, or set private_users to false",
+        `${item.id}: with private_users, ${kind} cannot listen on port ${port} of its host`,
+        "Use a port of 1024 or higher, or set private_users to false",
       );
     }
     answer.needsCommands(["systemd-nspawn", "machinectl", "nsenter"])
@@ -162,7 +162,7 @@ function variablesOf(item: Item): string[] {
   for (let i = 0; i < names.length; i++) {
     const name = names[i];
     if (name.length == 0 || !isPlain(name, "_") || "0123456789".includes(name.charAt(0))) {
-      panic(`${item.id}: environment has "${name}", which is no name`);
+      panic(`${item.id}: environment has "${name}", which is not a valid variable name`);
     }
     const secret = secrets.textOr(name, "");
     const value = secret.length > 0 ? `/run/secrets/${secret}` : environment.at(name).asText();

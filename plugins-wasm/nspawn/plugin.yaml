@@ -1,7 +1,7 @@
 name: nspawn
 version: 0.1.0
 contract: 2
-description: Runs whole systems in containers with systemd-nspawn, as machines that machinectl knows
+description: Runs system containers with systemd-nspawn, and registers them with machinectl
 realises:
   nodes: ["org.khutulun:1.0::SystemContainer"]
 commands:

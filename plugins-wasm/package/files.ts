@@ -43,7 +43,7 @@ export class PackageFiles {
     for (let i = 0; i < this.lacking.length; i++) {
       const artifact = this.item.artifacts.at(this.lacking[i]);
       const path = artifact.at("hostPath").asText();
-      const why = `bring "${artifact.at("fileName").asText()}" of ${this.item.id}`;
+      const why = `copy "${artifact.at("fileName").asText()}" for ${this.item.id}`;
       new Step(`write ${path}`, this.item.id, why)
         .owning(`directory:${this.directory}`).owning(`file:${path}`)
         .copy(path, "0644", artifact.at("path").asText(), artifact.at("digest").asText());
@@ -55,7 +55,7 @@ export class PackageFiles {
   /** Appends the step that records the digests of the installed package files. */
   note(install: string): void {
     if (this.names.length == 0) return;
-    new Step(`write ${this.mark}`, this.item.id, `note which files ${this.item.id} has installed`)
+    new Step(`write ${this.mark}`, this.item.id, `record the package files that ${this.item.id} has installed`)
       .owning(`file:${this.mark}`).needing(install).write(this.mark, "0644", this.digests);
   }
 }

@@ -142,7 +142,7 @@ class Visited {
   /** Appends the step that records a package as installed for services, and returns its key. */
   note(item: Item, name: string, after: string[] = []): string {
     const path = `${this.notes}/${name}`;
-    new Step(`write ${path}`, item.id, `note that "${name}" is installed for services`)
+    new Step(`write ${path}`, item.id, `record that Khutulun manages the package "${name}"`)
       .needingAll(after).owning(ours + name).write(path, "0644", "");
     return `write ${path}`;
   }
@@ -158,10 +158,10 @@ class Visited {
       const name = owned[i];
       if (name == kept) continue;
       const path = `${this.notes}/${name}`;
-      new Step(`remove ${path}`, item.id, `forget that "${name}" was installed`)
+      new Step(`remove ${path}`, item.id, `stop managing the package "${name}"`)
         .gated("stop").sole(ours + name).remove(path);
       if (!this.releases.has(name)) continue;
-      const why = `let the next autoremove take the package "${name}"`;
+      const why = `allow autoremove to remove the package "${name}"`;
       new Step(`release package ${name}`, item.id, why).needing(`remove ${path}`)
         .gated("stop").sole(ours + name).within(60_000).exec(this.releases.get(name));
     }
@@ -175,7 +175,7 @@ function install(item: Item, host: Visited, files: PackageFiles): void {
   const isThere = manager.versionOf(name).length > 0;
   if (host.isAutomatic(name)) {
     const key = `keep package ${name}`;
-    new Step(key, item.id, `let no autoremove take the package "${name}"`)
+    new Step(key, item.id, `protect the package "${name}" from autoremove`)
       .exec(["apt-mark", "manual", name]);
     host.note(item, name, [key]);
     return;
@@ -186,7 +186,7 @@ function install(item: Item, host: Visited, files: PackageFiles): void {
   if (!host.isOurs(name) || !item.owns(ours + name)) needs.push(host.note(item, name));
   if (manager.isApt && !hasFiles) {
     // Accept exit code 100: if a repository is unreachable, the cached package lists may be sufficient.
-    new Step("update the lists of packages", item.id, "update the lists of packages")
+    new Step("update the lists of packages", item.id, "update the package lists")
       .lasting().exec(["apt-get", "update"], [100]);
     needs.push("update the lists of packages");
   }
@@ -211,7 +211,7 @@ function tell(item: Item, host: Host, it: Visited): Answer {
   answer.phase("pending", `the package "${name}" is not installed`).owned(owned);
   if (host.mode == "system") return answer;
   const command = it.manager.isApt ? "apt-get install" : "dnf install";
-  return answer.fix(`Install it as root, as agents in user mode may not: ${command} ${name}`);
+  return answer.fix(`An agent in user mode cannot install packages. Run as root: ${command} ${name}`);
 }
 
 /** Returns the package's name in this host's distribution. */
@@ -226,7 +226,7 @@ function nameOf(item: Item, manager: Manager): string {
   for (let i = 0; i < distribution.length; i++) {
     const name = names.textOr(distribution[i], "");
     if (name.length == 0) continue;
-    if (!isName(name)) panic(`${item.id}: names must have names of packages, found "${name}"`);
+    if (!isName(name)) panic(`${item.id}: names must contain valid package names, found "${name}"`);
     return name;
   }
   panic(`${item.id}: names has no package for "${distribution[0]}"`);

@@ -1,7 +1,7 @@
 name: package
 version: 0.1.0
 contract: 2
-description: Installs packages of the distribution, and lets go of those that it has installed
+description: Installs distribution packages, and marks them for autoremove when no service needs them
 realises:
   nodes: ["org.khutulun:1.0::Package"]
 commands:

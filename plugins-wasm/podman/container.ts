@@ -90,7 +90,7 @@ export class Container {
     const environment = properties.objectOr("environment");
     const names = environment.keys();
     for (let i = 0; i < names.length; i++) {
-      if (!isVariable(names[i])) this.refuse(`environment has "${names[i]}", which is no name`);
+      if (!isVariable(names[i])) this.refuse(`environment has "${names[i]}", which is not a valid variable name`);
       const value = environment.at(names[i]).asText();
       const secret = secrets.textOr(names[i], "");
       const given = secret.length > 0 ? `${secretsInside}/${secret}` : value;
@@ -183,7 +183,7 @@ export class Container {
     if (source.includes(":") || inside.includes(":")) {
       this.refuse(`podman cannot mount "${source}" at "${inside}": one of them has a colon`);
     }
-    if (this.mounted.includes(inside)) this.refuse(`two things are to be at "${inside}"`);
+    if (this.mounted.includes(inside)) this.refuse(`two files or directories are mounted at "${inside}"`);
     this.mounted.push(inside);
     this.options.add("Volume", "--volume", `${source}:${inside}${end}`);
   }

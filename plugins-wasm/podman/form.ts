@@ -72,7 +72,7 @@ export function formsOf(items: Item[], host: Host): Form[] {
     const written = isQuadlet ? readFile(quadlet) : null;
     if (written !== null && isJob(items[i]) && items[i].want == "running") {
       panic(
-        `${items[i].id}: a container that runs on cannot become a job under the same name`,
+        `${items[i].id}: a long-running container cannot become a job under the same name`,
         "Give the job another name in the template",
       );
     }
@@ -111,7 +111,7 @@ export function refuseOldPodman(items: Item[], forms: Form[]): void {
     if (found.number == 0 || found.number >= oldest) return;
     panic(
       `${items[i].id}: containers need podman 4.3 or newer, and this host has ${found.text}`,
-      "Upgrade podman on this host, or keep containers away from it with a Placement policy",
+      "Upgrade podman on this host, or exclude the host with a Placement policy",
     );
   }
 }

@@ -32,7 +32,7 @@ export class Image {
       : given;
     if (given.length == 0 && containerfile === null) {
       panic(
-        `${item.id}: image must name what to run${archive === null ? "" : ": as its archive does"}`,
+        `${item.id}: image is required${archive === null ? "" : ", and must be the image's name in the archive"}`,
       );
     }
     if (given.length > 0 && !isReference(given)) {
@@ -96,15 +96,15 @@ export class Image {
   private pullFix(login: string): string {
     const access = login.length > 0
       ? `the secret "${login}" has a valid login for it`
-      : "it asks for no login, or set registry_login";
+      : "the registry needs no login (otherwise set registry_login)";
     return `Check that "${this.name}" is the right name, that the host reaches its registry, and that ${access}. ` +
-      "The agent tries again automatically";
+      "The agent retries automatically";
   }
 
   /** Tags the old image, which the pull would leave untagged. The tag is removed at the next update. */
   private keep(name: string): string {
     const key = `tag ${name}`;
-    new Step(key, this.item.id, `name the last image of ${this.item.id} by its content`)
+    new Step(key, this.item.id, `tag the previous image of ${this.item.id} to keep it`)
       .owning(brought + name).exec(["podman", "tag", this.name, name]);
     return key;
   }
@@ -113,7 +113,7 @@ export class Image {
     const key = `load ${this.name}`;
     const step = new Step(key, this.item.id, `load the image of ${this.item.id}`).lasting().whole()
       .owning(brought + this.name).owning(name).fix(
-        "Make a new archive with: podman save --output FILE IMAGE. Or set image to the name that the image has in the archive, " +
+        "Create a new archive with: podman save --output FILE IMAGE. Or set image to the name that the image has in the archive, " +
           "as podman load shows it. Then deploy again",
       );
     const isFirst = !loaded.has(this.given) || loaded.get(this.given).endsWith(` after ${key}`);
@@ -131,7 +131,7 @@ export class Image {
     const argv = ["podman", "build", "--layers=false", "--tag", this.name, "--file", path];
     new Step(key, this.item.id, `build the image of ${this.item.id}`)
       .owning(brought + this.name).lasting().whole()
-      .fix("Correct the Containerfile as its output says, then deploy again")
+      .fix("Fix the errors in the Containerfile, then deploy again")
       .exec(argv.concat(buildOptions(file)).concat([path.substring(0, path.lastIndexOf("/"))]));
     return [key];
   }

@@ -49,7 +49,7 @@ export class Network {
     if (this.isMissing && !knowsQuadlets(this.host)) {
       panic(
         `${this.item.id}: a network across hosts needs podman 4.6 or newer`,
-        "Update podman on this host, or keep what is on the network away from it with a Placement policy",
+        "Update podman on this host, or exclude the host for the network's containers with a Placement policy",
       );
     }
     span.look();
@@ -61,9 +61,9 @@ export class Network {
     if (this.isMissing) {
       const before: string[] = span === null ? [] : span.freeSubnet();
       const options = this.options();
-      new Step(this.key, this.item.id, `make the network "${this.name}"`).owning(made + this.name)
+      new Step(this.key, this.item.id, `create the network "${this.name}"`).owning(made + this.name)
         .owning(madeWith + options.join(" ")).needingAll(before)
-        .fix("Where podman says that the subnet is used, choose another one in the template")
+        .fix("If podman reports that the subnet is in use, choose another subnet in the template")
         .exec(["podman", "network", "create"].concat(options).concat([this.name]));
     } else if (span !== null && !this.isOther) span.tellPeers();
   }
@@ -88,7 +88,7 @@ export class Network {
     if (this.isOther) {
       return answer.owned(this.item.owned)
         .phase("failed", "podman cannot change the subnet, internal or across_hosts of a network")
-        .fix("Rename its node in the template: the new network takes the place of this one");
+        .fix("Rename its node in the template: a new network then replaces this network");
     }
     const options = madeWith + this.options().join(" ");
     const owned = this.item.owns(made + this.name) ? [made + this.name, options] : [];
@@ -107,8 +107,8 @@ export class Network {
     if (this.item.owns(made + name)) {
       new Step(`remove network ${name}`, this.item.id, `remove the network "${name}"`)
         .gated("stop").sole(made + name).fix(
-          `Remove the containers that are on it; podman ps --all --filter network=${name} lists them. ` +
-            "Then the agent removes it automatically",
+          `Remove the containers on the network; podman ps --all --filter network=${name} lists them. ` +
+            "The agent then removes the network automatically",
         ).exec(["podman", "network", "rm", name], [1]);
     }
     return new Answer(this.item.id).phase("absent").owned([]);

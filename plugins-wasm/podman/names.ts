@@ -65,7 +65,10 @@ export function inTurn(argv: string[]): string[] {
 export function giveBack(item: Item, resource: string, needs: string[]): string {
   const name = nameOf(resource);
   const key = `give back ${name}${needs.length > 0 ? ` after ${needs[needs.length - 1]}` : ""}`;
-  const step = new Step(key, item.id, `leave the name "${name}" as it was`).needingAll(needs)
+  const why = isBorrowed(resource)
+    ? `restore the tag "${name}" to its previous image`
+    : `remove the temporary image tag "${name}"`;
+  const step = new Step(key, item.id, why).needingAll(needs)
     .sole(resource).within(turnMs);
   if (isBorrowed(resource)) {
     step.exec(inTurn(["podman", "tag", resource.substr(taken.length, idLength), name]));

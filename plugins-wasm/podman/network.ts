@@ -19,12 +19,12 @@ export function addNetworks(options: Options, item: Item): void {
   const given = item.properties.textsOr("aliases", []);
   if (networks.length == 0) {
     if (given.length > 0) {
-      panic(`${item.id}: aliases are names on a Network, and it requires none`);
+      panic(`${item.id}: aliases need a Network, but the node requires no Network`);
     }
     return;
   }
   if (item.properties.booleanOr("host_network", false)) {
-    panic(`${item.id}: it has the network of its host, and cannot be on another one`);
+    panic(`${item.id}: host_network cannot be combined with a Network`);
   }
   const own = addressesOf(item);
   let hasNames = false;
@@ -38,8 +38,8 @@ export function addNetworks(options: Options, item: Item): void {
   if (!hasNames) {
     if (given.length > 0) {
       panic(
-        `${item.id}: aliases are not known on a network across hosts`,
-        "Leave them out: containers that require this one find it by the name of its node",
+        `${item.id}: aliases are not supported on a network across hosts`,
+        "Remove the aliases: containers that require this container reach it by its node name",
       );
     }
     return;

@@ -203,7 +203,7 @@ class Podman extends Plugin {
     for (let i = 0; i < request.items.length; i++) {
       const item = request.items[i];
       if (isPod(item)) {
-        panic(`${item.id}: it is a pod: commands run in its containers`, "Name one of them");
+        panic(`${item.id}: commands cannot run in a pod itself`, "Name one of the pod's containers");
       }
       const words = entering(item, request.options.booleanOr("terminal", false));
       answers.push(new Answer(item.id).command(words.concat(argv), Json.object(), ""));
@@ -394,7 +394,7 @@ function answerOf(item: Item, found: Json): Answer {
   if (phase == "stopped" && item.want == "running") {
     const namespace = item.json.at("namespace").asText();
     const service = namespace == "default" ? item.service : `${namespace}/${item.service}`;
-    answer.phase(phase, "It ended without an error, or was stopped by hand, and is not restarted")
+    answer.phase(phase, "It exited without an error or was stopped by hand, so it is not restarted")
       .fix(`To start it again: khutulun service restart ${service} ${item.id}`);
   }
   const attributes = found.objectOr("attributes");

@@ -1,7 +1,7 @@
 name: podman
 version: 0.1.0
 contract: 2
-description: Runs containers with podman, as units that an administrator could have written
+description: Runs podman containers as ordinary systemd units
 realises:
   nodes: ["org.khutulun:1.0::Container", "org.khutulun:1.0::Network", "org.khutulun:1.0::Pod"]
 commands:

@@ -54,11 +54,11 @@ export function addPod(options: Options, item: Item): void {
     if (relation.side != "source") continue;
     const isNetwork = relation.other.at("types").asTexts().includes(networkType);
     if (isNetwork || relation.isOf(reserves)) {
-      panic(`${item.id}: it is in pod ${name}, which has to require its ports and networks`);
+      panic(`${item.id}: it is in pod ${name}, so move its port and network requirements to the pod`);
     }
   }
   if (item.properties.booleanOr("host_network", false)) {
-    panic(`${item.id}: it is in pod ${name}, whose network it has, and not that of the host`);
+    panic(`${item.id}: it shares the network of pod ${name}, so it cannot use host_network`);
   }
   const unit = podUnit(item);
   options.add("", "--pod", podmanName(unit.substring(0, unit.lastIndexOf(".service"))));
@@ -106,7 +106,7 @@ export function podText(item: Item, host: Host, isInUnit: bool, written: Form): 
 function podOptions(item: Item): Options {
   const properties = item.properties;
   if (properties.has("secrets") || properties.has("secret_values")) {
-    panic(`${item.id}: secrets are for the containers of a pod: let those have them`);
+    panic(`${item.id}: a pod cannot have secrets; set them on its containers`);
   }
   const options = new Options();
   for (let i = 0; i < item.relations.length; i++) {
@@ -114,7 +114,7 @@ function podOptions(item: Item): Options {
     if (relation.side != "source") continue;
     if (relation.isOf(reserves)) options.add("", "--publish", published(relation));
     else if (relation.isOf(uses) && !relation.other.at("types").asTexts().includes(networkType)) {
-      panic(`${item.id}: directories are for the containers of a pod: let those require them`);
+      panic(`${item.id}: a pod cannot require directories; require them in its containers`);
     }
   }
   addNetworks(options, item);

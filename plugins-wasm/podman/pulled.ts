@@ -34,7 +34,7 @@ export class PulledImages {
   /** Appends the step that records an image as pulled for services, and returns its key. */
   note(item: Item, image: string, needs: string[]): string {
     const path = this.pathOf(image);
-    new Step(`write ${path}`, item.id, `note that "${image}" was pulled for services`)
+    new Step(`write ${path}`, item.id, `record that Khutulun pulled the image "${image}"`)
       .needingAll(needs).owning(noted + image).write(path, "0644", "");
     return `write ${path}`;
   }
@@ -42,7 +42,7 @@ export class PulledImages {
   /** Appends the step that deletes the pull record unless another item owns it, and returns its key. */
   forget(item: Item, image: string, needs: string[]): string {
     const path = this.pathOf(image);
-    new Step(`remove ${path}`, item.id, `forget that "${image}" was pulled`).needingAll(needs)
+    new Step(`remove ${path}`, item.id, `delete the pull record of the image "${image}"`).needingAll(needs)
       .sole(noted + image).remove(path);
     return `remove ${path}`;
   }
@@ -52,7 +52,7 @@ export class PulledImages {
    */
   forgetGone(item: Item, image: string): string {
     const path = this.pathOf(image);
-    new Step(`remove ${path}`, item.id, `forget an earlier pull of "${image}"`).remove(path);
+    new Step(`remove ${path}`, item.id, `delete the stale pull record of the image "${image}"`).remove(path);
     return `remove ${path}`;
   }
 

@@ -34,13 +34,13 @@ export class Replaced {
     const name = this.name;
     if (name.length == 0) return needs;
     const keys = [`replace ${name}`, `keep ${name} stopped`, `rename ${name}`];
-    new Step(keys[0], item.id, `stop container ${name}, as ${item.id} replaces it`).gated("start")
+    new Step(keys[0], item.id, `stop container ${name}, which ${item.id} replaces`).gated("start")
       .needingAll(needs).within(stopTimeoutMs).exec(["podman", "stop", name]);
     if (this.isRestarted) {
-      new Step(keys[1], item.id, `let podman start ${name} at no boot`).needing(keys[0])
+      new Step(keys[1], item.id, `turn off the restart policy of container ${name}`).needing(keys[0])
         .exec(["podman", "update", "--restart=no", name]);
     }
-    new Step(keys[2], item.id, `keep container ${name} as ${name}.before`)
+    new Step(keys[2], item.id, `rename container ${name} to ${name}.before`)
       .needing(this.isRestarted ? keys[1] : keys[0])
       .exec(["podman", "rename", name, `${name}.before`]);
     return needs.concat([keys[2]]);
@@ -80,14 +80,14 @@ export function findReplaced(item: Item, host: Host, written: string): Replaced 
   }
   if (words[0] == "true") {
     panic(
-      `${item.id}: it cannot replace container ${name}, which was made with --rm: podman would remove it, with what it has written`,
-      `Save what you need of it, then: podman stop ${name}`,
+      `${item.id}: it cannot replace container ${name}, which was created with --rm: stopping it would delete it and its data`,
+      `Save any data that you need from the container, then run: podman stop ${name}`,
     );
   }
   if (exec(["podman", "container", "exists", `${name}.before`]).isOk) {
     panic(
-      `${item.id}: it cannot keep container ${name} as ${name}.before: there is one of that name`,
-      `Remove that one, or rename it: podman rename ${name}.before OTHER`,
+      `${item.id}: cannot rename container ${name} to ${name}.before: a container with that name exists`,
+      `Remove or rename that container: podman rename ${name}.before OTHER`,
     );
   }
   const isRestarted = words[1] == "always" || words[1] == "unless-stopped";
@@ -95,9 +95,9 @@ export function findReplaced(item: Item, host: Host, written: string): Replaced 
     exec(["podman", "update", "--help"]).stdout.includes("--restart");
   if (words[1] == "always" && !canUpdate && asks(host, "is-enabled", restarter)) {
     panic(
-      `${item.id}: it cannot replace container ${name}: ${restarter} would start that again at each boot, and this podman cannot ` +
+      `${item.id}: it cannot replace container ${name}: ${restarter} would restart that container at each boot, and this podman cannot ` +
         "change its --restart=always",
-      `If no other container needs it: systemctl disable ${restarter}. Or remove ${name}, once you have saved what you need of it`,
+      `If no other container needs it: systemctl disable ${restarter}. Or save the data that you need from ${name}, and remove the container`,
     );
   }
   return new Replaced(name, "", canUpdate);
@@ -112,7 +112,7 @@ function checkAlone(item: Item, name: string, unit: string): void {
     if (names[i].length == 0 || names[i] == name) continue;
     panic(
       `${item.id}: it cannot replace container ${name} alone: ${unit} runs ${names[i]} too`,
-      `To stop all that it runs, name the service: replaces: ${unit}`,
+      `To stop all its containers, name the service: replaces: ${unit}`,
     );
   }
 }

@@ -47,7 +47,7 @@ export class Span {
     if (host.systemd != "system") {
       panic(
         `${item.id}: a network across hosts needs an agent in system mode, under systemd`,
-        "Leave out across_hosts, or install the agent as root: khutulun seed --install",
+        "Remove across_hosts, or install the agent as root: khutulun seed --install",
       );
     }
     this.subnet = new Subnet(item.id, item.properties);
@@ -139,7 +139,7 @@ export class Span {
   freeSubnet(): string[] {
     if (this.known === null) return [];
     const key = `free subnet of ${this.bridge}`;
-    new Step(key, this.item.id, `let podman have ${this.subnet.text} for its network again`)
+    new Step(key, this.item.id, `free the subnet ${this.subnet.text} so that podman can recreate the network`)
       .exec(["ip", "address", "flush", "dev", this.bridge]);
     return [key];
   }
@@ -157,7 +157,10 @@ export class Span {
   }
 
   private change(how: string, peer: string, verb: string): void {
-    new Step(`${verb} ${peer} by ${this.vxlan}`, this.item.id, `${verb} host ${peer}`)
+    const why = how == "append"
+      ? `add host ${peer} as a peer of ${this.item.id}`
+      : `remove host ${peer} from the peers of ${this.item.id}`;
+    new Step(`${verb} ${peer} by ${this.vxlan}`, this.item.id, why)
       .exec(this.entry(how, peer));
   }
 

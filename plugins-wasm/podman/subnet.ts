@@ -28,7 +28,7 @@ export class Subnet {
       const found = given.length > 0 ? `found "${given}"` : "and it has none";
       panic(
         `${part}: a network across hosts needs a subnet from /8 to /23, ${found}`,
-        "Choose one that is used nowhere else, such as 10.78.0.0/16: each host gets 256 addresses of it",
+        "Choose an unused subnet such as 10.78.0.0/16: each host gets 256 of its addresses",
       );
     }
     const size: u32 = 1 << (32 - length);
@@ -37,7 +37,7 @@ export class Subnet {
     if (index >= size / hostSize) {
       panic(
         `${part}: subnet ${given} has addresses for ${size / hostSize} hosts only`,
-        "Have a new network with a larger subnet, such as a /16",
+        "Create a new network with a larger subnet, such as a /16",
       );
     }
     this.length = length;

@@ -44,13 +44,13 @@ export class Archive {
     argv.push(folder);
     argv.push("--no-same-owner");
     argv.push(`--strip-components=${strip}`);
-    this.step(`make ${folder}`, `make the folder of "${fileName}"`).needingAll(needs)
+    this.step(`make ${folder}`, `create the folder for "${fileName}"`).needingAll(needs)
       .exec(["mkdir", "-p", folder]);
     this.step(`unpack ${folder}`, `unpack "${fileName}" of ${this.item.id}`)
       .needing(`make ${folder}`).within(unpackMs).exec(argv);
-    this.step(`sync ${folder}`, `write the files of "${fileName}" to the disk`)
+    this.step(`sync ${folder}`, `sync the files of "${fileName}" to disk`)
       .needing(`unpack ${folder}`).within(unpackMs).exec(["sync", "--file-system", folder]);
-    this.step(`write ${this.mark}`, `note that "${fileName}" is unpacked`)
+    this.step(`write ${this.mark}`, `record that "${fileName}" is unpacked`)
       .needing(`sync ${folder}`).owning(`file:${this.mark}`).write(this.mark, "0644", fileName);
     return `write ${this.mark}`;
   }

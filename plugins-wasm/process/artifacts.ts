@@ -53,7 +53,7 @@ export class Artifacts {
     for (let i = 0; i < this.names.length; i++) {
       const artifact = item.artifacts.at(this.names[i]);
       const path = this.pathOf(artifact);
-      if (wanted.includes(path)) panic(`${item.id}: two artifacts have the file name of "${path}"`);
+      if (wanted.includes(path)) panic(`${item.id}: two artifacts would be copied to the same path "${path}"`);
       wanted.push(path);
       const isSame = isThere && digestFile(path) == artifact.at("digest").asText();
       if (!isSame) this.differing.push(this.names[i]);
@@ -99,7 +99,7 @@ export class Artifacts {
       const artifact = this.item.artifacts.at(this.differing[i]);
       const path = this.pathOf(artifact);
       const key = `write ${path}`;
-      new Step(key, this.item.id, `bring "${artifact.at("fileName").asText()}" of ${this.item.id}`)
+      new Step(key, this.item.id, `copy "${artifact.at("fileName").asText()}" for ${this.item.id}`)
         .needingAll(isRendered(artifact) ? image : [])
         .owning(`directory:${this.directory}`).owning(`file:${path}`)
         .copy(path, modeOf(artifact), artifact.at("path").asText(), artifact.at("digest").asText());

@@ -12,7 +12,7 @@ export function isJob(item: Item): bool {
 export function checkJob(item: Item): void {
   if (!isJob(item) || item.properties.has("job")) return;
   panic(
-    `${item.id}: the version of Khutulun on this host does not support jobs. Upgrade it, or keep jobs away from the host with a ` +
+    `${item.id}: the version of Khutulun on this host does not support jobs. Upgrade it, or exclude the host for jobs with a ` +
       `Placement policy`,
   );
 }

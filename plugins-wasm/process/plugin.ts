@@ -360,7 +360,7 @@ function answerFor(item: Item, answers: Json[]): Json {
   for (let i = 0; i < answers.length; i++) {
     if (answers[i].at("id").asText() == item.id) return answers[i];
   }
-  panic(`systemd says nothing of ${item.id}`);
+  panic(`the systemd plugin returned no answer for ${item.id}`);
   return Json.null();
 }
 

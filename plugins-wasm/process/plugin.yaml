@@ -1,7 +1,7 @@
 name: process
 version: 0.1.0
 contract: 1
-description: Runs programs and scripts, bare, with the files that came with the template
+description: Runs programs and scripts directly on the host, with the template's artifacts
 realises:
   nodes: ["org.khutulun:1.0::Process"]
 commands:

@@ -78,7 +78,7 @@ export class Program {
     if (this.directory.length > 0 && !this.directory.startsWith("/")) {
       this.refuse(`working_directory must be an absolute path, found "${this.directory}"`);
     }
-    if (hasControl(this.directory)) this.refuse("working_directory holds control characters");
+    if (hasControl(this.directory)) this.refuse("working_directory contains control characters");
     this.checkName("user", this.user);
     this.checkName("group", this.group);
     if (host.mode == "user" && (this.user.length > 0 || this.group.length > 0)) {
@@ -92,7 +92,7 @@ export class Program {
    */
   checkEntry(): void {
     if (this.around.isHost || this.around.enter.length > 0) return;
-    this.refuse(`it runs inside ${this.around.name}, whose plugin does not say how to enter that`);
+    this.refuse(`it runs inside ${this.around.name}, whose plugin provides no command to enter it`);
   }
 
   /** Rejects host-level settings, which have no effect on a program inside another instance. */
@@ -102,11 +102,11 @@ export class Program {
     if (!this.around.hasMesh) names.push("mesh");
     for (let i = 0; i < names.length; i++) {
       if (!this.item.properties.has(names[i])) continue;
-      this.refuse(`it runs inside ${this.around.name}, which has to have its "${names[i]}"`);
+      this.refuse(`it runs inside ${this.around.name}, so set "${names[i]}" on that node instead`);
     }
     // Fencing would kill only the command that entered the instance, and not the processes that it started inside.
     if (this.item.properties.booleanOr("exclusive", false)) {
-      this.refuse(`it runs inside ${this.around.name}, which has to be exclusive in its place`);
+      this.refuse(`it runs inside ${this.around.name}, so make that node exclusive instead`);
     }
   }
 
@@ -125,13 +125,13 @@ export class Program {
     for (let i = 0; i < names.length; i++) {
       this.environment.at(names[i]).asText();
       if (!isShellVariable(names[i])) {
-        this.refuse(`environment has "${names[i]}", which is no name`);
+        this.refuse(`environment has "${names[i]}", which is not a valid variable name`);
       }
     }
     const secret = this.secretValues.keys();
     for (let i = 0; i < secret.length; i++) {
       if (!isShellVariable(secret[i])) {
-        this.refuse(`secret_values has "${secret[i]}", which is no name`);
+        this.refuse(`secret_values has "${secret[i]}", which is not a valid variable name`);
       }
     }
   }
@@ -140,7 +140,7 @@ export class Program {
     const why = whyWrong(this.settings);
     if (why.length > 0) this.refuse(why);
     if (this.settings.has("ExecReload") && reloadSignal(this.item, host).length > 0) {
-      this.refuse("settings has ExecReload, which reload_signal says already");
+      this.refuse("settings has ExecReload, which conflicts with reload_signal");
     }
     if (this.settings.keys().length > 0 && host.systemd == "none") {
       this.refuse("settings are for systemd, which does not run on this host");

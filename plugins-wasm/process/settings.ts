@@ -31,17 +31,17 @@ export function whyWrong(settings: Json): string {
   const names = settings.keys();
   const twice: string[] = [];
   for (let i = 0; i < names.length; i++) {
-    if (!isKey(names[i])) return `settings has "${names[i]}", which is no key of a unit`;
+    if (!isKey(names[i])) return `settings has "${names[i]}", which is not a valid unit directive`;
     const value = settings.at(names[i]).asText();
     if (!isLine(value)) {
-      return `settings has "${names[i]}", whose value is no single line: "${value}"`;
+      return `settings has "${names[i]}", whose value is not a single line: "${value}"`;
     }
     for (let n = 0; n < written.length; n++) {
       if (written[n][0] == names[i]) twice.push(`${names[i]} (${written[n][1]})`);
     }
   }
   if (twice.length == 0) return "";
-  return `settings has what is said elsewhere, as given in brackets: ${twice.join(", ")}`;
+  return `settings has directives that Khutulun generates; use the properties in brackets instead: ${twice.join(", ")}`;
 }
 
 function isKey(name: string): bool {

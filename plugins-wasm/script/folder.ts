@@ -116,7 +116,7 @@ export class Folder {
   }
 
   writeOnce(): string {
-    return this.write("once", "0755", once, `write what runs the scripts of ${this.item.id}`);
+    return this.write("once", "0755", once, `write the script runner for ${this.item.id}`);
   }
 
   /**
@@ -128,7 +128,7 @@ export class Folder {
     let names = [leaving];
     const operations = leave.keys();
     for (let i = 0; i < operations.length; i++) names = names.concat(notesOf(operations[i]));
-    this.step(`write ${path}`, `write how ${this.item.id} is taken away`, names)
+    this.step(`write ${path}`, `save the teardown operations of ${this.item.id}`, names)
       .write(path, "0600", `${leave.toString()}\n`);
     return `write ${path}`;
   }
@@ -136,7 +136,7 @@ export class Folder {
   /** Appends the step that deletes an operation's success record, and returns its key. */
   forget(operation: string): string {
     const path = `${this.path}/${operation}.done`;
-    const why = `note that "${operation}" of ${this.item.id} may run again`;
+    const why = `allow "${operation}" of ${this.item.id} to run again`;
     new Step(`remove ${path}`, this.item.id, why).remove(path);
     return `remove ${path}`;
   }

@@ -76,7 +76,7 @@ export class Lifecycle {
     }
     if (leave.toString() != folder.leave.toString()) keys.push(folder.writeLeave(leave));
     if (this.isNew() && this.has(changing) && !this.isCurrent(changing)) {
-      const why = `note what ${this.item.id} begins with`;
+      const why = `record the initial configuration of ${this.item.id}`;
       keys.push(folder.write(`${changing}.done`, "0644", `${this.markOf(changing)}\n`, why));
     }
     const last = this.last();
@@ -122,9 +122,9 @@ export class Lifecycle {
   private fixOf(name: string): string {
     const isLeaving = this.item.want != "running";
     if (!isLeaving) {
-      return "Correct the script or its inputs, then deploy the template again; the agent also tries again automatically";
+      return "Correct the script or its inputs, then deploy the template again; the agent also retries automatically";
     }
-    return `Correct the cause; the agent tries again automatically. To skip it: touch ${this.folder.path}/${name}.done`;
+    return `Correct the cause; the agent retries automatically. To skip it: touch ${this.folder.path}/${name}.done`;
   }
 
   private dueToRun(): string[] {

@@ -23,7 +23,7 @@ const simpleRoot = "org.oasis-open.simple:2.0::Root";
 
 class Script extends Plugin {
   describe(): string {
-    return "Runs the scripts that nodes have for their operations";
+    return "Runs the lifecycle scripts of nodes";
   }
 
   override place(request: Request): Answer[] {

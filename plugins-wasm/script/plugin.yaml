@@ -1,7 +1,7 @@
 name: script
 version: 0.1.0
 contract: 2
-description: Runs the scripts that nodes have for their operations, each once
+description: Runs the lifecycle scripts of nodes, and records which have succeeded
 realises:
   nodes: ["org.khutulun:1.0::Software"]
 commands:

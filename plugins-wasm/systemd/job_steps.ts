@@ -27,7 +27,7 @@ export class JobSteps {
     if (text.length == 0) return this.remove();
     const keys = this.isToStart(it) ? this.reset(it, stamps) : [] as string[];
     if (known != text) {
-      const step = this.step(`write ${unit}`, `write the timer of ${this.item.id}`)
+      const step = this.step(`write ${unit}`, `write the systemd timer for ${this.item.id}`)
         .needingAll(keys.slice(0));
       const owned = this.timer.resources();
       for (let i = 0; i < owned.length; i++) step.owning(owned[i]);
@@ -35,14 +35,14 @@ export class JobSteps {
       keys.push(`write ${unit}`);
     }
     if (this.host.unitsLinked && !this.state.isKnown) {
-      this.step(`link ${unit}`, `show the timer of ${this.item.id} to systemd`)
+      this.step(`link ${unit}`, `link the timer of ${this.item.id} into systemd`)
         .needingAll(keys.slice(0)).exec(this.systemctl(["--no-reload", "link", path]));
       keys.push(`link ${unit}`);
     }
     if (it.fenced == this.state.isEnabled) {
       const verb = it.fenced ? "disable" : "enable";
       const why = it.fenced
-        ? "leave the timer of $ stopped at a boot"
+        ? "do not start the timer of $ at boot"
         : "start the timer of $ at every boot";
       this.step(`${verb} ${unit}`, why.replace("$", this.item.id)).needingAll(keys.slice(0))
         .exec(this.systemctl(["--no-reload", verb, unit]));
@@ -77,11 +77,11 @@ export class JobSteps {
     }
     if (it.job.since <= 0) return keys;
     if (stamps.isMissing) {
-      this.step(`make ${stamps.folder}`, "make the folder in which systemd notes when timers ran")
+      this.step(`make ${stamps.folder}`, "create the folder for systemd's timer timestamps")
         .exec(["mkdir", "-p", stamps.folder]);
       keys.push(`make ${stamps.folder}`);
     }
-    this.step(`date ${unit}`, `note when ${this.item.id} was due last`).needingAll(keys.slice(0))
+    this.step(`date ${unit}`, `record when ${this.item.id} was last due`).needingAll(keys.slice(0))
       .exec(["touch", `--date=@${it.job.since}`, `${stamps.folder}/stamp-${unit}`]);
     keys.push(`date ${unit}`);
     return keys;
@@ -97,7 +97,7 @@ export class JobSteps {
         .exec(this.systemctl(["--no-block", verb, service]));
     }
     if (it.job.isToStop && isRunning) {
-      this.step(`cancel ${service}`, `end the run of ${this.item.id}`)
+      this.step(`cancel ${service}`, `cancel the current run of ${this.item.id}`)
         .within((it.stopMs as i32) + timerMs).exec(this.systemctl(["stop", service]));
     }
   }
@@ -116,7 +116,7 @@ export class JobSteps {
     const unit = this.timer.unit;
     if (this.timer.known.length == 0) return [];
     const keys = this.halt();
-    this.step(`clean ${unit}`, `let systemd forget when ${this.item.id} was due`)
+    this.step(`clean ${unit}`, `delete the timer timestamp of ${this.item.id}`)
       .needingAll(keys.slice(0)).exec(this.systemctl(["clean", "--what=state", unit]), [1]);
     keys.push(`clean ${unit}`);
     this.step(`remove ${unit}`, `remove the timer of ${this.item.id}`).needingAll(keys.slice(0))

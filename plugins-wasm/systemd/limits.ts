@@ -47,7 +47,7 @@ export function tellLimits(answer: Answer, item: Item, idle: Json): void {
 
 function whyIdle(host: Host, controller: string): string {
   return host.systemd == "none"
-    ? "systemd does not run there, and only systemd enforces it"
+    ? "only systemd enforces the limit, and it does not run on that host"
     : `systemd cannot use the control group controller "${controller}" there`;
 }
 

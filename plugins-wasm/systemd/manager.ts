@@ -243,11 +243,11 @@ export class Manager extends Provider {
   }
 
   private tellRefused(item: Item, answer: Answer): void {
-    const start = this.stateOf(item).isLive ? "It runs as before, but cannot be restarted: " : "";
+    const start = this.stateOf(item).isLive ? "It keeps running, but cannot be restarted: " : "";
     answer.phase("failed", `${start}podman refuses its unit: ${this.refused.get(item.id)}`)
       .fix(
-        `Correct the template, or what was added to it in ${this.placeOf(item).path}.d. ` +
-          `All that podman says: ${generatorCommand(this.request.host).join(" ")}`,
+        `Correct the template, or the drop-in files in ${this.placeOf(item).path}.d. ` +
+          `For podman's full output, run: ${generatorCommand(this.request.host).join(" ")}`,
       );
   }
 
@@ -266,12 +266,12 @@ export class Manager extends Provider {
     const place = this.placeOf(item);
     if (this.files.has(item.id)) {
       if (!place.isGenerated) {
-        this.step(item, `disable ${unit}`, `take the unit of ${item.id} out of the boot`)
+        this.step(item, `disable ${unit}`, `do not start ${item.id} at boot`)
           .needingAll(needs.slice(0)).joinable()
           .exec(this.systemctl(["--no-reload", "disable", unit]));
         needs.push(`disable ${unit}`);
       }
-      this.changeFile(item, new UnitFile(`remove ${unit}`, `remove the unit of ${item.id}`, needs));
+      this.changeFile(item, new UnitFile(`remove ${unit}`, `remove the systemd unit for ${item.id}`, needs));
       needs.push(`remove ${unit}`);
     }
     this.removeVariableFiles(item, needs, true);
@@ -279,10 +279,10 @@ export class Manager extends Provider {
     // reload.
     if (this.files.has(item.id) || place.isGenerated && state.isKnown) {
       this.reloading(item, reloadAfterRemoval, needs.slice(-1));
-      this.step(item, `forget ${unit}`, `let systemd forget ${item.id}`)
+      this.step(item, `forget ${unit}`, `clear systemd's state of ${item.id}`)
         .needing(reloadAfterRemoval).joinable().exec(this.systemctl(["reset-failed", unit]), [1]);
     } else if (state.isFailed) {
-      this.step(item, `forget ${unit}`, `let systemd forget ${item.id}`)
+      this.step(item, `forget ${unit}`, `clear systemd's state of ${item.id}`)
         .needingAll(needs).joinable().exec(this.systemctl(["reset-failed", unit]), [1]);
     }
     return this.withKeys(new Answer(item.id).phase("absent").owned([]));
@@ -373,7 +373,7 @@ export class Manager extends Provider {
       }
       this.countAnew(item, it, before, needs);
       // Restarting a mount also restarts the units that require it.
-      const others = unit.endsWith(".mount") ? " and all that uses it" : "";
+      const others = unit.endsWith(".mount") ? " and the units that use it" : "";
       this.loading(item, it, this.step(item, `restart ${unit}`, `restart ${item.id}${others}`))
         .gated("start").needingAll(needs)
         .within((it.stopMs as i32) + 30_000).joinable()
@@ -382,7 +382,7 @@ export class Manager extends Provider {
     }
     if (!isStarted) return;
     if (state.isFailed) {
-      this.step(item, `forget ${unit}`, `let systemd forget that ${item.id} failed`)
+      this.step(item, `forget ${unit}`, `reset the failed state of ${item.id}`)
         .needingAll(before).joinable().exec(this.systemctl(["reset-failed", unit]), [1]);
       needs.push(`forget ${unit}`);
     } else {
@@ -426,7 +426,7 @@ export class Manager extends Provider {
     const files = this.variableFiles.get(item.id);
     for (let i = 0; i < files.length; i++) {
       if (!files[i].exists || (!isAll && files[i].wanted.length > 0)) continue;
-      this.step(item, `remove ${files[i].path}`, `remove the variables of ${item.id}`)
+      this.step(item, `remove ${files[i].path}`, `remove the environment file for ${item.id}`)
         .needingAll(after.slice(0)).remove(files[i].path);
     }
   }
@@ -446,8 +446,8 @@ export class Manager extends Provider {
     const isOver = state.get("SubState") == "exited" && !it.job.isKept;
     if (state.isLive && (isOther || isOver)) {
       const why = isOver
-        ? `let ${item.id} start again`
-        : `stop ${item.id}, which is to run on no more`;
+        ? `reset ${item.id} so that it can run again`
+        : `stop ${item.id}, which is becoming a job`;
       this.step(item, `stop ${unit}`, why).within(stopTimeoutMs)
         .exec(this.systemctl(["stop", unit]));
       before.push(`stop ${unit}`);
@@ -506,8 +506,8 @@ export class Manager extends Provider {
     }
     const unit = this.unitOf(item);
     const why = times == 0
-      ? `have ${item.id} read its files`
-      : `have ${item.id} read its files again`;
+      ? `signal ${item.id} to reload its files`
+      : `signal ${item.id} again to reload its files`;
     this.step(item, `reload ${unit}`, why).needingAll(needs)
       .owning(loaded.after(it.reloadFiles, times + 1)).joinable()
       .exec(this.systemctl(["reload", unit]));
@@ -525,7 +525,8 @@ export class Manager extends Provider {
     let needs = it.needs.concat(it.reloadNeeds);
     for (let i = 0; i <= last; i++) {
       const what = i == last ? replaced.unit : `what starts ${replaced.unit}`;
-      this.step(item, `replace ${what}`, `stop ${what} for good, as ${item.id} replaces it`)
+      const target = i == last ? replaced.unit : `the triggers of ${replaced.unit}`;
+      this.step(item, `replace ${what}`, `stop and disable ${target}, which ${item.id} replaces`)
         .gated("start").needingAll(needs).within(stopTimeoutMs)
         .exec(this.systemctl(replaced.commands[i]));
       needs = [`replace ${what}`];
@@ -546,8 +547,8 @@ export class Manager extends Provider {
     const name = strangeVariable(it.environment);
     if (name.length == 0 || this.version == 0 || this.version >= controlsFrom) return;
     panic(
-      `${item.id}: environment has a control character in "${name}", such as the end of a line in a ` +
-        `file of Windows. systemd ${this.version} drops such variables, ${controlsFrom} and newer take them`,
+      `${item.id}: environment has a control character in "${name}", such as a Windows line ending. ` +
+        `systemd ${this.version} drops such variables; ${controlsFrom} and newer accept them`,
     );
   }
 
@@ -576,7 +577,7 @@ export class Manager extends Provider {
       return;
     }
     const unit = this.unitOf(item);
-    this.step(item, `forget ${unit}`, `let systemd count the ends of ${item.id} anew`)
+    this.step(item, `forget ${unit}`, `reset the restart counter of ${item.id}`)
       .joinable().exec(this.systemctl(["reset-failed", unit]), [1]);
   }
 
@@ -584,7 +585,7 @@ export class Manager extends Provider {
   private countAnew(item: Item, it: Definition, before: string[], needs: string[]): void {
     if (it.startLimit == 0 || !hasStarted(this.stateOf(item))) return;
     const unit = this.unitOf(item);
-    this.step(item, `forget ${unit}`, `let systemd count the starts of ${item.id} anew`)
+    this.step(item, `forget ${unit}`, `reset the start limit counter of ${item.id}`)
       .needingAll(before).joinable().exec(this.systemctl(["reset-failed", unit]), [1]);
     needs.push(`forget ${unit}`);
   }
@@ -609,7 +610,7 @@ export class Manager extends Provider {
     for (let i = 0; i < variables.length && !it.isInline; i++) {
       if (!variables[i].needsWrite) continue;
       const path = variables[i].path;
-      const step = this.step(item, `write ${path}`, `write the variables of ${item.id}`)
+      const step = this.step(item, `write ${path}`, `write the environment file for ${item.id}`)
         .needingAll(needs).owning(`file:${path}`);
       if (isOutdated) step.owning(this.mark(item));
       step.write(path, "0600", variables[i].wanted);
@@ -619,19 +620,19 @@ export class Manager extends Provider {
       const note = idleNote(this.idleOf(item));
       const owned = place.resources();
       if (isOutdated) owned.push(this.mark(item));
-      const why = `write the unit of ${item.id}${note}`;
+      const why = `write the systemd unit for ${item.id}${note}`;
       this.changeFile(item, new UnitFile(`write ${unit}`, why, needs.concat(keys), owned, text));
       keys.push(`write ${unit}`);
     }
     if (place.isGenerated) return keys;
     if (this.request.host.unitsLinked && !state.isKnown) {
-      this.step(item, `link ${unit}`, `show the unit of ${item.id} to systemd`)
+      this.step(item, `link ${unit}`, `link the unit of ${item.id} into systemd`)
         .needingAll(keys.slice(0)).joinable()
         .exec(this.systemctl(["--no-reload", "link", place.path]));
       keys.push(`link ${unit}`);
     }
     if ((it.fenced || it.job.isJob) && state.isEnabled) {
-      this.step(item, `disable ${unit}`, `leave ${item.id} stopped at a boot`)
+      this.step(item, `disable ${unit}`, `do not start ${item.id} at boot`)
         .needingAll(keys.slice(0)).joinable()
         .exec(this.systemctl(["--no-reload", "disable", unit]));
       keys.push(`disable ${unit}`);
@@ -716,14 +717,14 @@ export class Manager extends Provider {
       if (disabled.length > 0) this.reloading(item, reload, disabled);
     }
     if (state.isEnabled) {
-      this.step(item, `disable ${unit}`, `take the unit of ${item.id} out of the boot`)
+      this.step(item, `disable ${unit}`, `do not start ${item.id} at boot`)
         .joinable().exec(this.systemctl(["--no-reload", "disable", unit]));
       this.reloading(item, reload, [`disable ${unit}`]);
     }
     const known = this.textOf(item);
     const install = this.placeOf(item).isGenerated ? known.indexOf("\n[Install]\n") : -1;
     if (install >= 0) {
-      const why = `take the unit of ${item.id} out of the boot`;
+      const why = `do not start ${item.id} at boot`;
       const text = known.substring(0, install);
       this.changeFile(item, new UnitFile(`write ${unit}`, why, [], [], text));
       this.reloading(item, reload, [`write ${unit}`]);
@@ -732,7 +733,7 @@ export class Manager extends Provider {
       this.step(item, `stop ${unit}`, `stop ${item.id}`).gated("stop").within(stopTimeoutMs)
         .joinable().exec(this.systemctl(["stop", unit]));
     } else if (isKilled(state)) {
-      this.step(item, `forget ${unit}`, `let systemd forget that ${item.id} was killed`)
+      this.step(item, `forget ${unit}`, `reset the failed state of ${item.id}, which was killed`)
         .joinable().exec(this.systemctl(["reset-failed", unit]), [1]);
     }
   }
@@ -748,7 +749,7 @@ export class Manager extends Provider {
 
   /** Appends a daemon-reload step. Steps with the same key are merged, so all units share one reload. */
   private reloading(item: Item, key: string, after: string[]): void {
-    new Step(key, item.id, "let systemd read its units again").needingAll(after)
+    new Step(key, item.id, "reload the systemd configuration").needingAll(after)
       .exec(this.systemctl(["daemon-reload"]));
   }
 

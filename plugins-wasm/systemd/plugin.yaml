@@ -1,7 +1,7 @@
 name: systemd
 version: 0.1.0
 contract: 1
-description: Runs programs as systemd units, or by the agent's own supervision where there is no systemd
+description: Runs programs as systemd units, or under the agent's supervision on hosts without systemd
 commands:
   - observe: [systemctl, show, "/--property=[A-Za-z,]+/", --, "**"]
   - observe: [systemctl, --user, show, "/--property=[A-Za-z,]+/", --, "**"]

@@ -42,7 +42,7 @@ export function findReplaced(item: Item, host: Host): ReplacedUnit {
   }
   const file = state.get("UnitFileState");
   if (file == "transient") {
-    panic(`${item.id}: it cannot replace ${unit}, which systemd-run made: a stop would remove it`);
+    panic(`${item.id}: it cannot replace ${unit}, which systemd-run created: stopping a transient unit would delete it`);
   }
   const isGenerated = file == "generated";
   const isThere = state.isLive || file.startsWith("enabled") || isGenerated ||

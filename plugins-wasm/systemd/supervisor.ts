@@ -170,7 +170,7 @@ export class Supervisor extends Provider {
   private runJob(item: Item, it: Definition, needs: string[]): void {
     const isRunning = this.running.has(item.id);
     if (it.job.isToStop && isRunning) {
-      this.step(item, `cancel ${item.name}`, `end the run of ${item.id}`)
+      this.step(item, `cancel ${item.name}`, `cancel the current run of ${item.id}`)
         .within((it.stopMs as i32) + 30_000).end(this.pidPath(item), it.stopMs);
     }
     if (!it.job.isToRun || isRunning) return;
@@ -213,7 +213,7 @@ export class Supervisor extends Provider {
 
   private writeSpec(item: Item, text: string, note: string): void {
     const path = this.specPath(item);
-    this.step(item, `write ${path}`, `write down how ${item.id} runs${note}`).owning(`file:${path}`)
+    this.step(item, `write ${path}`, `write the systemd unit for ${item.id}${note}`).owning(`file:${path}`)
       .write(path, "0600", text);
   }
 

@@ -3,12 +3,12 @@ import { UnitState } from "./unit_state";
 
 /** Advice for a long-running program that exits with code 0. */
 export const foregroundFix =
-  "Keep the program in the foreground: one that puts itself into the background counts as ended. Most have an option for that, " +
+  "Keep the program in the foreground: a program that daemonizes counts as exited. Most programs have an option for this, " +
   "such as --foreground or --no-daemon";
 
 /** Advice for a command that systemd cannot execute. */
 const commandFix =
-  "Write the whole path of the command, and let the program's user execute it: systemd looks for names in folders of its own " +
+  "Use the command's absolute path, and make it executable for the program's user: systemd searches only its own list of directories " +
   "(systemd-path search-binaries-default)";
 
 /** Maps the state of an item's unit to a phase. */
@@ -35,7 +35,7 @@ export function tellPhase(
     if (hasEndedWell(state)) answer.fix(foregroundFix);
     return tellEnd(answer, state).phase(phase, `${ending(state)}; systemd starts it again`);
   }
-  if (state.isQueued) return answer.phase("starting", "systemd starts it after what comes before");
+  if (state.isQueued) return answer.phase("starting", "systemd starts it after its dependencies");
   if (active == "deactivating") return answer.phase("degraded", "It is stopping");
   if (item.want == "absent") return answer.phase(state.isKnown ? "stopped" : "absent");
   if (active == "failed" && !(item.want == "stopped" && isKilled(state))) {
@@ -86,8 +86,8 @@ function ending(state: UnitState): string {
   const status = state.get("ExecMainStatus");
   if (result == "start-limit-hit") return `${exitOf(state, status)} too often within a short time`;
   if (result == "timeout") return "It did not start or stop in time";
-  if (result == "oom-kill") return "It was killed for want of memory";
-  if (result == "watchdog") return "It did not answer its watchdog";
+  if (result == "oom-kill") return "It was killed because it ran out of memory";
+  if (result == "watchdog") return "Its watchdog timed out";
   if (result == "resources") return "systemd lacked resources to start it";
   return exitOf(state, status);
 }

@@ -148,5 +148,5 @@ export function showUnits(
 
 function whyFailed(host: Host, failure: string, stderr: string): string {
   const what = host.systemd == "user" ? "the user's systemd manager" : "systemd";
-  return `cannot ask ${what}: ${failure.length > 0 ? failure : stderr.trim()}`;
+  return `cannot query ${what}: ${failure.length > 0 ? failure : stderr.trim()}`;
 }

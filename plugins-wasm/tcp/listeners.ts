@@ -21,7 +21,7 @@ export class Listener {
   describe(): string {
     if (this.pids.length > 0) return `${this.commands[0]} (pid ${this.pids[0]})`;
     if (this.uid >= 0) return `a process of user ${this.uid} (install ss of iproute2 to see which)`;
-    return "a process of another user (as root, ss -lntup tells which)";
+    return "a process of another user (as root, ss -lntup shows which)";
   }
 }
 

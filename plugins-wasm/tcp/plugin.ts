@@ -67,7 +67,7 @@ function placePort(item: Item, host: Host): Answer {
   else {
     const from = checkedPort(item, item.properties.integerOr("from", 20000));
     const to = checkedPort(item, item.properties.integerOr("to", 29999));
-    if (from > to) panic(`${item.id}: "from" (${from}) is beyond "to" (${to})`);
+    if (from > to) panic(`${item.id}: "from" (${from}) is greater than "to" (${to})`);
     answer.claimRange(claimName, protocol, from, to);
   }
   if (host.mode == "system" && refusesSome(item)) answer.needsCommands(["nft"]);

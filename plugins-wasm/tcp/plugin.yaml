@@ -1,7 +1,7 @@
 name: tcp
 version: 0.1.0
 contract: 1
-description: Reserves TCP and UDP ports, and tells the users of a connection where the other end is
+description: Reserves TCP and UDP ports, and gives each connection the address of its target
 realises:
   nodes: ["org.khutulun:1.0::Port"]
   edges:

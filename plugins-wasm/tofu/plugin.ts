@@ -29,7 +29,7 @@ const kind = "a module";
 const previewMsMax: i32 = 20_000;
 
 const failedFix =
-  "Correct that; the agent tries again automatically. All it printed: khutulun service logs";
+  "Fix the error; the agent retries automatically. For the full output, run: khutulun service logs";
 
 class Tofu extends Plugin {
   describe(): string {
@@ -45,7 +45,7 @@ class Tofu extends Plugin {
       if (item.artifacts.keys().length == 0) {
         panic(
           `${item.id}: it has no files`,
-          "Give it its *.tf files, or a tar of them, as artifacts",
+          "Add the module's *.tf files, or a tar archive of them, as artifacts",
         );
       }
       settingsOf(item, request.host);
@@ -85,7 +85,7 @@ class Tofu extends Plugin {
       const after: string[] = [];
       if (!item.isMoved && folder.has("run") && folder.has("settings")) {
         after.push(`destroy ${folder.path}`);
-        new Step(after[0], item.id, `destroy all that ${item.id} has made`).gated("stop").lasting()
+        new Step(after[0], item.id, `destroy all resources of ${item.id}`).gated("stop").lasting()
           .fix(failedFix).exec(folder.run(["destroy"]));
       }
       if (folder.isThere) folder.remove(after);
@@ -167,8 +167,8 @@ class Module {
     const found = exec(["/bin/sh", "-c", previewScript].concat(words), previewMsMax);
     if (found.isOk) return found.stdout.trim().length > 0 ? `: ${found.stdout.trim()}` : "";
     const lines = found.stderr.trim().split("\n");
-    const why = found.failure.length > 0 ? "It takes too long" : lines[lines.length - 1];
-    return `; it cannot be shown before. ${why}`;
+    const why = found.failure.length > 0 ? "Planning timed out" : lines[lines.length - 1];
+    return `; no preview is available. ${why}`;
   }
 
   private tellOutputs(answer: Answer): Answer {
@@ -201,7 +201,7 @@ class Module {
     const program = programOf(this.item);
     const why = isPlanned
       ? `apply ${id}: ${this.summary}`
-      : `have ${program} save a plan for ${id}`;
+      : `save a plan for ${id} with ${program}`;
     new Step(`${verb} ${this.folder.path}`, id, why).needingAll(written).gated("start").lasting()
       .fix(failedFix).exec(this.folder.run([verb, this.mark]));
   }

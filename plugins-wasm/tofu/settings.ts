@@ -44,7 +44,7 @@ function sourcesOf(item: Item, given: string[]): string[][] {
     const stored = artifact.at("path").asText();
     const path = given.includes(stored) ? `../file.${given.indexOf(stored)}` : stored;
     if (types.includes(rendered)) {
-      panic(`${item.id}: a module cannot have a rendered file`, 'Give it values as "inputs"');
+      panic(`${item.id}: a module cannot have a rendered file`, 'Pass values in "inputs" instead');
     }
     const strip = artifact.at("properties").integerOr("strip", 0).toString();
     const name = artifact.at("fileName").asText();

@@ -93,7 +93,7 @@ export class FoundContainer {
   /** Turns off podman's restart policy, because it would conflict with systemd's restarts. */
   takeOver(): void {
     if (!this.isRestarted || !this.canUpdate) return;
-    const why = `leave it to systemd to start container ${this.name} again`;
+    const why = `hand over restarts of container ${this.name} from podman to systemd`;
     new Step(`update ${this.name}`, this.item.id, why).owning(`${policy}${this.words[3]}`)
       .exec(["podman", "update", "--restart=no", this.name]);
   }
@@ -107,16 +107,16 @@ export class FoundContainer {
     const needs = [`disable ${unit}`];
     if (before.length > 0 && this.name.length > 0) {
       needs.push(`update ${this.name}`);
-      const why = `let podman start container ${this.name} again, as before`;
+      const why = `restore the podman restart policy of container ${this.name}`;
       new Step(`update ${this.name}`, item.id, why)
         .exec(["podman", "update", `--restart=${before}`, this.name], [125]);
     }
     if (!this.isWritten) return;
-    new Step(`disable ${unit}`, item.id, `take the unit of ${item.id} out of the boot`)
+    new Step(`disable ${unit}`, item.id, `do not start ${item.id} at boot`)
       .exec(systemctl(this.host, ["--no-reload", "disable", unit]));
-    new Step(`remove ${unit}`, item.id, `remove the unit of ${item.id}, and leave its container`)
+    new Step(`remove ${unit}`, item.id, `remove the systemd unit for ${item.id}, and keep its container`)
       .needingAll(needs).remove(this.path);
-    new Step("daemon-reload after removal", item.id, "let systemd read its units again")
+    new Step("daemon-reload after removal", item.id, "reload the systemd configuration")
       .needing(`remove ${unit}`).exec(systemctl(this.host, ["daemon-reload"]));
   }
 
@@ -147,12 +147,12 @@ export class FoundContainer {
     if (words.length < 5) panic(`${item.id}: there is no container ${name} on this host`);
     if (this.isWritten) return;
     if (words[2] == "true") {
-      panic(`${item.id}: container ${name} was made with --rm: podman removes it when it ends`);
+      panic(`${item.id}: container ${name} was created with --rm, so podman deletes it when it stops`);
     }
     if (words[4].length > 0) {
       panic(
         `${item.id}: ${words[4]} runs container ${name} already`,
-        `Name that unit: khutulun adopt ${words[4]}`,
+        `Adopt that unit instead: khutulun adopt ${words[4]}`,
       );
     }
     if (words[0] != "running") {
@@ -173,7 +173,7 @@ export function containerOf(item: Item): string {
   if (name.length > 0 && isLimited(item)) {
     panic(
       `${item.id}: limits have no effect on a container that was started by hand`,
-      `Set them there: podman update --memory=SIZE --cpus=COUNT ${name}`,
+      `Set the limits with podman: podman update --memory=SIZE --cpus=COUNT ${name}`,
     );
   }
   return name;

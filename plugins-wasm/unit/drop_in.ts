@@ -38,7 +38,7 @@ export class DropIn {
   }
 
   private reload(after: string): void {
-    new Step("daemon-reload", this.item.id, "let systemd read its units again").needing(after)
+    new Step("daemon-reload", this.item.id, "reload the systemd configuration").needing(after)
       .exec(systemctl(this.host, ["daemon-reload"]));
   }
 }

@@ -52,7 +52,7 @@ export class FoundUnit {
     if (this.item.want == "absent") return answer.phase("absent").owned([]);
     if (this.shown.get("LoadState") == "not-found") {
       answer.phase("failed", `There is no ${this.unit} on this host`)
-        .fix("Install what brings it, or correct its name in the template");
+        .fix("Install the package that provides the unit, or correct the unit's name in the template");
     }
     return answer.owned(this.marks.resources().concat(this.dropIn.resources()));
   }
@@ -79,7 +79,7 @@ export class FoundUnit {
     const unit = this.unit;
     if (shown.get("Type") == "oneshot") {
       panic(
-        `${item.id}: ${unit} has Type=oneshot: it ends when its work is done, and cannot be kept running`,
+        `${item.id}: ${unit} has Type=oneshot: it exits when its work is done, so it cannot be kept running`,
         "Run it as a job: a Process with a schedule",
       );
     }
@@ -89,7 +89,7 @@ export class FoundUnit {
       `${item.id}: ${
         sockets.join(", ")
       } starts ${unit} at each connection: it would not stay stopped`,
-      `If it can listen without that: systemctl disable --now ${
+      `If the service can listen without socket activation: systemctl disable --now ${
         sockets.join(" ")
       }, then restart it`,
     );
@@ -122,7 +122,7 @@ export class FoundUnit {
 
   private step(verb: string): Step {
     const why = verb == "forget"
-      ? `let systemd forget that ${this.item.id} failed`
+      ? `reset the failed state of ${this.item.id}`
       : `${verb} ${this.item.id}`;
     return new Step(`${verb} ${this.unit}`, this.item.id, why);
   }

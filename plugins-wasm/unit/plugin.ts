@@ -20,7 +20,7 @@ import { checkProperties, unitNamed } from "./refused";
 
 class Unit extends Plugin {
   describe(): string {
-    return "Runs services that the host has already";
+    return "Manages a host's existing systemd units and containers";
   }
 
   override place(request: Request): Answer[] {

@@ -1,7 +1,7 @@
 name: unit
 version: 0.1.0
 contract: 2
-description: Runs services that the host has already, as their owners have set them up
+description: Manages a host's existing systemd units and containers without changing their configuration
 realises:
   nodes: ["org.khutulun:1.0::Unit"]
 commands:

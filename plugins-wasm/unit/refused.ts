@@ -24,8 +24,8 @@ export function unitNamed(item: Item): string {
   for (let i = 0; i < needed.length; i++) {
     if (!unit.startsWith(needed[i])) continue;
     panic(
-      `${item.id}: the host itself needs ${unit}: it may not stop with a service`,
-      "Leave it to the host's administrator",
+      `${item.id}: the host itself needs ${unit}, so a service must not control it`,
+      "Manage the unit outside Khutulun",
     );
   }
   return unit;
@@ -37,13 +37,13 @@ export function checkProperties(item: Item): void {
     const value = item.properties.find(others[i]);
     if (value === null || value.isNull) continue;
     panic(
-      `${item.id}: "${others[i]}" has no effect on a unit that is there already`,
+      `${item.id}: "${others[i]}" has no effect on an existing unit`,
       "Remove it, or use a Process that replaces the unit",
     );
   }
   if (item.properties.booleanOr("exclusive", false)) {
     panic(
-      `${item.id}: it cannot be exclusive, as its unit starts with its host`,
+      `${item.id}: it cannot be exclusive, because its unit starts at boot`,
       "Remove it, or use a Process that replaces the unit",
     );
   }

@@ -261,7 +261,7 @@ Deno.test("the directory plugin rejects a mount that it cannot perform or that w
     const local = mounted({ source: "/dev/sdb1" });
     await assert.rejects(
       host.call("directory", "reconcile", [local]),
-      refusal(/source "\/dev\/sdb1" needs its filesystem/),
+      refusal(/source "\/dev\/sdb1" needs the property filesystem/),
     );
     await host.apply("directory", "reconcile", [files({ path: share })]);
     await assert.rejects(

@@ -117,23 +117,23 @@ const attacks: readonly [string, Attack, ProblemCode, RegExp][] = [
     "PLUGIN_DEADLINE",
     /time limit of 2000 ms/,
   ],
-  ["calls itself without end", { options: { do: "recurse" } }, "PLUGIN_LIMIT", /stack is full/],
-  ["takes all memory", { options: { do: "memory" } }, "PLUGIN_LIMIT", /of at most 8388608 bytes/],
+  ["recurses infinitely", { options: { do: "recurse" } }, "PLUGIN_LIMIT", /stack is full/],
+  ["exhausts its memory", { options: { do: "memory" } }, "PLUGIN_LIMIT", /of at most 8388608 bytes/],
   [
-    "takes all memory of the kernel",
+    "exhausts the Extism kernel's memory",
     { options: { do: "kernel memory" } },
     "PLUGIN_LIMIT",
     /of at most 8388608 bytes/,
   ],
   [
-    "answers too much",
+    "returns an oversized response",
     { plugin: "raw", options: { text: "0123456789abcdef", times: (1 << 20) + 1 } },
     "PLUGIN_LIMIT",
     /answer has 16777232 bytes, the limit is 16777216/,
   ],
   ["traps", { options: { do: "trap" } }, "PLUGIN_FAILED", /trapped \(unreachable\)/],
   [
-    "says why before it traps",
+    "writes to stderr before it traps",
     { options: { do: "say why and trap" } },
     "PLUGIN_FAILED",
     /trapped \(unreachable\).*It wrote: .{4000,4080}panic: the tide is out$/s,
@@ -142,23 +142,23 @@ const attacks: readonly [string, Attack, ProblemCode, RegExp][] = [
   ["asserts", { options: { do: "assert" } }, "PLUGIN_PANIC", /the moon is full .*plugin\.ts:\d+/],
   ["reads beyond a list", { options: { do: "index" } }, "PLUGIN_PANIC", /Index out of range/],
   [
-    "answers no JSON",
+    "returns invalid JSON",
     { plugin: "raw", options: { text: "{not json" } },
     "PLUGIN_ANSWER",
     /JSON/,
   ],
-  ["answers nothing", { plugin: "raw" }, "PLUGIN_ANSWER", /empty/],
+  ["returns an empty response", { plugin: "raw" }, "PLUGIN_ANSWER", /empty/],
   [
-    "answers another form",
+    "returns a response of the wrong shape",
     { plugin: "raw", options: { text: `{"items":[{"id":7}]}` } },
     "PLUGIN_ANSWER",
     /items\[0\]\.id: must be a text, found the number 7/,
   ],
   [
-    "answers for what it was not asked",
+    "answers for an item that is not in the request",
     { options: { do: "speak of another" } },
     "PLUGIN_ANSWER",
-    /"bank-0" was not asked about/,
+    /"bank-0" is not in the request/,
   ],
   ["leaves an item out", { options: { do: "say nothing" } }, "PLUGIN_ANSWER", /for "web-0"/],
   ["invents a phase", { options: { do: "bad phase" } }, "PLUGIN_ANSWER", /must be one of pending/],
@@ -187,7 +187,7 @@ const attacks: readonly [string, Attack, ProblemCode, RegExp][] = [
     /no command/,
   ],
   [
-    "changes without a step",
+    "runs a changing command without a step",
     { options: { do: "run", argv: ["touch", "/x"] } },
     "PLUGIN_HOST_CALL",
     /needs a step/,
@@ -235,7 +235,7 @@ const attacks: readonly [string, Attack, ProblemCode, RegExp][] = [
     /"\/etc\/shadow" is no artifact/,
   ],
   [
-    "owns nonsense",
+    "declares an invalid resource",
     { options: { do: "own nonsense", path: `${home}/khutulun.shop.web-0/x` } },
     "PLUGIN_HOST_CALL",
     /owns\[0\]: must be KIND:NAME/,
@@ -253,7 +253,7 @@ const attacks: readonly [string, Attack, ProblemCode, RegExp][] = [
     /observes the command "true" after it appended the step "w"/,
   ],
   [
-    "appends a step for another's item",
+    "appends a step for an item that is not in the request",
     { options: { do: "foreign step", path: `${home}/khutulun.shop.web-0/x` } },
     "PLUGIN_HOST_CALL",
     /for "bank-0", which it was not asked about/,
@@ -271,7 +271,7 @@ const attacks: readonly [string, Attack, ProblemCode, RegExp][] = [
     /does not let it call plugin "raw"/,
   ],
   [
-    "calls in a circle",
+    "makes a circular plugin call",
     { options: { do: "call", plugin: "other", then: { do: "call", plugin: "hostile" } } },
     "PLUGIN_CYCLE",
     /"hostile" → "other" → "hostile"/,
@@ -346,10 +346,10 @@ Deno.test("a call that shares a thread with a terminated plugin fails with a cle
 });
 
 const codeAttacks: readonly [string, Uint8Array, RegExp][] = [
-  ["is no WebAssembly", new TextEncoder().encode("#!/bin/sh"), /does not begin/],
-  ["is cut short", hostileWasm.slice(0, 1000), /not a WebAssembly binary/],
+  ["is not WebAssembly", new TextEncoder().encode("#!/bin/sh"), /does not begin/],
+  ["is truncated", hostileWasm.slice(0, 1000), /not a WebAssembly binary/],
   [
-    "imports what is not offered",
+    "imports an unknown function",
     wasmModule(
       parts.types,
       section(2, 1, ...name("extism:host/env"), ...name("http_request"), 0, 0),
@@ -365,7 +365,7 @@ const codeAttacks: readonly [string, Uint8Array, RegExp][] = [
     /memory is shared/,
   ],
   [
-    "wants too much memory at once",
+    "requests too much initial memory",
     wasmModule(
       parts.types,
       parts.functions,
@@ -376,7 +376,7 @@ const codeAttacks: readonly [string, Uint8Array, RegExp][] = [
     /1073741824 bytes of memory at once/,
   ],
   [
-    "spends the garbage-collected heap",
+    "uses the garbage-collected heap",
     wasmModule(
       section(1, 2, 0x60, 0, 1, 0x7f, 0x5e, 0x7f, 1),
       parts.functions,

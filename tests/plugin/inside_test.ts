@@ -59,16 +59,16 @@ Deno.test("a program inside another instance never falls back to the host, and h
     const { items } = await host.call("process", "place", [unknown]);
     assert.equal(items[0].needsCommands, undefined);
     const wrong: [verb: "reconcile" | "interact" | "place", item: Item, why: RegExp][] = [
-      ["reconcile", unknown, /db-0, whose plugin does not say how to enter/],
-      ["interact", unknown, /db-0, whose plugin does not say how to enter/],
-      ["place", inside({ exclusive: true }), /db-0, which has to be exclusive in its place/],
-      ["place", inside({ user: "web" }), /inside db-0, which has to have its "user"/],
-      ["place", inside({ mesh: true }), /inside db-0, which has to have its "mesh"/],
-      ["place", inside({ memory_limit: "9 B" }), /db-0, which has to have its "memory_limit"/],
+      ["reconcile", unknown, /db-0, whose plugin provides no command to enter it/],
+      ["interact", unknown, /db-0, whose plugin provides no command to enter it/],
+      ["place", inside({ exclusive: true }), /db-0, so make that node exclusive instead/],
+      ["place", inside({ user: "web" }), /inside db-0, so set "user" on that node instead/],
+      ["place", inside({ mesh: true }), /inside db-0, so set "mesh" on that node instead/],
+      ["place", inside({ memory_limit: "9 B" }), /db-0, so set "memory_limit" on that node instead/],
       [
         "place",
         inside({ secret_values: { A: "b" } }),
-        /db-0, which has to have its "secret_values"/,
+        /db-0, so set "secret_values" on that node instead/,
       ],
     ];
     for (const [verb, item, why] of wrong) {

@@ -34,7 +34,7 @@ async function reconcile(
 Deno.test("the process plugin writes memory and CPU limits to the unit", async () => {
   const { unit, why, idle } = await reconcile({ controllers: "cpuset cpu io memory pids\n" });
   assert.match(unit, /\nMemoryMax=1536M\nCPUQuota=150%\n/);
-  assert.deepEqual([why, idle], ["write the unit of web-0", undefined]);
+  assert.deepEqual([why, idle], ["write the systemd unit for web-0", undefined]);
 });
 
 Deno.test("the process plugin rounds the CPU limit to a whole percentage", async () => {
@@ -51,7 +51,7 @@ Deno.test("the process plugin rounds the CPU limit to a whole percentage", async
 
 Deno.test("the process plugin reports limits that the host cannot enforce", async () => {
   const missing = await reconcile({ controllers: "cpuset cpu pids\n" });
-  assert.equal(missing.why, "write the unit of web-0 (no effect on this host: memory_limit)");
+  assert.equal(missing.why, "write the systemd unit for web-0 (no effect on this host: memory_limit)");
   assert.deepEqual(missing.idle, {
     memory_limit: `systemd cannot use the control group controller "memory" there`,
   });

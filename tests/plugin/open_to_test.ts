@@ -95,7 +95,7 @@ Deno.test("a port's firewall rules are updated when the template or the cluster'
     filtered.peers.push({ id: "h4", address: "10.0.0.4" });
     const phase = async (...openTo: string[]) =>
       (await host.call("tcp", "observe", [port(openTo)])).items[0].phase;
-    assert.equal(await phase("cluster"), "pending", "other callers are a change, not a failure");
+    assert.equal(await phase("cluster"), "pending", "changed clients are not a failure");
     assert.deepEqual(await change("cluster"), restart);
     assert.match(filtered.tables.get(table)!, /ip saddr { 10\.0\.0\.2, 10\.0\.0\.4 } accept/);
     assert.deepEqual(await change("10.0.0.2"), restart);
@@ -158,7 +158,7 @@ Deno.test("no blocking rules are added for a port that another program holds", a
     await host.apply("tcp", "reconcile", [port([])]);
     listening = sshd;
     await host.apply("tcp", "reconcile", [port([])]);
-    assert.deepEqual([...filtered.tables.keys()], [table], "what is refused stays so");
+    assert.deepEqual([...filtered.tables.keys()], [table], "blocked clients stay blocked");
   }, { commands: { ss } });
 });
 
@@ -294,7 +294,7 @@ Deno.test("client addresses are normalized to ufw's format, so that existing rul
     const rules = listed.map(([, shown]) => `from ${shown} to any port 5432 proto tcp`);
     assert.deepEqual(added, rules);
     const { steps } = await host.call("tcp", "reconcile", [port(["0.0.0.0/0"])]);
-    assert(typed(steps).includes("ufw allow 5432/tcp"), "which is how it lists that");
+    assert(typed(steps).includes("ufw allow 5432/tcp"), "the rule matches ufw's format");
   }, { commands: { ufw } });
 });
 
@@ -307,7 +307,7 @@ Deno.test("the rules for a port bound to one address do not affect the host's ot
     const rulesFor = async (address: string, openTo: readonly string[]) => {
       await host.apply("tcp", "reconcile", [bound(address, openTo)]);
       const { steps } = await host.call("tcp", "reconcile", [bound(address, openTo)]);
-      assert.deepEqual(steps, [], "firewalld lists them so");
+      assert.deepEqual(steps, [], "the rules match firewalld's format");
       return [...firewalld.running].filter((each) => each !== "port=22/tcp");
     };
     assert.deepEqual(await rulesFor("10.0.0.1", callers), [
@@ -375,7 +375,7 @@ Deno.test("the missing nftables rule is reported if the administrator's rules dr
     for (const rule of open) assert.equal((await look(rule)).phase, "ready", rule);
     const other = { types: ["org.khutulun:1.0::Container"] };
     const relations = [relation({ side: "target", other })];
-    assert.equal((await look("", { relations })).phase, "ready", "podman redirects it before");
+    assert.equal((await look("", { relations })).phase, "ready", "podman's redirect bypasses the input chain");
   }, { commands: { nft } });
 });
 

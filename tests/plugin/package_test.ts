@@ -196,7 +196,7 @@ Deno.test("a package name with a trailing dash is rejected, because apt would re
   await onHost({ packages: ["nginx"] }, async (host) => {
     const nginx = java({ properties: { names: { debian: "nginx-" } } });
     const call = host.call("package", "reconcile", [nginx]);
-    await assert.rejects(call, saying(/names must have names of packages, found "nginx-"/));
+    await assert.rejects(call, saying(/names must contain valid package names, found "nginx-"/));
   });
 });
 

@@ -108,7 +108,7 @@ Deno.test("the podman plugin rejects aliases for a container that is on no netwo
         ({ problem }: ProblemError) => why.test(problem.why!),
       );
     };
-    await refused(web({ aliases: ["www"] }, { relations: [] }), /it requires none/);
-    await refused(web({ host_network: true }), /has the network of its host/);
+    await refused(web({ aliases: ["www"] }, { relations: [] }), /the node requires no Network/);
+    await refused(web({ host_network: true }), /host_network cannot be combined with a Network/);
   });
 });

@@ -335,7 +335,7 @@ Deno.test("an image name ending in .image or .build is escaped so that the gener
     for (const name of ["localhost/shop.image", "localhost/shop:1.build"]) {
       await host.apply("podman", "reconcile", [db({ image: name })]);
       const text = host.machine.disk.texts()[forms[0][1]];
-      assert(text.includes(`\nImage=${name}%i\n`), "which systemd leaves out");
+      assert(text.includes(`\nImage=${name}%i\n`), "systemd expands %i to an empty string");
     }
   });
 });
@@ -386,11 +386,11 @@ Deno.test("podman place rejects invalid properties with a clear message", async 
         ({ problem }: ProblemError) => why.test(problem.why!),
       );
     };
-    await refused({ image: null }, /image must name what to run/);
+    await refused({ image: null }, /image is required/);
     await refused({ image: "-x" }, /image must be a name/);
     await refused({ files: { "/etc/a": "site" } }, /must name artifacts or absolute paths/);
     await refused({ files: { "etc/a": "/srv/a" } }, /must be an absolute path/);
-    await refused({ files: { "/var/lib/postgresql/data": "/srv/a" } }, /two things are to be at/);
+    await refused({ files: { "/var/lib/postgresql/data": "/srv/a" } }, /two files or directories are mounted at/);
   });
 });
 
@@ -469,7 +469,7 @@ Deno.test("a missing or failed image comes with advice on how to fix it", async 
       const { steps } = await host.call("podman", "reconcile", [wanted]);
       return steps.find((step) => key.test(step.key))!.fix!;
     };
-    assert.match(await fixOf(db(), /^pull/), /reaches its registry.* or set registry_login/);
+    assert.match(await fixOf(db(), /^pull/), /reaches its registry.*otherwise set registry_login/);
     const login = db({ registry_login: "registry" });
     assert.match(await fixOf(login, /^pull/), /the secret "registry" has a valid login/);
     const image = artifact("/state/app.tar", "sha256:0f3a51c09d2e77");

@@ -57,7 +57,7 @@ Deno.test("a changed file sends the reload signal twice, with a minimum delay be
     assert.match(text, /^ExecReload=kill -USR2 \$MAINPID$/m);
     const [{ pid }] = host.machine.running();
     await host.clock.advance(60_000);
-    assert.deepEqual(await reconcile("one"), [], "it has read them when it was started");
+    assert.deepEqual(await reconcile("one"), [], "the program loaded the files at its start");
     assert.deepEqual(await reconcile("two"), [write, `reload ${unit}`]);
     assert.deepEqual(await reconcile("two"), []);
     const { items: [answer] } = await host.call("process", "reconcile", [balancer("two")]);

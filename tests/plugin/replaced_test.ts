@@ -51,7 +51,7 @@ Deno.test("a replaced service is stopped and disabled before the new unit is wri
       "daemon-reload after replace nginx.service",
       `start ${unit}`,
     ]);
-    assert.deepEqual(steps[0].why, "stop nginx.service for good, as web-0 replaces it");
+    assert.deepEqual(steps[0].why, "stop and disable nginx.service, which web-0 replaces");
     assert.equal(items[0].attributes?.replaced, "nginx");
     assert.deepEqual(running(host), ["serve"]);
     host.machine.boot();
@@ -157,7 +157,7 @@ Deno.test("the process plugin refuses to replace Khutulun's own units, transient
     [
       "job",
       "LoadState=loaded\nUnitFileState=transient\n",
-      "it cannot replace job.service, which systemd-run made: a stop would remove it",
+      "it cannot replace job.service, which systemd-run created: stopping a transient unit would delete it",
     ],
     ["srv.mount", "", 'replaces must be the name of a service, such as nginx, found "srv.mount"'],
     ["a b", "", 'replaces must be the name of a service, such as nginx, found "a b"'],

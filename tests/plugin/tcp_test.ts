@@ -204,7 +204,7 @@ Deno.test("tcp observe accepts a proxy listed in fronts, and suggests fronts for
   const proxy = listening(`tcp LISTEN 0 5 *:9001 *:* users:(("docker-proxy",pid=7,fd=3))`);
   const [unnamed] = await phasesWithUnit(proxy);
   assert.equal(unnamed.phase, "failed");
-  assert.match(unnamed.fix!, /listens for web-0, name it there: fronts: \[ docker-proxy \]$/);
+  assert.match(unnamed.fix!, /listens for web-0, add this property to that node: fronts: \[ docker-proxy \]$/);
   const named = await phasesWithUnit(proxy, { fronts: ["docker-proxy"] });
   assert.deepEqual(named.map(({ phase }) => phase), ["ready", "failed"]);
 });
@@ -252,7 +252,7 @@ Deno.test("tcp place rejects invalid port numbers, ranges and protocols", async 
   await withTcp(async (invoker) => {
     const wrong: [Item["properties"], RegExp][] = [
       [{ port: 70_000 }, /port must be in 1–65535, found 70000/],
-      [{ from: 10, to: 5 }, /"from" \(10\) is beyond "to" \(5\)/],
+      [{ from: 10, to: 5 }, /"from" \(10\) is greater than "to" \(5\)/],
       [{ protocol: "sctp" }, /protocol must be "tcp" or "udp", found "sctp"/],
       [{ port: "http" }, /properties\.port must be a number, found a text/],
     ];

@@ -41,15 +41,15 @@ Deno.test("process place rejects malformed settings, and lists all settings that
   const wrong: [properties: Item["properties"], why: string, systemd?: "none"][] = [
     [
       { settings: { User: "web", PrivateTmp: "true", Type: "forking" } },
-      "settings has what is said elsewhere, as given in brackets: Type (always exec), User (user)",
+      "settings has directives that Khutulun generates; use the properties in brackets instead: Type (always exec), User (user)",
     ],
     [
       { settings: { "Private Tmp": "true" } },
-      'settings has "Private Tmp", which is no key of a unit',
+      'settings has "Private Tmp", which is not a valid unit directive',
     ],
     [
       { settings: { Nice: "5\nUser=root" } },
-      'settings has "Nice", whose value is no single line: "5\nUser=root"',
+      'settings has "Nice", whose value is not a single line: "5\nUser=root"',
     ],
     [
       { settings: { Nice: "5" } },

@@ -10,7 +10,7 @@ func Serve[Seen any](plugin Plugin[Seen]) int32 {
 	defer reportPanic()
 	request := decode[Request](read(inputLength(), inputLoadU64, inputLoadU8))
 	if request.Contract > newestContract {
-		panic(fmt.Sprintf("it was built with a kit for contract %d, and its manifest says %d", newestContract, request.Contract))
+		panic(fmt.Sprintf("the kit supports contracts up to %d, but the manifest has %d", newestContract, request.Contract))
 	}
 	output := encode(Response{Items: answer(plugin, request)})
 	outputSet(store(output), uint64(len(output)))

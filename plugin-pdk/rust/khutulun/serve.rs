@@ -8,7 +8,7 @@ pub fn serve<P: Plugin>() -> i32 {
     std::panic::set_hook(Box::new(|why| kernel::end_with(&why.to_string().replace('\n', " "))));
     let request: Request = kernel::input();
     if request.contract > NEWEST_CONTRACT {
-        panic!("it was built with a kit for contract {NEWEST_CONTRACT}, and its manifest says {}", request.contract);
+        panic!("the kit supports contracts up to {NEWEST_CONTRACT}, but the manifest has {}", request.contract);
     }
     let items = match request.verb.as_str() {
         "reconcile" | "observe" | "remove" => answer::<P>(&request),

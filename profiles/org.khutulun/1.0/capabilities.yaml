@@ -1,6 +1,6 @@
 tosca_definitions_version: tosca_2_0
 
-description: What nodes offer to each other.
+description: The capabilities that nodes offer to other nodes.
 
 metadata:
   khutulun.added: [ Enterable ]
@@ -8,18 +8,19 @@ metadata:
 capability_types:
 
   Feature:
-    description: Being there. Others may ask to be started after it and stopped before it.
+    description: >-
+      The basic capability of any node. A node that requires it starts after the provider and stops before it.
 
   Connectable:
-    description: Something that listens on a reserved port and that others talk to.
+    description: Accepts connections from other nodes on a reserved port.
     derived_from: Feature
 
   Reservable:
-    description: Something that one instance holds alone.
+    description: A resource that one instance reserves exclusively.
 
   Usable:
-    description: Something on a host that instances there may use.
+    description: A resource on a host that the host's instances can share.
 
   Enterable:
-    description: Something that programs can run in.
+    description: An environment, such as a container, in which other programs can run.
     derived_from: Feature

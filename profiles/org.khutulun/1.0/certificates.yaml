@@ -1,6 +1,6 @@
 tosca_definitions_version: tosca_2_0
 
-description: Certificates that programs show to their clients.
+description: TLS certificates that programs present to their clients.
 
 metadata:
   khutulun.added: [ Certificate, Presentable, Presents ]
@@ -11,23 +11,23 @@ imports:
 capability_types:
 
   Presentable:
-    description: Something that a server shows to prove its name.
+    description: A certificate that a server presents to prove its identity.
 
 relationship_types:
 
   Presents:
     description: >-
-      The source has the target's files before it starts, and its user alone can read them. When they are renewed it gets its
-      `reload_signal`; without one it restarts. The attributes are their paths.
+      The source receives the target's certificate files before it starts. Only the source's user can read them. After a
+      renewal, the source gets its `reload_signal`, or restarts if it has none. The attributes are the files' paths.
     attributes:
       certificate:
-        description: The certificate, those of its issuers, and after them its private key.
+        description: The file with the certificate, its issuer chain and its private key, in that order.
         type: string
       key:
-        description: The private key alone.
+        description: The file with only the private key.
         type: string
       authority:
-        description: The certificates of its issuers alone.
+        description: The file with only the issuer chain.
         type: string
     valid_capability_types: [ Presentable ]
 
@@ -35,26 +35,26 @@ node_types:
 
   Certificate:
     description: >-
-      A TLS certificate for some names, from an ACME server such as Let's Encrypt, or from the cluster's own authority. All copies of
-      its users have the same one. It is renewed automatically.
+      A TLS certificate from an ACME server such as Let's Encrypt, or from the cluster's certificate authority (CA). All
+      replicas that use it share the same certificate. It is renewed automatically.
     properties:
       names:
-        description: DNS names, such as shop.example.org or *.example.org; for the cluster's own authority also addresses.
+        description: DNS names, such as shop.example.org or *.example.org. The cluster's CA also accepts IP addresses.
         type: list
         entry_schema: string
         validation: { $and: [ { $greater_or_equal: [ { $length: [ $value ] }, 1 ] }, { $less_or_equal: [ { $length: [ $value ] }, 100 ] } ] }
       acme:
         description: >-
-          The directory of an ACME server, such as https://acme-v02.api.letsencrypt.org/directory. Where left out, the cluster's own
-          authority issues it: khutulun certificate authority.
+          The directory URL of an ACME server, such as https://acme-v02.api.letsencrypt.org/directory. If omitted, the
+          cluster's CA issues the certificate (see khutulun certificate authority).
         type: string
         required: false
       agree_to_terms:
-        description: Whether you agree to the terms of service of that server.
+        description: Whether you agree to the ACME server's terms of service.
         type: boolean
         default: false
       email:
-        description: Where that server reaches you.
+        description: Your contact address for the ACME server.
         type: string
         required: false
       external_account_id:
@@ -67,24 +67,26 @@ node_types:
         required: false
       challenge_port:
         description: >-
-          The port on which the hosts of its users answer that server for a moment (HTTP-01); 80 where left out. If a program has
-          port 80, name another, and let the program pass /.well-known/acme-challenge/ on to it.
+          The port on which hosts that use the certificate briefly answer HTTP-01 challenges. Defaults to 80. If a
+          program uses port 80, choose another port, and configure the program to forward /.well-known/acme-challenge/
+          to that port.
         type: PortNumber
         required: false
       dns_command:
         description: >-
-          Proves the names by DNS instead (DNS-01). It is run on a host with three more words: `add` or `remove`, the name of a TXT
-          record, and its value; after `add` it ends once the record is served. The first word may name an artifact of this node.
+          A command that answers DNS-01 challenges, instead of HTTP-01. It runs on a host with three extra arguments:
+          `add` or `remove`, the name of a TXT record, and the record's value. For `add`, it must exit only after the
+          record is served. The first word may name an artifact of this node.
         type: list
         entry_schema: string
         required: false
       secret_values:
-        description: "Variables for that command whose values are secrets: the name of a variable to the name of a secret."
+        description: Secret environment variables for `dns_command`. Maps each variable name to a secret name.
         type: map
         entry_schema: string
         default: {}
       lifetime:
-        description: How long a certificate of the cluster's own authority is valid; 90 d where left out.
+        description: The validity period of a certificate from the cluster's CA. Defaults to 90 d.
         type: Duration
         required: false
         validation: { $greater_or_equal: [ $value, 1 m ] }

@@ -1,6 +1,6 @@
 tosca_definitions_version: tosca_2_0
 
-description: Whole systems, and what is made outside of the cluster.
+description: System containers, virtual machines, and infrastructure outside the cluster.
 
 metadata:
   khutulun.added: [ Box, Image, Module, SystemContainer, VirtualMachine ]
@@ -14,48 +14,49 @@ imports:
 artifact_types:
 
   Image:
-    description: What a machine is made from, as `machinectl export-tar` or qemu-img make it.
+    description: A machine image, as created by `machinectl export-tar` or qemu-img.
     derived_from: File
 
 node_types:
 
   SystemContainer:
     description: >-
-      A whole system with its own init, under systemd-nspawn. It has the network of its host. Its tree is made from an image once, and
-      is data from then on.
+      A full operating system with its own init, run by systemd-nspawn on the host's network. Its root file system is
+      created once from an image, and is then treated as persistent data.
     derived_from: Workload
     metadata:
       khutulun.storage: true
     properties:
       image:
-        description: The path of a tar file or of a directory on the hosts; or give it the artifact `image`.
+        description: The path of a tar file or a directory on the hosts. Alternatively, provide the artifact `image`.
         type: string
         required: false
       command:
-        description: What is run in place of its init, word by word.
+        description: The command to run instead of the init system, as a list of arguments.
         type: list
         entry_schema: string
         default: []
       environment:
-        description: Variables for its init or command, and for what is run inside it.
+        description: Environment variables for the init system or command, and for commands run inside the container.
         type: map
         entry_schema: string
         default: {}
       private_users:
         description: >-
-          Whether its users are none of the host's, root included. It then cannot listen on ports below 1024, and its directories need
-          a file system that maps ids, such as ext4, XFS or Btrfs.
+          Whether the container has its own user namespace, so that its root user is not the host's root. It then cannot
+          listen on ports below 1024, and its directories need a file system with id mapping, such as ext4, XFS or
+          Btrfs.
         type: boolean
         default: true
       nspawn_arguments:
-        description: Whatever else systemd-nspawn takes, word by word.
+        description: Additional arguments for systemd-nspawn.
         type: list
         entry_schema: string
         default: []
       content:
         description: >-
-          `data`: its tree is never made anew, and a delete sets it aside. `scratch`: it is made anew from another image or on another
-          host, and deleted with the service.
+          With `data`, the root file system is never recreated, and deleting the service sets it aside. With `scratch`,
+          it is recreated for a new image or host, and is deleted with the service.
         type: string
         default: data
         validation: { $valid_values: [ $value, [ data, scratch ] ] }
@@ -63,13 +64,13 @@ node_types:
         default: 60 s
     attributes:
       machine:
-        description: What machinectl calls it.
+        description: The machine's name in machinectl.
         type: string
     capabilities:
       enterable: Enterable
     requirements:
     - storage:
-        description: The directory that has its tree; where left out, one named NODE-storage is added.
+        description: The directory that holds the root file system. If omitted, a directory named NODE-storage is added.
         capability: Usable
         node: Directory
         relationship: Uses
@@ -77,32 +78,35 @@ node_types:
 
   VirtualMachine:
     description: >-
-      A machine that libvirt runs. Its disk is made from an image once, and is data from then on. `image`, `iso`, `kernel`, `initrd`,
-      `user_data` and `network_config` may be artifacts of these names.
+      A virtual machine run by libvirt. Its disk is created once from an image, and is then treated as persistent data.
+      `image`, `iso`, `kernel`, `initrd`, `user_data` and `network_config` can also be provided as artifacts with those
+      names.
     derived_from: Workload
     metadata:
       khutulun.storage: true
     properties:
       memory:
-        description: The memory of the guest; the placer sets as much aside.
+        description: The guest's memory. Placement reserves the same amount on the host.
         required: true
       cpus:
-        description: What the placer sets aside; the guest has the next whole number of processors.
+        description: The number of CPUs that placement reserves. The guest gets this number rounded up.
         required: true
         default: 1.0
         validation: { $greater_than: [ $value, 0.0 ] }
       image:
         description: >-
-          The path of a qcow2 or raw file on the hosts. The disk is a layer over it, so it has to stay as it is. An artifact is copied
-          into the disk instead.
+          The path of a qcow2 or raw image on the hosts. The disk is an overlay on this file, so the file must not
+          change. An image artifact is copied into the disk instead.
         type: string
         required: false
       disk:
-        description: The size of its disk; that of the image where left out. A disk grows, and is never shrunk.
+        description: The disk's size. Defaults to the image's size. A disk can grow, but is never shrunk.
         type: Size
         required: false
       iso:
-        description: The path of a CD on the hosts. It is booted if the disk cannot be, and the machine has a screen for virt-viewer.
+        description: >-
+          The path of an ISO image on the hosts. The machine boots from it if the disk is not bootable, and gets a
+          display for virt-viewer.
         type: string
         required: false
       kernel:
@@ -110,51 +114,53 @@ node_types:
         type: string
         required: false
       initrd:
-        description: The path of the initial file system for that kernel.
+        description: The path of the initial RAM disk for `kernel`.
         type: string
         required: false
       kernel_arguments:
-        description: The command line of that kernel.
+        description: The command line for `kernel`.
         type: string
         required: false
       firmware:
-        description: What it boots by. On aarch64 it is always UEFI. Secure Boot is off.
+        description: The boot firmware. On aarch64 it is always UEFI. Secure Boot is off.
         type: string
         default: bios
         validation: { $valid_values: [ $value, [ bios, uefi ] ] }
       bridge:
-        description: A bridge of the host, such as br0, on which it has an address of its own in place of ports of its host.
+        description: >-
+          A host bridge such as br0. The machine then has its own address on the bridge, instead of forwarded host
+          ports.
         type: string
         required: false
       user_data:
-        description: For cloud-init, which does most of it at the first boot alone.
+        description: The cloud-init user data. Most of it is applied only at the first boot.
         type: string
         required: false
       network_config:
-        description: For cloud-init, in place of DHCP.
+        description: The cloud-init network configuration, used instead of DHCP.
         type: string
         required: false
       secrets:
         description: >-
-          Secrets that the guest has as credentials of systemd, in /run/credentials/@system: the name there to the name of a secret of
-          the service's namespace.
+          Secrets that the guest receives as systemd credentials in /run/credentials/@system. Maps each credential name
+          to a secret in the service's namespace.
       content:
         description: >-
-          `data`: its disk is never made anew, and a delete sets it aside. `scratch`: it is made anew from another image or on another
-          host, and deleted with the service.
+          With `data`, the disk is never recreated, and deleting the service sets it aside. With `scratch`, it is
+          recreated for a new image or host, and is deleted with the service.
         type: string
         default: data
         validation: { $valid_values: [ $value, [ data, scratch ] ] }
       stop_timeout:
-        description: How long the guest may take after its power button is pressed, before its plug is pulled.
+        description: How long the guest may take to shut down before it is forcibly powered off.
         default: 60 s
     attributes:
       machine:
-        description: What virsh calls it.
+        description: The domain's name in virsh.
         type: string
     requirements:
     - storage:
-        description: The directory that has its disk; where left out, one named NODE-storage is added.
+        description: The directory that holds the disk. If omitted, a directory named NODE-storage is added.
         capability: Usable
         node: Directory
         relationship: Uses
@@ -162,66 +168,73 @@ node_types:
 
   Box:
     description: >-
-      A container that Distrobox makes for a user. Processes run inside it as if on another distribution, with the network and the
-      home of that user. Another image, or other packages or directories, make a new box.
+      A Distrobox container for a user. Processes inside it run on the image's distribution, with the host's network and
+      the user's home directory. Changing the image, packages or directories recreates the box.
     derived_from: Workload
     properties:
       image:
-        description: The image, with its registry. It is pulled if the user lacks it.
+        description: The image name, including its registry. The image is pulled if the user does not have it.
         type: string
       packages:
-        description: What is installed in it when it is made, by the package manager of its image. Needs Distrobox 1.5 or newer.
+        description: >-
+          Packages that the image's package manager installs when the box is created. Needs Distrobox 1.5 or newer.
         type: list
         entry_schema: string
         default: []
       user:
-        description: Whose it is, if the agent runs as root. That user has to linger (loginctl enable-linger).
+        description: >-
+          The user who owns the box, if the agent runs as root. That user needs lingering (loginctl enable-linger).
         type: string
         required: false
       home:
-        description: A home of its own, in place of the user's; an absolute path. It is never removed.
+        description: The absolute path of a separate home directory for the box. The directory is never removed.
         type: string
         required: false
       podman_arguments:
-        description: Whatever else podman create takes, word by word.
+        description: Additional arguments for podman create.
         type: list
         entry_schema: string
         default: []
     attributes:
       machine:
-        description: What distrobox calls it.
+        description: The box's name in distrobox.
         type: string
     capabilities:
       enterable: Enterable
 
   Module:
     description: >-
-      A module of OpenTofu or Terraform; its artifacts are its files, or a tar of them as an Archive. It is applied when it has changed
-      or is restarted, and destroyed when it is removed. Its state is in the cluster's, encrypted.
+      An OpenTofu or Terraform module. Its artifacts are the module's files, or an Archive of them. The module is
+      applied when it changes or is restarted, and destroyed when it is removed. Its state is stored encrypted in the
+      cluster's shared storage.
     derived_from: Workload
     properties:
       inputs:
-        description: Values of its variables.
+        description: Values for the module's input variables.
         type: map
         entry_schema: string
         default: {}
       environment:
-        description: Variables for the program and its providers.
+        description: Environment variables for the program and its providers.
         type: map
         entry_schema: string
         default: {}
       program:
         description: >-
-          What runs it: OpenTofu 1.8 or newer. A name that begins with "terraform" cannot encrypt, so the module needs a backend of its
-          own.
+          The program that applies the module, normally OpenTofu 1.8 or newer. A program whose name starts with
+          "terraform" cannot encrypt state, so the module then needs its own backend.
         type: string
         default: tofu
       provider_mirror:
-        description: A directory on the hosts as `tofu providers mirror` makes it. Providers then come from nowhere else.
+        description: >-
+          A directory on the hosts that `tofu providers mirror` created. If set, providers are installed only from this
+          directory.
         type: string
         required: false
       state_key:
-        description: The name of the secret that its state is encrypted with; 16 characters or more. Keep a copy, and never change it.
+        description: >-
+          The name of the secret that encrypts the module's state. The secret needs at least 16 characters. Keep a copy,
+          and never change it.
         type: string
         default: state-key
       exclusive:
@@ -229,6 +242,6 @@ node_types:
         validation: { $equal: [ $value, true ] }
     attributes:
       outputs:
-        description: Its outputs, except for sensitive ones; what is not a text is JSON.
+        description: The module's outputs, except sensitive outputs. Values that are not strings are encoded as JSON.
         type: map
         entry_schema: string

@@ -1,6 +1,6 @@
 tosca_definitions_version: tosca_2_0
 
-description: How components find each other.
+description: Service discovery and trusted connections.
 
 metadata:
   khutulun.added: [ Connections, Control, Trusted, TrustedConnections, TrustedFiles, Watch ]
@@ -13,68 +13,70 @@ imports:
 data_types:
 
   TrustedFiles:
-    description: Where a node has what it shows those that connect to it by Trusted, and checks them by.
+    description: >-
+      The paths of the files with which a node authenticates itself and verifies clients on Trusted connections.
     properties:
       certificate:
-        description: Its certificate, and after it its private key.
+        description: The file with the node's certificate followed by its private key.
         type: string
       key:
-        description: The private key alone.
+        description: The file with only the private key.
         type: string
       authority:
-        description: The certificate of the authority that their certificates are checked by.
+        description: The file with the CA certificate for verifying clients.
         type: string
       revoked:
-        description: The list of certificates to refuse, as those whose relationship is gone.
+        description: The file with the revocation list, which includes clients whose relationship was removed.
         type: string
 
 relationship_types:
 
   Connections:
     description: >-
-      A connection to every copy of the target. The source starts once they are ready, without those that have failed. `address` and
-      `port` are those of the first copy.
+      A connection to every replica of the target. The source starts after the replicas are ready, and skips failed
+      replicas. `address` and `port` refer to the first replica.
     derived_from: Connection
     metadata:
       khutulun.leads_to: all
 
   Trusted:
     description: >-
-      A connection over TLS on which each end proves to the other who it is. Before the source starts, both have files for it that their
-      users alone can read. The attributes are paths of those of the source; the target's are in its attribute `trusted`.
+      A connection with mutual TLS. Before the source starts, both ends receive certificate files that only their users
+      can read. The attributes are the paths of the source's files. The target's paths are in its attribute `trusted`.
     derived_from: Connection
     attributes:
       certificate:
-        description: The source's certificate, and after it its private key.
+        description: The file with the source's certificate followed by its private key.
         type: string
       key:
-        description: The private key alone.
+        description: The file with only the private key.
         type: string
       authority:
-        description: The certificate of the authority that the target's certificate is checked by.
+        description: The file with the CA certificate for verifying the target.
         type: string
       name:
-        description: The name that the target's certificate has, whichever copy the source is led to.
+        description: The name in the target's certificate, which is the same for all replicas.
         type: string
 
   TrustedConnections:
-    description: The same to every copy of the target, as with Connections.
+    description: A Trusted connection to every replica of the target, like Connections.
     derived_from: Trusted
     metadata:
       khutulun.leads_to: all
 
   Watch:
-    description: The source may know where all copies of the target are. Neither waits for the other.
+    description: >-
+      The source receives the addresses of all replicas of the target. Neither node waits for the other to start.
     metadata:
       khutulun.leads_to: all
     properties:
       port_name:
-        description: The name of the target's Port node; may be left out where it has reserved one only.
+        description: The name of the target's Port node. Optional if the target reserves only one port.
         type: string
         required: false
     attributes:
       endpoints:
-        description: Address and port of each copy, as ADDRESS:PORT.
+        description: The ADDRESS:PORT of each replica.
         type: list
         entry_schema: string
     valid_capability_types: [ Feature ]
@@ -83,23 +85,23 @@ policy_types:
 
   Control:
     description: >-
-      The targets may change these inputs of their service while it runs, within what the inputs' validation allows, and deploy child
-      services of these templates. Targets are Processes with the property `mesh`.
+      Allows the targets to change the listed inputs of their service at run time, within the inputs' validation, and to
+      deploy child services from the listed templates. Targets are Processes with the property `mesh`.
     properties:
       inputs:
-        description: Names of inputs. Each needs a value, such as a default.
+        description: The names of the inputs that the targets may change. Each input needs a value, such as a default.
         type: list
         entry_schema: string
         required: false
       services:
-        description: >-
-          Names of registered templates. A child service is deleted with its parent.
+        description: The registered templates that the targets may deploy. A child service is deleted with its parent.
         type: list
         entry_schema: string
         required: false
       every:
         description: >-
-          The least time between two changes of an input, or of a child service, by programs. It grows where programs undo each other's changes.
+          The minimum interval between two changes that programs make to an input or a child service. The interval grows
+          if programs undo each other's changes.
         type: Duration
         default: 10 s
         validation: { $greater_or_equal: [ $value, 1 s ] }

@@ -1,6 +1,6 @@
 tosca_definitions_version: tosca_2_0
 
-description: What runs, and what it needs on its host.
+description: Workloads and the host resources that they need.
 
 metadata:
   khutulun.added: [ Workload, Workload.fronts, Workload.memory_limit, Workload.cpu_limit, Workload.secret_values, Workload.enter, Workload.leave, Workload.watch, Workload.drain_timeout, Workload.trusted, Workload.certificate, Workload.schedule, Workload.retries, Workload.retry_delay, Workload.time_limit, Process.environment_files, Process.settings, Process.reload_signal, Process.replaces, Process.inside, Process.mesh, Process.outputs, Process.package, Process.standard, Package, RenderedFile, Software, Directory.source, Directory.filesystem, Directory.options, Directory.content, Port.open_to, Port.metrics, Unit ]
@@ -19,23 +19,25 @@ artifact_types:
     description: A file that comes with the template.
 
   Script:
-    description: A file that is run, with its executable bit set.
+    description: An executable file.
     derived_from: File
 
   RenderedFile:
     description: >-
-      A Jinja file. Its host has what that gives there, under its name without .j2. What a file may name is what the node's relationships
-      lead to. When that changes, the file is rendered again, and the node restarts unless it has a `reload_signal`.
+      A Jinja template. The host gets the rendered file, named without .j2. The template can refer to the targets of the
+      node's relationships. When those change, the file is rendered again, and the node restarts unless it has a
+      `reload_signal`.
     derived_from: File
     properties:
       check:
         description: >-
-          A command that has to accept the new file before it replaces the old one, such as [ haproxy, -c, -f, "%s" ]; %s is the new file.
+          A command that validates the new file before it replaces the old file, such as [ haproxy, -c, -f, "%s" ]. %s
+          is the new file's path.
         type: list
         entry_schema: string
         required: false
       mode:
-        description: Permission bits, as chmod takes them.
+        description: The octal permission bits, as for chmod.
         type: string
         default: "0644"
         validation: { $matches: [ $value, "^[0-7]{3,4}$" ] }
@@ -44,32 +46,34 @@ node_types:
 
   Process:
     description: >-
-      A bare process on a host: under systemd a unit of its own, as an administrator would have written it; on a host
-      without systemd a child that the agent supervises.
+      A process that runs directly on a host. With systemd, it runs as an ordinary unit. Without systemd, the agent
+      supervises it.
     derived_from: Workload
     properties:
       command:
         description: >-
-          What to run, word by word. Nothing is expanded: no shell reads it. The first word is a name in PATH or an
-          absolute path; $get_artifact gives the path of a file that came with the template.
+          The command, as a list of arguments. No shell is involved, so nothing is expanded. The first argument is a
+          name in PATH or an absolute path. Use $get_artifact for the path of a file from the template.
         type: list
         entry_schema: string
         validation: { $greater_or_equal: [ { $length: [ $value ] }, 1 ] }
       environment:
-        description: Variables for the process.
+        description: Environment variables for the process.
         type: map
         entry_schema: string
         default: {}
       secrets:
         description: >-
-          Secrets that the process reads: the name of a variable to the name of a secret of the service's namespace
-          (khutulun secret set). The variable has the path of a file with the value, which the process alone can read.
+          Maps variable names to secrets in the service's namespace (khutulun secret set). Each variable holds the path
+          of a file with the secret's value. Only the process can read the file.
       working_directory:
-        description: Where the process starts; an absolute path.
+        description: The absolute path of the process's working directory.
         type: string
         required: false
       user:
-        description: Whose rights the process has, and the one to its ports below 1024; the agent's own where left out.
+        description: >-
+          The user that the process runs as. The user may also listen on reserved ports below 1024. Defaults to the
+          agent's user.
         type: string
         required: false
       group:
@@ -77,60 +81,60 @@ node_types:
         required: false
       environment_files:
         description: >-
-          Files with variables, a NAME=VALUE on each line; names of artifacts, or absolute paths on the host. They win over
+          Files with one NAME=VALUE per line, given as artifact names or absolute host paths. They override
           `environment`.
         type: list
         entry_schema: string
         required: false
       settings:
         description: >-
-          Further lines for the [Service] section of its unit, such as PrivateTmp: "true" (systemd.exec(5)). What other properties
-          say is refused here.
+          Additional directives for the unit's [Service] section, such as PrivateTmp: "true" (systemd.exec(5)).
+          Directives that other properties control are rejected.
         type: map
         entry_schema: string
         required: false
       reload_signal:
         description: >-
-          The signal upon which it reads its rendered files again, such as USR2 for haproxy in master mode and HUP for nginx. Without one,
-          and on hosts without systemd, it is restarted when they change.
+          The signal that makes the process reload its rendered files, such as USR2 for haproxy in master mode or HUP
+          for nginx. If omitted, or on hosts without systemd, the process restarts when the files change.
         type: string
         required: false
         validation: { $valid_values: [ $value, [ HUP, USR1, USR2 ] ] }
       replaces:
         description: >-
-          A service of the host whose place it takes, such as nginx. Before the first start on a host that is stopped and disabled there,
-          once. Its files stay, so that it can be started again.
+          An existing systemd service that this process replaces, such as nginx. That service is stopped and disabled
+          once, before the process first starts on a host. Its files are kept, so you can start it again.
         type: string
         required: false
       mesh:
         description: >-
-          Whether it may ask what its requirements lead to, and change inputs of its service that a Control policy names. The variable
-          KHUTULUN_MESH has the path of a Unix socket for that, which the process alone can open. What it runs in, if anything, needs this
-          property too.
+          Whether the process may query the targets of its requirements, and change the service inputs that a Control
+          policy lists. The variable KHUTULUN_MESH holds the path of a Unix socket for this, which only the process can
+          open. If the process runs inside another node, that node also needs this property.
         type: boolean
         required: false
     attributes:
       outputs:
-        description: What its operations have given, by name.
+        description: The outputs of the node's operations, by name.
         type: map
         entry_schema: string
     interfaces:
       standard:
         description: >-
-          Scripts around the program: `create`, `configure` and `start` run on its host before it starts, `stop` and `delete` after it has
-          stopped.
+          Lifecycle scripts. `create`, `configure` and `start` run on the host before the program starts. `stop` and
+          `delete` run after it has stopped.
         type: Lifecycle.Standard
     requirements:
     - inside:
         description: >-
-          What it runs in, such as a container. `environment` and `working_directory` are meant in there; what it runs in has the
-          user, the secrets and the limits, and is exclusive for it. A program that ignores SIGTERM runs on in there until that one
-          stops.
+          The node in which the process runs, such as a container. `environment` and `working_directory` apply inside
+          that node. Set the user, secrets, limits and `exclusive` on that node instead. A program that ignores SIGTERM
+          keeps running until that node stops.
         capability: Enterable
         relationship: Inside
         count_range: [ 0, 1 ]
     - package:
-        description: Packages of the distribution that it needs.
+        description: The distribution packages that the process needs.
         capability: Usable
         node: Package
         relationship: Uses
@@ -138,31 +142,33 @@ node_types:
 
   Unit:
     description: >-
-      A service that its host has already, from a package or set up by hand: a systemd unit, or a podman container that was started by
-      hand. It runs on as it is, also when the Khutulun service is deleted. Its own unit says how it starts and ends.
+      An existing service on the host: a systemd unit, or a manually started podman container. It keeps running
+      unchanged, even after the Khutulun service is deleted. Its own unit defines how it starts and stops.
     derived_from: Workload
     properties:
       unit:
         description: >-
-          Its unit, such as nginx.service. Khutulun starts and stops it and changes none of its files; limits are a drop-in. Refused are
-          what the host itself needs, Type=oneshot, and units that a socket starts.
+          The unit's name, such as nginx.service. Khutulun starts and stops the unit, but does not change its files.
+          Limits go into a drop-in. Units that the host itself needs, oneshot units and socket-activated units are
+          rejected.
         type: string
         required: false
       container:
         description: >-
-          In place of `unit`, the name of a podman container that runs. It gets a unit, without a restart. That goes with the service, and
-          the container stays.
+          The name of a running podman container, instead of `unit`. The container gets a systemd unit without a
+          restart. Deleting the service removes the unit and keeps the container.
         type: string
         required: false
 
   Port:
     description: >-
-      A port on a host, reserved for one instance. Without `port` a free one between `from` and `to` is chosen and kept.
+      A host port that is reserved for one instance. If `port` is omitted, a free port between `from` and `to` is chosen
+      and kept.
     metadata:
       khutulun.follows: instance
     properties:
       port:
-        description: Exactly this port. As an attribute, the port that was reserved.
+        description: A fixed port number. The attribute of this name holds the reserved port.
         type: PortNumber
         required: false
       from:
@@ -177,9 +183,9 @@ node_types:
         validation: { $valid_values: [ $value, [ tcp, udp ] ] }
       open_to:
         description: >-
-          Who may connect to it: `all`, `cluster` (its hosts and their containers), `connections` (the hosts whose programs have a
-          connection to the node that reserves it), addresses and subnets. Everybody else is refused, except for the host itself. Where
-          left out, the host's own firewall decides.
+          The allowed clients: `all`, `cluster` (the cluster's hosts and their containers), `connections` (hosts with a
+          connection to the node that reserves the port), addresses and subnets. All other clients are blocked, except
+          the host itself. If omitted, only the host's own firewall applies.
         type: list
         entry_schema:
           type: string
@@ -190,58 +196,62 @@ node_types:
         required: false
       metrics:
         description: >-
-          The path at which Prometheus finds metrics on this port, such as /metrics. Its list of targets then has the port, wherever it is.
+          The HTTP path of Prometheus metrics on this port, such as /metrics. If set, the port is included in the list
+          of Prometheus targets, on whichever host it is.
         type: string
         validation: { $matches: [ $value, "^/[^?#]*$" ] }
         required: false
     attributes:
       address:
-        description: The address of the host, under which others reach it.
+        description: The address at which other hosts reach the host.
         type: string
     capabilities:
       reservable: Reservable
 
   Directory:
-    description: A directory on each host on which a node that uses it runs.
+    description: A directory that is created on every host that runs a node which uses it.
     metadata:
       khutulun.follows: host
     properties:
       path:
-        description: An absolute path; one below the agent's data directory where left out. As an attribute, where it is.
+        description: >-
+          An absolute path. Defaults to a path in the agent's data directory. The attribute of this name holds the
+          actual path.
         type: string
         required: false
       mode:
-        description: Permission bits, as chmod takes them.
+        description: The octal permission bits, as for chmod.
         type: string
         default: "0755"
         validation: { $matches: [ $value, "^[0-7]{3,4}$" ] }
       owner:
-        description: Its user, or user:group; the agent's own where left out.
+        description: The owner, as user or user:group. Defaults to the agent's user.
         type: string
         required: false
       source:
         description: >-
-          What is mounted there, such as nas:/export/web or /dev/sdb1. What is mounted there already is used as it is. Nothing in it
-          is deleted with the service.
+          The file system to mount, such as nas:/export/web or /dev/sdb1. An existing mount is used unchanged. Its
+          contents are never deleted with the service.
         type: string
         required: false
       filesystem:
-        description: The type of the file system that is mounted, as mount takes it; nfs where left out, except in derived types.
+        description: The file system type, as for mount. Defaults to nfs, except in derived types.
         type: string
         required: false
       options:
-        description: Options of the mount, as mount takes them. If they change, the nodes that use the directory restart.
+        description: The mount options, as for mount. Changing them restarts the nodes that use the directory.
         type: string
         required: false
       content:
         description: >-
-          What becomes of what is in it when its nodes leave a host. `data`, which is meant where nothing is said: it is set
-          aside there, and can be restored. `scratch`: it is deleted. `shared`: it is left, as every host has the same there.
+          How the contents are handled when the directory's nodes leave a host. With `data` (the default), they are set
+          aside on that host and can be restored. With `scratch`, they are deleted. With `shared`, they are left in
+          place, because all hosts see the same contents.
         type: string
         required: false
         validation: { $valid_values: [ $value, [ data, scratch, shared ] ] }
       keep:
-        description: Whether it stays, with what is in it, when the service is deleted.
+        description: Whether the directory and its contents are kept when the service is deleted.
         type: boolean
         default: false
     capabilities:
@@ -249,41 +259,41 @@ node_types:
 
   Package:
     description: >-
-      A package of the distribution, installed with apt or dnf on each host on which a node that uses it runs. Files that are
-      artifacts (*.deb, *.rpm) are installed without a source of packages. One that was there before stays as it is. One that was
-      installed is marked, when no service uses it any more, so that the next "autoremove" takes it.
+      A distribution package, installed with apt or dnf on every host that runs a node which uses it. Artifacts (*.deb,
+      *.rpm) are installed without a repository. A pre-existing package is not changed. When no service uses a package
+      that Khutulun installed, the package is marked for the next "autoremove".
     metadata:
       khutulun.follows: host
       khutulun.content: none
     properties:
       names:
         description: >-
-          What it is called, by the ID of os-release such as debian or fedora. A distribution without a name of its own takes that of
-          one that it is like.
+          The package's name for each distribution, keyed by the os-release ID, such as debian or fedora. An unlisted
+          distribution uses the entry of a distribution in its ID_LIKE.
         type: map
         entry_schema: string
         validation: { $greater_or_equal: [ { $length: [ $value ] }, 1 ] }
     attributes:
       version:
-        description: The version that is installed.
+        description: The installed version.
         type: string
     capabilities:
       usable: Usable
 
   Software:
     description: >-
-      What scripts set up, and take away again when the node goes: the tables of a database, a program from a vendor's installer. The
-      scripts run with the rights of the agent. For a program that is to run on, use a Process.
+      Software that scripts set up and remove, such as database tables or a vendor's installer. The scripts run with the
+      agent's privileges. For a long-running program, use a Process.
     attributes:
       outputs:
-        description: What the operations have given, by name.
+        description: The outputs of the node's operations, by name.
         type: map
         entry_schema: string
       host:
-        description: The name of the host that it is on.
+        description: The name of the instance's host.
         type: string
       address:
-        description: The address of that host.
+        description: The address of the instance's host.
         type: string
     capabilities:
       feature: Feature
@@ -292,110 +302,112 @@ node_types:
         type: Lifecycle.Standard
     requirements:
     - package:
-        description: Packages of the distribution that its scripts need.
+        description: The distribution packages that the scripts need.
         capability: Usable
         node: Package
         relationship: Uses
         count_range: [ 0, UNBOUNDED ]
     - connection:
-        description: Who its scripts talk to.
+        description: The nodes that the scripts connect to.
         capability: Connectable
         relationship: Connection
         count_range: [ 0, UNBOUNDED ]
     - dependency:
-        description: What is ready before its scripts run.
+        description: The nodes that must be ready before the scripts run.
         capability: Feature
         relationship: Dependency
         count_range: [ 0, UNBOUNDED ]
 
   Workload:
-    description: >-
-      What everything that runs has in common. Templates use a type that is derived from it, such as Process.
+    description: The base type of all workloads. Templates use a derived type, such as Process.
     properties:
       secrets:
         description: >-
-          Secrets that it reads: the name of a variable to the name of a secret of the service's namespace
-          (khutulun secret set). The variable has the path of a file with the value.
+          Maps variable names to secrets in the service's namespace (khutulun secret set). Each variable holds the path
+          of a file with the secret's value.
         type: map
         entry_schema: string
         required: false
       secret_values:
         description: >-
-          As `secrets`, but the variable has the value itself: for programs that cannot read it from a file. Who can inspect
-          the process sees it, and so do the programs that it starts.
+          Like `secrets`, but each variable holds the value itself, for programs that cannot read it from a file. The
+          value is visible to child processes and to anyone who can inspect the process.
         type: map
         entry_schema: string
         required: false
       restart:
-        description: When to start it again after it has ended.
+        description: When to restart the workload after it exits.
         type: string
         default: on-failure
         validation: { $valid_values: [ $value, [ always, on-failure, "no" ] ] }
       restart_delay:
-        description: How long to wait before that; twice as long after each further failure, up to a minute.
+        description: The delay before a restart. It doubles after each further failure, up to one minute.
         type: Duration
         default: 1 s
       stop_timeout:
-        description: How long it may take to end before it is killed.
+        description: How long the workload may take to stop before it is killed.
         type: Duration
         default: 10 s
       drain_timeout:
         description: >-
-          How long it may run on before it is stopped or restarted, while others that send work to all copies are led elsewhere and
-          open connections end; 10 s where left out. If nothing sends work to it, it stops at once.
+          The maximum time for connection draining before a stop or restart, while clients switch to other replicas and
+          open connections close. Defaults to 10 s. A workload without such clients stops immediately.
         type: Duration
         required: false
       schedule:
         description: >-
-          Makes it a job, a program that is to end. When it runs: `once`, at each new version of it; `by-hand`, when
-          `khutulun job run` asks for it; or at times as systemd has them, such as `*-*-* 02:30 Europe/Berlin` (systemd.time(7)).
-          What depends on a job that runs `once` starts after it has ended with exit code 0.
+          Makes the workload a job, which runs to completion. `once` runs it for each new version. `by-hand` runs it on
+          `khutulun job run`. Any other value is a systemd calendar expression, such as `*-*-* 02:30 Europe/Berlin`
+          (systemd.time(7)). Nodes that depend on a `once` job start after the job exits with code 0.
         type: string
         required: false
         validation: { $greater_or_equal: [ { $length: [ $value ] }, 1 ] }
       retries:
-        description: How often a job is tried again in the same run, after an exit code other than 0; not at all where left out.
+        description: How often a job is retried within one run after a non-zero exit code. Defaults to 0.
         type: integer
         required: false
         validation: { $and: [ { $greater_or_equal: [ $value, 0 ] }, { $less_or_equal: [ $value, 1000 ] } ] }
       retry_delay:
-        description: How long to wait before that; 10 s where left out.
+        description: The delay before a job is retried. Defaults to 10 s.
         type: Duration
         required: false
       time_limit:
-        description: How long a run of a job may take with all its retries, before it is ended and has failed; for ever where left out.
+        description: >-
+          The maximum duration of a job's run, including retries. A longer run is stopped and fails. Unlimited by
+          default.
         type: Duration
         required: false
         validation: { $greater_than: [ $value, 0 s ] }
       exclusive:
         description: >-
-          Whether it must never run twice. It does not start with its host, stops when its host cannot write its heartbeat for a
-          minute, and is taken over by another host only after that.
+          Whether the instance must never run on two hosts at once. It then does not start at boot, and stops if its
+          host cannot write its heartbeat for a minute. Only after that can another host take it over.
         type: boolean
         default: false
       memory:
-        description: How much memory the placer sets aside for it on a host.
+        description: The memory that placement reserves for each instance.
         type: Size
         required: false
       cpus:
-        description: How many processors the placer sets aside for it on a host.
+        description: The number of CPUs that placement reserves for each instance.
         type: float
         required: false
       memory_limit:
         description: >-
-          It never gets more memory than this: it is killed where it needs more. The placer sets no more aside for it either.
+          The memory limit. The workload is killed if it exceeds the limit. Placement never reserves more than the
+          limit.
         type: Size
         required: false
         validation: { $greater_than: [ $value, 0 B ] }
       cpu_limit:
-        description: It never gets more processors than this. The placer sets no more aside for it either.
+        description: The CPU limit. Placement never reserves more than the limit.
         type: float
         required: false
         validation: { $greater_than: [ $value, 0.0 ] }
       fronts:
         description: >-
-          Programs outside its unit that listen on its ports for it while it runs, as `ss -lntup` names them: docker-proxy, for
-          a command such as `docker run`.
+          Proxy programs outside the unit that listen on the workload's ports, named as in `ss -lntup`. For example,
+          `docker run` needs docker-proxy.
         type: list
         entry_schema: string
         required: false
@@ -403,23 +415,23 @@ node_types:
       pid:
         type: integer
       unit:
-        description: The name of its unit.
+        description: The name of the instance's systemd unit.
         type: string
       host:
-        description: The name of the host it runs on.
+        description: The name of the instance's host.
         type: string
       address:
-        description: The address of that host.
+        description: The address of the instance's host.
         type: string
       trusted:
-        description: Paths of the files for those that connect to it by Trusted.
+        description: The paths of the certificate files for incoming Trusted connections.
         type: TrustedFiles
       enter:
-        description: What comes before a command that is to run inside it, word by word.
+        description: The command prefix that runs a command inside the instance.
         type: list
         entry_schema: string
       leave:
-        description: The command that ends what a stopped unit has left running inside it, word by word.
+        description: The command that stops the processes which a stopped unit has left inside the instance.
         type: list
         entry_schema: string
     capabilities:
@@ -427,34 +439,35 @@ node_types:
       connectable: Connectable
     requirements:
     - port:
-        description: Ports that it listens on.
+        description: The ports that the workload listens on.
         capability: Reservable
         node: Port
         relationship: Reserves
         count_range: [ 0, UNBOUNDED ]
     - directory:
-        description: Directories that it uses.
+        description: The directories that the workload uses.
         capability: Usable
         node: Directory
         relationship: Uses
         count_range: [ 0, UNBOUNDED ]
     - connection:
-        description: Who it talks to.
+        description: The nodes that the workload connects to.
         capability: Connectable
         relationship: Connection
         count_range: [ 0, UNBOUNDED ]
     - watch:
-        description: Whose copies it knows, without waiting for them; it may be its own node.
+        description: >-
+          The nodes whose replica addresses the workload receives, without waiting for them. A node may watch itself.
         capability: Feature
         relationship: Watch
         count_range: [ 0, UNBOUNDED ]
     - dependency:
-        description: What is ready before it starts.
+        description: The nodes that must be ready before the workload starts.
         capability: Feature
         relationship: Dependency
         count_range: [ 0, UNBOUNDED ]
     - certificate:
-        description: Certificates that it shows to its clients.
+        description: The certificates that the workload presents to its clients.
         capability: Presentable
         node: Certificate
         relationship: Presents

@@ -1,6 +1,6 @@
 tosca_definitions_version: tosca_2_0
 
-description: What nodes have scripts for. The names are those of the community's Simple Profile 2.0.
+description: The lifecycle interfaces. Their names follow the community's Simple Profile 2.0.
 
 metadata:
   khutulun.added: [ Lifecycle.Standard, Relationship.Configure ]
@@ -9,41 +9,44 @@ interface_types:
 
   Lifecycle.Standard:
     description: >-
-      Each operation may have a script. Its inputs are its variables, and lines NAME=VALUE in the file that KHUTULUN_OUTPUTS names are
-      its outputs. One that has succeeded does not run again, unless its inputs or files change; one that was cut short does.
+      Each operation may have a script. The script receives the inputs as environment variables, and writes outputs as
+      NAME=VALUE lines to the file that KHUTULUN_OUTPUTS names. A successful operation reruns only if its inputs or
+      files change. An interrupted operation runs again.
     operations:
       create:
-        description: Runs first, once on a host.
+        description: Runs first, and only once per host.
       configure:
-        description: Runs before `start`, and again when something changes.
+        description: Runs before `start`, and again after a change.
       start:
-        description: Runs when the node is to run, after what it depends on is ready.
+        description: Runs when the node starts, after its dependencies are ready.
       modify:
-        description: Runs when something changes, in place of `stop`, `configure` and `start`.
+        description: Runs after a change, instead of `stop`, `configure` and `start`.
       stop:
-        description: Runs when the node has started and is not to run any more.
+        description: Runs when a started node is stopped.
       delete:
-        description: Runs when the node is removed from its service, and not when it moves to another host.
+        description: Runs when the node is removed from its service, but not when it moves to another host.
 
   Relationship.Configure:
     description: >-
-      As `Lifecycle.Standard`, for a relationship. The scripts have the variables SOURCE, SOURCE_ADDRESS, TARGET and TARGET_ADDRESS: the
-      instances at its ends, and their hosts. The source starts when all of them have succeeded.
+      Like `Lifecycle.Standard`, but for a relationship. The scripts receive the variables SOURCE, SOURCE_ADDRESS,
+      TARGET and TARGET_ADDRESS, with the two instances and their hosts' addresses. The source starts after all scripts
+      have succeeded.
     operations:
       pre_configure_target:
         description: Runs on the target's host when the target is ready.
       post_configure_target:
         description: Runs after `pre_configure_target`.
       add_source:
-        description: Runs on the target's host, the last of those there.
+        description: Runs on the target's host, after `post_configure_target`.
       pre_configure_source:
-        description: Runs on the source's host after those of the target.
+        description: Runs on the source's host, after the target's operations.
       post_configure_source:
         description: Runs after `pre_configure_source`.
       add_target:
-        description: Runs on the source's host, the last of those there.
+        description: Runs on the source's host, after `post_configure_source`.
       target_changed:
-        description: Runs on the source's host when something changes, in place of `remove_target` and what comes before the start.
+        description: >-
+          Runs on the source's host after a change, instead of `remove_target` and the source's setup operations.
       remove_target:
         description: Runs on the source's host when the source has stopped.
       remove_source:

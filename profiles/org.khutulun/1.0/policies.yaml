@@ -1,6 +1,6 @@
 tosca_definitions_version: tosca_2_0
 
-description: How many, where, and when they count as ready.
+description: Policies for replica counts, placement, health checks, updates and backups.
 
 metadata:
   khutulun.added: [ Backup, HealthCheck.inside, HealthCheck.restart_after, Placement.each_host, Reaction, Update.min_uptime ]
@@ -11,50 +11,50 @@ imports:
 policy_types:
 
   Redundancy:
-    description: How many instances of each target there are.
+    description: Sets the number of instances of each target.
     properties:
       min:
-        description: Fewer than these are not a service.
+        description: The minimum number of instances that the service needs.
         type: integer
         default: 1
         validation: { $greater_or_equal: [ $value, 0 ] }
       max:
-        description: How many are wanted; as many as min where left out.
+        description: The desired number of instances. Defaults to `min`.
         type: integer
         required: false
         validation: { $greater_or_equal: [ $value, 1 ] }
 
   Colocation:
-    description: Instances of the targets with the same index are on the same host.
+    description: Places the targets' instances with the same index on the same host.
     properties:
       mode: &strict
-        description: A strict wish that cannot be met refuses the plan; a preferred one gives way.
+        description: If the constraint cannot be met, `strict` rejects the plan, and `preferred` ignores the constraint.
         type: string
         default: strict
         validation: { $valid_values: [ $value, [ strict, preferred ] ] }
 
   Separation:
-    description: Instances of different targets are on different hosts; of one target alone, all of its instances.
+    description: Places instances of different targets on different hosts. With one target, separates all its instances.
     properties:
       mode: *strict
 
   Scattering:
-    description: Instances of the same target are on different hosts.
+    description: Places the instances of each target on different hosts.
     properties:
       mode:
-        description: A strict wish that cannot be met refuses the plan; a preferred one gives way.
+        description: If the constraint cannot be met, `strict` rejects the plan, and `preferred` ignores the constraint.
         type: string
         default: preferred
         validation: { $valid_values: [ $value, [ strict, preferred ] ] }
 
   Distribution:
-    description: Instances are spread over the values of a host label, evenly or by ratio.
+    description: Spreads instances over the values of a host label, evenly or by ratio.
     properties:
       label:
-        description: Which label of the hosts.
+        description: The host label over which instances are spread.
         type: string
       ratio:
-        description: The share of each of the label's values; even where empty.
+        description: The share of instances for each label value. If empty, instances are spread evenly.
         type: map
         entry_schema: float
         default: {}
@@ -64,27 +64,27 @@ policy_types:
         validation: { $valid_values: [ $value, [ strict, preferred ] ] }
 
   Placement:
-    description: Which hosts may run the targets.
+    description: Restricts the hosts on which the targets may run.
     properties:
       hosts:
-        description: Names of hosts; any where empty.
+        description: The names of the allowed hosts. If empty, any host is allowed.
         type: list
         entry_schema: string
         default: []
       labels:
-        description: For each label the values that a host may have; `*` for any.
+        description: The allowed values for each host label. `*` allows any value.
         type: map
         entry_schema:
           type: list
           entry_schema: string
         default: {}
       count:
-        description: At most so many different hosts.
+        description: The maximum number of different hosts.
         type: integer
         required: false
         validation: { $greater_or_equal: [ $value, 1 ] }
       ratio:
-        description: At most this part of the hosts that match, but at least one.
+        description: The maximum fraction of the matching hosts. At least one host is always allowed.
         type: float
         required: false
         validation:
@@ -92,36 +92,38 @@ policy_types:
           - { $greater_than: [ $value, 0.0 ] }
           - { $less_or_equal: [ $value, 1.0 ] }
       each_host:
-        description: One instance on each host that matches, also on those that join later.
+        description: Whether to run one instance on every matching host, including hosts that join later.
         type: boolean
         required: false
 
   Delegation:
-    description: Which plugin realises the targets, in place of the one that their type would choose.
+    description: Selects the plugin that implements the targets, instead of the default plugin for their type.
     properties:
       plugin:
         type: string
 
   HealthCheck:
     description: >-
-      When a target counts as ready, and as well afterwards: a connection to a port, an answer to an HTTP request, or a
-      command that ends with 0.
+      Checks whether a target is ready and stays healthy, with a TCP connection, an HTTP request, or a command that must
+      exit with 0.
     properties:
       port:
         description: >-
-          A Port node that the target reserves, by name, or a number in quotes; the target's only one where left out.
+          The name of a Port node that the target reserves, or a port number in quotes. Defaults to the target's only
+          port.
         type: string
         required: false
       path:
-        description: Ask for this path by HTTP on the port; an answer below 400 is well.
+        description: The path for an HTTP request to the port. A status below 400 counts as healthy.
         type: string
         required: false
       url:
-        description: Ask for this URL instead.
+        description: A URL to request instead of the port.
         type: string
         required: false
       command:
-        description: Run this instead, word by word, with the user, the environment and the directory of the target.
+        description: >-
+          A command to run instead, as a list of arguments, with the target's user, environment and working directory.
         type: list
         entry_schema: string
         required: false
@@ -133,65 +135,64 @@ policy_types:
         type: Duration
         default: 10 s
       timeout:
-        description: How long one check may take.
+        description: The timeout of one check.
         type: Duration
         default: 2 s
       start:
-        description: How long a target may take until it is ready for the first time.
+        description: How long a target may take to become ready for the first time.
         type: Duration
         default: 60 s
       restart_after:
         description: >-
-          Restart a target whose check fails so often in a row, later and later where that does not help. It runs on where
-          this is left out.
+          Restarts a target after this many consecutive failed checks, with backoff if restarts do not help. If omitted,
+          an unhealthy target keeps running.
         type: integer
         required: false
         validation: { $greater_or_equal: [ $value, 1 ] }
 
   Update:
-    description: >-
-      How instances of the targets change while the others go on serving, and what happens where one of them fails.
+    description: Configures rolling updates of the targets, and the reaction to an instance that fails during an update.
     properties:
       parallel:
         description: >-
-          How many change at a time. There are never fewer ready than the min of the target's Redundancy because of it,
-          but for a target that has no more than its min: of that one changes at a time.
+          How many instances are updated at once. An update never reduces the ready instances below the `min` of the
+          target's Redundancy. If a target has no more than `min` instances, they are updated one at a time.
         type: integer
         default: 1
         validation: { $greater_or_equal: [ $value, 1 ] }
       pause:
-        description: How long to wait between one that is ready and the next.
+        description: The pause between one instance becoming ready and the update of the next instance.
         type: Duration
         default: 0 s
       min_uptime:
         description: >-
-          How long an instance that was changed has to run without an end before it counts as changed: the next one waits
-          for that, and an end before it is a reason to take the change back.
+          How long an updated instance must run without exiting before the update continues. An earlier exit triggers a
+          rollback.
         type: Duration
         default: 3 s
       rollback:
-        description: Whether the service becomes again what it was where an instance fails or is not ready in time.
+        description: Whether the service is rolled back if an instance fails or is not ready in time.
         type: boolean
         default: true
 
   Restart:
     description: >-
-      When targets are started again after they have ended, in place of what their own properties say. Targets are
-      Workloads, such as a Process.
+      Sets when the targets restart after they exit, and overrides their own restart properties. Targets are Workloads,
+      such as a Process.
     properties:
       when:
-        description: As property `restart` of a target, which holds where this is left out.
+        description: Overrides the target's property `restart`.
         type: string
         required: false
         validation: { $valid_values: [ $value, [ always, on-failure, "no" ] ] }
       delay:
-        description: As property `restart_delay` of a target, which holds where this is left out.
+        description: Overrides the target's property `restart_delay`.
         type: Duration
         required: false
       limit:
         description: >-
-          At most so many starts within `within`, the first one included. After that a target stays failed until it is
-          deployed or restarted by hand; as many as it takes where left out.
+          The maximum number of starts, including the first, in the period `within`. After that, the target stays failed
+          until you deploy or restart it. Unlimited by default.
         type: integer
         required: false
         validation: { $greater_or_equal: [ $value, 1 ] }
@@ -202,38 +203,40 @@ policy_types:
 
   Reaction:
     description: >-
-      Does nothing but what its triggers say: they run operations or workflows when something happens to an instance of a target. The
-      events are `standard.ready`, `standard.failed` and `standard.changed`.
+      Holds triggers, which run operations or workflows on events of a target's instances. The events are
+      `standard.ready`, `standard.failed` and `standard.changed`.
 
   Isolation:
     description: >-
-      What becomes of targets while their host cannot reach the shared state. Targets are Workloads, such as a Process; an
-      exclusive one is always stopped.
+      Sets the behavior of the targets while their host cannot reach shared storage. Targets are Workloads, such as a
+      Process. An exclusive workload is always stopped.
     properties:
       on_isolation:
         description: >-
-          They run on (keep), or are stopped within a minute and started again once the state answers (stop). Those that
-          are stopped do not start with their host either, but once its agent has reached the state.
+          With `keep`, the targets keep running. With `stop`, they stop within a minute, and start again when shared
+          storage is reachable. After a boot, they then also wait until the agent has reached shared storage.
         type: string
         default: keep
         validation: { $valid_values: [ $value, [ keep, stop ] ] }
 
   Backup:
     description: >-
-      Backs up the data of its targets, which are Directories or machines, from the host that has it. Their programs are stopped while it is read,
-      unless there is a command `before`.
+      Backs up the data of Directories or machines, from the host that holds the data. Programs that use the data are
+      stopped during the backup, unless `before` is set.
     properties:
       to:
         description: >-
-          A folder that every host has, such as a mount of a NAS; it is not created. Or a repository of restic, such as
-          sftp:backup@nas:/srv/restic or s3:https://HOST/BUCKET; or one of borg, such as ssh://backup@nas/srv/borg.
+          The backup destination. This can be an existing folder on every host, such as a NAS mount; a restic
+          repository, such as sftp:backup@nas:/srv/restic or s3:https://HOST/BUCKET; or a borg repository, such as
+          ssh://backup@nas/srv/borg.
         type: string
       schedule:
-        description: When, as systemd has times (systemd.time(7)); or `by-hand`, when `khutulun data backup` asks for it.
+        description: >-
+          A systemd calendar expression (systemd.time(7)), or `by-hand` to back up only on `khutulun data backup`.
         type: string
         default: "*-*-* 01:30"
       keep:
-        description: How many backups of each directory are kept. Older ones are deleted after a new one has succeeded.
+        description: How many backups of each directory are kept. Older backups are deleted after a new backup succeeds.
         type: integer
         default: 7
         validation: { $and: [ { $greater_or_equal: [ $value, 1 ] }, { $less_or_equal: [ $value, 10000 ] } ] }
@@ -243,59 +246,65 @@ policy_types:
         required: false
         validation: { $and: [ { $greater_or_equal: [ $value, 0 ] }, { $less_or_equal: [ $value, 10000 ] } ] }
       keep_weekly:
-        description: The same for weeks, which start on Monday.
+        description: Like `keep_daily`, but for weeks. A week starts on Monday.
         type: integer
         required: false
         validation: { $and: [ { $greater_or_equal: [ $value, 0 ] }, { $less_or_equal: [ $value, 10000 ] } ] }
       keep_monthly:
-        description: The same for months.
+        description: Like `keep_daily`, but for months.
         type: integer
         required: false
         validation: { $and: [ { $greater_or_equal: [ $value, 0 ] }, { $less_or_equal: [ $value, 10000 ] } ] }
       tool:
         description: >-
-          Where left out: the tool of the repository that is there. For a new one with a `password` restic, or borg on a host without
-          restic; else tar.
+          The backup tool. Defaults to the tool of the existing repository. A new repository with a `password` uses
+          restic, or borg if restic is not installed. Otherwise tar is used.
         type: string
         required: false
         validation: { $valid_values: [ $value, [ restic, borg, tar ] ] }
       password:
-        description: The name of a secret by which restic or borg encrypts. Keep a copy outside the cluster.
+        description: >-
+          The name of the secret with the encryption password for restic or borg. Keep a copy outside the cluster.
         type: string
         required: false
       environment:
-        description: Variables for restic or borg, such as AWS_ACCESS_KEY_ID or BORG_RSH.
+        description: Environment variables for restic or borg, such as AWS_ACCESS_KEY_ID or BORG_RSH.
         type: map
         entry_schema: string
         default: {}
       secret_values:
-        description: "Variables for them whose values are secrets: the name of a variable to the name of a secret."
+        description: Secret environment variables for restic or borg. Maps each variable name to a secret name.
         type: map
         entry_schema: string
         default: {}
       before:
         description: >-
-          A command that makes the files consistent, such as a dump into the directory. It runs as by `khutulun service exec`. If it
-          fails, no backup is made.
+          A command that makes the files consistent, such as a database dump into the directory. It runs as with
+          `khutulun service exec`. If it fails, no backup is made.
         type: list
         entry_schema: string
         required: false
       after:
-        description: A command that runs in the same way once the files are read, also if that or `before` has failed.
+        description: >-
+          A command that runs like `before`, after the files have been read. It also runs if the backup or `before`
+          failed.
         type: list
         entry_schema: string
         required: false
       node:
-        description: The node in which these commands run; the first one that uses the directory where left out.
+        description: The node in which `before` and `after` run. Defaults to the first node that uses the directory.
         type: string
         required: false
       stop:
-        description: Whether programs that use the directory are stopped while it is read; where left out, only without `before`.
+        description: >-
+          Whether programs that use the directory are stopped during the backup. Defaults to true unless `before` is
+          set.
         type: boolean
         required: false
       check:
         description: >-
-          A command that has to accept a trial restore. It runs on the host, in the restored folder; %s is the path of that.
+          A command that validates a test restore. It runs on the host, in the restored folder. %s is that folder's
+          path.
         type: list
         entry_schema: string
         required: false

@@ -3,8 +3,8 @@ tosca_definitions_version: tosca_2_0
 profile: org.khutulun:1.0
 
 description: >-
-  What Khutulun itself can run: containers and bare processes, the ports, directories and packages that they need, the
-  connections between them, and the policies that say how many, where and when they count as ready.
+  Khutulun's built-in types: containers and processes, their ports, directories and packages, the connections between
+  them, and policies for replica counts, placement and health checks.
 
 imports:
 - data.yaml
@@ -22,8 +22,8 @@ functions:
 
   text:
     description: >-
-      The value as text, the way YAML writes it: 8080 gives "8080". For environments and command lines, which hold
-      strings only.
+      Converts a value to a string as YAML writes it, so 8080 gives "8080". Use it for environment variables and command
+      lines, which accept only strings.
     signatures:
     - { arguments: [ integer ], result: string }
     - { arguments: [ float ], result: string }

@@ -1,6 +1,6 @@
 tosca_definitions_version: tosca_2_0
 
-description: How nodes hang together. Every one of these orders start and stop.
+description: The relationships between nodes. Each of them determines the start and stop order.
 
 metadata:
   khutulun.added: [ Connection.endpoints, Dependency.configure, Reserves.inside, Uses.inside, Uses.read_only, Inside ]
@@ -12,62 +12,62 @@ imports:
 relationship_types:
 
   Dependency:
-    description: The target is ready before the source starts, and stops after it.
+    description: The source starts after the target is ready, and stops before the target.
     interfaces:
       configure:
-        description: Scripts that run when both ends are there, before the source starts, and when it has stopped.
+        description: Scripts that run before the source starts, once both ends exist, and after the source has stopped.
         type: Relationship.Configure
 
   Connection:
-    description: >-
-      The source talks to a port that the target has reserved. Its attributes tell where.
+    description: The source connects to a port that the target has reserved. The attributes hold the address and port.
     derived_from: Dependency
     properties:
       port_name:
-        description: The name of the target's Port node; may be left out where it has reserved one only.
+        description: The name of the target's Port node. Optional if the target reserves only one port.
         type: string
         required: false
     attributes:
       address:
-        description: Where the source reaches the target.
+        description: The address at which the source reaches the target.
         type: string
       port:
         description: The port on which the target listens.
         type: integer
       endpoints:
-        description: Address and port of the target as ADDRESS:PORT, of each copy where it leads to several.
+        description: The target's ADDRESS:PORT. A connection to several replicas has one entry for each.
         type: list
         entry_schema: string
     valid_capability_types: [ Connectable ]
 
   Reserves:
-    description: The source alone holds the target, on the same host; each instance of the source has its own.
+    description: >-
+      The source reserves the target exclusively, on the same host. Each instance of the source gets its own target.
     derived_from: Dependency
     properties:
       inside:
-        description: The port on which the program itself listens in its container; the reserved one where left out.
+        description: The port on which the program listens inside its container. Defaults to the reserved port.
         type: integer
         required: false
     valid_capability_types: [ Reservable ]
 
   Uses:
-    description: The target is there on each host on which the source runs.
+    description: The target is provided on every host on which the source runs.
     derived_from: Dependency
     properties:
       inside:
-        description: Where the directory is in the container; an absolute path, the same as on the host where left out.
+        description: The directory's absolute path in the container. Defaults to its path on the host.
         type: string
         required: false
       read_only:
-        description: Whether the container can only read the directory.
+        description: Whether the directory is mounted read-only in the container.
         type: boolean
         required: false
     valid_capability_types: [ Usable ]
 
   Inside:
     description: >-
-      The source runs inside the target: there are as many instances of it, each on the host of its own one and with the same
-      index.
+      The source runs inside the target. It has one instance for each instance of the target, with the same index and
+      host.
     derived_from: Dependency
     metadata:
       khutulun.follows: target

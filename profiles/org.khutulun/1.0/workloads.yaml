@@ -1,6 +1,6 @@
 tosca_definitions_version: tosca_2_0
 
-description: What runs in something, and what it runs in.
+description: Containers, pods, networks and their artifacts.
 
 metadata:
   khutulun.added: [ Archive, PrivateFile, Container, Containerfile, Elsewhere, Network, Pod ]
@@ -15,38 +15,42 @@ artifact_types:
 
   Archive:
     description: >-
-      A tar or zip archive. It is unpacked on the host, and $get_artifact gives the folder. The folder goes with the archive:
-      what a program writes is to be in a Directory.
+      A tar or zip archive that is unpacked on the host. $get_artifact returns the unpacked folder. The folder is
+      removed with the archive, so a program should write its data to a Directory.
     derived_from: File
     metadata:
       khutulun.unpacked: true
     properties:
       strip:
-        description: How many leading folders are left out of each path, as tar does with --strip-components.
+        description: The number of leading path components to strip, like tar's --strip-components.
         type: integer
         default: 0
         validation: { $greater_or_equal: [ $value, 0 ] }
 
   PrivateFile:
-    description: A file of a Process or a Container that other users cannot read. It belongs to the user of a Process, or to root.
+    description: >-
+      A file of a Process or a Container that other users cannot read. Its owner is the Process's user, or else root.
     derived_from: File
     properties:
       mode:
-        description: Permission bits, as chmod takes them.
+        description: The octal permission bits, as for chmod.
         type: string
         default: "0600"
         validation: { $matches: [ $value, "^[0-7]{3,4}$" ] }
 
   Containerfile:
-    description: What an image is built from, as the artifact `containerfile` of a Container. A File does as well, without options.
+    description: >-
+      The build file for an image, used as a Container's artifact `containerfile`. A plain File also works, but has no
+      build options.
     derived_from: File
     properties:
       target:
-        description: The stage that is built; the last one where left out.
+        description: The build stage to use. Defaults to the last stage.
         type: string
         required: false
       arguments:
-        description: Values for its ARG lines. They stay in the image, where who has it can read them.
+        description: >-
+          Values for the file's ARG instructions. They are stored in the image, so anyone with the image can read them.
         type: map
         entry_schema: string
         default: {}
@@ -55,124 +59,129 @@ node_types:
 
   Container:
     description: >-
-      A container that podman runs, as a systemd unit that an administrator could have written. Its image is pulled from a
-      registry; or it comes with the template as the artifact `image`, a file that podman save made; or it is built from the
-      artifact `containerfile`, which can copy the node's other artifacts of the same folder.
+      A podman container that runs as an ordinary systemd unit. Its image is pulled from a registry, loaded from the
+      artifact `image` (a file from podman save), or built from the artifact `containerfile`. A build can copy the
+      node's other artifacts in the same folder.
     derived_from: Workload
     properties:
       image:
         description: >-
-          The image, with its registry, such as registry.example.org/web:1; where it comes with the template, its name in that file.
-          It may be left out where there is a containerfile.
+          The image name, including its registry, such as registry.example.org/web:1. With an `image` artifact, this is
+          the image's name in that file. Optional if there is a `containerfile`.
         type: string
         required: false
       pull:
         description: >-
-          When to pull the image: if the host lacks it (missing), also when Khutulun restarts the instance (always), or never.
+          When to pull the image. `missing` pulls it if the host does not have it. `always` also pulls it whenever
+          Khutulun restarts the instance. `never` does not pull it.
         type: string
         default: missing
         validation: { $valid_values: [ $value, [ missing, always, never ] ] }
       registry_login:
         description: >-
-          The name of a secret with the login for the registry: the file that podman login --authfile FILE writes.
+          The name of a secret with the registry credentials, in the format that podman login --authfile FILE writes.
         type: string
         required: false
       entrypoint:
-        description: What is run in place of the image's entrypoint, word by word.
+        description: Overrides the image's entrypoint, as a list of arguments.
         type: list
         entry_schema: string
         required: false
       command:
         description: >-
-          What to run, word by word, after the entrypoint if there is one; the image's own command where left out. No shell reads it.
+          The command, as a list of arguments that follow any entrypoint. Defaults to the image's command. No shell is
+          involved.
         type: list
         entry_schema: string
         default: []
       environment:
-        description: Variables for the program.
+        description: Environment variables for the program.
         type: map
         entry_schema: string
         default: {}
       environment_files:
-        description: Files with variables, a NAME=VALUE on each line; names of artifacts, or absolute paths on the host.
+        description: Files with one NAME=VALUE per line, given as artifact names or absolute host paths.
         type: list
         entry_schema: string
         default: []
       files:
         description: >-
-          Single files that the program can read: a path in the container to the name of an artifact, or an absolute path on the
-          host.
+          Files to mount read-only. Maps each path in the container to an artifact name or an absolute host path.
         type: map
         entry_schema: string
         default: {}
       reload_signal:
         description: >-
-          The signal upon which its main process reads the rendered files among `files` again, such as USR2 for haproxy in master mode and
-          HUP for nginx. Without one it is restarted when they change.
+          The signal that makes the main process reload the rendered files in `files`, such as USR2 for haproxy in
+          master mode or HUP for nginx. If omitted, the container restarts when the files change.
         type: string
         required: false
         validation: { $valid_values: [ $value, [ HUP, USR1, USR2 ] ] }
       working_directory:
-        description: Where the program starts; an absolute path in the container.
+        description: The absolute path of the working directory in the container.
         type: string
         required: false
       user:
-        description: The user that the program runs as, and its group after a colon; by number, or by a name that the image knows.
+        description: >-
+          The user that the program runs as, given as user or user:group. Use numbers, or names that exist in the image.
         type: string
         required: false
       host_network:
-        description: Whether it has the network of its host. It then listens on its reserved ports itself.
+        description: >-
+          Whether the container uses the host's network. The program then listens directly on its reserved ports.
         type: boolean
         default: false
       devices:
-        description: Devices of the host that it may use, such as /dev/dri.
+        description: Host devices that the container may use, such as /dev/dri.
         type: list
         entry_schema: string
         default: []
       labels:
-        description: Labels of the container, for podman ps --filter and the like.
+        description: Container labels, for example for podman ps --filter.
         type: map
         entry_schema: string
         default: {}
       add_capabilities:
-        description: Linux capabilities that it has besides the usual ones, such as NET_ADMIN.
+        description: Linux capabilities to add to the defaults, such as NET_ADMIN.
         type: list
         entry_schema: string
         default: []
       drop_capabilities:
-        description: Usual Linux capabilities that it does without; ALL for all.
+        description: Default Linux capabilities to drop. ALL drops every capability.
         type: list
         entry_schema: string
         default: []
       mesh:
         description: >-
-          Whether it may ask what its requirements lead to, and change inputs of its service that a Control policy names. The variable
-          KHUTULUN_MESH has the path of a Unix socket for that, which every user in the container can open.
+          Whether the container may query the targets of its requirements, and change the service inputs that a Control
+          policy lists. The variable KHUTULUN_MESH holds the path of a Unix socket for this, which every user in the
+          container can open.
         type: boolean
         required: false
       aliases:
-        description: Other names by which containers on the same networks find it, besides that of its node.
+        description: Additional DNS names for containers on the same networks, besides the node's name.
         type: list
         entry_schema: string
         default: []
       replaces:
         description: >-
-          A container of the host whose place it takes, or a service, such as nginx.service. Before the first start on a host that is
-          stopped for good there, once. The container is kept, with ".before" after its name, so that it can be started again.
+          An existing container or systemd service that this container replaces, such as nginx.service. It is stopped
+          and disabled once, before this container first starts on a host. A replaced container is kept with the suffix
+          ".before", so you can start it again.
         type: string
         required: false
       podman_arguments:
         description: >-
-          Whatever else podman run takes, word by word. A volume that it names stays on its host when the container moves.
+          Additional arguments for podman run. A volume named here stays on the old host if the container moves.
         type: list
         entry_schema: string
         default: []
     attributes:
       image_id:
-        description: The digest by which podman knows the image that runs.
+        description: The podman id of the running image.
         type: string
       network_addresses:
-        description: Its addresses on networks that are `across_hosts`, by the names of their nodes.
+        description: The instance's addresses on `across_hosts` networks, by network node name.
         type: map
         entry_schema: string
     capabilities:
@@ -180,28 +189,28 @@ node_types:
     requirements:
     - port:
         description: >-
-          Ports of the host that lead to it. Where the program listens on another one in the container, the relationship's
-          property `inside` names that.
+          The host ports that are published to the container. If the program listens on a different port, set the
+          relationship's property `inside`.
         capability: Reservable
         node: Port
         relationship: Reserves
         count_range: [ 0, UNBOUNDED ]
     - directory:
         description: >-
-          Directories that it uses. The relationship's property `inside` says where they are in the container. What the program writes
-          elsewhere is lost at each restart.
+          The directories that the container uses. The relationship's property `inside` sets the path in the container.
+          Files written anywhere else are lost at each restart.
         capability: Usable
         node: Directory
         relationship: Uses
         count_range: [ 0, UNBOUNDED ]
     - pod:
-        description: The pod that it runs in. Its ports and networks are then those of the pod.
+        description: The pod in which the container runs. The container then uses the pod's ports and networks.
         capability: Enterable
         node: Pod
         relationship: Inside
         count_range: [ 0, 1 ]
     - network:
-        description: Networks that it is on; podman's own one where there are none.
+        description: The networks to join. Defaults to podman's default network.
         capability: Usable
         node: Network
         relationship: Uses
@@ -209,30 +218,30 @@ node_types:
 
   Pod:
     description: >-
-      Containers that have their network in common and reach each other at localhost. They are on one host, and stop and restart with
-      their pod; one that is changed restarts alone.
+      A group of containers on one host that share a network namespace and reach each other at localhost. They stop and
+      restart with the pod. A changed container restarts alone.
     derived_from: Workload
     properties:
       aliases:
-        description: Other names by which containers on the same networks find it, besides that of its node.
+        description: Additional DNS names for containers on the same networks, besides the node's name.
         type: list
         entry_schema: string
         default: []
       podman_arguments:
-        description: Whatever else podman pod create takes, word by word.
+        description: Additional arguments for podman pod create.
         type: list
         entry_schema: string
         default: []
     attributes:
       network_addresses:
-        description: Its addresses on networks that are `across_hosts`, by the names of their nodes.
+        description: The instance's addresses on `across_hosts` networks, by network node name.
         type: map
         entry_schema: string
     capabilities:
       enterable: Enterable
     requirements:
     - network:
-        description: Networks that it is on; podman's own one where there are none.
+        description: The networks to join. Defaults to podman's default network.
         capability: Usable
         node: Network
         relationship: Uses
@@ -240,8 +249,8 @@ node_types:
 
   Network:
     description: >-
-      A network of podman. Containers on it find each other by the names of their nodes, and are all on one host, unless it is
-      `across_hosts`.
+      A podman network. Its containers reach each other by node name. They all run on one host, unless `across_hosts` is
+      set.
     metadata:
       khutulun.follows: host
       khutulun.content: none
@@ -249,41 +258,41 @@ node_types:
     properties:
       subnet:
         description: >-
-          Its addresses, such as 10.78.0.0/24; podman chooses where left out. To change it, `internal` or `across_hosts`, rename the
-          node: podman cannot change a network.
+          The network's subnet, such as 10.78.0.0/24. If omitted, podman chooses a subnet. Podman cannot modify a
+          network, so rename the node to change `subnet`, `internal` or `across_hosts`.
         type: string
         required: false
       across_hosts:
         description: >-
-          Whether its containers may be on several hosts. It then needs a `subnet` such as 10.78.0.0/16, of which each host gets 256
-          addresses, and root with podman 4.6 or newer. A container finds those by name that it requires. Nothing is encrypted
-          between the hosts.
+          Whether the network's containers may run on several hosts. This needs root, podman 4.6 or newer, and a
+          `subnet` such as 10.78.0.0/16, of which each host gets 256 addresses. A container can resolve only the nodes
+          that it requires. Traffic between hosts is not encrypted.
         type: boolean
         default: false
       internal:
-        description: Whether its containers reach each other only, and nothing outside.
+        description: Whether the network's containers can reach only each other, with no outside access.
         type: boolean
         default: false
     attributes:
       network_name:
-        description: What podman calls it.
+        description: The network's name in podman.
         type: string
       unit:
-        description: Where it is `across_hosts`, the unit that joins this host's part to the others.
+        description: For an `across_hosts` network, the systemd unit that connects this host to the other hosts.
         type: string
     capabilities:
       usable: Usable
 
   Elsewhere:
     description: >-
-      A node of another service of the same namespace. Its template has to allow that, by this at the node there:
-      capabilities: { connectable: { directives: [ internal, external ] } }
+      A reference to a node of another service in the same namespace. The other template must allow this by adding the
+      following to that node: capabilities: { connectable: { directives: [ internal, external ] } }
     properties:
       service:
         description: The name of the other service.
         type: string
       node:
-        description: The name of the node in its template.
+        description: The node's name in the other service's template.
         type: string
     capabilities:
       connectable: Connectable

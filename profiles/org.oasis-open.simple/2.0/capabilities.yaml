@@ -1,6 +1,6 @@
 tosca_definitions_version: tosca_2_0
 
-description: What nodes offer to each other.
+description: The capabilities that nodes offer to other nodes.
 
 imports:
 - { profile: org.khutulun:1.0, namespace: khutulun }
@@ -9,38 +9,38 @@ imports:
 capability_types:
 
   Node:
-    description: Being there. Others may ask to be started after it and stopped before it.
+    description: >-
+      The basic capability of any node. A node that requires it starts after the provider and stops before it.
     derived_from: khutulun:Feature
 
   Container:
-    description: Something that others are hosted on.
+    description: Hosts other nodes.
     derived_from: khutulun:Feature
 
   Compute:
-    description: >-
-      Something that software is hosted on. At a node `Compute` the properties choose a host of the cluster.
+    description: Hosts software. On a `Compute` node, the properties select a host of the cluster.
     derived_from: Container
     properties:
       num_cpus:
-        description: How many processors are set aside for it on its host.
+        description: The number of CPUs to reserve on the host.
         type: integer
         required: false
         validation: { $greater_or_equal: [ $value, 1 ] }
       cpu_frequency:
-        description: Chooses nothing.
+        description: Has no effect on host selection.
         type: scalar-unit.frequency
         required: false
       disk_size:
-        description: Chooses nothing.
+        description: Has no effect on host selection.
         type: scalar-unit.size
         required: false
       mem_size:
-        description: How much memory is set aside for it on its host.
+        description: The memory to reserve on the host.
         type: scalar-unit.size
         required: false
 
   Endpoint:
-    description: Where something is reached over the network.
+    description: A network endpoint.
     derived_from: khutulun:Feature
     properties:
       protocol: { type: string, default: tcp }
@@ -56,12 +56,12 @@ capability_types:
       ports: { type: map, entry_schema: PortSpec, required: false }
     attributes:
       ip_address:
-        description: The address of its host.
+        description: The address of the node's host.
         type: string
         default: { $get_attribute: [ SELF, address ] }
 
   Endpoint.Public:
-    description: Where something is reached by everybody.
+    description: A public network endpoint.
     derived_from: Endpoint
     properties:
       network_name: { default: PUBLIC }
@@ -69,41 +69,41 @@ capability_types:
       dns_name: { type: string, required: false }
 
   Endpoint.Admin:
-    description: Where something is managed.
+    description: A network endpoint for administration.
     derived_from: Endpoint
     properties:
       secure: { default: true }
 
   Endpoint.Database:
-    description: Where a database is reached.
+    description: The network endpoint of a database.
     derived_from: Endpoint
 
   Attachment:
-    description: Something that can be attached to a `Compute`.
+    description: Storage that can be attached to a `Compute`.
     derived_from: khutulun:Feature
 
   OperatingSystem:
-    description: What a `Compute` runs. The properties choose a host of the cluster.
+    description: The operating system of a `Compute`. The properties select a host of the cluster.
     properties:
       architecture: { description: "Such as x86_64 or aarch64.", type: string, required: false }
       type: { description: Always linux., type: string, required: false }
-      distribution: { description: "Such as debian or fedora, or one that it is like.", type: string, required: false }
-      version: { description: Chooses nothing., type: version, required: false }
+      distribution: { description: "Such as debian or fedora, or an entry of the host's ID_LIKE.", type: string, required: false }
+      version: { description: Has no effect on host selection., type: version, required: false }
 
   Scalable:
-    description: How many there are to be. Use a `Redundancy` policy of org.khutulun:1.0 for that.
+    description: The number of instances. Use a `Redundancy` policy of org.khutulun:1.0 instead.
     properties:
       min_instances: { type: integer, default: 1 }
       max_instances: { type: integer, default: 1 }
       default_instances: { type: integer, required: false }
 
   Network:
-    description: Something that gives addresses.
+    description: A network that provides addresses.
 
   Bindable:
-    description: Something that a `Port` can belong to.
+    description: Allows a `Port` to be bound to the node.
     derived_from: Node
 
   Linkable:
-    description: Something that a `Port` can be connected to.
+    description: Allows a `Port` to be linked to the node.
     derived_from: Node

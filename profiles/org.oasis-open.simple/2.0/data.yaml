@@ -1,6 +1,6 @@
 tosca_definitions_version: tosca_2_0
 
-description: Values of properties and attributes.
+description: The data types of properties and attributes.
 
 imports:
 - { profile: org.khutulun:1.0, namespace: khutulun }
@@ -19,31 +19,31 @@ data_types:
     canonical_unit: s
 
   scalar-unit.frequency:
-    description: How often something happens.
+    description: A frequency.
     derived_from: scalar
     data_type: float
     units: { Hz: 1, kHz: 1000, MHz: 1000000, GHz: 1000000000 }
     canonical_unit: Hz
 
   scalar-unit.bitrate:
-    description: How much is sent in a second.
+    description: A data rate.
     derived_from: scalar
     data_type: float
     units: { bps: 1, Kbps: 1000, Mbps: 1000000, Gbps: 1000000000, Tbps: 1000000000000 }
     canonical_unit: bps
 
   json:
-    description: A text in JSON.
+    description: A string that contains JSON.
     derived_from: string
 
   xml:
-    description: A text in XML.
+    description: A string that contains XML.
     derived_from: string
 
   Credential:
     description: >-
-      What a program shows to be let in. It is in the graph, and in the variables of scripts, for all who may read these: a secret
-      (khutulun secret set) is not.
+      Login credentials. Unlike a secret (khutulun secret set), they are visible to anyone who can read the service's
+      graph or the scripts' variables.
     properties:
       protocol: { type: string, required: false }
       token_type: { type: string, default: password }

@@ -1,6 +1,6 @@
 tosca_definitions_version: tosca_2_0
 
-description: Hosts that exist, and what scripts set up on them.
+description: Existing hosts, and the software that scripts set up on them.
 
 metadata:
   khutulun.added: [ Root.address, Root.connection, Root.host, Root.outputs, Root.package, Root.standard ]
@@ -15,21 +15,21 @@ node_types:
 
   Root:
     description: >-
-      What all nodes have. The scripts of their operations run on their hosts, with the rights of the agent; a node without any does
-      nothing.
+      The base type of all nodes. A node's operation scripts run on its host with the agent's privileges. A node without
+      scripts does nothing.
     derived_from: khutulun:Software
     attributes:
       state:
-        description: How far it is, such as created, configured or started.
+        description: The node's lifecycle state, such as created, configured or started.
         type: string
-      outputs: { description: "What its scripts have given, by name." }
-      host: { description: The name of its host. }
-      address: { description: The address of its host. }
+      outputs: { description: "The outputs of the node's scripts, by name." }
+      host: { description: The name of the node's host. }
+      address: { description: The address of the node's host. }
     capabilities:
       feature: Node
     requirements:
     - dependency:
-        description: What is ready before its scripts run.
+        description: The nodes that must be ready before the scripts run.
         capability: Node
         node: Root
         relationship: DependsOn
@@ -38,27 +38,27 @@ node_types:
     - package: { count_range: [ 0, UNBOUNDED ] }
     interfaces:
       Standard:
-        description: Its scripts.
+        description: The node's lifecycle scripts.
         type: Lifecycle.Standard
 
   Abstract.Compute:
-    description: A host of the cluster, as `Compute`.
+    description: A host of the cluster, like `Compute`.
     derived_from: Root
     capabilities:
       host: Compute
 
   Compute:
     description: >-
-      A host of the cluster, chosen by the properties of `host` and `os`. Khutulun makes no machines: one that fits has to be there. What is
-      hosted on it is on that host.
+      A host of the cluster, selected by the properties of `host` and `os`. Khutulun does not create a machine for it,
+      so a matching host must exist. Nodes that are hosted on it run on that host.
     derived_from: Abstract.Compute
     attributes:
       private_address:
-        description: The address of the host, under which others reach it.
+        description: The address at which other hosts reach the host.
         type: string
         default: { $get_attribute: [ SELF, address ] }
       public_address:
-        description: The same address.
+        description: The same as `private_address`.
         type: string
         default: { $get_attribute: [ SELF, address ] }
     capabilities:
@@ -81,14 +81,14 @@ node_types:
       admin_credential: { type: Credential, required: false }
     requirements:
     - host:
-        description: What it is hosted on. Without one it is placed on any host.
+        description: The node that hosts this software. If omitted, the software is placed on any host.
         capability: Compute
         node: Compute
         relationship: HostedOn
         count_range: [ 0, 1 ]
 
   WebServer:
-    description: Software that web applications are hosted on.
+    description: A server that hosts web applications.
     derived_from: SoftwareComponent
     capabilities:
       data_endpoint: Endpoint
@@ -106,7 +106,7 @@ node_types:
     - host: { capability: Compute, node: WebServer, relationship: HostedOn }
 
   DBMS:
-    description: Software that databases are hosted on.
+    description: A database server.
     derived_from: SoftwareComponent
     properties:
       root_password: { type: string, required: false }
@@ -128,13 +128,13 @@ node_types:
     - host: { capability: Compute, node: DBMS, relationship: HostedOn }
 
   Abstract.Storage:
-    description: Storage. Khutulun makes none.
+    description: The base type of storage. Khutulun does not provision storage.
     derived_from: Root
     properties:
       size: { type: scalar-unit.size, default: 0 MB }
 
   Storage.BlockStorage:
-    description: A disk. Khutulun makes none; scripts of the node can.
+    description: A disk. Khutulun does not provision it, but the node's scripts can.
     derived_from: Abstract.Storage
     properties:
       volume_id: { type: string, required: false }
@@ -143,7 +143,7 @@ node_types:
       attachment: Attachment
 
   Storage.ObjectStorage:
-    description: A store of objects. Khutulun makes none; scripts of the node can.
+    description: An object store. Khutulun does not provision it, but the node's scripts can.
     derived_from: Abstract.Storage
     properties:
       name: { type: string }

@@ -1,6 +1,6 @@
 tosca_definitions_version: tosca_2_0
 
-description: Types that are here so that templates can name them. What their scripts do is all that is done.
+description: Types that exist only for compatibility. They do nothing beyond running their scripts.
 
 imports:
 - { profile: org.khutulun:1.0, namespace: khutulun }
@@ -12,7 +12,7 @@ imports:
 artifact_types:
 
   Root:
-    description: What all artifacts have.
+    description: The base type of all artifacts.
     derived_from: khutulun:File
 
   File:
@@ -20,11 +20,11 @@ artifact_types:
     derived_from: Root
 
   Deployment:
-    description: What is installed.
+    description: An artifact that is installed.
     derived_from: Root
 
   Deployment.Image:
-    description: An image with all that runs.
+    description: A self-contained image of an application or system.
     derived_from: Deployment
 
   Deployment.Image.VM:
@@ -32,7 +32,7 @@ artifact_types:
     derived_from: Deployment.Image
 
   Implementation:
-    description: What an operation runs.
+    description: An artifact that implements an operation.
     derived_from: Root
 
   Implementation.Bash:
@@ -50,20 +50,22 @@ artifact_types:
 node_types:
 
   Container.Runtime:
-    description: Software that containers run in.
+    description: A container runtime.
     derived_from: SoftwareComponent
     capabilities:
       host: Compute
       scalable: Scalable
 
   Container.Application:
-    description: An application in a container, which its scripts start. Khutulun runs a `Container` of org.khutulun:1.0 by itself.
+    description: >-
+      A containerized application that the node's scripts start. To let Khutulun run the container, use `Container` of
+      org.khutulun:1.0.
     derived_from: Root
     requirements:
     - host: { capability: Compute, node: Container.Runtime, relationship: HostedOn }
 
   Network:
-    description: A network. Khutulun makes none between hosts; scripts of the node can.
+    description: A network. Khutulun does not create it, but the node's scripts can.
     derived_from: Root
     properties:
       ip_version: { type: integer, default: 4, validation: { $valid_values: [ $value, [ 4, 6 ] ] } }
@@ -81,7 +83,8 @@ node_types:
       link: Linkable
 
   Port:
-    description: Where a `Compute` is connected to a `Network`. Khutulun makes none; scripts of the node can.
+    description: >-
+      The interface between a `Compute` and a `Network`. Khutulun does not create it, but the node's scripts can.
     derived_from: Root
     properties:
       ip_address: { type: string, required: false }
@@ -94,7 +97,7 @@ node_types:
     - binding: { capability: Bindable, relationship: BindsTo }
 
   LoadBalancer:
-    description: Something that shares requests among applications, which its scripts set up.
+    description: A load balancer that the node's scripts set up.
     derived_from: Root
     properties:
       algorithm: { type: string, required: false }
@@ -109,7 +112,7 @@ node_types:
 group_types:
 
   Root:
-    description: Nodes that belong together.
+    description: A group of related nodes.
     members: [ Root ]
 
 policy_types:
@@ -118,10 +121,10 @@ policy_types:
     description: Has no effect. Use the policies of org.khutulun:1.0.
 
   Scaling:
-    description: As `Placement`.
+    description: Has no effect. Use the policies of org.khutulun:1.0.
 
   Update:
-    description: As `Placement`.
+    description: Has no effect. Use the policies of org.khutulun:1.0.
 
   Performance:
-    description: As `Placement`.
+    description: Has no effect. Use the policies of org.khutulun:1.0.

@@ -1,6 +1,6 @@
 tosca_definitions_version: tosca_2_0
 
-description: How nodes hang together. Every one of these orders start and stop.
+description: The relationships between nodes. Each of them determines the start and stop order.
 
 imports:
 - { profile: org.khutulun:1.0, namespace: khutulun }
@@ -10,43 +10,43 @@ imports:
 interface_types:
 
   Lifecycle.Standard:
-    description: Scripts of a node.
+    description: The lifecycle scripts of a node.
     derived_from: khutulun:Lifecycle.Standard
 
   Relationship.Configure:
-    description: Scripts of a relationship.
+    description: The lifecycle scripts of a relationship.
     derived_from: khutulun:Relationship.Configure
 
 relationship_types:
 
   Root:
-    description: What all relationships have.
+    description: The base type of all relationships.
     derived_from: khutulun:Dependency
     interfaces:
       Configure:
-        description: Scripts that run when both ends are there, before the source starts, and when it has stopped.
+        description: Scripts that run before the source starts, once both ends exist, and after the source has stopped.
         type: Relationship.Configure
 
   DependsOn:
-    description: The target is ready before the source starts, and stops after it.
+    description: The source starts after the target is ready, and stops before the target.
     derived_from: Root
 
   HostedOn:
-    description: The source is on the host of the target, and there are as many instances of it.
+    description: The source runs on the target's host, with one instance for each instance of the target.
     derived_from: Root
     metadata:
       khutulun.follows: target
     valid_capability_types: [ Container ]
 
   ConnectsTo:
-    description: The source talks to the target.
+    description: The source connects to the target.
     derived_from: Root
     properties:
       credential: { type: Credential, required: false }
     valid_capability_types: [ Endpoint ]
 
   AttachesTo:
-    description: The source uses the storage that the target is.
+    description: The source uses the target as storage.
     derived_from: Root
     properties:
       location:
@@ -66,6 +66,6 @@ relationship_types:
     valid_capability_types: [ Bindable ]
 
   RoutesTo:
-    description: The source sends on to the target.
+    description: The source forwards traffic to the target.
     derived_from: ConnectsTo
     valid_capability_types: [ Endpoint ]

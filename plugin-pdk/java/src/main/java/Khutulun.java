@@ -90,7 +90,7 @@ abstract class Khutulun<Seen> {
 
   private List<Object> answer(Object request) {
     if (Integer.parseInt((String) Json.at(request, "contract")) > 2) {
-      throw new IllegalStateException("the manifest names a newer contract than 2");
+      throw new IllegalStateException("this kit supports only contract versions up to 2");
     }
     Object verb = Json.at(request, "verb");
     List<Object> answers = new ArrayList<>();
