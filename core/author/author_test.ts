@@ -23,7 +23,7 @@ function compile(source: string): Promise<Uint8Array> {
  */
 async function withPlugin(
   changed: readonly [string, string] | undefined,
-  check: (bench: Bench, workbench: Workbench) => Promise<void>,
+  check: (runner: Bench, environment: Workbench) => Promise<void>,
 ) {
   const source = (await Deno.readTextFile(`${example}/plugin.ts`)).replace("./pdk/", "../kit/");
   if (changed) assert.ok(source.includes(changed[0]));
@@ -32,7 +32,7 @@ async function withPlugin(
   const plugin = loadPlugin(new Map([["plugin.yaml", manifest], ["plugin.wasm", code]]), "folder");
   const machine = new FakeMachine({ clock: new VirtualClock() });
   const answer = () => ({ exit: 1, stderr: `stat: "x": No such file\n` });
-  const workbench: Workbench = {
+  const environment: Workbench = {
     runtime: new ExtismRuntime({ threadsMax: 1 }),
     Invoker: PluginInvoker,
     files: new MemoryFiles(machine.disk),
@@ -43,14 +43,14 @@ async function withPlugin(
     runTool: () => Promise.resolve(undefined),
   };
   try {
-    await check(new Bench(plugin, workbench), workbench);
+    await check(new Bench(plugin, environment), environment);
   } finally {
-    await workbench.runtime.close();
+    await environment.runtime.close();
   }
 }
 
-async function failures(bench: Bench, text: string) {
-  const results = await bench.play(readCases(text, "x.test.yaml"));
+async function failures(runner: Bench, text: string) {
+  const results = await runner.play(readCases(text, "x.test.yaml"));
   return results.flatMap(({ name, differences, problem }) =>
     problem || differences.length > 0 ? [{ name, differences, code: problem?.code }] : []
   );
@@ -75,8 +75,8 @@ Deno.test("docs/plugins.md contains the current JavaScript example plugin", asyn
 Deno.test("a wrong step is reported together with the expected step", async () => {
   await withPlugin(
     ['["chmod", mode, "--", path]', '["chmod", "755", "--", path]'],
-    async (bench) => {
-      const [{ name, differences }, ...others] = await failures(bench, wanted);
+    async (runner) => {
+      const [{ name, differences }, ...others] = await failures(runner, wanted);
       assert.deepEqual([name, others], ["other mode", []]);
       const path = "/var/lib/khutulun/data/khutulun.test.box-0";
       assert.deepEqual(differences, [{
@@ -91,8 +91,8 @@ Deno.test("a wrong step is reported together with the expected step", async () =
 Deno.test("a plugin that needs properties to remove an item fails the conformance check", async () => {
   const removal = 'if (seen.mode != "") plan.exec(`remove';
   const needy = `item.properties.at("mode").asText();\n    ${removal}`;
-  await withPlugin([removal, needy], async (bench) => {
-    const found = await failures(bench, wanted);
+  await withPlugin([removal, needy], async (runner) => {
+    const found = await failures(runner, wanted);
     assert.deepEqual(found.map(({ name, code }) => [name, code]), [
       ["removes an item that has no properties: other mode", "PLUGIN_PANIC"],
     ]);
@@ -100,9 +100,9 @@ Deno.test("a plugin that needs properties to remove an item fails the conformanc
 });
 
 Deno.test("a command that is missing from the recorded host fails the case, and the fix shows the entry to add", async () => {
-  await withPlugin(undefined, async (bench) => {
+  await withPlugin(undefined, async (runner) => {
     const text = wanted.replace("stat -c", "stat -f");
-    const [result, ...others] = await bench.play(readCases(text, "x.test.yaml"));
+    const [result, ...others] = await runner.play(readCases(text, "x.test.yaml"));
     assert.deepEqual(others, []);
     assert.equal(result.problem?.code, "PLUGIN_CASE");
     assert.match(result.problem?.fix ?? "", /^Add it under host: "stat -c/);
@@ -110,7 +110,7 @@ Deno.test("a command that is missing from the recorded host fails the case, and 
 });
 
 Deno.test("recordInto() adds the machine's responses to cases without a host and preserves the rest of the file", async () => {
-  await withPlugin(undefined, async (bench, workbench) => {
+  await withPlugin(undefined, async (runner, environment) => {
     const text = `# of mine
 calls:
   - name: block # and this
@@ -119,7 +119,7 @@ calls:
   - { name: flow, verb: observe, items: [{ id: box-0 }] }
   - { name: known, verb: describe, items: [], host: {} }
 `;
-    const first = await recordInto(text, readCases(text, "x"), bench, workbench);
+    const first = await recordInto(text, readCases(text, "x"), runner, environment);
     assert.equal(first.recorded, 2);
     const found = `
         exit: 1
@@ -139,9 +139,9 @@ calls:
         }`,
       ),
     );
-    const again = await recordInto(first.text, readCases(first.text, "x"), bench, workbench);
+    const again = await recordInto(first.text, readCases(first.text, "x"), runner, environment);
     assert.deepEqual(again, { text: first.text, recorded: 0 });
-    assert.deepEqual(await failures(bench, first.text), []);
+    assert.deepEqual(await failures(runner, first.text), []);
   });
 });
 

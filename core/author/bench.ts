@@ -1,11 +1,11 @@
 import { type Problem, ProblemError } from "../base/mod.ts";
 import type { LoadedPlugin, PluginAnswer, PluginRequest } from "../agent/mod.ts";
 import type { Item } from "../plugin/mod.ts";
-import type { Case, CaseFile, GivenItem, HostRecord } from "./cases.ts";
+import type { Case, CaseFile, PartialItem, HostRecord } from "./cases.ts";
 import { type Difference, differences } from "./differences.ts";
-import { type Habit, habitsOf } from "./habits.ts";
-import { fillTexts, paths } from "./host_texts.ts";
-import { KnownPlugins } from "./known_plugins.ts";
+import { type ConformanceCheck, conformanceChecks } from "./habits.ts";
+import { expandPlaceholders, paths } from "./host_texts.ts";
+import { TestPluginSource } from "./known_plugins.ts";
 import { RecordedHost } from "./recorded_host.ts";
 import type { Workbench } from "./workbench.ts";
 
@@ -17,28 +17,28 @@ export interface CaseResult {
 }
 
 /** The host that a plugin observes: a recording, or the real machine while it is being recorded. */
-export type SeenHost = Pick<RecordedHost, "files" | "processes" | "services" | "instances">;
+export type ObservedHost = Pick<RecordedHost, "files" | "processes" | "services" | "instances">;
 
 /** Discards the plugin's log lines. */
-const silent = { log: () => {} };
+const silentLogger = { log: () => {} };
 
 /** Runs test cases against one plugin. */
 export class Bench {
   readonly #plugin: LoadedPlugin;
-  readonly #workbench: Workbench;
+  readonly #environment: Workbench;
 
-  constructor(plugin: LoadedPlugin, workbench: Workbench) {
+  constructor(plugin: LoadedPlugin, environment: Workbench) {
     this.#plugin = plugin;
-    this.#workbench = workbench;
+    this.#environment = environment;
   }
 
   /** Runs every case of a file, then runs the conformance checks on the hosts of those cases. */
   async play(file: CaseFile): Promise<CaseResult[]> {
     const results: CaseResult[] = [];
-    for (const each of file.calls) results.push(await this.#playCase(fillCase(each), file));
+    for (const each of file.calls) results.push(await this.#runCase(expandCase(each), file));
     // Skip cases that failed with a problem, because each conformance check would report the same problem.
     const answered = file.calls.filter((_each, at) => results[at].problem === undefined);
-    for (const habit of habitsOf(answered)) results.push(await this.#playHabit(habit, file));
+    for (const conformanceCheck of conformanceChecks(answered)) results.push(await this.#runCheck(conformanceCheck, file));
     return results;
   }
 
@@ -46,29 +46,29 @@ export class Bench {
   async call(
     each: Case,
     contract: CaseFile["contract"],
-    host: SeenHost,
+    host: ObservedHost,
     record: HostRecord = {},
   ): Promise<PluginAnswer> {
-    const { runtime, Invoker, included } = this.#workbench;
+    const { runtime, Invoker, included } = this.#environment;
     const plugin = contract === undefined ? this.#plugin : {
       ...this.#plugin,
       manifest: { ...this.#plugin.manifest, contract },
     };
-    const plugins = new KnownPlugins(plugin, included, record);
+    const plugins = new TestPluginSource(plugin, included, record);
     const services = { ...host.services, peers: () => Promise.resolve(each.peers) };
     const invoker = new Invoker(
       host.files,
       host.processes,
       plugins.runtime(runtime),
-      silent,
+      silentLogger,
       plugins,
       services,
     );
     const name = plugin.manifest.name;
-    return await invoker.call({ name }, requestOf(each), { seen: () => host.instances });
+    return await invoker.call({ name }, buildRequest(each), { seen: () => host.instances });
   }
 
-  async #playCase(each: Case, { contract }: CaseFile): Promise<CaseResult> {
+  async #runCase(each: Case, { contract }: CaseFile): Promise<CaseResult> {
     const { name, host = {}, refused } = each;
     try {
       const answer = await this.call(each, contract, new RecordedHost(host), host);
@@ -84,8 +84,8 @@ export class Bench {
     }
   }
 
-  async #playHabit({ name, cases, check }: Habit, { contract }: CaseFile): Promise<CaseResult> {
-    for (const each of cases.map(fillCase)) {
+  async #runCheck({ name, cases, check }: ConformanceCheck, { contract }: CaseFile): Promise<CaseResult> {
+    for (const each of cases.map(expandCase)) {
       const host = new RecordedHost(each.host ?? {}, { isLenient: true });
       const call = (changed: Case) => this.call(changed, contract, host, each.host);
       try {
@@ -101,15 +101,15 @@ export class Bench {
 }
 
 /** Returns the case with placeholders such as `{data}` and `{name}` expanded. */
-export function fillCase(each: Case): Case {
-  return fillTexts(each, nameOf(each.items[0]));
+export function expandCase(each: Case): Case {
+  return expandPlaceholders(each, nameOf(each.items[0]));
 }
 
-export function nameOf(item: GivenItem | undefined): string {
+export function nameOf(item: PartialItem | undefined): string {
   return item?.name ?? `khutulun.test.${item?.id}`;
 }
 
-function requestOf({ verb, items, round, facts, options }: Case): PluginRequest {
+function buildRequest({ verb, items, round, facts, options }: Case): PluginRequest {
   return {
     verb,
     host: {
@@ -120,14 +120,14 @@ function requestOf({ verb, items, round, facts, options }: Case): PluginRequest 
       paths,
       facts,
     },
-    items: items.map(itemOf),
+    items: items.map(completeItem),
     round,
     ...(options && { options }),
   };
 }
 
 /** Completes a case's partial item with default values. */
-function itemOf(given: GivenItem): Item {
+function completeItem(given: PartialItem): Item {
   return {
     kind: "instance",
     name: nameOf(given),

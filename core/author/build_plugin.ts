@@ -9,7 +9,7 @@ interface Compiler {
   /** The folder to which the compiler writes `NAME.wasm`. */
   readonly output: string;
   /** Installation instructions, shown if the compiler is missing. */
-  readonly get: string;
+  readonly installHint: string;
 }
 
 const compilers: Readonly<Record<Exclude<Language, "javascript">, Compiler>> = {
@@ -20,7 +20,7 @@ const compilers: Readonly<Record<Exclude<Language, "javascript">, Compiler>> = {
       ...["--use", "abort=pdk/panic/abort"],
     ],
     output: "dist",
-    get: "Install Node.js, which includes npx",
+    installHint: "Install Node.js, which includes npx",
   },
   go: {
     argv: [
@@ -28,7 +28,7 @@ const compilers: Readonly<Record<Exclude<Language, "javascript">, Compiler>> = {
     ],
     env: { GOOS: "wasip1", GOARCH: "wasm" },
     output: "dist",
-    get: "Install Go 1.24 or newer: https://go.dev/dl",
+    installHint: "Install Go 1.24 or newer: https://go.dev/dl",
   },
   rust: {
     argv: [
@@ -36,7 +36,7 @@ const compilers: Readonly<Record<Exclude<Language, "javascript">, Compiler>> = {
       ...["--target-dir", "target"],
     ],
     output: "target/wasm32-unknown-unknown/release",
-    get: "Install Rust: https://rustup.rs",
+    installHint: "Install Rust: https://rustup.rs",
   },
 };
 
@@ -46,16 +46,16 @@ const compilers: Readonly<Record<Exclude<Language, "javascript">, Compiler>> = {
  */
 export async function buildPlugin(
   folder: string,
-  workbench: Workbench,
-  say: (command: string) => void,
+  environment: Workbench,
+  printCommand: (command: string) => void,
 ): Promise<{ readonly name: string; readonly bytes: number }> {
-  const { files, runtime } = workbench;
+  const { files, runtime } = environment;
   const language = languageOf(await files.list(folder), folder);
   const dist = `${folder}/dist`;
   await files.makeDirectory(dist, { parents: true });
   const code = language === "javascript"
-    ? await fillEngine(folder, workbench)
-    : await compile(folder, compilers[language], workbench, say);
+    ? await fillEngine(folder, environment)
+    : await compile(folder, compilers[language], environment, printCommand);
   const built = new Map([
     ["plugin.yaml", await files.readBytes(`${folder}/plugin.yaml`)],
     ["plugin.wasm", code],
@@ -64,10 +64,10 @@ export async function buildPlugin(
   const bytes = built.get("plugin.wasm")!;
   runtime.check?.(manifest.name, bytes, manifest.limits.memoryBytesMax);
   for (const [name, content] of built) {
-    const begun = `${dist}/.${name}`;
-    if (await files.stat(begun) !== undefined) await files.remove(begun);
-    await files.writeNew(begun, content);
-    await files.rename(begun, `${dist}/${name}`);
+    const temporary = `${dist}/.${name}`;
+    if (await files.stat(temporary) !== undefined) await files.remove(temporary);
+    await files.writeNew(temporary, content);
+    await files.rename(temporary, `${dist}/${name}`);
   }
   return { name: manifest.name, bytes: bytes.length };
 }
@@ -84,23 +84,23 @@ async function compile(
   folder: string,
   compiler: Compiler,
   { files, runTool }: Workbench,
-  say: (command: string) => void,
+  printCommand: (command: string) => void,
 ): Promise<Uint8Array> {
-  say(lineOf(compiler));
+  printCommand(formatCommand(compiler));
   const code = await runTool({ ...compiler, folder } satisfies ToolCommand);
-  if (code !== 0) notCompiled(folder, compiler, code);
+  if (code !== 0) failCompilation(folder, compiler, code);
   const output = `${folder}/${compiler.output}`;
   const module = (await files.list(output)).find((name) => /^[^.].*\.wasm$/.test(name));
   return await files.readBytes(`${output}/${module}`);
 }
 
 /** Formats the compiler invocation as a shell command. */
-function lineOf({ argv, env = {} }: Compiler): string {
+function formatCommand({ argv, env = {} }: Compiler): string {
   const set = Object.entries(env).map(([name, value]) => `${name}=${value} `);
   return set.join("") + shellLine(argv);
 }
 
-function notCompiled(folder: string, { argv, get }: Compiler, code: number | undefined): never {
+function failCompilation(folder: string, { argv, installHint: get }: Compiler, code: number | undefined): never {
   const what = `Cannot build the plugin in "${folder}"`;
   if (code === undefined) {
     fail("CLI_FILE", { what, why: `The program "${argv[0]}" is not installed`, fix: get });

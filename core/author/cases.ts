@@ -25,7 +25,7 @@ export type HostRecord = Readonly<Record<string, Json>>;
 export interface Case {
   readonly name: string;
   readonly verb: Verb;
-  readonly items: readonly GivenItem[];
+  readonly items: readonly PartialItem[];
   readonly options?: JsonObject;
   readonly round: number;
   /** `undefined` if the host has not been recorded yet. */
@@ -42,7 +42,7 @@ export interface Case {
 }
 
 /** A partial item from a test case. Omitted fields get default values. */
-export type GivenItem = Pick<Item, "id"> & Partial<Item>;
+export type PartialItem = Pick<Item, "id"> & Partial<Item>;
 
 export interface CaseFile {
   readonly path: string;
@@ -109,7 +109,7 @@ function readCase(value: unknown, path: string, shared: Readonly<Record<string, 
   };
 }
 
-function readItems(value: unknown, path: string): GivenItem[] {
+function readItems(value: unknown, path: string): PartialItem[] {
   return readList(value, path).map((each, index) => {
     const where = `${path}[${index}]`;
     const item = readMap(each, where);

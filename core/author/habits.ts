@@ -6,7 +6,7 @@ import { type Difference, stepTexts } from "./differences.ts";
 type Call = (each: Case) => Promise<PluginAnswer>;
 
 /** A rule that every plugin must follow. The rule is checked on the recorded hosts of the test cases. */
-export interface Habit {
+export interface ConformanceCheck {
   readonly name: string;
   readonly cases: readonly Case[];
   /** Returns the violations. An exception from the plugin call also fails the check. */
@@ -14,28 +14,28 @@ export interface Habit {
 }
 
 /** Returns the conformance checks that apply to these test cases. */
-export function habitsOf(cases: readonly Case[]): Habit[] {
+export function conformanceChecks(cases: readonly Case[]): ConformanceCheck[] {
   const of = (verb: Case["verb"]) =>
     cases.filter((each) => each.verb === verb && each.refused === undefined && each.host);
-  const making = of("reconcile");
-  const habits: Habit[] = [
-    { name: "gives the same answer to a repeated request", cases: making, check: sameAgain },
-    { name: "ignores unknown fields from newer agents", cases: making, check: sameWithMore },
-    { name: "adds no steps when observing", cases: making, check: observes },
+  const reconciles = of("reconcile");
+  const checks: ConformanceCheck[] = [
+    { name: "gives the same answer to a repeated request", cases: reconciles, check: checkRepeatable },
+    { name: "ignores unknown fields from newer agents", cases: reconciles, check: checkUnknownFields },
+    { name: "adds no steps when observing", cases: reconciles, check: checkObserve },
     {
       name: "removes an item that has no properties",
-      cases: [...making, ...of("remove")],
-      check: removes,
+      cases: [...reconciles, ...of("remove")],
+      check: checkRemove,
     },
   ];
-  return habits.filter((each) => each.cases.length > 0);
+  return checks.filter((each) => each.cases.length > 0);
 }
 
-async function sameAgain(each: Case, call: Call): Promise<Difference[]> {
+async function checkRepeatable(each: Case, call: Call): Promise<Difference[]> {
   return compare(await call(each), await call(each));
 }
 
-async function sameWithMore(each: Case, call: Call): Promise<Difference[]> {
+async function checkUnknownFields(each: Case, call: Call): Promise<Difference[]> {
   const later = { later: { list: [1, "two", null], isNew: true } };
   const items = each.items.map((item) => ({ ...item, ...later }));
   return compare(
@@ -45,13 +45,13 @@ async function sameWithMore(each: Case, call: Call): Promise<Difference[]> {
 }
 
 /** The invoker rejects steps during `observe`, so a successful call proves that the plugin added none. */
-async function observes(each: Case, call: Call): Promise<Difference[]> {
+async function checkObserve(each: Case, call: Call): Promise<Difference[]> {
   await call({ ...each, verb: "observe" });
   return [];
 }
 
 /** A plugin must add removal steps or report `absent`. Otherwise the item's service could never be deleted. */
-async function removes(each: Case, call: Call): Promise<Difference[]> {
+async function checkRemove(each: Case, call: Call): Promise<Difference[]> {
   const items = each.items.map((item) => ({ ...item, want: "absent" as const, properties: {} }));
   const { response, steps } = await call({ ...each, verb: "remove", items });
   if (steps.length > 0) return [];

@@ -15,20 +15,20 @@ export const paths: HostPaths = {
 export const keptPath = "/srv/khutulun/kept";
 
 /** Returns the placeholders of test cases with their values: the host's directories and the first item's name. */
-function placesOf(name: string): (readonly [string, string])[] {
+function placeholders(name: string): (readonly [string, string])[] {
   const { units, quadlets = "", data, runtime, logs } = paths;
   const places = { units, quadlets, data, runtime, logs, kept: keptPath, name };
   return Object.entries(places).map(([word, text]) => [`{${word}}`, text] as const);
 }
 
 /** Replaces placeholders such as `{data}` and `{name}` with their values. */
-export function fillTexts<T>(value: T, name: string): T {
-  return mapTexts(value as Json, replacing(placesOf(name))) as T;
+export function expandPlaceholders<T>(value: T, name: string): T {
+  return mapTexts(value as Json, replacing(placeholders(name))) as T;
 }
 
 /** Replaces directories and the first item's name with placeholders, so that a recording works on other machines. */
-export function wordTexts<T>(value: T, name: string): T {
-  const found = placesOf(name).map(([word, text]) => [text, word] as const);
+export function insertPlaceholders<T>(value: T, name: string): T {
+  const found = placeholders(name).map(([word, text]) => [text, word] as const);
   // Replace the longest value first, because one value can contain another.
   return mapTexts(value as Json, replacing(found.sort(([a], [b]) => b.length - a.length))) as T;
 }

@@ -15,7 +15,7 @@ const answerKey = (plugin: string, verb: string) => `plugin ${plugin} ${verb}`;
  * Resolves the plugins that the plugin under test calls. A plugin with recorded answers is stubbed. Otherwise the
  * built-in plugin runs against the same host.
  */
-export class KnownPlugins implements PluginSource {
+export class TestPluginSource implements PluginSource {
   readonly #tested: LoadedPlugin;
   readonly #included: ReadonlyMap<string, FileTree>;
   readonly #record: HostRecord;
@@ -29,13 +29,14 @@ export class KnownPlugins implements PluginSource {
   resolve(name: string): Promise<LoadedPlugin> {
     if (name === this.#tested.manifest.name) return Promise.resolve(this.#tested);
     if (Object.keys(this.#record).some((key) => key.startsWith(answerKey(name, "")))) {
-      return Promise.resolve(recorded(name));
+      return Promise.resolve(stubPlugin(name));
     }
     const files = this.#included.get(name);
     if (files !== undefined) return Promise.resolve(loadPlugin(files, name));
     fail("PLUGIN_CASE", {
       what: "",
-      why: `The plugin calls plugin "${name}", which is not built in and has no recorded answer in the test case`,
+      why:
+        `The plugin calls plugin "${name}", which is not built in and has no recorded answer in the test case`,
       fix: `Add the answer under host: ${
         JSON.stringify(answerKey(name, "reconcile"))
       }: { items: [] }`,
@@ -57,7 +58,7 @@ export class KnownPlugins implements PluginSource {
   }
 }
 
-function recorded(name: string): LoadedPlugin {
+function stubPlugin(name: string): LoadedPlugin {
   const own = { name, version: "0", contract: 2, commands: [{ attach: ["**"] }] };
   const manifest = readManifest(own, name).value as Manifest;
   const load = () => Promise.resolve(new Uint8Array());

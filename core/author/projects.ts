@@ -23,7 +23,8 @@ export function languageOf(names: readonly string[], folder: string): Language {
   fail("CLI_FILE", {
     what: `Cannot detect the language of the plugin in "${folder}"`,
     why: `The folder has none of the files ${marks}`,
-    fix: "Pass the plugin's folder, or create a plugin: khutulun plugin new NAME --language LANGUAGE",
+    fix:
+      "Pass the plugin's folder, or create a plugin: khutulun plugin new NAME --language LANGUAGE",
   });
 }
 
@@ -32,8 +33,7 @@ export function newProject(files: FileTree, name: string): FileTree {
   if (!isPluginName(name)) {
     fail("CLI_USAGE", {
       what: `Cannot name a plugin "${name}"`,
-      why:
-        'A name must start with a letter and have at most 63 lower-case letters, digits and "-"',
+      why: 'A name must start with a letter and have at most 63 lower-case letters, digits and "-"',
       fix: "Choose another name",
     });
   }

@@ -1,13 +1,13 @@
 import type { Json } from "../base/mod.ts";
 import { parseYaml, positionOf, writeCommented, type YamlMap } from "../yaml/mod.ts";
-import { type Bench, fillCase, nameOf } from "./bench.ts";
+import { type Bench, expandCase, nameOf } from "./bench.ts";
 import type { CaseFile } from "./cases.ts";
-import { wordTexts } from "./host_texts.ts";
-import { WatchedHost } from "./watched_host.ts";
+import { insertPlaceholders } from "./host_texts.ts";
+import { RecordingHost } from "./watched_host.ts";
 import type { Workbench } from "./workbench.ts";
 
 /** A text edit that replaces the range between two offsets. */
-interface Change {
+interface TextEdit {
   readonly start: number;
   readonly end: number;
   readonly text: string;
@@ -20,17 +20,17 @@ interface Change {
 export async function recordInto(
   text: string,
   file: CaseFile,
-  bench: Bench,
+  runner: Bench,
   machine: Pick<Workbench, "files" | "processes">,
 ): Promise<{ readonly text: string; readonly recorded: number }> {
   const calls = (parseYaml(text, file.path).value as YamlMap).get("calls");
-  const changes: Change[] = [];
+  const changes: TextEdit[] = [];
   for (const [index, each] of file.calls.entries()) {
     const map = calls?.kind === "list" ? calls.items[index] : undefined;
     if (each.host !== undefined || map?.kind !== "map") continue;
-    const host = new WatchedHost(machine);
-    await bench.call(fillCase(each), file.contract, host);
-    changes.push(hostAfterVerb(text, map, wordTexts(host.record, nameOf(each.items[0]))));
+    const host = new RecordingHost(machine);
+    await runner.call(expandCase(each), file.contract, host);
+    changes.push(hostAfterVerb(text, map, insertPlaceholders(host.record, nameOf(each.items[0]))));
   }
   const changed = changes.toReversed().reduce(
     (result, { start, end, text }) => result.slice(0, start) + text + result.slice(end),
@@ -40,7 +40,7 @@ export async function recordInto(
 }
 
 /** Returns the edit that inserts `host` after the call's verb, in the call's YAML style (flow or block). */
-function hostAfterVerb(text: string, call: YamlMap, record: Record<string, Json>): Change {
+function hostAfterVerb(text: string, call: YamlMap, record: Record<string, Json>): TextEdit {
   const { key, value } = call.entry("verb")!;
   const old = call.entry("host");
   const isFlow = text[call.start] === "{";

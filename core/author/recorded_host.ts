@@ -73,7 +73,9 @@ export class RecordedHost {
     if (this.#isLenient) return { failure: "not-found" };
     fail("PLUGIN_CASE", {
       what: "",
-      why: `The plugin requested ${JSON.stringify(key)}, which has no recorded response in the test case`,
+      why: `The plugin requested ${
+        JSON.stringify(key)
+      }, which has no recorded response in the test case`,
       fix: `Add it under host: ${JSON.stringify(key)}: ${JSON.stringify(example)}`,
     });
   }

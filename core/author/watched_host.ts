@@ -1,6 +1,6 @@
 import { type Json, shellLine } from "../base/mod.ts";
 import type { HostServices, ObservedFiles, ObservedProcesses } from "../agent/mod.ts";
-import type { SeenHost } from "./bench.ts";
+import type { ObservedHost } from "./bench.ts";
 import { keptPath } from "./host_texts.ts";
 import type { Workbench } from "./workbench.ts";
 
@@ -8,7 +8,7 @@ import type { Workbench } from "./workbench.ts";
  * Passes a plugin's observations through to this machine and records the results. Observing commands run as the current
  * user. Changing commands become steps, which are not executed.
  */
-export class WatchedHost implements SeenHost {
+export class RecordingHost implements ObservedHost {
   readonly #machine: Pick<Workbench, "files" | "processes">;
   /** The recorded responses, in the format of a case's `host`. */
   readonly record: Record<string, Json> = {};
@@ -38,28 +38,28 @@ export class WatchedHost implements SeenHost {
       const info = await this.#machine.files.stat(path);
       if (info === undefined) this.record[path] = null;
       else if (info.kind === "symlink") this.record[path] = { link: true };
-      else if (info.kind === "file") this.#note(path, { mode: `0${info.mode.toString(8)}` });
+      else if (info.kind === "file") this.#recordFile(path, { mode: `0${info.mode.toString(8)}` });
       return info;
     },
     list: async (path) => {
       const entries = await this.#machine.files.list(path);
-      this.#note(path, { entries });
+      this.#recordFile(path, { entries });
       return entries;
     },
     readText: async (path) => {
       const text = await this.#machine.files.readText(path);
-      this.#note(path, { text });
+      this.#recordFile(path, { text });
       return text;
     },
     readBytes: async (path) => {
       const bytes = await this.#machine.files.readBytes(path);
-      this.#note(path, { text: new TextDecoder().decode(bytes) });
+      this.#recordFile(path, { text: new TextDecoder().decode(bytes) });
       return bytes;
     },
     readPart: (path, offset, length) => this.#machine.files.readPart(path, offset, length),
   };
 
-  #note(path: string, found: { readonly [key: string]: Json }): void {
+  #recordFile(path: string, found: { readonly [key: string]: Json }): void {
     this.record[path] = { ...this.record[path] as object, ...found };
   }
 }

@@ -44,7 +44,8 @@ export function loadPlugin(files: FileTree, folder: string): LoadedPlugin {
   const manifest = files.get("plugin.yaml") ?? fail("PLUGIN_MODULE", {
     what,
     why: 'The folder has no "plugin.yaml"',
-    fix: "Pass the plugin's folder, or create a plugin: khutulun plugin new NAME --language LANGUAGE",
+    fix:
+      "Pass the plugin's folder, or create a plugin: khutulun plugin new NAME --language LANGUAGE",
   });
   const code = files.get("plugin.wasm") ?? fail("PLUGIN_MODULE", {
     what,

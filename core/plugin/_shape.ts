@@ -14,7 +14,7 @@ export type JsonMap = Record<string, unknown>;
 /** Returns the value as a map. If `keys` is given, any other key is rejected. */
 export function readMap(value: unknown, path: string, keys?: readonly string[]): JsonMap {
   if (typeof value !== "object" || value === null || Array.isArray(value)) {
-    throw wrong(path, "a map", value);
+    throw typeMismatch(path, "a map", value);
   }
   for (const key of Object.keys(value)) {
     if (keys && !keys.includes(key)) {
@@ -25,24 +25,24 @@ export function readMap(value: unknown, path: string, keys?: readonly string[]):
 }
 
 export function readList(value: unknown, path: string): unknown[] {
-  if (!Array.isArray(value)) throw wrong(path, "a list", value);
+  if (!Array.isArray(value)) throw typeMismatch(path, "a list", value);
   return value;
 }
 
 export function readText(value: unknown, path: string): string {
-  if (typeof value !== "string") throw wrong(path, "a text", value);
+  if (typeof value !== "string") throw typeMismatch(path, "a text", value);
   if (value.includes("\0")) throw new ShapeError(path, "must not contain a NUL character");
   return value;
 }
 
 export function readBoolean(value: unknown, path: string): boolean {
-  if (typeof value !== "boolean") throw wrong(path, "a boolean", value);
+  if (typeof value !== "boolean") throw typeMismatch(path, "a boolean", value);
   return value;
 }
 
 /** Returns an integer between `min` and `max`, inclusive. */
 export function readInteger(value: unknown, path: string, min: number, max: number): number {
-  if (!Number.isInteger(value)) throw wrong(path, "an integer", value);
+  if (!Number.isInteger(value)) throw typeMismatch(path, "an integer", value);
   const number = value as number;
   if (number < min || number > max) {
     throw new ShapeError(path, `must be in ${min}–${max}, found ${number}`);
@@ -85,11 +85,11 @@ export function join(path: string, key: string): string {
 }
 
 /** Drops keys whose value is `undefined`, so that equivalent effects compare as equal. */
-export function withoutAbsent<T extends object>(value: T): T {
+export function omitUndefined<T extends object>(value: T): T {
   return Object.fromEntries(Object.entries(value).filter(([, each]) => each !== undefined)) as T;
 }
 
-function wrong(path: string, wanted: string, value: unknown): ShapeError {
+function typeMismatch(path: string, wanted: string, value: unknown): ShapeError {
   return new ShapeError(path, `must be ${wanted}, found ${describe(value)}`);
 }
 

@@ -64,7 +64,9 @@ export function patternProblem(pattern: string, contract: ContractVersion): stri
     if (segment === "" || segment === "." || segment === "..") {
       return `must have no empty, "." or ".." segments`;
     }
-    if (segment.replaceAll("{name}", "").match(/[{}]/)) return `may use only the variable {name} after the first segment`;
+    if (segment.replaceAll("{name}", "").match(/[{}]/)) {
+      return `may use only the variable {name} after the first segment`;
+    }
     if (segment.includes("**") && segment !== "**") return `must use "**" only as a whole segment`;
   }
   return undefined;

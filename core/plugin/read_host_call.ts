@@ -11,7 +11,7 @@ import {
   readTextMap,
   readTexts,
   ShapeError,
-  withoutAbsent,
+  omitUndefined,
 } from "./_shape.ts";
 import type { ContractVersion, HostFunctionInputs, Item, StepHeader, Verb } from "./contract.ts";
 import type { HostFunctionName } from "./host_functions.ts";
@@ -47,7 +47,7 @@ export function readHostCall(
     case "read_file":
       return {
         name,
-        input: withoutAbsent({
+        input: omitUndefined({
           path: readText(map.path, "path"),
           digestOnly: optional(map.digestOnly, "digestOnly", readBoolean),
         }),
@@ -67,7 +67,7 @@ export function readHostCall(
     case "lookup":
       return {
         name,
-        input: withoutAbsent({
+        input: omitUndefined({
           service: optional(map.service, "service", readText),
           node: optional(map.node, "node", readText),
           type: optional(map.type, "type", readText),
@@ -86,7 +86,7 @@ export function readHostCall(
     case "panic":
       return {
         name,
-        input: withoutAbsent({
+        input: omitUndefined({
           message: readText(map.message, "message"),
           fix: optional(map.fix, "fix", readText),
         }),
@@ -127,8 +127,10 @@ function stepReader(contract: ContractVersion, timeoutMsMax: number): StepReader
 
 function readStep(map: Input, path: string, timeoutMsMax: number): StepHeader {
   const key = readText(map.key, `${path}.key`);
-  if (key === "" || key.length > 1024) throw new ShapeError(`${path}.key`, "must have 1–1024 characters");
-  return withoutAbsent({
+  if (key === "" || key.length > 1024) {
+    throw new ShapeError(`${path}.key`, "must have 1–1024 characters");
+  }
+  return omitUndefined({
     key,
     item: readText(map.item, `${path}.item`),
     why: readText(map.why, `${path}.why`),
@@ -152,7 +154,7 @@ function readStep(map: Input, path: string, timeoutMsMax: number): StepHeader {
 }
 
 function readExec(map: Input, readStep: StepReader): HostFunctionInputs["exec"] {
-  return withoutAbsent({
+  return omitUndefined({
     argv: readArgv(map.argv, "argv"),
     env: optional(map.env, "env", readTextMap),
     cwd: optional(map.cwd, "cwd", readText),
@@ -198,11 +200,11 @@ function readWrite(map: Input): WriteEffect {
   if (owner !== undefined && !/^[\w.-]+(:[\w.-]+)?$/.test(owner)) {
     throw new ShapeError("owner", `must be USER or USER:GROUP, found "${owner}"`);
   }
-  return withoutAbsent({ path: readText(map.path, "path"), mode, owner, text, artifact });
+  return omitUndefined({ path: readText(map.path, "path"), mode, owner, text, artifact });
 }
 
 function readRemove(map: Input): RemoveEffect {
-  return withoutAbsent({
+  return omitUndefined({
     path: readText(map.path, "path"),
     recursive: optional(map.recursive, "recursive", readBoolean),
   });
@@ -213,7 +215,7 @@ function readSpawn(map: Input): SpawnEffect {
   if (!/^\S{1,128}$/.test(revision)) {
     throw new ShapeError("revision", "must be one word of at most 128 characters");
   }
-  return withoutAbsent({
+  return omitUndefined({
     argv: readArgv(map.argv, "argv"),
     env: readTextMap(map.env, "env"),
     cwd: optional(map.cwd, "cwd", readText),
@@ -234,7 +236,7 @@ function readCallPlugin(map: Input): HostFunctionInputs["call_plugin"] {
   const request = readMap(map.request, "request", ["verb", "items", "options"]);
   return {
     plugin: readText(map.plugin, "plugin"),
-    request: withoutAbsent({
+    request: omitUndefined({
       verb: readOneOf(request.verb, "request.verb", verbs),
       items: readList(request.items, "request.items").map((each, index) => {
         const path = `request.items[${index}]`;
@@ -248,7 +250,7 @@ function readCallPlugin(map: Input): HostFunctionInputs["call_plugin"] {
 }
 
 function readHttp(map: Input): HostFunctionInputs["http"] {
-  return withoutAbsent({
+  return omitUndefined({
     method: readText(map.method, "method"),
     url: readText(map.url, "url"),
     headers: optional(map.headers, "headers", readTextMap),

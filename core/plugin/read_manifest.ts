@@ -69,7 +69,7 @@ export function readManifest(value: unknown, file: string): Outcome<Manifest | u
     writes: paths("writes"),
     calls: texts("calls"),
     reaches: texts("reaches"),
-    sees: collect(() => optional(map.sees, "sees", readSight), undefined),
+    sees: collect(() => optional(map.sees, "sees", readLookupScope), undefined),
     ...(map.served_by !== undefined &&
       { servedBy: collect(() => readServer(map.served_by, contract), undefined) }),
     limits: collect(() => readLimits(map.limits), defaultLimits),
@@ -147,7 +147,7 @@ function checkedPattern(pattern: string, path: string, contract: ContractVersion
   return pattern;
 }
 
-function readSight(value: unknown, path: string): "service" | "namespace" {
+function readLookupScope(value: unknown, path: string): "service" | "namespace" {
   return readOneOf(value, path, ["service", "namespace"]);
 }
 
@@ -219,7 +219,8 @@ function wrongContract(name: string, contract: number): Problem {
   return problem("PLUGIN_CONTRACT", {
     what: `Cannot use plugin "${name}"`,
     where: { subject: `plugin ${name}` },
-    why: `It needs version ${contract} of the contract, but this Khutulun supports only versions up to ${newest}`,
+    why:
+      `It needs version ${contract} of the contract, but this Khutulun supports only versions up to ${newest}`,
     fix: "Use a newer Khutulun, or an older version of the plugin",
   });
 }

@@ -11,7 +11,7 @@ import {
   readTextMap,
   readTexts,
   ShapeError,
-  withoutAbsent,
+  omitUndefined,
 } from "./_shape.ts";
 import type {
   ContractVersion,
@@ -51,7 +51,9 @@ export function readResponse(
   const wanted = new Set(ids);
   const seen = new Set<string>();
   items.forEach(({ id }, index) => {
-    if (!wanted.has(id)) throw new ShapeError(`items[${index}].id`, `"${id}" is not in the request`);
+    if (!wanted.has(id)) {
+      throw new ShapeError(`items[${index}].id`, `"${id}" is not in the request`);
+    }
     if (seen.has(id)) throw new ShapeError(`items[${index}].id`, `"${id}" is answered twice`);
     seen.add(id);
   });
@@ -78,12 +80,12 @@ function readItemResponse(
   const at = (key: string) => join(path, key);
   const list = <T>(key: string, read: (value: unknown, path: string) => T) =>
     optional(map[key], at(key), readList)?.map((each, index) => read(each, `${at(key)}[${index}]`));
-  return withoutAbsent({
+  return omitUndefined({
     id: readText(map.id, at("id")),
     phase: optional(map.phase, at("phase"), (each, where) => readOneOf(each, where, phases)),
     why: optional(map.why, at("why"), readText),
-    fix: contract === 1 ? fixIn(map.data) : optional(map.fix, at("fix"), readText),
-    ended: endIn(map.data),
+    fix: contract === 1 ? readFix(map.data) : optional(map.fix, at("fix"), readText),
+    ended: readExit(map.data),
     attributes: optional(map.attributes, at("attributes"), readMap) as JsonObject | undefined,
     owned: list("owned", readResource),
     claims: list("claims", readClaim),
@@ -94,12 +96,12 @@ function readItemResponse(
   });
 }
 
-function fixIn(data: unknown): string | undefined {
+function readFix(data: unknown): string | undefined {
   const { fix } = Object(data) as { readonly fix?: unknown };
   return typeof fix === "string" ? fix : undefined;
 }
 
-function endIn(data: unknown): ItemResponse["ended"] {
+function readExit(data: unknown): ItemResponse["ended"] {
   const { how, exitCode } = Object(Object(data).ended) as Record<string, unknown>;
   if (typeof how !== "string") return undefined;
   return { how, ...(typeof exitCode === "number" && { exitCode }) };
@@ -129,7 +131,7 @@ function readCommand(value: unknown, path: string): NonNullable<ItemResponse["co
   const map = readMap(value, path, ["argv", "env", "cwd", "lines"]);
   const argv = readTexts(map.argv, `${path}.argv`);
   if (argv.length === 0) throw new ShapeError(`${path}.argv`, "must not be empty");
-  return withoutAbsent({
+  return omitUndefined({
     argv,
     env: optional(map.env, `${path}.env`, readTextMap),
     cwd: optional(map.cwd, `${path}.cwd`, readText),

@@ -101,7 +101,7 @@ export class Json {
 
   /** Returns the value of a key, or `null` if the key is missing or its value is null. */
   find(name: string): Json | null {
-    this.want(JsonKind.Object);
+    this.expectKind(JsonKind.Object);
     const at = this.names.indexOf(name);
     if (at < 0 || this.list[at].kind == JsonKind.Null) return null;
     const found = this.list[at];
@@ -118,33 +118,33 @@ export class Json {
 
   /** Returns the object's keys in insertion order. */
   keys(): string[] {
-    this.want(JsonKind.Object);
+    this.expectKind(JsonKind.Object);
     return this.names;
   }
 
   asBoolean(): bool {
-    this.want(JsonKind.Boolean);
+    this.expectKind(JsonKind.Boolean);
     return this.flag;
   }
 
   asNumber(): f64 {
-    this.want(JsonKind.Number);
+    this.expectKind(JsonKind.Number);
     return this.number;
   }
 
   asInteger(): i64 {
-    this.want(JsonKind.Number);
+    this.expectKind(JsonKind.Number);
     if (this.number != Math.floor(this.number)) panic(`${this.path} must be an integer`);
     return this.number as i64;
   }
 
   asText(): string {
-    this.want(JsonKind.Text);
+    this.expectKind(JsonKind.Text);
     return this.text;
   }
 
   asList(): Json[] {
-    this.want(JsonKind.List);
+    this.expectKind(JsonKind.List);
     for (let i = 0; i < this.list.length; i++) this.list[i].path = `${this.path}[${i}]`;
     return this.list;
   }
@@ -182,7 +182,7 @@ export class Json {
   objectOr(name: string): Json {
     const found = this.find(name);
     if (found === null) return Json.object();
-    found.want(JsonKind.Object);
+    found.expectKind(JsonKind.Object);
     return found;
   }
 
@@ -227,7 +227,7 @@ export class Json {
     parts.push(isObject ? "}" : "]");
   }
 
-  private want(kind: JsonKind): void {
+  private expectKind(kind: JsonKind): void {
     if (this.kind == kind) return;
     const where = this.path.length > 0 ? this.path : "the value";
     panic(`${where} must be ${nameOf(kind)}, found ${nameOf(this.kind)}`);

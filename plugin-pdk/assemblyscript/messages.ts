@@ -175,7 +175,7 @@ export class SeenInstance {
 }
 
 /** The contract version of the current call, which determines the format of answers. */
-let spoken: i64 = 1;
+let contractVersion: i64 = 1;
 
 /** One plugin call: a verb applied to a batch of items. */
 export class Request {
@@ -191,7 +191,7 @@ export class Request {
     const contract = json.at("contract").asInteger();
     if (contract != 1 && contract != 2) panic("this kit supports only contract versions 1 and 2");
     this.contract = contract;
-    spoken = contract;
+    contractVersion = contract;
     this.verb = json.at("verb").asText();
     this.round = json.at("round").asInteger();
     this.host = new Host(json.at("host"));
@@ -220,7 +220,7 @@ export class Answer {
   /** Sets advice for fixing an unhealthy item, beyond reading its log. */
   fix(what: string): Answer {
     // Agents that support only contract 1 reject a top-level `fix`.
-    if (spoken > 1) this.json.setText("fix", what);
+    if (contractVersion > 1) this.json.setText("fix", what);
     else this.json.set("data", this.json.objectOr("data").setText("fix", what));
     return this;
   }
@@ -232,13 +232,13 @@ export class Answer {
   ended(how: string, exitCode: i32 = -1): Answer {
     const end = Json.object().setText("how", how);
     if (exitCode >= 0) end.set("exitCode", Json.number(exitCode));
-    return this.tellEnd(end);
+    return this.setExit(end);
   }
 
   /** Copies the exit information from the response of the plugin that runs the program. */
   endedAs(found: Json): Answer {
     const end = found.find("ended");
-    return end === null ? this : this.tellEnd(end);
+    return end === null ? this : this.setExit(end);
   }
 
   attribute(name: string, value: Json): Answer {
@@ -306,7 +306,7 @@ export class Answer {
   }
 
   /** Stores the exit information in `data`, because older agents ignore unknown keys there. */
-  private tellEnd(end: Json): Answer {
+  private setExit(end: Json): Answer {
     this.json.set("data", this.json.objectOr("data").set("ended", end));
     return this;
   }

@@ -22,7 +22,7 @@ export function quotedPaths(paths: string[]): string {
  * spaces. A trailing backslash gets a space after it, because it would otherwise continue the line.
  */
 export function plainValue(text: string): string {
-  const line = doubled(blanked(text), "%");
+  const line = doubled(replaceControls(text), "%");
   return line.endsWith("\\") ? `${line} ` : line;
 }
 
@@ -45,7 +45,7 @@ function isUnitName(name: string): bool {
   return dot > 0 && dot < name.length - 1 && !name.endsWith("\\");
 }
 
-function blanked(text: string): string {
+function replaceControls(text: string): string {
   let result = "";
   for (let i = 0; i < text.length; i++) {
     const code = text.charCodeAt(i);

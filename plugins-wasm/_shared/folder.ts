@@ -2,15 +2,15 @@ import { Host, Item, listDirectory, readFile, Step } from "../../plugin-pdk/asse
 import { digestOf } from "./texts";
 
 /** An item's script folder on the host, with the `run` script and its input files. The folder holds no user data. */
-export class Folder {
+export class ScriptFolder {
   readonly path: string;
   private readonly names: string[];
-  private readonly wanted: Map<string, string> = new Map();
+  private readonly desired: Map<string, string> = new Map();
   private readonly differing: string[] = [];
 
   /** Reads the host, so it must be called before the first step. */
-  constructor(private readonly item: Item, host: Host, ending: string) {
-    const path = folderPath(item, host, ending);
+  constructor(private readonly item: Item, host: Host, suffix: string) {
+    const path = folderPath(item, host, suffix);
     const listed = listDirectory(path);
     this.path = path;
     this.names = listed === null ? [] : listed;
@@ -20,7 +20,7 @@ export class Folder {
     return `other:folder:${this.path}`;
   }
 
-  get isThere(): bool {
+  get exists(): bool {
     return this.names.length > 0;
   }
 
@@ -35,8 +35,8 @@ export class Folder {
   }
 
   /** Sets a file's desired content, and compares it with the file on the host. */
-  want(name: string, text: string): void {
-    this.wanted.set(name, text);
+  setDesired(name: string, text: string): void {
+    this.desired.set(name, text);
     if (!this.has(name) || this.read(name) != text) this.differing.push(name);
   }
 
@@ -47,9 +47,9 @@ export class Folder {
 
   /** A digest of the script's input files, excluding the script itself. */
   get digest(): string {
-    const names = this.wanted.keys();
+    const names = this.desired.keys();
     let all = "";
-    for (let i = 0; i < names.length; i++) if (names[i] != "run") all += this.wanted.get(names[i]);
+    for (let i = 0; i < names.length; i++) if (names[i] != "run") all += this.desired.get(names[i]);
     return digestOf(all);
   }
 
@@ -60,8 +60,10 @@ export class Folder {
       const name = this.differing[i];
       const path = `${this.path}/${name}`;
       keys.push(`write ${path}`);
-      new Step(keys[i], this.item.id, `write the file "${name}" for ${this.item.id}`).owning(this.resource)
-        .write(path, "0600", this.wanted.get(name));
+      new Step(keys[i], this.item.id, `write the file "${name}" for ${this.item.id}`).owning(
+        this.resource,
+      )
+        .write(path, "0600", this.desired.get(name));
     }
     return keys;
   }
@@ -77,8 +79,8 @@ export class Folder {
   }
 }
 
-export function folderPath(item: Item, host: Host, ending: string): string {
-  return `${host.data}/${item.name}.${ending}`;
+export function folderPath(item: Item, host: Host, suffix: string): string {
+  return `${host.data}/${item.name}.${suffix}`;
 }
 
 /**

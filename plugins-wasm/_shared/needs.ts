@@ -65,10 +65,13 @@ export function checkPath(item: Item, property: string, path: string): void {
  * Rejects an item that sets any of these properties or requirements, because this kind of workload does not support
  * them.
  */
-export function refuseAny(item: Item, kind: string, names: string[], fix: string = ""): void {
+export function rejectSettings(item: Item, kind: string, names: string[], fix: string = ""): void {
   for (let i = 0; i < names.length; i++) {
     if (!item.properties.has(names[i]) && relationsOf(item, names[i]).length == 0) continue;
-    panic(`${item.id}: ${kind} cannot have "${names[i]}"`, fix.length > 0 ? fix : "Remove the setting");
+    panic(
+      `${item.id}: ${kind} cannot have "${names[i]}"`,
+      fix.length > 0 ? fix : "Remove the setting",
+    );
   }
 }
 
@@ -76,16 +79,16 @@ export function refuseAny(item: Item, kind: string, names: string[], fix: string
  * Rejects features that only processes and containers support: schedules, and certificates that are renewed at run
  * time.
  */
-export function refuseProgramParts(item: Item, kind: string): void {
+export function rejectProgramFeatures(item: Item, kind: string): void {
   const fix = "Use a Process or a Container for this feature";
-  refuseAny(item, kind, ["schedule", "certificate"], fix);
+  rejectSettings(item, kind, ["schedule", "certificate"], fix);
   if (item.properties.has("trusted_files")) {
     panic(`${item.id}: ${kind} cannot be the source or target of a Trusted connection`, fix);
   }
 }
 
 /** Rejects ports with an `inside` number, which would need port forwarding. */
-export function refuseInsidePorts(item: Item, kind: string): void {
+export function rejectInsidePorts(item: Item, kind: string): void {
   const ports = relationsOf(item, "port");
   for (let i = 0; i < ports.length; i++) {
     if (!ports[i].properties.has("inside")) continue;

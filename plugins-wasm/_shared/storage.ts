@@ -1,5 +1,5 @@
 import { exec, Host, Item, panic, Step } from "../../plugin-pdk/assemblyscript/mod";
-import { Folder } from "./folder";
+import { ScriptFolder } from "./folder";
 import { checkPath, pathOf, relationsOf } from "./needs";
 import { Settings, stopScript } from "./texts";
 
@@ -34,14 +34,14 @@ make_storage() {
 /** A machine's disk or root file system, stored in the directory of its `storage` requirement. */
 export class Storage {
   /** The folder that holds the disk or root file system. */
-  readonly place: string;
+  readonly directory: string;
   /** The path of the source image. Empty if there is no image. */
   readonly image: string;
   /** Whether the image is an artifact of the template, and is therefore deleted with the template. */
-  readonly isBrought: bool;
+  readonly isArtifact: bool;
   private readonly imageId: string;
   private readonly isScratch: bool;
-  private isDue: bool = false;
+  private needsCreation: bool = false;
 
   /** @param kind `disk`, or `tree` for a root file system. */
   constructor(private readonly item: Item, private readonly kind: string) {
@@ -50,22 +50,25 @@ export class Storage {
     const artifact = item.artifacts.find("image");
     if (path.length > 0) checkPath(item, "image", path);
     if (path.length > 0 && artifact !== null) {
-      panic(`${item.id}: "image" is set both as a property and as an artifact`, "Remove one of the two");
+      panic(
+        `${item.id}: "image" is set both as a property and as an artifact`,
+        "Remove one of the two",
+      );
     }
-    this.place = `${relations.length > 0 ? pathOf(relations[0]) : ""}/${item.id}.${kind}`;
+    this.directory = `${relations.length > 0 ? pathOf(relations[0]) : ""}/${item.id}.${kind}`;
     this.image = artifact === null ? path : artifact.at("path").asText();
     this.imageId = artifact === null ? path : artifact.at("digest").asText();
-    this.isBrought = artifact !== null;
+    this.isArtifact = artifact !== null;
     this.isScratch = item.properties.textOr("content", "") == "scratch";
   }
 
   /** Checks whether the storage must be created, and returns notices for the user. */
-  look(): string[] {
-    const made = exec(["cat", "--", `${this.place}/image`]);
+  observe(): string[] {
+    const made = exec(["cat", "--", `${this.directory}/image`]);
     const isOther = made.isOk && made.stdout != `${this.imageId}\n`;
-    this.isDue = !made.isOk || isOther && this.isScratch;
-    if (this.isDue) {
-      const isPath = this.image.length > 0 && !this.isBrought;
+    this.needsCreation = !made.isOk || isOther && this.isScratch;
+    if (this.needsCreation) {
+      const isPath = this.image.length > 0 && !this.isArtifact;
       const isMissing = isPath && exec(["test", "-r", this.image]).exit == 1;
       return isMissing ? [`Its image "${this.image}" is not on this host`] : [];
     }
@@ -77,15 +80,15 @@ export class Storage {
 
   settings(host: Host): Settings {
     return new Settings().set("manager", host.systemd).set("unit", `${this.item.name}.service`)
-      .set("place", this.place).set("content", this.isScratch ? "scratch" : "data")
+      .set("place", this.directory).set("content", this.isScratch ? "scratch" : "data")
       .set("image", this.image).set("image_id", this.imageId);
   }
 
   /** Appends the step that creates the storage if necessary, and returns its key. */
-  make(folder: Folder, after: string[]): string[] {
-    if (!this.isDue && !folder.has("start_owed")) return [];
-    const key = `make ${this.place}`;
-    new Step(key, this.item.id, `create the ${this.kind} of ${this.item.id} in "${this.place}"`)
+  create(folder: ScriptFolder, after: string[]): string[] {
+    if (!this.needsCreation && !folder.has("start_owed")) return [];
+    const key = `make ${this.directory}`;
+    new Step(key, this.item.id, `create the ${this.kind} of ${this.item.id} in "${this.directory}"`)
       .needingAll(after).gated("start").lasting()
       .fix("Provide an undamaged image, or free disk space; the agent retries automatically")
       .exec(folder.run(["make"]));

@@ -11,32 +11,32 @@ import {
   Request,
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
-import { Folder } from "./folder";
+import { ScriptFolder } from "./folder";
 
 /** One machine on its host. Subclasses may observe the host only before the first step. */
 export abstract class Machine {
   /** Warnings for the user that do not affect readiness. */
   notices: string[] = [];
   /** Why the machine does not work although its unit is running, and the fix. Set only if a restart would not help. */
-  trouble: string = "";
-  troubleFix: string = "";
+  degradedReason: string = "";
+  degradedFix: string = "";
 
-  constructor(readonly item: Item, readonly host: Host, readonly folder: Folder) {}
+  constructor(readonly item: Item, readonly host: Host, readonly folder: ScriptFolder) {}
 
   /** Observes the host, and sets `notices` and `degradedReason`. */
-  abstract look(): void;
+  abstract observe(): void;
 
   /** Sets the desired content of the script folder. */
-  abstract wantFiles(): void;
+  abstract setDesiredFiles(): void;
 
   /** Appends the steps that run after the folder is written and before the unit starts. Returns their keys. */
-  abstract make(after: string[]): string[];
+  abstract create(after: string[]): string[];
 
   /** Returns the lines of the machine's unit, starting within the `[Unit]` section. */
   abstract unitLines(): string[];
 
   /** Returns a unit directive that runs the `run` script with this verb. */
-  protected running(key: string, verb: string): string {
+  protected scriptDirective(key: string, verb: string): string {
     return commandLine(key, this.folder.run([verb]));
   }
 }
@@ -54,17 +54,17 @@ export function commandLine(key: string, argv: string[]): string {
  */
 export abstract class UnitPlugin extends Plugin {
   /**
-   * @param ending The suffix of the script folders' names.
+   * @param suffix The suffix of the script folders' names.
    * @param resource The kind of resource that the units create.
    */
-  constructor(protected readonly ending: string, private readonly resource: string) {
+  constructor(protected readonly suffix: string, private readonly resource: string) {
     super();
   }
 
   /** Validates the item, and adds its host requirements to the answer. */
   abstract placeOne(item: Item, host: Host, answer: Answer): void;
 
-  abstract open(item: Item, host: Host, folder: Folder): Machine;
+  abstract open(item: Item, host: Host, folder: ScriptFolder): Machine;
 
   /** Returns the command that runs `options.argv` for a user or a health check. */
   abstract enter(item: Item, host: Host, options: Json): string[];
@@ -86,34 +86,34 @@ export abstract class UnitPlugin extends Plugin {
 
   override reconcile(request: Request): Answer[] {
     this.place(request);
-    const all = this.lookAt(request);
-    for (let i = 0; i < all.length; i++) if (all[i].item.want == "running") all[i].wantFiles();
+    const all = this.observeMachines(request);
+    for (let i = 0; i < all.length; i++) if (all[i].item.want == "running") all[i].setDesiredFiles();
     const units = this.unitsOf(request);
     for (let i = 0; i < all.length; i++) {
-      const it = all[i];
-      if (it.item.want != "running") continue;
-      if (it.trouble.length > 0) it.item.properties.set("unwell", Json.boolean(false));
-      const written = it.folder.write();
-      const made = it.make(written);
-      const head = ["[Unit]", `Description=${plainValue(`${it.item.id} of ${it.item.service}`)}`];
+      const machine = all[i];
+      if (machine.item.want != "running") continue;
+      if (machine.degradedReason.length > 0) machine.item.properties.set("unwell", Json.boolean(false));
+      const written = machine.folder.write();
+      const made = machine.create(written);
+      const head = ["[Unit]", `Description=${plainValue(`${machine.item.id} of ${machine.item.service}`)}`];
       // The digest changes the unit's text, so changed input files trigger a restart as soon as the unit is written.
-      const mark = `# Its files: ${it.folder.digest}`;
-      units.at(it.item.id).setText("text", head.concat(it.unitLines()).concat([mark]).join("\n"))
-        .set("needs", Json.texts(it.folder.isChanged ? written.concat(made) : made));
+      const mark = `# Its files: ${machine.folder.digest}`;
+      units.at(machine.item.id).setText("text", head.concat(machine.unitLines()).concat([mark]).join("\n"))
+        .set("needs", Json.texts(machine.folder.isChanged ? written.concat(made) : made));
     }
-    return this.answersOf(all, ask(request, "reconcile", units));
+    return this.answersOf(all, callProcess(request, "reconcile", units));
   }
 
   override observe(request: Request): Answer[] {
-    return this.answersOf(this.lookAt(request), ask(request, "observe", this.unitsOf(request)));
+    return this.answersOf(this.observeMachines(request), callProcess(request, "observe", this.unitsOf(request)));
   }
 
   override remove(request: Request): Answer[] {
-    const folders: Folder[] = [];
+    const folders: ScriptFolder[] = [];
     for (let i = 0; i < request.items.length; i++) {
-      folders.push(new Folder(request.items[i], request.host, this.ending));
+      folders.push(new ScriptFolder(request.items[i], request.host, this.suffix));
     }
-    const found = ask(request, "remove", this.unitsOf(request));
+    const found = callProcess(request, "remove", this.unitsOf(request));
     const answers: Answer[] = [];
     for (let i = 0; i < folders.length; i++) {
       const id = request.items[i].id;
@@ -124,7 +124,7 @@ export abstract class UnitPlugin extends Plugin {
           .exec(folders[i].run(["remove"]));
         after = [key];
       }
-      if (folders[i].isThere) folders[i].remove(after);
+      if (folders[i].exists) folders[i].remove(after);
       answers.push(new Answer(id).phase("absent").owned([]));
     }
     return answers;
@@ -140,7 +140,7 @@ export abstract class UnitPlugin extends Plugin {
   }
 
   override logs(request: Request): Answer[] {
-    const found = ask(request, "logs", this.unitsOf(request));
+    const found = callProcess(request, "logs", this.unitsOf(request));
     const answers: Answer[] = [];
     for (let i = 0; i < found.length; i++) {
       const argv = found[i].at("command").at("argv").asTexts();
@@ -149,12 +149,12 @@ export abstract class UnitPlugin extends Plugin {
     return answers;
   }
 
-  private lookAt(request: Request): Machine[] {
+  private observeMachines(request: Request): Machine[] {
     const all: Machine[] = [];
     for (let i = 0; i < request.items.length; i++) {
       const item = request.items[i];
-      all.push(this.open(item, request.host, new Folder(item, request.host, this.ending)));
-      if (item.want == "running") all[i].look();
+      all.push(this.open(item, request.host, new ScriptFolder(item, request.host, this.suffix)));
+      if (item.want == "running") all[i].observe();
     }
     return all;
   }
@@ -180,7 +180,7 @@ export abstract class UnitPlugin extends Plugin {
   }
 }
 
-function ask(request: Request, verb: string, units: Json): Json[] {
+function callProcess(request: Request, verb: string, units: Json): Json[] {
   const items: Json[] = [];
   for (let i = 0; i < request.items.length; i++) {
     const item = request.items[i];
@@ -191,8 +191,8 @@ function ask(request: Request, verb: string, units: Json): Json[] {
 }
 
 /** Combines the process plugin's answer with the machine's own status and resources. */
-function answerOf(it: Machine, found: Json): Answer {
-  const item = it.item;
+function answerOf(machine: Machine, found: Json): Answer {
+  const item = machine.item;
   const phase = found.textOr("phase", "");
   const answer = new Answer(item.id).phase(phase, found.textOr("why", "")).endedAs(found);
   if (found.has("fix")) answer.fix(found.at("fix").asText());
@@ -202,16 +202,16 @@ function answerOf(it: Machine, found: Json): Answer {
     answer.phase(phase, "It has shut down or was stopped by hand, so it is not restarted")
       .fix(`To start it again: khutulun service restart ${service} ${item.id}`);
   }
-  if (phase == "ready" && it.trouble.length > 0) {
-    answer.phase("degraded", it.trouble).fix(it.troubleFix);
+  if (phase == "ready" && machine.degradedReason.length > 0) {
+    answer.phase("degraded", machine.degradedReason).fix(machine.degradedFix);
   }
   const attributes = found.objectOr("attributes");
   const names = attributes.keys();
   for (let i = 0; i < names.length; i++) answer.attribute(names[i], attributes.at(names[i]));
-  if (it.notices.length > 0 || item.attributes.has("notices")) {
-    answer.attribute("notices", Json.texts(it.notices));
+  if (machine.notices.length > 0 || item.attributes.has("notices")) {
+    answer.attribute("notices", Json.texts(machine.notices));
   }
   const owned = found.textsOr("owned", []);
-  if (it.folder.isThere) owned.push(it.folder.resource);
+  if (machine.folder.exists) owned.push(machine.folder.resource);
   return answer.owned(owned);
 }

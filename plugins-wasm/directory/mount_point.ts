@@ -1,5 +1,5 @@
 import { Host, Item, Json, JsonKind, panic, plainValue } from "../../plugin-pdk/assemblyscript/mod";
-import { Mounted } from "./mounted";
+import { MountInfo } from "./mounted";
 
 const directory = "org.khutulun:1.0::Directory";
 
@@ -26,7 +26,7 @@ export class MountPoint {
   }
 
   /** Whether the item owns the mount unit. */
-  get isOurs(): bool {
+  get isOwned(): bool {
     return this.item.owns(`unit:${this.unit}`);
   }
 
@@ -34,14 +34,14 @@ export class MountPoint {
    * Whether a different source is mounted. Only remote sources are compared, because local devices may be listed under
    * other names.
    */
-  isOther(mounted: Mounted): bool {
+  hasOtherSource(mounted: MountInfo): bool {
     return isRemote(this.source) && isRemote(mounted.source) &&
       withoutSlash(this.source) != withoutSlash(mounted.source);
   }
 
   /** Returns the mount unit's definition for the systemd plugin. */
   unitOn(host: Host): Json {
-    return placeOf(this.unit, host).setText("text", this.text());
+    return unitLocation(this.unit, host).setText("text", this.text());
   }
 
   private text(): string {
@@ -63,7 +63,7 @@ export class MountPoint {
 }
 
 /** Returns a mount unit's name and path for the systemd plugin. */
-export function placeOf(unit: string, host: Host): Json {
+export function unitLocation(unit: string, host: Host): Json {
   return Json.object().setText("name", unit).setText("path", `${host.units}/${unit}`)
     .setText("enabling", "link");
 }
@@ -80,7 +80,9 @@ export function sourceOf(item: Item): string {
   if (filesystem !== null) return filesystem.kind == JsonKind.Text ? text : "";
   if (item.types.length == 0 || item.types[0] != directory) return "";
   if (isRemote(text)) return text;
-  panic(`${item.id}: source "${text}" needs the property filesystem, such as ext4; only HOST:/PATH defaults to nfs`);
+  panic(
+    `${item.id}: source "${text}" needs the property filesystem, such as ext4; only HOST:/PATH defaults to nfs`,
+  );
   return "";
 }
 

@@ -1,15 +1,15 @@
 import { readFile } from "../../plugin-pdk/assemblyscript/mod";
 
 /** A mounted file system. */
-export class Mounted {
+export class MountInfo {
   constructor(readonly source: string) {}
 }
 
 /**
  * Returns the mounts by path (proc_pid_mountinfo(5)). If several mounts share a path, the topmost mount is returned.
  */
-export function readMounted(): Map<string, Mounted> {
-  const mounted = new Map<string, Mounted>();
+export function readMounted(): Map<string, MountInfo> {
+  const mounted = new Map<string, MountInfo>();
   const file = readFile("/proc/self/mountinfo");
   if (file === null) return mounted;
   const lines = file.text.split("\n");
@@ -19,7 +19,7 @@ export function readMounted(): Map<string, Mounted> {
     const place = lines[i].substring(0, end).split(" ");
     const system = lines[i].substring(end + 3).split(" ");
     if (place.length > 4 && system.length > 1) {
-      mounted.set(unescaped(place[4]), new Mounted(unescaped(system[1])));
+      mounted.set(unescaped(place[4]), new MountInfo(unescaped(system[1])));
     }
   }
   return mounted;

@@ -8,11 +8,11 @@ import {
   readFile,
   Request,
 } from "../../plugin-pdk/assemblyscript/mod";
-import { MountPoint, mountUnitOf, placeOf, sourceOf } from "./mount_point";
-import { Mounted, readMounted } from "./mounted";
+import { MountPoint, mountUnitOf, unitLocation, sourceOf } from "./mount_point";
+import { MountInfo, readMounted } from "./mounted";
 
 /** Resource prefix for a mount point that this plugin created. The mount point is removed only if it is empty. */
-export const madePoint = "other:mount-point:";
+export const mountPointPrefix = "other:mount-point:";
 
 const unitPrefix = "unit:";
 
@@ -22,12 +22,12 @@ const generated = "/run/systemd/generator";
 /** The mount points among a call's items. The constructor observes the host, and `callSystemd()` appends the steps. */
 export class Mounts {
   private readonly points: Map<string, MountPoint> = new Map();
-  private readonly said: Map<string, Json> = new Map();
+  private readonly systemdAnswers: Map<string, Json> = new Map();
   /** Ids of items whose path already has a mount unit from another source. Such a unit is never replaced. */
   private readonly foreign: Set<string> = new Set();
   /** Leftover mount units from an item's earlier path or source, by item id. */
   private readonly former: Map<string, string[]> = new Map();
-  private mounted: Map<string, Mounted> = new Map();
+  private mounted: Map<string, MountInfo> = new Map();
 
   constructor(private readonly request: Request, paths: string[]) {
     for (let i = 0; i < request.items.length; i++) {
@@ -52,27 +52,27 @@ export class Mounts {
 
   /** Whether the item already owns its mount unit. */
   hasUnit(item: Item): bool {
-    return this.points.get(item.id).isOurs;
+    return this.points.get(item.id).isOwned;
   }
 
   /** Whether this plugin manages the item's mount, or is about to. */
-  isOurs(item: Item): bool {
+  isManaged(item: Item): bool {
     const point = this.points.get(item.id);
-    return point.isOurs || (!this.isMounted(item) && this.request.host.systemd == "system");
+    return point.isOwned || (!this.isMounted(item) && this.request.host.systemd == "system");
   }
 
   /** Rejects an item that this plugin cannot mount. */
   check(item: Item): void {
-    const why = this.whyNot(item);
+    const why = this.mountProblem(item);
     if (why.length > 0) panic(`${item.id}: ${why}`);
   }
 
   /** Calls the systemd plugin for the managed mount units, and stores its answers. */
-  ask(verb: string): void {
+  callSystemd(verb: string): void {
     const given: Json[] = [];
     for (let i = 0; i < this.request.items.length; i++) {
       const item = this.request.items[i];
-      if (!this.has(item) || !this.isOurs(item)) continue;
+      if (!this.has(item) || !this.isManaged(item)) continue;
       const unit = this.points.get(item.id).unitOn(this.request.host);
       const properties = Json.object().set("unit", unit);
       given.push(
@@ -83,24 +83,24 @@ export class Mounts {
     if (given.length == 0) return;
     const answers = callPlugin("systemd", verb, given).at("items").asList();
     for (let i = 0; i < answers.length; i++) {
-      this.said.set(answers[i].at("id").asText(), answers[i]);
+      this.systemdAnswers.set(answers[i].at("id").asText(), answers[i]);
     }
   }
 
   /** Returns the keys of the steps that mount the item. Empty if the mount is up to date. */
   stepsOf(item: Item): string[] {
-    return this.said.has(item.id)
-      ? this.said.get(item.id).objectOr("data").textsOr("steps", [])
+    return this.systemdAnswers.has(item.id)
+      ? this.systemdAnswers.get(item.id).objectOr("data").textsOr("steps", [])
       : [];
   }
 
   /** Adds any mount problem to the answer. Returns whether the mount is healthy. */
-  tell(item: Item, answer: Answer): bool {
+  report(item: Item, answer: Answer): bool {
     const point = this.points.get(item.id);
-    if (this.said.has(item.id)) {
-      const said = this.said.get(item.id);
+    if (this.systemdAnswers.has(item.id)) {
+      const systemdAnswer = this.systemdAnswers.get(item.id);
       answer.attribute("unit", Json.text(point.unit));
-      const phase = said.textOr("phase", "pending");
+      const phase = systemdAnswer.textOr("phase", "pending");
       if (phase == "ready") return true;
       const why = phase == "failed"
         ? `"${point.source}" could not be mounted on "${point.path}"`
@@ -113,14 +113,14 @@ export class Mounts {
       answer.phase(phase, why);
       return false;
     }
-    const why = this.whyNot(item);
+    const why = this.mountProblem(item);
     if (why.length > 0) answer.phase("failed", why);
     return why.length == 0;
   }
 
   /** Returns the resources that the item owns for its current and earlier mounts. */
   ownedBy(item: Item): string[] {
-    const owned = this.said.has(item.id) ? this.said.get(item.id).textsOr("owned", []) : [];
+    const owned = this.systemdAnswers.has(item.id) ? this.systemdAnswers.get(item.id).textsOr("owned", []) : [];
     const units = this.formerUnits(item);
     for (let i = 0; i < units.length; i++) {
       owned.push(unitPrefix + units[i]);
@@ -133,12 +133,12 @@ export class Mounts {
     return this.former.has(item.id) ? this.former.get(item.id) : [];
   }
 
-  private whyNot(item: Item): string {
+  private mountProblem(item: Item): string {
     const point = this.points.get(item.id);
-    if (point.isOurs) return "";
+    if (point.isOwned) return "";
     if (this.isMounted(item)) {
       const mounted = this.mounted.get(point.path);
-      if (!point.isOther(mounted)) return "";
+      if (!point.hasOtherSource(mounted)) return "";
       return `"${mounted.source}" is mounted on "${point.path}", and not "${point.source}"`;
     }
     const systemd = this.request.host.systemd;
@@ -151,7 +151,7 @@ export class Mounts {
   }
 
   private findForeign(point: MountPoint): void {
-    if (point.isOurs || this.mounted.has(point.path)) return;
+    if (point.isOwned || this.mounted.has(point.path)) return;
     const places = [this.request.host.units, generated];
     for (let i = 0; i < places.length; i++) {
       if (readFile(`${places[i]}/${point.unit}`) !== null) this.foreign.add(point.item.id);
@@ -197,7 +197,7 @@ export function findNeeded(item: Item, units: string[], going: string[] = []): s
     const names = line.substring(line.indexOf("=") + 1).split('"').join("");
     const users = names.split("\\\\").join("\\").split(" ");
     for (let u = 0; u < users.length; u++) {
-      const isOther = users[u].length > 0 && !isOf(own, users[u]) &&
+      const isOther = users[u].length > 0 && !isServiceUnit(own, users[u]) &&
         !users[u].endsWith(".target") && !going.includes(users[u]);
       if (isOther && !needed.includes(units[i])) needed.push(units[i]);
     }
@@ -209,13 +209,13 @@ export function findNeeded(item: Item, units: string[], going: string[] = []): s
  * Whether a unit belongs to the service with this name prefix. Units in a namespace with the service's name have an
  * extra part.
  */
-function isOf(service: string, unit: string): bool {
+function isServiceUnit(service: string, unit: string): bool {
   return unit.startsWith(service) && unit.indexOf(".", service.length) == unit.lastIndexOf(".");
 }
 
 /** Appends the steps that unmount and remove a mount unit, and returns their keys. */
 export function removeUnit(item: Item, unit: string, request: Request): string[] {
-  const properties = Json.object().set("unit", placeOf(unit, request.host));
+  const properties = Json.object().set("unit", unitLocation(unit, request.host));
   const given = Json.object().setText("id", item.id).setText("want", "absent")
     .set("properties", properties);
   const answers = callPlugin("systemd", "remove", [given]).at("items").asList();
@@ -227,7 +227,7 @@ export function mountLogs(request: Request, paths: string[]): Answer[] {
   const given: Json[] = [];
   for (let i = 0; i < request.items.length; i++) {
     if (sourceOf(request.items[i]).length == 0) continue;
-    const properties = Json.object().set("unit", placeOf(mountUnitOf(paths[i]), request.host));
+    const properties = Json.object().set("unit", unitLocation(mountUnitOf(paths[i]), request.host));
     given.push(Json.object().setText("id", request.items[i].id).set("properties", properties));
   }
   const answers: Answer[] = [];

@@ -1,7 +1,7 @@
 import { exec, panic } from "../../plugin-pdk/assemblyscript/mod";
 
 /** The result of `stat` for a path. */
-export class Observed {
+export class PathStatus {
   constructor(
     readonly path: string,
     readonly isDirectory: bool,
@@ -30,8 +30,8 @@ const directoryType: i32 = 0x4000;
 const typeMask: i32 = 0xf000;
 
 /** Runs one `stat` for all paths, without following links. Missing paths are omitted from the result. */
-export function observePaths(paths: string[]): Map<string, Observed> {
-  const observed = new Map<string, Observed>();
+export function observePaths(paths: string[]): Map<string, PathStatus> {
+  const observed = new Map<string, PathStatus>();
   if (paths.length == 0) return observed;
   const argv = ["stat", "-c", "%f %u:%g %U:%G %n", "--"];
   const result = exec(argv.concat(paths));
@@ -43,7 +43,7 @@ export function observePaths(paths: string[]): Map<string, Observed> {
     const bits = parseInt(words[0], 16) as i32;
     const path = words.slice(3).join(" ");
     const isDirectory = (bits & typeMask) == directoryType;
-    observed.set(path, new Observed(path, isDirectory, bits & 0xfff, words[1], words[2]));
+    observed.set(path, new PathStatus(path, isDirectory, bits & 0xfff, words[1], words[2]));
   }
   return observed;
 }

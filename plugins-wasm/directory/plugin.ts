@@ -18,20 +18,20 @@ import {
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
 import { mountUnitOf } from "./mount_point";
-import { findNeeded, madePoint, mountLogs, Mounts, mountUnitsOf, removeUnit } from "./mounts";
-import { Observed, observePaths } from "./observed";
+import { findNeeded, mountPointPrefix, mountLogs, Mounts, mountUnitsOf, removeUnit } from "./mounts";
+import { PathStatus, observePaths } from "./observed";
 
 /** Resource prefix for a directory that this plugin created and removes with its item. */
-const ours = "directory:";
+const ownedPrefix = "directory:";
 /** Resource prefix for a directory that this plugin created and leaves in place when its item is removed. */
-const kept = "other:kept-directory:";
+const keptPrefix = "other:kept-directory:";
 /** Resource prefix for a one-time change to a pre-existing directory: `mode 0750 PATH` or `owner ann PATH`. */
-const settled = "other:set-directory:";
+const oneTimeChangePrefix = "other:set-directory:";
 
 const templateMode = "other:directory-mode:";
 
 /** The default mode. It is not applied to a pre-existing directory, because the template may not have asked for it. */
-const usualMode = "0755";
+const defaultMode = "0755";
 
 class Directory extends Plugin {
   describe(): string {
@@ -49,11 +49,11 @@ class Directory extends Plugin {
   }
 
   override reconcile(request: Request): Answer[] {
-    return lookAt(request, true);
+    return reconcileOrObserve(request, true);
   }
 
   override observe(request: Request): Answer[] {
-    return lookAt(request, false);
+    return reconcileOrObserve(request, false);
   }
 
   /** Returns the output of mount(8). Directories that are not mount points have no log. */
@@ -110,7 +110,7 @@ function removeDirectory(item: Item, path: string, before: string[], isForeign: 
  * In user mode, whether the directory or a subdirectory up to two levels down belongs to another user. Plain files do
  * not matter, because the directory's owner can remove them.
  */
-function isForeign(found: Observed, host: Host): bool {
+function isForeign(found: PathStatus, host: Host): bool {
   const uid = host.facts.integerOr("uid", -1);
   if (host.mode != "user" || uid < 0) return false;
   if (found.ids.split(":")[0] != uid.toString()) return true;
@@ -136,8 +136,8 @@ function unmount(
     if (!needed.includes(units[i])) keys = keys.concat(removeUnit(item, units[i], request));
   }
   for (let i = 0; i < item.owned.length; i++) {
-    if (!item.owned[i].startsWith(madePoint)) continue;
-    const path = item.owned[i].substring(madePoint.length);
+    if (!item.owned[i].startsWith(mountPointPrefix)) continue;
+    const path = item.owned[i].substring(mountPointPrefix.length);
     const unit = mountUnitOf(path);
     if (path == inUse || !units.includes(unit) || needed.includes(unit)) continue;
     new Step(`remove mount point ${path}`, item.id, `remove the directory "${path}" if it is empty`)
@@ -154,7 +154,7 @@ function pathsOf(request: Request): string[] {
   return paths;
 }
 
-function lookAt(request: Request, isChanging: bool): Answer[] {
+function reconcileOrObserve(request: Request, isChanging: bool): Answer[] {
   const paths = pathsOf(request);
   const mounts = new Mounts(request, paths);
   const observed = observePaths(paths);
@@ -164,13 +164,13 @@ function lookAt(request: Request, isChanging: bool): Answer[] {
     needed.push(isChanging ? findNeeded(item, mounts.formerUnits(item)) : []);
     if (!isChanging || !mounts.has(item)) continue;
     mounts.check(item);
-    if (!mounts.hasUnit(item)) checkWritten(item, paths[i], mounts);
+    if (!mounts.hasUnit(item)) rejectHiddenFiles(item, paths[i], mounts);
   }
   for (let i = 0; i < request.items.length; i++) {
     const item = request.items[i];
-    if (isChanging && mounts.has(item) && !observed.has(paths[i])) makePoint(item, paths[i]);
+    if (isChanging && mounts.has(item) && !observed.has(paths[i])) createMountPoint(item, paths[i]);
   }
-  mounts.ask(isChanging ? "reconcile" : "observe");
+  mounts.callSystemd(isChanging ? "reconcile" : "observe");
   const answers: Answer[] = [];
   for (let i = 0; i < request.items.length; i++) {
     const item = request.items[i];
@@ -180,11 +180,11 @@ function lookAt(request: Request, isChanging: bool): Answer[] {
     if (isChanging) unmount(item, mounts.formerUnits(item), needed[i], request, path);
     if (!mounts.has(item)) {
       if (isChanging) change(item, path, found);
-      answers.push(tell(answer, item, path, found, mounts));
+      answers.push(report(answer, item, path, found, mounts));
       continue;
     }
     if (isChanging) changeMounted(item, path, found, mounts);
-    if (mounts.tell(item, answer)) tell(answer, item, path, found, mounts);
+    if (mounts.report(item, answer)) report(answer, item, path, found, mounts);
     answers.push(answer.owned(ownedNow(item, path, mounts)));
   }
   return answers;
@@ -194,10 +194,10 @@ function lookAt(request: Request, isChanging: bool): Answer[] {
  * Rejects a new `source` if the service has already written files to its local directory, because the mount would hide
  * or replace those files.
  */
-function checkWritten(item: Item, path: string, mounts: Mounts): void {
+function rejectHiddenFiles(item: Item, path: string, mounts: Mounts): void {
   if (item.properties.textOr("content", "") == "scratch") return;
   for (let i = 0; i < item.owned.length; i++) {
-    const prefix = item.owned[i].startsWith(kept) ? kept : ours;
+    const prefix = item.owned[i].startsWith(keptPrefix) ? keptPrefix : ownedPrefix;
     if (!item.owned[i].startsWith(prefix)) continue;
     const written = item.owned[i].substring(prefix.length);
     if (written == path && mounts.isMounted(item)) continue;
@@ -209,13 +209,13 @@ function checkWritten(item: Item, path: string, mounts: Mounts): void {
   }
 }
 
-function makePoint(item: Item, path: string): void {
-  new Step(makeKey(path), item.id, `create the directory "${path}"`).owning(madePoint + path)
-    .exec(["mkdir", "-p", "-m", usualMode, "--", path]);
+function createMountPoint(item: Item, path: string): void {
+  new Step(makeKey(path), item.id, `create the directory "${path}"`).owning(mountPointPrefix + path)
+    .exec(["mkdir", "-p", "-m", defaultMode, "--", path]);
 }
 
 /** Appends the steps that set the mode and owner of the mounted file system before it is used. */
-function changeMounted(item: Item, path: string, found: Observed | null, mounts: Mounts): void {
+function changeMounted(item: Item, path: string, found: PathStatus | null, mounts: Mounts): void {
   const seen = mounts.isMounted(item) ? found : null;
   setMode(item, path, seen, mounts.stepsOf(item));
   setOwner(item, path, seen, mounts.stepsOf(item));
@@ -226,13 +226,13 @@ function makeKey(path: string): string {
 }
 
 /** Appends the steps that create the directory, or correct its mode and owner. */
-function change(item: Item, path: string, found: Observed | null): void {
+function change(item: Item, path: string, found: PathStatus | null): void {
   const make = makeKey(path);
   const owner = item.properties.textOr("owner", "");
   if (found === null) {
     new Step(make, item.id, `create the directory "${path}"`).owning(resourceOf(item, path))
       .exec(["mkdir", "-p", "-m", modeOf(item), "--", path]);
-    if (owner.length > 0) giveTo(item, path, owner).needing(make).exec(chown(path, owner));
+    if (owner.length > 0) chownStep(item, path, owner).needing(make).exec(chown(path, owner));
     return;
   }
   if (!found.isDirectory) return;
@@ -241,38 +241,38 @@ function change(item: Item, path: string, found: Observed | null): void {
 }
 
 /** @param found The observed directory, or `null` if it is not mounted yet. */
-function setMode(item: Item, path: string, found: Observed | null, needs: string[]): void {
+function setMode(item: Item, path: string, found: PathStatus | null, needs: string[]): void {
   if (!hasOtherMode(item, path, found)) return;
   const why = `set the mode of "${path}" to ${modeOf(item)}`;
   const step = new Step(`set mode of ${path}`, item.id, why).needingAll(needs);
-  set(item, path, step, `mode ${modeOf(item)}`, ["chmod", modeOf(item), "--", path]);
+  appendChange(item, path, step, `mode ${modeOf(item)}`, ["chmod", modeOf(item), "--", path]);
 }
 
 /** @param found The observed directory, or `null` if it is not mounted yet. */
-function setOwner(item: Item, path: string, found: Observed | null, needs: string[]): void {
+function setOwner(item: Item, path: string, found: PathStatus | null, needs: string[]): void {
   if (!hasOtherOwner(item, found)) return;
   const owner = item.properties.textOr("owner", "");
-  const step = giveTo(item, path, owner).needingAll(needs);
-  set(item, path, step, `owner ${owner}`, chown(path, owner));
+  const step = chownStep(item, path, owner).needingAll(needs);
+  appendChange(item, path, step, `owner ${owner}`, chown(path, owner));
 }
 
 /**
  * Appends a chmod or chown step. For a pre-existing directory it is tried only once, because a network file system may
  * reject it.
  */
-function set(item: Item, path: string, step: Step, what: string, argv: string[]): void {
-  if (isOurs(item, path)) return step.exec(argv);
-  const mark = `${settled}${what} ${path}`;
+function appendChange(item: Item, path: string, step: Step, what: string, argv: string[]): void {
+  if (isOwned(item, path)) return step.exec(argv);
+  const mark = `${oneTimeChangePrefix}${what} ${path}`;
   if (!item.owns(mark)) step.owning(mark).exec(argv, [1]);
 }
 
-function hasOtherMode(item: Item, path: string, found: Observed | null): bool {
+function hasOtherMode(item: Item, path: string, found: PathStatus | null): bool {
   const mode = modeOf(item);
-  if (found === null) return mode != usualMode;
+  if (found === null) return mode != defaultMode;
   const wanted = parseInt(mode, 8) as i32;
   if (found.mode == wanted) return false;
-  if (mode != usualMode) return true;
-  if (!isOurs(item, path) || isFilled(item)) return false;
+  if (mode != defaultMode) return true;
+  if (!isOwned(item, path) || isPopulatedByImage(item)) return false;
   // The default never reopens a directory that an administrator or a program has restricted, unless the template set that mode.
   const isNarrower = (found.mode & ~wanted & 0o777) == 0;
   return !isNarrower || item.owns(modeMark(path, found.mode));
@@ -284,7 +284,7 @@ function modeMark(path: string, mode: i32): string {
 }
 
 /** Whether a container image populates the directory. The image then determines the directory's owner and mode. */
-function isFilled(item: Item): bool {
+function isPopulatedByImage(item: Item): bool {
   if (item.properties.has("path")) return false;
   for (let i = 0; i < item.relations.length; i++) {
     const relation = item.relations[i];
@@ -296,12 +296,12 @@ function isFilled(item: Item): bool {
   return false;
 }
 
-function hasOtherOwner(item: Item, found: Observed | null): bool {
+function hasOtherOwner(item: Item, found: PathStatus | null): bool {
   const owner = item.properties.textOr("owner", "");
   return owner.length > 0 && (found === null || !found.isOwnedBy(owner));
 }
 
-function giveTo(item: Item, path: string, owner: string): Step {
+function chownStep(item: Item, path: string, owner: string): Step {
   return new Step(`set owner of ${path}`, item.id, `change the owner of "${path}" to ${owner}`);
 }
 
@@ -309,11 +309,11 @@ function chown(path: string, owner: string): string[] {
   return ["chown", owner, "--", path];
 }
 
-function tell(
+function report(
   answer: Answer,
   item: Item,
   path: string,
-  found: Observed | null,
+  found: PathStatus | null,
   mounts: Mounts,
 ): Answer {
   if (found === null && item.want == "absent") return answer.phase("absent").owned([]);
@@ -329,8 +329,8 @@ function tell(
   const owned = ownedNow(item, path, mounts);
   const mark = modeMark(path, found.mode);
   const isFromTemplate = item.owns(mark) || found.mode == (parseInt(modeOf(item), 8) as i32);
-  const isUsual = found.mode == (parseInt(usualMode, 8) as i32);
-  if (isOurs(item, path) && isFromTemplate && !isUsual) owned.push(mark);
+  const isDefault = found.mode == (parseInt(defaultMode, 8) as i32);
+  if (isOwned(item, path) && isFromTemplate && !isDefault) owned.push(mark);
   return answer.phase("ready").owned(owned);
 }
 
@@ -342,43 +342,43 @@ function tell(
 function ownedNow(item: Item, path: string, mounts: Mounts): string[] {
   const owned = mounts.ownedBy(item);
   const former = mounts.formerUnits(item);
-  const isMade = item.owns(madePoint + path);
+  const isMade = item.owns(mountPointPrefix + path);
   if (mounts.has(item)) {
-    if (isMade || isOurs(item, path)) owned.push(madePoint + path);
-  } else if (isOurs(item, path) || (isMade && !former.includes(mountUnitOf(path)))) {
+    if (isMade || isOwned(item, path)) owned.push(mountPointPrefix + path);
+  } else if (isOwned(item, path) || (isMade && !former.includes(mountUnitOf(path)))) {
     owned.push(resourceOf(item, path));
   }
   for (let i = 0; i < item.owned.length; i++) {
     const each = item.owned[i];
-    const isOfFormer = each.startsWith(madePoint) &&
-      former.includes(mountUnitOf(each.substring(madePoint.length)));
-    const isDirectory = (each.startsWith(ours) && each != ours + path) ||
-      (each.startsWith(kept) && each != kept + path);
-    const isSet = each.startsWith(settled) && !isPast(item, path, each);
+    const isOfFormer = each.startsWith(mountPointPrefix) &&
+      former.includes(mountUnitOf(each.substring(mountPointPrefix.length)));
+    const isDirectory = (each.startsWith(ownedPrefix) && each != ownedPrefix + path) ||
+      (each.startsWith(keptPrefix) && each != keptPrefix + path);
+    const isSet = each.startsWith(oneTimeChangePrefix) && !isObsoleteChange(item, path, each);
     if ((isOfFormer || isDirectory || isSet) && !owned.includes(each)) owned.push(each);
   }
   return owned;
 }
 
 /** Whether a resource records a one-time mode or owner change that the template no longer asks for. */
-function isPast(item: Item, path: string, each: string): bool {
-  if (!each.startsWith(settled) || !each.endsWith(` ${path}`)) return false;
-  return each != `${settled}mode ${modeOf(item)} ${path}` &&
-    each != `${settled}owner ${item.properties.textOr("owner", "")} ${path}`;
+function isObsoleteChange(item: Item, path: string, each: string): bool {
+  if (!each.startsWith(oneTimeChangePrefix) || !each.endsWith(` ${path}`)) return false;
+  return each != `${oneTimeChangePrefix}mode ${modeOf(item)} ${path}` &&
+    each != `${oneTimeChangePrefix}owner ${item.properties.textOr("owner", "")} ${path}`;
 }
 
 function addOwned(paths: string[], item: Item): void {
   for (let i = 0; i < item.owned.length; i++) {
-    if (item.owned[i].startsWith(ours)) paths.push(item.owned[i].substring(ours.length));
+    if (item.owned[i].startsWith(ownedPrefix)) paths.push(item.owned[i].substring(ownedPrefix.length));
   }
 }
 
-function isOurs(item: Item, path: string): bool {
-  return item.owns(ours + path) || item.owns(kept + path);
+function isOwned(item: Item, path: string): bool {
+  return item.owns(ownedPrefix + path) || item.owns(keptPrefix + path);
 }
 
 function resourceOf(item: Item, path: string): string {
-  return (item.properties.booleanOr("keep", false) ? kept : ours) + path;
+  return (item.properties.booleanOr("keep", false) ? keptPrefix : ownedPrefix) + path;
 }
 
 function pathOf(item: Item, host: Host): string {
@@ -393,7 +393,7 @@ function pathOf(item: Item, host: Host): string {
 }
 
 function modeOf(item: Item): string {
-  return item.properties.textOr("mode", usualMode);
+  return item.properties.textOr("mode", defaultMode);
 }
 
 export function call(): i32 {

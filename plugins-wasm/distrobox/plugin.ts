@@ -11,14 +11,14 @@ import {
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
 import { durationMs } from "../_shared/duration";
-import { Folder, folderPath, runCommand } from "../_shared/folder";
-import { ending } from "../_shared/leave";
+import { ScriptFolder, folderPath, runCommand } from "../_shared/folder";
+import { stopInvocationScript } from "../_shared/leave";
 import {
   checkPath,
   directoriesOf,
-  refuseAny,
-  refuseInsidePorts,
-  refuseProgramParts,
+  rejectSettings,
+  rejectInsidePorts,
+  rejectProgramFeatures,
 } from "../_shared/needs";
 import { bytesOf } from "../_shared/size";
 import { digestOf, isPlain, machineName, Settings } from "../_shared/texts";
@@ -33,9 +33,9 @@ class Distrobox extends UnitPlugin {
   }
 
   placeOne(item: Item, host: Host, answer: Answer): void {
-    refuseProgramParts(item, kind);
-    refuseInsidePorts(item, kind);
-    refuseAny(
+    rejectProgramFeatures(item, kind);
+    rejectInsidePorts(item, kind);
+    rejectSettings(
       item,
       kind,
       ["secret_values"],
@@ -53,29 +53,29 @@ class Distrobox extends UnitPlugin {
     optionsOf(item);
     answer.needsCommands(["distrobox", "podman"])
       .attribute("machine", Json.text(machineName(item.name)))
-      .attribute("enter", Json.texts(runCommand(folderPath(item, host, this.ending), ["join"])))
-      .attribute("leave", Json.texts(["/bin/sh", "-c", ending]));
+      .attribute("enter", Json.texts(runCommand(folderPath(item, host, this.suffix), ["join"])))
+      .attribute("leave", Json.texts(["/bin/sh", "-c", stopInvocationScript]));
   }
 
-  open(item: Item, host: Host, folder: Folder): Machine {
+  open(item: Item, host: Host, folder: ScriptFolder): Machine {
     return new Box(item, host, folder);
   }
 
   enter(item: Item, host: Host, options: Json): string[] {
     const verb = options.booleanOr("terminal", false) ? "terminal" : "enter";
     const words = [verb].concat(options.at("argv").asTexts());
-    return runCommand(folderPath(item, host, this.ending), words);
+    return runCommand(folderPath(item, host, this.suffix), words);
   }
 }
 
 class Box extends Machine {
   private version: string = "";
-  private isDue: bool = false;
+  private needsCreation: bool = false;
   private uid: string = "";
 
-  look(): void {}
+  observe(): void {}
 
-  wantFiles(): void {
+  setDesiredFiles(): void {
     const item = this.item;
     const user = userOf(item);
     if (user.length > 0) this.uid = lingeringUid(item, user);
@@ -87,15 +87,15 @@ class Box extends Machine {
       .set("packages", item.properties.textsOr("packages", []).join(" "))
       .set("stop_seconds", ((durationMs(item, "stop_timeout", 0) + 999) / 1_000).toString())
       .words("options", options).words("variables", variablesOf(item));
-    this.folder.want("run", script);
-    this.folder.want("settings", settings.text);
+    this.folder.setDesired("run", script);
+    this.folder.setDesired("settings", settings.text);
     this.version = digestOf([user, image].concat(options).join("\n"));
-    this.isDue = this.folder.read("made").trim() != this.version || this.folder.has("start_owed") ||
+    this.needsCreation = this.folder.read("made").trim() != this.version || this.folder.has("start_owed") ||
       exec(this.folder.run(["exists"])).exit == 1;
   }
 
-  make(after: string[]): string[] {
-    if (!this.isDue) return [];
+  create(after: string[]): string[] {
+    if (!this.needsCreation) return [];
     const key = `make ${this.folder.path}`;
     const image = this.item.properties.at("image").asText();
     new Step(key, this.item.id, `create the box of ${this.item.id} from "${image}"`)
@@ -116,10 +116,10 @@ class Box extends Machine {
       "Type=notify",
       "NotifyAccess=all",
       "TimeoutStartSec=10min",
-      this.running("ExecStart", "start"),
+      this.scriptDirective("ExecStart", "start"),
       // Podman's helper processes in the unit must keep running until the box has stopped.
       "KillMode=process",
-      this.running("ExecStopPost", "stop"),
+      this.scriptDirective("ExecStopPost", "stop"),
     ]);
   }
 }
@@ -174,7 +174,11 @@ function optionsOf(item: Item): string[] {
 function plainWords(item: Item, words: string[]): string {
   for (let i = 0; i < words.length; i++) {
     if (isPlain(words[i], "_./:=,@+-")) continue;
-    panic(`${item.id}: Distrobox does not accept "${words[i]}", which contains a space or a special character`);
+    panic(
+      `${item.id}: Distrobox does not accept "${
+        words[i]
+      }", which contains a space or a special character`,
+    );
   }
   return words.join(" ");
 }

@@ -6,24 +6,24 @@ import { without } from "./words";
 export class AddedRules {
   private rules: string[] = [];
   /** Whether the firewall's rules have been read. Until then, every added rule is assumed to exist. */
-  isLookedUp: bool = false;
+  isLoaded: bool = false;
 
   /** @param mark The resource prefix under which a port owns a rule. */
   constructor(readonly mark: string) {}
 
   /** Stores the firewall's current rules, which must have the same format as the desired rules. */
-  found(rules: string[]): void {
+  setCurrent(rules: string[]): void {
     this.rules = rules;
-    this.isLookedUp = true;
+    this.isLoaded = true;
   }
 
   /** Returns the desired rules that the firewall does not have. */
-  lacking(wanted: string[]): string[] {
+  missing(wanted: string[]): string[] {
     return without(wanted, this.rules);
   }
 
   /** Returns the existing rules that were added for a port but are not desired any more. */
-  extra(port: Port, wanted: string[]): string[] {
+  obsolete(port: Port, wanted: string[]): string[] {
     return without(this.addedFor(port), wanted);
   }
 
@@ -41,14 +41,14 @@ export class AddedRules {
       const each = port.item.owned[i];
       if (!each.startsWith(this.mark)) continue;
       const rule = each.substring(this.mark.length);
-      if (!this.isLookedUp || this.rules.includes(rule)) added.push(rule);
+      if (!this.isLoaded || this.rules.includes(rule)) added.push(rule);
     }
     return added;
   }
 }
 
 /** Estimates from the ports alone whether a firewall has work to do, to avoid querying it needlessly. */
-export class Task {
+export class PendingWork {
   /** Whether any port sets `open_to`. */
   private hasCallers: bool = false;
   /** Whether any added rule is for a client that is not allowed any more. */
@@ -56,9 +56,9 @@ export class Task {
 
   constructor(ports: Port[], places: AddedRules[], wantedBy: (port: Port) => string[]) {
     for (let i = 0; i < ports.length; i++) {
-      this.hasCallers = this.hasCallers || ports[i].callers !== null;
+      this.hasCallers = this.hasCallers || ports[i].clients !== null;
       for (let p = 0; p < places.length; p++) {
-        this.hasExtra = this.hasExtra || places[p].extra(ports[i], wantedBy(ports[i])).length > 0;
+        this.hasExtra = this.hasExtra || places[p].obsolete(ports[i], wantedBy(ports[i])).length > 0;
       }
     }
   }

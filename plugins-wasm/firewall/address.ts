@@ -1,4 +1,4 @@
-export function isSixth(address: string): bool {
+export function isIpv6(address: string): bool {
   return address.includes(":");
 }
 
@@ -12,21 +12,21 @@ export function isSubnet(address: string): bool {
  */
 export function readAddress(text: string): string {
   const parts = text.split("/");
-  const size = isSixth(text) ? 128 : 32;
+  const size = isIpv6(text) ? 128 : 32;
   const length = parts.length == 2 ? readNumber(parts[1], size) : size;
-  const groups = isSixth(text) ? sixthGroups(parts[0]) : fourthGroups(parts[0]);
+  const groups = isIpv6(text) ? parseIpv6(parts[0]) : parseIpv4(parts[0]);
   if (parts.length > 2 || length < 0 || groups.length == 0) return "";
   const bits = size / groups.length;
   for (let i = 0; i < groups.length; i++) {
-    const passedOver = min(max((i + 1) * bits - length, 0), bits);
-    groups[i] = (groups[i] >> passedOver) << passedOver;
+    const hostBits = min(max((i + 1) * bits - length, 0), bits);
+    groups[i] = (groups[i] >> hostBits) << hostBits;
   }
-  const address = isSixth(text) ? shortened(groups) : groups.join(".");
+  const address = isIpv6(text) ? formatIpv6(groups) : groups.join(".");
   return length == size ? address : `${address}/${length}`;
 }
 
 /** Returns the four octets of an IPv4 address, or an empty list if the address is invalid. */
-function fourthGroups(text: string): i32[] {
+function parseIpv4(text: string): i32[] {
   const parts = text.split(".");
   const groups: i32[] = [];
   for (let i = 0; i < parts.length; i++) groups.push(readNumber(parts[i], 255));
@@ -34,7 +34,7 @@ function fourthGroups(text: string): i32[] {
 }
 
 /** Returns the eight groups of an IPv6 address with `::` expanded, or an empty list if the address is invalid. */
-function sixthGroups(text: string): i32[] {
+function parseIpv6(text: string): i32[] {
   const halves = text.split("::");
   const groups = readGroups(halves[0]);
   if (halves.length == 2) {
@@ -62,7 +62,7 @@ function readGroups(text: string): i32[] {
 }
 
 /** Formats an IPv6 address, and compresses the first longest run of zeros to `::` (RFC 5952). */
-function shortened(groups: i32[]): string {
+function formatIpv6(groups: i32[]): string {
   let from = 0;
   let longest = 1;
   let row = 0;

@@ -6,7 +6,7 @@ const portType = "org.khutulun:1.0::Port";
 const groups = ["all", "cluster", "connections"];
 
 /** The clients that may connect to a port, according to its `open_to` property. */
-export class Callers {
+export class AllowedClients {
   /** Whether `open_to` includes `all`, so that no client is blocked. */
   isAll: bool = false;
   /** Whether containers on this host may connect. */
@@ -14,7 +14,7 @@ export class Callers {
   /** The allowed addresses and subnets, without duplicates. */
   readonly addresses: string[] = [];
   /** Ids of allowed hosts that have a DNS name instead of an IP address. Firewall rules cannot match them. */
-  readonly named: string[] = [];
+  readonly hostsWithoutAddress: string[] = [];
 
   /** @param connected The ids of the hosts that the keyword `connections` refers to. */
   constructor(words: string[], connected: string[], host: Host) {
@@ -29,7 +29,7 @@ export class Callers {
       const peer = host.peers[i];
       if (!isCluster && !connected.includes(peer.id)) continue;
       if (readAddress(peer.address).length > 0) this.add(peer.address);
-      else this.named.push(peer.id);
+      else this.hostsWithoutAddress.push(peer.id);
     }
   }
 
@@ -43,7 +43,7 @@ export class Callers {
  * Returns a port's allowed clients, or `null` if `open_to` is not set and the host's firewall decides. A type derived
  * from `Port` may use `open_to` for another purpose, so an invalid value there is ignored.
  */
-export function callersOf(item: Item, host: Host): Callers | null {
+export function allowedClients(item: Item, host: Host): AllowedClients | null {
   const found = item.properties.find("open_to");
   if (found === null || found.kind != JsonKind.List) return null;
   const isPort = item.types.length > 0 && item.types[0] == portType;
@@ -60,5 +60,5 @@ export function callersOf(item: Item, host: Host): Callers | null {
     words.push(word);
   }
   const connected = words.includes("connections") ? item.properties.textsOr("callers", []) : [];
-  return new Callers(words, connected, host);
+  return new AllowedClients(words, connected, host);
 }

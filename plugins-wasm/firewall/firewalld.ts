@@ -1,13 +1,13 @@
 import { exec, Request, Step } from "../../plugin-pdk/assemblyscript/mod";
-import { AddedRules, Task } from "./added_rules";
-import { isSixth } from "./address";
+import { AddedRules, PendingWork } from "./added_rules";
+import { isIpv6 } from "./address";
 import { Port } from "./port";
 
 /**
  * One of firewalld's two configurations: runtime or permanent. The plugin changes both instead of reloading firewalld,
  * because a reload breaks podman's published ports on Debian 12.
  */
-class Place extends AddedRules {
+class Configuration extends AddedRules {
   constructor(
     private readonly command: string[],
     mark: string,
@@ -16,24 +16,28 @@ class Place extends AddedRules {
     super(mark);
   }
 
-  look(): void {
-    this.found(readRules(exec(this.command.concat(["--list-all"])).stdout));
+  load(): void {
+    this.setCurrent(readRules(exec(this.command.concat(["--list-all"])).stdout));
   }
 
   /** Adds all missing rules in one command, because each `firewall-cmd` call takes a third of a second. */
   open(port: Port): void {
-    const rules = this.lacking(wantedBy(port));
+    const rules = this.missing(desiredRules(port));
     if (rules.length == 0) return;
     const id = port.item.id;
     const name = port.item.name;
-    const step = new Step(`open ${name}${this.when}`, id, `allow the clients of ${id} in firewalld${this.when}`);
+    const step = new Step(
+      `open ${name}${this.when}`,
+      id,
+      `allow the clients of ${id} in firewalld${this.when}`,
+    );
     for (let i = 0; i < rules.length; i++) step.owning(this.mark + rules[i]);
     step.within(timeoutMs).exec(this.command.concat(options("add", rules)));
   }
 
   /** Removes the rules that were added for clients that are not allowed any more. */
   close(port: Port, command: string[] = this.command): void {
-    const rules = this.extra(port, wantedBy(port));
+    const rules = this.obsolete(port, desiredRules(port));
     if (rules.length == 0) return;
     const id = port.item.id;
     const name = port.item.name;
@@ -47,8 +51,8 @@ const timeoutMs: i32 = 60_000;
 
 /** Opens ports in firewalld if it is running. Pre-existing rules are never owned or removed. */
 export class Firewalld {
-  private readonly running: Place = new Place(["firewall-cmd"], "rule:firewalld:", "");
-  private readonly permanent: Place = new Place(
+  private readonly runtime: Configuration = new Configuration(["firewall-cmd"], "rule:firewalld:", "");
+  private readonly permanent: Configuration = new Configuration(
     ["firewall-cmd", "--permanent"],
     "rule:firewalld, permanent:",
     ", permanently",
@@ -57,18 +61,18 @@ export class Firewalld {
   private isInstalled: bool = false;
 
   constructor(request: Request, ports: Port[]) {
-    this.look(request, ports);
+    this.observe(request, ports);
   }
 
-  private look(request: Request, ports: Port[]): void {
-    const task = new Task(ports, [this.running, this.permanent], wantedBy);
-    if (request.host.systemd == "none" || task.isNone) return;
+  private observe(request: Request, ports: Port[]): void {
+    const work = new PendingWork(ports, [this.runtime, this.permanent], desiredRules);
+    if (request.host.systemd == "none" || work.isNone) return;
     this.isActive = exec(["systemctl", "is-active", "--quiet", "firewalld.service"]).isOk;
-    if (this.isActive && task.needsRules(request)) {
-      this.running.look();
-      this.permanent.look();
+    if (this.isActive && work.needsRules(request)) {
+      this.runtime.load();
+      this.permanent.load();
     }
-    if (!this.isActive && task.hasExtra && request.host.mode == "system") {
+    if (!this.isActive && work.hasExtra && request.host.mode == "system") {
       this.isInstalled = exec(["firewall-offline-cmd", "--version"]).failure.length == 0;
     }
   }
@@ -76,29 +80,29 @@ export class Firewalld {
   /** Appends the steps that add missing rules and remove obsolete rules. */
   change(port: Port): void {
     if (this.isActive) {
-      this.running.open(port);
+      this.runtime.open(port);
       this.permanent.open(port);
-      this.running.close(port);
+      this.runtime.close(port);
       this.permanent.close(port);
     } else if (this.isInstalled) this.permanent.close(port, ["firewall-offline-cmd"]);
   }
 
   /** Returns the commands that open a port, for a user to run as root. Only root can list firewalld's rules. */
   commandsFor(port: Port): string[][] {
-    const rules = options("add", wantedBy(port));
+    const rules = options("add", desiredRules(port));
     if (!this.isActive || rules.length == 0) return [];
     return [["firewall-cmd"].concat(rules), ["firewall-cmd", "--permanent"].concat(rules)];
   }
 
   /** Returns the existing rules that were added for a port. */
   ownedBy(port: Port): string[] {
-    return this.running.ownedBy(port).concat(this.permanent.ownedBy(port));
+    return this.runtime.ownedBy(port).concat(this.permanent.ownedBy(port));
   }
 }
 
 /** Returns a port's desired rules, in the syntax of `firewall-cmd` options. */
-function wantedBy(port: Port): string[] {
-  const callers = port.callers;
+function desiredRules(port: Port): string[] {
+  const callers = port.clients;
   if (callers === null) return [];
   if (callers.isAll) {
     return [port.address.length > 0 ? richRule(port, "") : `port=${port.number}/${port.protocol}`];
@@ -116,7 +120,7 @@ function wantedBy(port: Port): string[] {
  * address.
  */
 function richRule(port: Port, caller: string): string {
-  const family = isSixth(caller.length > 0 ? caller : port.address) ? "ipv6" : "ipv4";
+  const family = isIpv6(caller.length > 0 ? caller : port.address) ? "ipv6" : "ipv4";
   const source = caller.length > 0 ? ` source address="${caller}"` : "";
   const destination = port.address.length > 0 ? ` destination address="${port.address}"` : "";
   const packets = `port port="${port.number}" protocol="${port.protocol}"`;

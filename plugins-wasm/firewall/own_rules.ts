@@ -8,20 +8,20 @@ import { Port } from "./port";
 const redirected = ["org.khutulun:1.0::Container", "org.khutulun:1.0::Pod"];
 
 /** Substrings of nftables rules that cannot admit a port's clients, such as rules for loopback or ICMP. */
-const others = ["ct ", 'iif "lo"', 'iifname "lo"', "icmp", "igmp", " sport "];
+const unrelatedMatches = ["ct ", 'iif "lo"', 'iifname "lo"', "icmp", "igmp", " sport "];
 
 /**
  * The administrator's nftables input chains with a drop policy. Such a chain drops packets even if another table
  * accepts them. The plugin never changes these chains, and only reports missing rules.
  */
-export class OwnRules {
+export class AdminRules {
   /** The chains' full names, such as `inet filter input`. */
   private readonly chains: string[] = [];
   /** For each chain, the rules of its table. */
   private readonly rules: string[][] = [];
 
   /** Reads the input chains that have a drop policy. */
-  look(): void {
+  load(): void {
     const lines = exec(["nft", "list", "chains"]).stdout.split("\n");
     let table = "";
     let chain = "";
@@ -37,14 +37,16 @@ export class OwnRules {
   }
 
   /** Reports the port as degraded if a chain appears to drop its traffic, and suggests the missing rule. */
-  tell(port: Port, answer: Answer): void {
-    const missing = port.callers === null ? "" : this.missingFor(port);
+  report(port: Port, answer: Answer): void {
+    const missing = port.clients === null ? "" : this.missingFor(port);
     if (missing.length == 0) {
       answer.phase("ready");
       return;
     }
     answer.phase("degraded", `the host's nftables rules drop traffic to port ${port.number}`)
-      .fix(`Add this rule, and also save it in your rules file, such as /etc/nftables.conf: ${missing}`);
+      .fix(
+        `Add this rule, and also save it in your rules file, such as /etc/nftables.conf: ${missing}`,
+      );
   }
 
   private missingFor(port: Port): string {
@@ -71,13 +73,13 @@ function isAccepted(port: Port, rules: string[]): bool {
     if (!isOpen && !rule.endsWith("accept") && !rule.includes(" jump ")) continue;
     const at = rule.indexOf(" dport ");
     if (at >= 0 && (isOpen || hasNumber(rule.substring(at + 7), port.number))) return true;
-    if (at < 0 && !rule.includes(" jump ") && !isOfOthers(rule)) return true;
+    if (at < 0 && !rule.includes(" jump ") && !isUnrelated(rule)) return true;
   }
   return false;
 }
 
-function isOfOthers(rule: string): bool {
-  for (let i = 0; i < others.length; i++) if (rule.includes(others[i])) return true;
+function isUnrelated(rule: string): bool {
+  for (let i = 0; i < unrelatedMatches.length; i++) if (rule.includes(unrelatedMatches[i])) return true;
   return false;
 }
 

@@ -16,9 +16,9 @@ import {
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
 import { Firewalld } from "./firewalld";
-import { OwnRules } from "./own_rules";
+import { AdminRules } from "./own_rules";
 import { Port } from "./port";
-import { Table, tableMark, tableOf, TableState, unitPlace } from "./table";
+import { Table, tableMark, tableOf, TableState, unitLocation } from "./table";
 import { Ufw } from "./ufw";
 
 class Firewall extends Plugin {
@@ -27,19 +27,19 @@ class Firewall extends Plugin {
   }
 
   override reconcile(request: Request): Answer[] {
-    const visit = new Visit(request);
-    visit.change();
-    return visit.tell();
+    const firewalls = new PortFirewalls(request);
+    firewalls.change();
+    return firewalls.report();
   }
 
   override observe(request: Request): Answer[] {
-    const visit = new Visit(request);
-    visit.askUnits("observe");
-    return visit.tell();
+    const firewalls = new PortFirewalls(request);
+    firewalls.callSystemd("observe");
+    return firewalls.report();
   }
 
   override remove(request: Request): Answer[] {
-    new Visit(request).change();
+    new PortFirewalls(request).change();
     const answers: Answer[] = [];
     for (let i = 0; i < request.items.length; i++) {
       answers.push(new Answer(request.items[i].id).phase("absent").owned([]));
@@ -49,21 +49,21 @@ class Firewall extends Plugin {
 }
 
 /** The firewall state of a call's ports. The constructor observes the host, and `change()` appends the steps. */
-class Visit {
+class PortFirewalls {
   private ports: Port[] = [];
   private readonly firewalld: Firewalld;
   private readonly ufw: Ufw;
-  private readonly ownRules: OwnRules = new OwnRules();
+  private readonly adminRules: AdminRules = new AdminRules();
   /** The desired tables of ports that restrict their clients, by item id. */
   private readonly tables: Map<string, Table> = new Map();
   /** Ids of ports whose tables are up to date. */
-  private readonly guarded: Set<string> = new Set();
+  private readonly upToDate: Set<string> = new Set();
   /** Ids of ports whose tables exist but have outdated rules. */
   private readonly outdated: Set<string> = new Set();
   /** Ids of unrestricted ports that still have a leftover table or unit. */
   private readonly former: Set<string> = new Set();
   /** The systemd plugin's answers for the units that load the tables, by item id. */
-  private readonly said: Map<string, Json> = new Map();
+  private readonly systemdAnswers: Map<string, Json> = new Map();
 
   constructor(private readonly request: Request) {
     const items = request.items;
@@ -78,26 +78,26 @@ class Visit {
     this.ufw = new Ufw(request, ports);
     let hasCallers = false;
     for (let i = 0; i < ports.length; i++) {
-      this.look(ports[i]);
-      hasCallers = hasCallers || ports[i].callers !== null;
+      this.observePort(ports[i]);
+      hasCallers = hasCallers || ports[i].clients !== null;
     }
     const isManaged = this.firewalld.isActive || this.ufw.isEnabled;
-    if (hasCallers && !isManaged && request.host.mode == "system") this.ownRules.look();
+    if (hasCallers && !isManaged && request.host.mode == "system") this.adminRules.load();
   }
 
   private get hasUnits(): bool {
     return this.request.host.systemd == "system";
   }
 
-  private look(port: Port): void {
+  private observePort(port: Port): void {
     const id = port.item.id;
     const name = port.item.name;
     if (this.request.host.mode != "system") return;
-    if (port.refuses) {
+    if (port.isRestricted) {
       const table = new Table(port);
       this.tables.set(id, table);
-      const state = table.look();
-      if (state == TableState.Current) this.guarded.add(id);
+      const state = table.observe();
+      if (state == TableState.Current) this.upToDate.add(id);
       if (state == TableState.Outdated) this.outdated.add(id);
     } else if (port.item.owns(tableMark + tableOf(name))) {
       const hasUnit = this.hasUnits &&
@@ -110,10 +110,10 @@ class Visit {
   /** Appends the steps that update the tables and the host's firewall. */
   change(): void {
     if (this.request.host.mode != "system") return;
-    this.askUnits("reconcile");
+    this.callSystemd("reconcile");
     for (let i = 0; i < this.ports.length; i++) {
       const port = this.ports[i];
-      if (!this.hasUnits && this.tables.has(port.item.id)) this.makeTable(port);
+      if (!this.hasUnits && this.tables.has(port.item.id)) this.createTable(port);
       if (this.former.has(port.item.id)) this.removeTable(port.item);
       this.firewalld.change(port);
       this.ufw.change(port);
@@ -121,14 +121,14 @@ class Visit {
   }
 
   /** Calls the systemd plugin for the units that load the tables, both now and at each boot. */
-  askUnits(verb: string): void {
+  callSystemd(verb: string): void {
     const given: Json[] = [];
     for (let i = 0; i < this.ports.length; i++) {
       const id = this.ports[i].item.id;
       if (!this.hasUnits || !this.tables.has(id)) continue;
       const properties = Json.object()
         .set("unit", this.tables.get(id).unitOn(this.request.host))
-        .set("unwell", Json.boolean(!this.guarded.has(id)));
+        .set("unwell", Json.boolean(!this.upToDate.has(id)));
       given.push(
         Json.object().setText("id", id).setText("want", "running").set("properties", properties),
       );
@@ -136,15 +136,19 @@ class Visit {
     if (given.length == 0) return;
     const answers = callPlugin("systemd", verb, given).at("items").asList();
     for (let i = 0; i < answers.length; i++) {
-      this.said.set(answers[i].at("id").asText(), answers[i]);
+      this.systemdAnswers.set(answers[i].at("id").asText(), answers[i]);
     }
   }
 
-  private makeTable(port: Port): void {
+  private createTable(port: Port): void {
     const item = port.item;
     const table = this.tables.get(item.id);
-    if (this.guarded.has(item.id)) return;
-    new Step(`make table ${table.name}`, item.id, `block clients that are not in open_to of ${item.id}`)
+    if (this.upToDate.has(item.id)) return;
+    new Step(
+      `make table ${table.name}`,
+      item.id,
+      `block clients that are not in open_to of ${item.id}`,
+    )
       .owning(tableMark + table.name).exec(table.command);
   }
 
@@ -152,7 +156,7 @@ class Visit {
     const table = tableOf(item.name);
     const step = new Step(`remove table ${table}`, item.id, `stop blocking clients of ${item.id}`);
     if (this.hasUnits) {
-      const properties = Json.object().set("unit", unitPlace(item.name, this.request.host));
+      const properties = Json.object().set("unit", unitLocation(item.name, this.request.host));
       const given = Json.object().setText("id", item.id).setText("want", "absent")
         .set("properties", properties);
       const answers = callPlugin("systemd", "remove", [given]).at("items").asList();
@@ -161,17 +165,17 @@ class Visit {
     step.gated("stop").exec(["nft", "delete", "table", "inet", table], [1]);
   }
 
-  tell(): Answer[] {
+  report(): Answer[] {
     const answers: Answer[] = [];
-    for (let i = 0; i < this.ports.length; i++) answers.push(this.tellPort(this.ports[i]));
+    for (let i = 0; i < this.ports.length; i++) answers.push(this.reportPort(this.ports[i]));
     return answers;
   }
 
-  private tellPort(port: Port): Answer {
+  private reportPort(port: Port): Answer {
     const id = port.item.id;
     const answer = new Answer(id);
-    if (this.request.host.mode != "system") this.tellCommands(port, answer);
-    else this.tellRules(port, answer);
+    if (this.request.host.mode != "system") this.reportRootCommands(port, answer);
+    else this.reportRules(port, answer);
     return answer.owned(
       this.tableOwnedBy(port).concat(this.firewalld.ownedBy(port)).concat(this.ufw.ownedBy(port)),
     );
@@ -180,8 +184,8 @@ class Visit {
   /**
    * Reports the commands that root must run, because an agent in user mode can neither read nor change firewall rules.
    */
-  private tellCommands(port: Port, answer: Answer): void {
-    const commands: string[][] = port.refuses ? [new Table(port).command] : [];
+  private reportRootCommands(port: Port, answer: Answer): void {
+    const commands: string[][] = port.isRestricted ? [new Table(port).command] : [];
     const all = commands.concat(this.firewalld.commandsFor(port)).concat(
       this.ufw.commandsFor(port),
     );
@@ -190,34 +194,39 @@ class Visit {
       return;
     }
     const lines: string[] = [];
-    for (let i = 0; i < all.length; i++) lines.push(typed(all[i]));
-    const why = port.refuses ? "block clients" : "open the port in the host's firewall";
+    for (let i = 0; i < all.length; i++) lines.push(formatCommand(all[i]));
+    const why = port.isRestricted ? "block clients" : "open the port in the host's firewall";
     answer.phase("degraded", `only root can ${why}`).fix(`As root: ${lines.join("; ")}`);
   }
 
-  private tellRules(port: Port, answer: Answer): void {
+  private reportRules(port: Port, answer: Answer): void {
     const id = port.item.id;
-    const said = this.said.has(id) ? this.said.get(id) : Json.object();
-    const phase = said.textOr("phase", "ready");
-    const callers = port.callers;
-    if (phase != "ready") answer.phase(phase, said.textOr("why", ""));
+    const systemdAnswer = this.systemdAnswers.has(id) ? this.systemdAnswers.get(id) : Json.object();
+    const phase = systemdAnswer.textOr("phase", "ready");
+    const callers = port.clients;
+    if (phase != "ready") answer.phase(phase, systemdAnswer.textOr("why", ""));
     else if (this.outdated.has(id)) answer.phase("pending", "its firewall rules are being updated");
-    else if (port.refuses && !this.guarded.has(id)) {
+    else if (port.isRestricted && !this.upToDate.has(id)) {
       answer.phase("failed", "its rules are missing from nftables")
-        .fix("Find the program or script that removes the rules; the agent restores them automatically");
-    } else if (callers !== null && callers.named.length > 0) {
-      const host = callers.named[0];
-      answer.phase("degraded", `host "${host}" is blocked, because its address is a DNS name and not an IP address`)
+        .fix(
+          "Find the program or script that removes the rules; the agent restores them automatically",
+        );
+    } else if (callers !== null && callers.hostsWithoutAddress.length > 0) {
+      const host = callers.hostsWithoutAddress[0];
+      answer.phase(
+        "degraded",
+        `host "${host}" is blocked, because its address is a DNS name and not an IP address`,
+      )
         .fix(`Add the address of host "${host}" to open_to`);
-    } else this.ownRules.tell(port, answer);
+    } else this.adminRules.report(port, answer);
   }
 
   /** Returns the resources that the port owns for its nftables table. */
   private tableOwnedBy(port: Port): string[] {
     const id = port.item.id;
     const owned = port.item.owned;
-    if (this.said.has(id)) return this.said.get(id).textsOr("owned", []);
-    if (this.guarded.has(id)) return [tableMark + tableOf(port.item.name)];
+    if (this.systemdAnswers.has(id)) return this.systemdAnswers.get(id).textsOr("owned", []);
+    if (this.upToDate.has(id)) return [tableMark + tableOf(port.item.name)];
     const there: string[] = [];
     for (let i = 0; this.former.has(id) && i < owned.length; i++) {
       const isOfTable = owned[i].startsWith("unit:") || owned[i].startsWith("file:") ||
@@ -229,7 +238,7 @@ class Visit {
 }
 
 /** Formats a command for a shell. No argument may contain a single quote. */
-function typed(argv: string[]): string {
+function formatCommand(argv: string[]): string {
   const words: string[] = [];
   for (let i = 0; i < argv.length; i++) {
     words.push(argv[i].includes(" ") ? `'${argv[i]}'` : argv[i]);

@@ -1,6 +1,6 @@
 import { exec, Host, Json, plainValue } from "../../plugin-pdk/assemblyscript/mod";
-import { isSixth, isSubnet } from "./address";
-import { Callers } from "./callers";
+import { isIpv6, isSubnet } from "./address";
+import { AllowedClients } from "./callers";
 import { Port } from "./port";
 
 /** Resource prefix for a port's nftables table. */
@@ -31,7 +31,7 @@ export class Table {
   constructor(private readonly port: Port) {
     const name = tableOf(port.item.name);
     this.name = name;
-    const callers = port.callers;
+    const callers = port.clients;
     const rules: string[] = callers === null ? [] : rulesOf(callers);
     const to = port.address.length > 0 ? `${familyOf(port.address)} daddr ${port.address} ` : "";
     const packets = `${to}${port.protocol} dport ${port.number}`;
@@ -52,7 +52,7 @@ export class Table {
     this.lines.push("}");
   }
 
-  look(): TableState {
+  observe(): TableState {
     const listed = exec(["nft", "list", "table", "inet", this.name]).stdout.replaceAll('"', "");
     if (listed.includes(`comment ${this.mark}`)) return TableState.Current;
     return listed.includes(`comment ${markStart}`) ? TableState.Outdated : TableState.Missing;
@@ -93,12 +93,12 @@ export class Table {
       "WantedBy=sysinit.target",
       "",
     ];
-    return unitPlace(item.name, host).setText("text", text.join("\n"));
+    return unitLocation(item.name, host).setText("text", text.join("\n"));
   }
 }
 
 /** Returns the path and resources of a table's unit, for the systemd plugin. */
-export function unitPlace(item: string, host: Host): Json {
+export function unitLocation(item: string, host: Host): Json {
   return Json.object().setText("path", `${host.units}/${item}.service`).setText("enabling", "link")
     .set("owns", Json.texts([tableMark + tableOf(item)]));
 }
@@ -109,7 +109,7 @@ export function tableOf(item: string): string {
 }
 
 /** Rules that always accept loopback traffic, forwarded traffic and replies to outgoing connections. */
-const others = [
+const alwaysAccepted = [
   "iifname lo accept;",
   "fib daddr type unicast accept;",
   "ct direction reply accept;",
@@ -122,13 +122,13 @@ const containers = ["iifname podman* accept;", "iifname cni-podman* accept;"];
  * Returns the accept rules. Single addresses go into a set, so the cost per packet does not grow with the number of
  * hosts.
  */
-function rulesOf(callers: Callers): string[] {
-  let rules = others.concat(callers.hasContainers ? containers : []);
+function rulesOf(callers: AllowedClients): string[] {
+  let rules = alwaysAccepted.concat(callers.hasContainers ? containers : []);
   const hosts: string[][] = [[], []];
   for (let i = 0; i < callers.addresses.length; i++) {
     const address = callers.addresses[i];
     if (isSubnet(address)) rules.push(`${familyOf(address)} saddr ${address} accept;`);
-    else hosts[isSixth(address) ? 1 : 0].push(address);
+    else hosts[isIpv6(address) ? 1 : 0].push(address);
   }
   for (let i = 0; i < hosts.length; i++) {
     if (hosts[i].length == 0) continue;
@@ -138,7 +138,7 @@ function rulesOf(callers: Callers): string[] {
 }
 
 function familyOf(address: string): string {
-  return isSixth(address) ? "ip6" : "ip";
+  return isIpv6(address) ? "ip6" : "ip";
 }
 
 /** Returns a 32-bit FNV-1a hash as 8 hex digits. */

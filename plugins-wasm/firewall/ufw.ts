@@ -1,5 +1,5 @@
 import { exec, readFile, Request, Step } from "../../plugin-pdk/assemblyscript/mod";
-import { AddedRules, Task } from "./added_rules";
+import { AddedRules, PendingWork } from "./added_rules";
 import { Port } from "./port";
 
 /** Opens ports permanently in ufw if it is enabled. Pre-existing rules are never owned or removed. */
@@ -9,35 +9,35 @@ export class Ufw {
   private readonly rules: AddedRules = new AddedRules("rule:ufw:");
 
   constructor(request: Request, ports: Port[]) {
-    this.look(request, ports);
+    this.observe(request, ports);
   }
 
-  private look(request: Request, ports: Port[]): void {
-    const task = new Task(ports, [this.rules], wantedBy);
-    if (task.isNone) return;
+  private observe(request: Request, ports: Port[]): void {
+    const work = new PendingWork(ports, [this.rules], desiredRules);
+    if (work.isNone) return;
     const settings = readFile("/etc/ufw/ufw.conf");
     if (settings === null) return;
     this.isEnabled = settings.text.split("\n").includes("ENABLED=yes");
-    if (!task.needsRules(request)) return;
+    if (!work.needsRules(request)) return;
     const lines = exec(["ufw", "show", "added"]).stdout.split("\n");
     const rules: string[] = [];
     for (let i = 0; i < lines.length; i++) {
       if (lines[i].startsWith("ufw ")) rules.push(lines[i].substring(4).trim());
     }
-    this.rules.found(rules);
+    this.rules.setCurrent(rules);
   }
 
   /** Appends the steps that add missing rules and remove obsolete rules. */
   change(port: Port): void {
     const id = port.item.id;
-    const wanted = wantedBy(port);
-    const lacking = this.isEnabled ? this.rules.lacking(wanted) : [];
-    for (let i = 0; i < lacking.length; i++) {
-      new Step(`ufw ${lacking[i]}`, id, `allow a client of ${id} in ufw`)
-        .owning(this.rules.mark + lacking[i])
-        .exec(["ufw"].concat(lacking[i].split(" ")));
+    const wanted = desiredRules(port);
+    const missing = this.isEnabled ? this.rules.missing(wanted) : [];
+    for (let i = 0; i < missing.length; i++) {
+      new Step(`ufw ${missing[i]}`, id, `allow a client of ${id} in ufw`)
+        .owning(this.rules.mark + missing[i])
+        .exec(["ufw"].concat(missing[i].split(" ")));
     }
-    const extra = this.rules.isLookedUp ? this.rules.extra(port, wanted) : [];
+    const extra = this.rules.isLoaded ? this.rules.obsolete(port, wanted) : [];
     for (let i = 0; i < extra.length; i++) {
       new Step(`ufw delete ${extra[i]}`, id, `remove a former client of ${id} from ufw`)
         .gated("stop").exec(["ufw", "delete"].concat(extra[i].split(" ")));
@@ -46,7 +46,7 @@ export class Ufw {
 
   /** Returns the commands that open a port, for a user to run as root. Only root can list ufw's rules. */
   commandsFor(port: Port): string[][] {
-    const rules = this.isEnabled ? wantedBy(port) : [];
+    const rules = this.isEnabled ? desiredRules(port) : [];
     const commands: string[][] = [];
     for (let i = 0; i < rules.length; i++) commands.push(["ufw"].concat(rules[i].split(" ")));
     return commands;
@@ -58,8 +58,8 @@ export class Ufw {
   }
 }
 
-function wantedBy(port: Port): string[] {
-  const callers = port.callers;
+function desiredRules(port: Port): string[] {
+  const callers = port.clients;
   if (callers === null) return [];
   const to = port.address.length > 0 ? port.address : "any";
   const packets = `to ${to} port ${port.number} proto ${port.protocol}`;

@@ -19,12 +19,12 @@ const tagLengthMax = 36;
 const guestAddress = "<ip family='ipv4' address='192.0.0.2' prefix='27'/>";
 
 /** The host's capabilities and paths that a domain definition depends on. */
-export class Ground {
+export class DomainEnvironment {
   hasKvm: bool = false;
   hasDisk: bool = false;
   hasSeed: bool = false;
   /** The folder that holds the machine's disk. */
-  place: string = "";
+  diskFolder: string = "";
   /** The folder for files that are recreated at each start. */
   runtime: string = "";
   console: string = "";
@@ -32,9 +32,9 @@ export class Ground {
 
 /** Derives a stable UUID from the item's name, because libvirt rejects redefining a domain with a different UUID. */
 export function uuidOf(item: Item): string {
-  const it = digestOf(`uuid ${item.name}`) + digestOf(`${item.name} uuid`);
-  return `${it.substr(0, 8)}-${it.substr(8, 4)}-8${it.substr(13, 3)}-a${it.substr(17, 3)}-${
-    it.substr(20)
+  const hash = digestOf(`uuid ${item.name}`) + digestOf(`${item.name} uuid`);
+  return `${hash.substr(0, 8)}-${hash.substr(8, 4)}-8${hash.substr(13, 3)}-a${hash.substr(17, 3)}-${
+    hash.substr(20)
   }`;
 }
 
@@ -48,7 +48,7 @@ function fileOf(item: Item, name: string): string {
 }
 
 /** Returns the definition of an item's domain (libvirt.org/formatdomain.html). */
-export function domainXml(item: Item, host: Host, it: Ground): string {
+export function domainXml(item: Item, host: Host, environment: DomainEnvironment): string {
   const isArm = host.facts.textOr("architecture", "") == "aarch64";
   const lines = [
     `<name>${machineName(item.name)}</name>`,
@@ -59,27 +59,27 @@ export function domainXml(item: Item, host: Host, it: Ground): string {
     }.service defines it again at each start: edits are lost.</description>`,
     `<memory unit='b'>${bytesOf(item.properties.at("memory")) as i64}</memory>`,
     `<vcpu>${Math.ceil(item.properties.at("cpus").asNumber()) as i64}</vcpu>`,
-    `<cpu mode='${it.hasKvm ? "host-passthrough" : "maximum"}'/>`,
+    `<cpu mode='${environment.hasKvm ? "host-passthrough" : "maximum"}'/>`,
     "<features><acpi/></features>",
   ];
   if (directoriesOf(item).length > 0) {
     lines.push("<memoryBacking><source type='memfd'/><access mode='shared'/></memoryBacking>");
   }
-  const devices = disks(item, it, isArm).concat(network(item)).concat(filesystems(item)).concat([
-    `<serial type='pty'><log file='${xml(it.console)}'/></serial>`,
+  const devices = disks(item, environment, isArm).concat(network(item)).concat(filesystems(item)).concat([
+    `<serial type='pty'><log file='${xml(environment.console)}'/></serial>`,
     "<rng model='virtio'><backend model='random'>/dev/urandom</backend></rng>",
   ]);
-  const all = lines.concat(system(item, it, isArm)).concat(secrets(item, it))
+  const all = lines.concat(system(item, environment, isArm)).concat(secrets(item, environment))
     .concat(element("devices", "", devices));
-  return `${element("domain", ` type='${it.hasKvm ? "kvm" : "qemu"}'`, all).join("\n")}\n`;
+  return `${element("domain", ` type='${environment.hasKvm ? "kvm" : "qemu"}'`, all).join("\n")}\n`;
 }
 
-function system(item: Item, it: Ground, isArm: bool): string[] {
+function system(item: Item, environment: DomainEnvironment, isArm: bool): string[] {
   const isUefi = isArm || item.properties.textOr("firmware", "") == "uefi";
   const lines = [`<type machine='${isArm ? "virt" : "q35"}'>hvm</type>`];
   if (isUefi) {
     lines.push("<firmware><feature enabled='no' name='secure-boot'/></firmware>");
-    lines.push(`<nvram>${xml(it.place)}/nvram</nvram>`);
+    lines.push(`<nvram>${xml(environment.diskFolder)}/nvram</nvram>`);
   }
   const names = ["kernel", "initrd"];
   for (let i = 0; i < names.length; i++) {
@@ -92,7 +92,7 @@ function system(item: Item, it: Ground, isArm: bool): string[] {
   return element("os", isUefi ? " firmware='efi'" : "", lines);
 }
 
-function secrets(item: Item, it: Ground): string[] {
+function secrets(item: Item, environment: DomainEnvironment): string[] {
   const names = item.properties.objectOr("secrets").keys();
   const entries: string[] = [];
   for (let i = 0; i < names.length; i++) {
@@ -101,23 +101,23 @@ function secrets(item: Item, it: Ground): string[] {
       panic(`${item.id}: secrets has "${names[i]}", which is longer than ${lengthMax} characters`);
     }
     const secret = item.properties.at("secrets").at(names[i]).asText();
-    const path = `${it.runtime}/secret.${secret}`;
+    const path = `${environment.runtime}/secret.${secret}`;
     entries.push(`<entry name='${credentials}${xml(names[i])}' file='${xml(path)}'/>`);
   }
   return entries.length == 0 ? entries : element("sysinfo", " type='fwcfg'", entries);
 }
 
-function disks(item: Item, it: Ground, isArm: bool): string[] {
+function disks(item: Item, environment: DomainEnvironment, isArm: bool): string[] {
   let lines: string[] = [];
-  if (it.hasDisk) {
+  if (environment.hasDisk) {
     lines = element("disk", " type='file'", [
       "<driver name='qemu' type='qcow2' discard='unmap' error_policy='enospace'/>",
-      `<source file='${xml(it.place)}/disk.qcow2'/>`,
+      `<source file='${xml(environment.diskFolder)}/disk.qcow2'/>`,
       "<target dev='vda' bus='virtio'/>",
     ]);
   }
   // Attach the seed as a disk, because cloud image kernels may have no CD driver.
-  if (it.hasSeed) lines = lines.concat(readOnly("disk", `${it.runtime}/seed.iso`, "vdb", "virtio"));
+  if (environment.hasSeed) lines = lines.concat(readOnly("disk", `${environment.runtime}/seed.iso`, "vdb", "virtio"));
   const iso = fileOf(item, "iso");
   if (iso.length == 0) return lines;
   // Installers need a display.
@@ -135,10 +135,10 @@ function readOnly(device: string, path: string, target: string, bus: string): st
 }
 
 function network(item: Item): string[] {
-  const it = digestOf(`${item.name} mac`);
+  const hash = digestOf(`${item.name} mac`);
   const lines = [
-    `<mac address='52:54:${it.substr(8, 2)}:${it.substr(10, 2)}:${it.substr(12, 2)}:${
-      it.substr(14, 2)
+    `<mac address='52:54:${hash.substr(8, 2)}:${hash.substr(10, 2)}:${hash.substr(12, 2)}:${
+      hash.substr(14, 2)
     }'/>`,
     "<model type='virtio'/>",
   ];

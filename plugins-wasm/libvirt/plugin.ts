@@ -13,15 +13,15 @@ import {
   serve,
 } from "../../plugin-pdk/assemblyscript/mod";
 import { durationMs } from "../_shared/duration";
-import { Folder } from "../_shared/folder";
-import { refuseAny, refuseProgramParts, relationsOf, secretNames } from "../_shared/needs";
+import { ScriptFolder } from "../_shared/folder";
+import { rejectSettings, rejectProgramFeatures, relationsOf, secretNames } from "../_shared/needs";
 import { bytesOf } from "../_shared/size";
 import { Storage } from "../_shared/storage";
 import { machineName } from "../_shared/texts";
 import { Machine, UnitPlugin } from "../_shared/unit_plugin";
-import { domainXml, Ground } from "./domain";
+import { domainXml, DomainEnvironment } from "./domain";
 import { script } from "./script";
-import { hasSeed, wantSeed } from "./seed";
+import { hasSeed, setSeedFiles } from "./seed";
 
 const kind = "a virtual machine";
 
@@ -36,9 +36,19 @@ class Libvirt extends UnitPlugin {
   }
 
   placeOne(item: Item, host: Host, answer: Answer): void {
-    refuseProgramParts(item, kind);
-    refuseAny(item, kind, ["memory_limit", "cpu_limit"], 'Use "memory" and "cpus", which limit the guest');
-    refuseAny(item, kind, ["secret_values"], 'Use "secrets": the guest receives them as systemd credentials');
+    rejectProgramFeatures(item, kind);
+    rejectSettings(
+      item,
+      kind,
+      ["memory_limit", "cpu_limit"],
+      'Use "memory" and "cpus", which limit the guest',
+    );
+    rejectSettings(
+      item,
+      kind,
+      ["secret_values"],
+      'Use "secrets": the guest receives them as systemd credentials',
+    );
     new Storage(item, "disk");
     const sources = ["image", "iso", "kernel"];
     let isBootable = false;
@@ -52,7 +62,7 @@ class Libvirt extends UnitPlugin {
     if (hasSeed(item)) commands.push("genisoimage");
     if (relationsOf(item, "port").length > 0) commands.push("passt");
     if (item.properties.has("bridge")) {
-      refuseAny(
+      rejectSettings(
         item,
         `${kind} on a bridge`,
         ["port"],
@@ -63,7 +73,7 @@ class Libvirt extends UnitPlugin {
       .attribute("fronts", Json.texts(["passt", "passt.avx2"]));
   }
 
-  open(item: Item, host: Host, folder: Folder): Machine {
+  open(item: Item, host: Host, folder: ScriptFolder): Machine {
     return new VirtualMachine(item, host, folder);
   }
 
@@ -82,56 +92,59 @@ class Libvirt extends UnitPlugin {
 
 class VirtualMachine extends Machine {
   private readonly storage: Storage;
-  private readonly ground: Ground = new Ground();
+  private readonly environment: DomainEnvironment = new DomainEnvironment();
 
-  constructor(item: Item, host: Host, folder: Folder) {
+  constructor(item: Item, host: Host, folder: ScriptFolder) {
     super(item, host, folder);
     this.storage = new Storage(item, "disk");
   }
 
-  look(): void {
-    const it = this.ground;
+  observe(): void {
+    const environment = this.environment;
     const isUsers = this.host.systemd == "user";
-    it.place = this.storage.place;
-    it.hasKvm = exec(["test", "-w", "/dev/kvm"]).isOk;
-    it.hasDisk = this.storage.image.length > 0 || this.item.properties.has("disk");
-    it.hasSeed = hasSeed(this.item);
+    environment.diskFolder = this.storage.directory;
+    environment.hasKvm = exec(["test", "-w", "/dev/kvm"]).isOk;
+    environment.hasDisk = this.storage.image.length > 0 || this.item.properties.has("disk");
+    environment.hasSeed = hasSeed(this.item);
     // In system mode, QEMU's user cannot enter the agent's directory, and SELinux requires logs to be in libvirt's
     // directory.
-    it.runtime = `${isUsers ? this.host.runtime : "/run"}/${this.item.name}`;
-    it.console = isUsers
-      ? `${it.runtime}/console`
+    environment.runtime = `${isUsers ? this.host.runtime : "/run"}/${this.item.name}`;
+    environment.console = isUsers
+      ? `${environment.runtime}/console`
       : `/var/log/libvirt/qemu/${machineName(this.item.name)}.console`;
-    this.notices = this.storage.look();
-    if (!it.hasKvm) {
-      this.notices.push("The machine is emulated and runs much slower, because the agent cannot use /dev/kvm");
+    this.notices = this.storage.observe();
+    if (!environment.hasKvm) {
+      this.notices.push(
+        "The machine is emulated and runs much slower, because the agent cannot use /dev/kvm",
+      );
     }
-    const file = readFile(`${it.runtime}/trouble`);
-    if (file !== null) this.takeTrouble(file.text.trim());
+    const file = readFile(`${environment.runtime}/trouble`);
+    if (file !== null) this.applyState(file.text.trim());
   }
 
   /** @param state The machine state that the `run` script has written. */
-  private takeTrouble(state: string): void {
+  private applyState(state: string): void {
     if (state == "out of reach") {
       this.notices.push(
         "libvirt is not responding. The guest keeps running, but cannot be restarted",
       );
     } else if (state == "paused") {
-      this.trouble = "It is paused";
-      this.troubleFix = `virsh --connect=${uriOf(this.host)} resume ${machineName(this.item.name)}`;
+      this.degradedReason = "It is paused";
+      this.degradedFix = `virsh --connect=${uriOf(this.host)} resume ${machineName(this.item.name)}`;
     } else if (state == "paused by its disk") {
-      this.trouble = `It is paused, because there is no free space for its disk in "${this.storage.place}"`;
-      this.troubleFix =
+      this.degradedReason =
+        `It is paused, because there is no free space for its disk in "${this.storage.directory}"`;
+      this.degradedFix =
         "Free space in that directory: the guest then resumes automatically, without data loss";
     }
   }
 
-  wantFiles(): void {
+  setDesiredFiles(): void {
     const item = this.item;
     const folder = this.folder;
-    this.refuseOldLibvirt();
+    this.rejectOldLibvirt();
     const prepare: string[][] = [];
-    if (this.ground.hasSeed) prepare.push(["seed"].concat(wantSeed(item, folder)));
+    if (this.environment.hasSeed) prepare.push(["seed"].concat(setSeedFiles(item, folder)));
     const secrets = secretNames(item);
     for (let i = 0; i < secrets.length; i++) {
       prepare.push([
@@ -144,17 +157,17 @@ class VirtualMachine extends Machine {
     const bytes = disk === null ? 0 : Math.ceil(bytesOf(disk) / sectorBytes) * sectorBytes;
     const image = item.artifacts.objectOr("image").textOr("fileName", this.storage.image);
     const settings = this.storage.settings(this.host).set("machine", machineName(item.name))
-      .set("image_name", image).set("is_layer", this.storage.isBrought ? "no" : "yes")
+      .set("image_name", image).set("is_layer", this.storage.isArtifact ? "no" : "yes")
       .set("size", bytes > 0 ? (bytes as i64).toString() : "")
       .set("stop_seconds", ((durationMs(item, "stop_timeout", 0) + 999) / 1_000).toString())
-      .set("runtime", this.ground.runtime).set("console", this.ground.console)
+      .set("runtime", this.environment.runtime).set("console", this.environment.console)
       .commands("prepare", prepare);
-    folder.want("run", script);
-    folder.want("settings", settings.text);
-    folder.want("domain.xml", domainXml(item, this.host, this.ground));
+    folder.setDesired("run", script);
+    folder.setDesired("settings", settings.text);
+    folder.setDesired("domain.xml", domainXml(item, this.host, this.environment));
   }
 
-  private refuseOldLibvirt(): void {
+  private rejectOldLibvirt(): void {
     if (relationsOf(this.item, "port").length == 0) return;
     if (this.folder.read("domain.xml").includes("<portForward")) return;
     const version = exec(["virsh", "--version"]).stdout.trim();
@@ -166,8 +179,8 @@ class VirtualMachine extends Machine {
     );
   }
 
-  make(after: string[]): string[] {
-    return this.storage.make(this.folder, after);
+  create(after: string[]): string[] {
+    return this.storage.create(this.folder, after);
   }
 
   unitLines(): string[] {
@@ -182,9 +195,9 @@ class VirtualMachine extends Machine {
       "Type=notify",
       "NotifyAccess=all",
       "TimeoutStartSec=10min",
-      this.running("ExecStart", "start"),
-      this.running("ExecStop", "stop"),
-      this.running("ExecStopPost", "clear"),
+      this.scriptDirective("ExecStart", "start"),
+      this.scriptDirective("ExecStop", "stop"),
+      this.scriptDirective("ExecStopPost", "clear"),
     ]);
   }
 }

@@ -1,5 +1,5 @@
 import { Item } from "../../plugin-pdk/assemblyscript/mod";
-import { Folder } from "../_shared/folder";
+import { ScriptFolder } from "../_shared/folder";
 import { directoriesOf } from "../_shared/needs";
 import { machineName, shellWords } from "../_shared/texts";
 import { uuidOf } from "./domain";
@@ -14,7 +14,7 @@ export function hasSeed(item: Item): bool {
 }
 
 /** Sets the desired files of the NoCloud seed, and returns each as `NAME=PATH`. */
-export function wantSeed(item: Item, folder: Folder): string[] {
+export function setSeedFiles(item: Item, folder: ScriptFolder): string[] {
   // The instance id must be stable. Otherwise cloud-init treats the guest as new and regenerates its host keys.
   const meta = `instance-id: ${uuidOf(item)}\nlocal-hostname: ${machineName(item.id)}\n`;
   const files = [written(folder, "meta-data", meta), given(item, folder, "user_data", "user-data")];
@@ -33,14 +33,14 @@ export function wantSeed(item: Item, folder: Folder): string[] {
   return files;
 }
 
-function given(item: Item, folder: Folder, property: string, name: string): string {
+function given(item: Item, folder: ScriptFolder, property: string, name: string): string {
   const artifact = item.artifacts.find(property);
   if (artifact === null) return written(folder, name, item.properties.textOr(property, ""));
   return graft(name, artifact.at("hostPath").asText());
 }
 
-function written(folder: Folder, name: string, text: string): string {
-  folder.want(name, text);
+function written(folder: ScriptFolder, name: string, text: string): string {
+  folder.setDesired(name, text);
   return graft(name, `${folder.path}/${name}`);
 }
 

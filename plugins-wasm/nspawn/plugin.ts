@@ -11,12 +11,12 @@ import {
   quoteArgument,
   serve,
 } from "../../plugin-pdk/assemblyscript/mod";
-import { Folder, folderPath, runCommand } from "../_shared/folder";
+import { ScriptFolder, folderPath, runCommand } from "../_shared/folder";
 import {
   directoriesOf,
   portOf,
-  refuseInsidePorts,
-  refuseProgramParts,
+  rejectInsidePorts,
+  rejectProgramFeatures,
   relationsOf,
   secretNames,
 } from "../_shared/needs";
@@ -37,8 +37,8 @@ class Nspawn extends UnitPlugin {
 
   placeOne(item: Item, host: Host, answer: Answer): void {
     if (host.systemd != "system") panic(`${item.id}: ${kind} needs an agent that runs as root`);
-    refuseProgramParts(item, kind);
-    refuseInsidePorts(item, kind);
+    rejectProgramFeatures(item, kind);
+    rejectInsidePorts(item, kind);
     new Storage(item, "tree");
     if (!item.properties.has("image") && !item.artifacts.has("image")) {
       panic(`${item.id}: it has no image`, 'Give it the property or the artifact "image"');
@@ -54,53 +54,53 @@ class Nspawn extends UnitPlugin {
     }
     answer.needsCommands(["systemd-nspawn", "machinectl", "nsenter"])
       .attribute("machine", Json.text(machineName(item.name)))
-      .attribute("enter", Json.texts(runCommand(folderPath(item, host, this.ending), ["join"])));
+      .attribute("enter", Json.texts(runCommand(folderPath(item, host, this.suffix), ["join"])));
   }
 
-  open(item: Item, host: Host, folder: Folder): Machine {
+  open(item: Item, host: Host, folder: ScriptFolder): Machine {
     return new SystemContainer(item, host, folder);
   }
 
   enter(item: Item, host: Host, options: Json): string[] {
     const words = ["enter"].concat(options.at("argv").asTexts());
-    return runCommand(folderPath(item, host, this.ending), words);
+    return runCommand(folderPath(item, host, this.suffix), words);
   }
 }
 
 class SystemContainer extends Machine {
   private readonly storage: Storage;
 
-  constructor(item: Item, host: Host, folder: Folder) {
+  constructor(item: Item, host: Host, folder: ScriptFolder) {
     super(item, host, folder);
     this.storage = new Storage(item, "tree");
   }
 
-  look(): void {
-    this.notices = this.storage.look();
+  observe(): void {
+    this.notices = this.storage.observe();
   }
 
-  wantFiles(): void {
+  setDesiredFiles(): void {
     const item = this.item;
     const path = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
     const settings = this.storage.settings(this.host).set("machine", machineName(item.name))
       .set("unit_word", quoteArgument(`${item.name}.service`))
       .set("hostname", machineName(item.id))
       .words("variables", [path, "HOME=/root"].concat(variablesOf(item)));
-    this.folder.want("run", script);
-    this.folder.want("settings", settings.text);
+    this.folder.setDesired("run", script);
+    this.folder.setDesired("settings", settings.text);
   }
 
-  make(after: string[]): string[] {
-    return this.storage.make(this.folder, after);
+  create(after: string[]): string[] {
+    return this.storage.create(this.folder, after);
   }
 
   unitLines(): string[] {
     const hasCommand = this.item.properties.textsOr("command", []).length > 0;
-    const stop = hasCommand ? [this.running("ExecStop", "stop")] : [] as string[];
+    const stop = hasCommand ? [this.scriptDirective("ExecStop", "stop")] : [] as string[];
     return [
       "[Service]",
       "Type=notify",
-      this.running("ExecStartPre", "link"),
+      this.scriptDirective("ExecStartPre", "link"),
       commandLine("ExecStart", this.command()),
       "KillMode=mixed",
       `RestartForceExitStatus=${rebootExit}`,
@@ -116,7 +116,7 @@ class SystemContainer extends Machine {
     const argv = ["systemd-nspawn", "--quiet", "--keep-unit", "--settings=no"];
     argv.push(`--machine=${machineName(item.name)}`);
     argv.push(`--hostname=${machineName(item.id)}`);
-    argv.push(`--directory=${this.storage.place}/root`);
+    argv.push(`--directory=${this.storage.directory}/root`);
     argv.push("--link-journal=no");
     if (hasPrivateUsers(item)) argv.push("-U");
     const variables = variablesOf(item).concat(item.properties.objectOr("secret_values").keys());

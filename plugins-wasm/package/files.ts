@@ -5,7 +5,7 @@ export class PackageFiles {
   readonly paths: string[] = [];
   private readonly names: string[] = [];
   /** Names of the artifacts that are missing or outdated on the host. */
-  private readonly lacking: string[] = [];
+  private readonly missing: string[] = [];
   private readonly directory: string;
   /** The path of the marker file that lists the digests of the installed package files. */
   private readonly mark: string;
@@ -14,9 +14,9 @@ export class PackageFiles {
   areInstalled: bool = true;
 
   /**
-   * Reads the host, so it must be called before the first step. `ending` is the package file extension, such as `.deb`.
+   * Reads the host, so it must be called before the first step. `extension` is the package file extension, such as `.deb`.
    */
-  constructor(private readonly item: Item, host: Host, ending: string) {
+  constructor(private readonly item: Item, host: Host, extension: string) {
     const directory = `${host.data}/${item.name}`;
     this.directory = directory;
     this.mark = `${directory}/installed`;
@@ -24,12 +24,12 @@ export class PackageFiles {
     for (let i = 0; i < artifacts.length; i++) {
       const artifact = item.artifacts.at(artifacts[i]);
       const path = artifact.at("hostPath").asText();
-      if (!path.endsWith(ending)) continue;
+      if (!path.endsWith(extension)) continue;
       const digest = artifact.at("digest").asText();
       this.names.push(artifacts[i]);
       this.paths.push(path);
       this.digests += `${digest}\n`;
-      if (digestFile(path) != digest) this.lacking.push(artifacts[i]);
+      if (digestFile(path) != digest) this.missing.push(artifacts[i]);
     }
     if (this.names.length > 0) {
       const known = readFile(this.mark);
@@ -38,10 +38,10 @@ export class PackageFiles {
   }
 
   /** Appends the steps that copy the package files to the host, and returns their keys. */
-  bring(): string[] {
+  copy(): string[] {
     const keys: string[] = [];
-    for (let i = 0; i < this.lacking.length; i++) {
-      const artifact = this.item.artifacts.at(this.lacking[i]);
+    for (let i = 0; i < this.missing.length; i++) {
+      const artifact = this.item.artifacts.at(this.missing[i]);
       const path = artifact.at("hostPath").asText();
       const why = `copy "${artifact.at("fileName").asText()}" for ${this.item.id}`;
       new Step(`write ${path}`, this.item.id, why)
@@ -53,9 +53,13 @@ export class PackageFiles {
   }
 
   /** Appends the step that records the digests of the installed package files. */
-  note(install: string): void {
+  recordInstalled(install: string): void {
     if (this.names.length == 0) return;
-    new Step(`write ${this.mark}`, this.item.id, `record the package files that ${this.item.id} has installed`)
+    new Step(
+      `write ${this.mark}`,
+      this.item.id,
+      `record the package files that ${this.item.id} has installed`,
+    )
       .owning(`file:${this.mark}`).needing(install).write(this.mark, "0644", this.digests);
   }
 }

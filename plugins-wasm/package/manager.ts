@@ -15,7 +15,7 @@ const aptShielded = "trap exit TERM; " +
   'setsid --wait "$@"';
 
 /** Queries the host's package manager (apt or dnf) and builds its commands. */
-export class Manager {
+export class PackageManager {
   /** The distribution and its parents from os-release, such as `ubuntu` and `debian`. */
   readonly distribution: string[];
   /** True for apt, false for dnf. */
@@ -36,7 +36,7 @@ export class Manager {
   }
 
   /** Queries which of these packages are installed. */
-  look(names: string[]): void {
+  query(names: string[]): void {
     if (names.length == 0 || !this.isKnown) return;
     const argv = this.isApt
       ? ["dpkg-query", "--show", "--showformat", "${Package}\\t${db:Status-Status}\\t${Version}\\n"]
@@ -53,12 +53,12 @@ export class Manager {
       if (!this.versions.has(names[i])) others.push(names[i]);
     }
     if (others.length == 0) return;
-    if (this.isApt) this.lookForProviders(others);
-    else for (let i = 0; i < others.length; i++) this.lookForProvider(others[i]);
+    if (this.isApt) this.findDebianProviders(others);
+    else for (let i = 0; i < others.length; i++) this.findRpmProvider(others[i]);
   }
 
   /** Finds providers by scanning the `Provides` field of all packages, because dpkg has no reverse lookup. */
-  private lookForProviders(names: string[]): void {
+  private findDebianProviders(names: string[]): void {
     const format = "${Package}\\t${db:Status-Status}\\t${Version}\\t${Provides}\\n";
     const lines = exec(["dpkg-query", "--show", "--showformat", format]).stdout.split("\n");
     for (let i = 0; i < lines.length; i++) {
@@ -72,7 +72,7 @@ export class Manager {
     }
   }
 
-  private lookForProvider(name: string): void {
+  private findRpmProvider(name: string): void {
     const format = "%{NAME}\\t%{VERSION}-%{RELEASE}\\n";
     const argv = ["rpm", "--query", "--queryformat", format, "--whatprovides", name];
     const fields = exec(argv).stdout.split("\n")[0].split("\t");
@@ -130,12 +130,12 @@ export class Manager {
   release(name: string): string[] {
     const installed = this.installedFor(name);
     if (this.isApt) return ["apt-mark", "auto", installed];
-    const isFifth = exec(["dnf", "--version"]).stdout.startsWith("dnf5");
-    return ["dnf", "mark", isFifth ? "dependency" : "remove", installed];
+    const isDnf5 = exec(["dnf", "--version"]).stdout.startsWith("dnf5");
+    return ["dnf", "mark", isDnf5 ? "dependency" : "remove", installed];
   }
 
   /** The extension of package files. */
-  get ending(): string {
+  get extension(): string {
     return this.isApt ? ".deb" : ".rpm";
   }
 }

@@ -16,10 +16,10 @@ import {
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
 import { PackageFiles } from "./files";
-import { Manager } from "./manager";
+import { PackageManager } from "./manager";
 
 /** Resource prefix for a package that was installed for services on this host. */
-const ours = "other:package:";
+const packagePrefix = "other:package:";
 
 class Package extends Plugin {
   describe(): string {
@@ -27,32 +27,32 @@ class Package extends Plugin {
   }
 
   override reconcile(request: Request): Answer[] {
-    const host = new Visited(request);
+    const host = new HostPackages(request);
     const files: PackageFiles[] = [];
     for (let i = 0; i < request.items.length; i++) {
-      files.push(new PackageFiles(request.items[i], request.host, host.manager.ending));
+      files.push(new PackageFiles(request.items[i], request.host, host.manager.extension));
     }
     const answers: Answer[] = [];
     for (let i = 0; i < request.items.length; i++) {
       const item = request.items[i];
       if (request.host.mode == "system") install(item, host, files[i]);
       host.release(item, host.nameOf(item));
-      answers.push(tell(item, request.host, host));
+      answers.push(report(item, request.host, host));
     }
     return answers;
   }
 
   override observe(request: Request): Answer[] {
-    const host = new Visited(request);
+    const host = new HostPackages(request);
     const answers: Answer[] = [];
     for (let i = 0; i < request.items.length; i++) {
-      answers.push(tell(request.items[i], request.host, host));
+      answers.push(report(request.items[i], request.host, host));
     }
     return answers;
   }
 
   override remove(request: Request): Answer[] {
-    const host = new Visited(request);
+    const host = new HostPackages(request);
     const hasFiles: bool[] = [];
     for (let i = 0; i < request.items.length; i++) {
       hasFiles.push(listDirectory(directoryOf(request.items[i], request.host)) !== null);
@@ -73,19 +73,19 @@ class Package extends Plugin {
 }
 
 /** The host's observed packages, including which of them were installed for services. */
-class Visited {
-  readonly manager: Manager;
+class HostPackages {
+  readonly manager: PackageManager;
   /** The directory with one marker file for each package that was installed for services. */
-  private readonly notes: string;
-  private noted: string[] = [];
+  private readonly recordsFolder: string;
+  private recorded: string[] = [];
   private automatic: string[] = [];
   /** The command that marks a package as automatically installed, by package name. Building it may query the host. */
   private readonly releases: Map<string, string[]> = new Map();
 
   constructor(request: Request) {
-    const manager = new Manager(request.host);
+    const manager = new PackageManager(request.host);
     this.manager = manager;
-    this.notes = `${request.host.data}/khutulun.packages`;
+    this.recordsFolder = `${request.host.data}/khutulun.packages`;
     const names: string[] = [];
     const former: string[] = [];
     for (let i = 0; i < request.items.length; i++) {
@@ -96,12 +96,12 @@ class Visited {
         if (!names.includes(owned[n])) former.push(owned[n]);
       }
     }
-    manager.look(names.concat(former));
-    const listed = listDirectory(this.notes);
-    if (listed !== null) this.noted = listed;
+    manager.query(names.concat(former));
+    const listed = listDirectory(this.recordsFolder);
+    if (listed !== null) this.recorded = listed;
     if (request.verb == "reconcile") {
-      for (let i = 0; i < names.length; i++) names[i] = this.noteFor(names[i]);
-      this.lookForAutomatic(names);
+      for (let i = 0; i < names.length; i++) names[i] = this.recordName(names[i]);
+      this.findAutomatic(names);
     }
     for (let i = 0; i < former.length; i++) {
       if (manager.versionOf(former[i]).length == 0) continue;
@@ -113,17 +113,17 @@ class Visited {
    * Returns the name under which an item's package is recorded: its own name, or the name of a pre-existing provider.
    */
   nameOf(item: Item): string {
-    return this.noteFor(nameOf(item, this.manager));
+    return this.recordName(nameOf(item, this.manager));
   }
 
-  private noteFor(name: string): string {
-    return this.noted.includes(name) ? name : this.manager.installedFor(name);
+  private recordName(name: string): string {
+    return this.recorded.includes(name) ? name : this.manager.installedFor(name);
   }
 
-  private lookForAutomatic(names: string[]): void {
+  private findAutomatic(names: string[]): void {
     const others: string[] = [];
     for (let i = 0; i < names.length; i++) {
-      const isOthers = this.manager.versionOf(names[i]).length > 0 && !this.isOurs(names[i]);
+      const isOthers = this.manager.versionOf(names[i]).length > 0 && !this.isManaged(names[i]);
       if (isOthers && !others.includes(names[i])) others.push(names[i]);
     }
     this.automatic = this.manager.automatic(others);
@@ -135,15 +135,15 @@ class Visited {
   }
 
   /** Whether this plugin installed the package. */
-  isOurs(name: string): bool {
-    return this.noted.includes(name);
+  isManaged(name: string): bool {
+    return this.recorded.includes(name);
   }
 
   /** Appends the step that records a package as installed for services, and returns its key. */
-  note(item: Item, name: string, after: string[] = []): string {
-    const path = `${this.notes}/${name}`;
+  record(item: Item, name: string, after: string[] = []): string {
+    const path = `${this.recordsFolder}/${name}`;
     new Step(`write ${path}`, item.id, `record that Khutulun manages the package "${name}"`)
-      .needingAll(after).owning(ours + name).write(path, "0644", "");
+      .needingAll(after).owning(packagePrefix + name).write(path, "0644", "");
     return `write ${path}`;
   }
 
@@ -157,19 +157,19 @@ class Visited {
     for (let i = 0; i < owned.length; i++) {
       const name = owned[i];
       if (name == kept) continue;
-      const path = `${this.notes}/${name}`;
+      const path = `${this.recordsFolder}/${name}`;
       new Step(`remove ${path}`, item.id, `stop managing the package "${name}"`)
-        .gated("stop").sole(ours + name).remove(path);
+        .gated("stop").sole(packagePrefix + name).remove(path);
       if (!this.releases.has(name)) continue;
       const why = `allow autoremove to remove the package "${name}"`;
       new Step(`release package ${name}`, item.id, why).needing(`remove ${path}`)
-        .gated("stop").sole(ours + name).within(60_000).exec(this.releases.get(name));
+        .gated("stop").sole(packagePrefix + name).within(60_000).exec(this.releases.get(name));
     }
   }
 }
 
 /** Appends the steps that install the item's package, or protect it from `autoremove`. */
-function install(item: Item, host: Visited, files: PackageFiles): void {
+function install(item: Item, host: HostPackages, files: PackageFiles): void {
   const manager = host.manager;
   const name = host.nameOf(item);
   const isThere = manager.versionOf(name).length > 0;
@@ -177,13 +177,13 @@ function install(item: Item, host: Visited, files: PackageFiles): void {
     const key = `keep package ${name}`;
     new Step(key, item.id, `protect the package "${name}" from autoremove`)
       .exec(["apt-mark", "manual", name]);
-    host.note(item, name, [key]);
+    host.record(item, name, [key]);
     return;
   }
-  if (isThere && (!host.isOurs(name) || files.areInstalled)) return;
+  if (isThere && (!host.isManaged(name) || files.areInstalled)) return;
   const hasFiles = files.paths.length > 0;
-  const needs = files.bring();
-  if (!host.isOurs(name) || !item.owns(ours + name)) needs.push(host.note(item, name));
+  const needs = files.copy();
+  if (!host.isManaged(name) || !item.owns(packagePrefix + name)) needs.push(host.record(item, name));
   if (manager.isApt && !hasFiles) {
     // Accept exit code 100: if a repository is unreachable, the cached package lists may be sufficient.
     new Step("update the lists of packages", item.id, "update the package lists")
@@ -193,29 +193,31 @@ function install(item: Item, host: Visited, files: PackageFiles): void {
   const key = `install package ${name}`;
   new Step(key, item.id, `install the package "${name}"`).needingAll(needs).lasting()
     .exec(manager.install(hasFiles ? files.paths : [name]));
-  files.note(key);
+  files.recordInstalled(key);
 }
 
-function tell(item: Item, host: Host, it: Visited): Answer {
+function report(item: Item, host: Host, packages: HostPackages): Answer {
   const answer = new Answer(item.id);
   if (item.want == "absent") return answer.phase("absent").owned([]);
-  const name = it.nameOf(item);
-  const version = it.manager.versionOf(name);
-  const owned: string[] = it.isOurs(name) ? [ours + name] : [];
+  const name = packages.nameOf(item);
+  const version = packages.manager.versionOf(name);
+  const owned: string[] = packages.isManaged(name) ? [packagePrefix + name] : [];
   for (let i = 0; i < item.owned.length; i++) {
-    if (!item.owned[i].startsWith(ours)) owned.push(item.owned[i]);
+    if (!item.owned[i].startsWith(packagePrefix)) owned.push(item.owned[i]);
   }
   if (version.length > 0) {
     return answer.phase("ready").attribute("version", Json.text(version)).owned(owned);
   }
   answer.phase("pending", `the package "${name}" is not installed`).owned(owned);
   if (host.mode == "system") return answer;
-  const command = it.manager.isApt ? "apt-get install" : "dnf install";
-  return answer.fix(`An agent in user mode cannot install packages. Run as root: ${command} ${name}`);
+  const command = packages.manager.isApt ? "apt-get install" : "dnf install";
+  return answer.fix(
+    `An agent in user mode cannot install packages. Run as root: ${command} ${name}`,
+  );
 }
 
 /** Returns the package's name in this host's distribution. */
-function nameOf(item: Item, manager: Manager): string {
+function nameOf(item: Item, manager: PackageManager): string {
   const names = item.properties.objectOr("names");
   const distribution = manager.distribution;
   if (!manager.isKnown) {
@@ -248,7 +250,7 @@ function isName(name: string): bool {
 function packagesOf(item: Item): string[] {
   const names: string[] = [];
   for (let i = 0; i < item.owned.length; i++) {
-    if (item.owned[i].startsWith(ours)) names.push(item.owned[i].substring(ours.length));
+    if (item.owned[i].startsWith(packagePrefix)) names.push(item.owned[i].substring(packagePrefix.length));
   }
   return names;
 }

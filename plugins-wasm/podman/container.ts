@@ -14,10 +14,10 @@ const directory = "org.khutulun:1.0::Directory";
 const secretsInside = "/run/secrets";
 
 /** Podman's default stop timeout. */
-const stopSecondsUsual: i64 = 10;
+const defaultStopSeconds: i64 = 10;
 
 /** Resource that marks a container as running at the last check, which implies that its image is present. */
-export const ran = "other:container:ran";
+export const runningMarker = "other:container:ran";
 
 /**
  * A podman volume backed by an agent-managed directory, which the image populates. The volume must exist before each
@@ -76,7 +76,7 @@ export class Container {
   }
 
   /** Whether a path in the container is on a mount, so that its data survives a restart. */
-  keeps(path: string): bool {
+  isPersistent(path: string): bool {
     for (let i = 0; i < this.mounted.length; i++) {
       const mounted = this.mounted[i];
       if (`${path}/`.startsWith(mounted.endsWith("/") ? mounted : `${mounted}/`)) return true;
@@ -90,7 +90,9 @@ export class Container {
     const environment = properties.objectOr("environment");
     const names = environment.keys();
     for (let i = 0; i < names.length; i++) {
-      if (!isVariable(names[i])) this.refuse(`environment has "${names[i]}", which is not a valid variable name`);
+      if (!isVariable(names[i])) {
+        this.reject(`environment has "${names[i]}", which is not a valid variable name`);
+      }
       const value = environment.at(names[i]).asText();
       const secret = secrets.textOr(names[i], "");
       const given = secret.length > 0 ? `${secretsInside}/${secret}` : value;
@@ -178,12 +180,14 @@ export class Container {
 
   private mount(source: string, inside: string, end: string): void {
     if (!inside.startsWith("/")) {
-      this.refuse(`"${inside}" must be an absolute path in the container`);
+      this.reject(`"${inside}" must be an absolute path in the container`);
     }
     if (source.includes(":") || inside.includes(":")) {
-      this.refuse(`podman cannot mount "${source}" at "${inside}": one of them has a colon`);
+      this.reject(`podman cannot mount "${source}" at "${inside}": one of them has a colon`);
     }
-    if (this.mounted.includes(inside)) this.refuse(`two files or directories are mounted at "${inside}"`);
+    if (this.mounted.includes(inside)) {
+      this.reject(`two files or directories are mounted at "${inside}"`);
+    }
     this.mounted.push(inside);
     this.options.add("Volume", "--volume", `${source}:${inside}${end}`);
   }
@@ -207,7 +211,7 @@ export class Container {
       this.options.add("", "--entrypoint", words);
     }
     const stopSeconds = stopSecondsOf(this.item);
-    if (stopSeconds != stopSecondsUsual) {
+    if (stopSeconds != defaultStopSeconds) {
       this.options.add("", "--stop-timeout", stopSeconds.toString());
     }
     const words = properties.textsOr("podman_arguments", []);
@@ -236,12 +240,12 @@ export class Container {
       return artifact.at("hostPath").asText();
     }
     if (!name.startsWith("/")) {
-      this.refuse(`${property} must name artifacts or absolute paths, found "${name}"`);
+      this.reject(`${property} must name artifacts or absolute paths, found "${name}"`);
     }
     return name;
   }
 
-  private refuse(why: string): void {
+  private reject(why: string): void {
     panic(`${this.item.id}: ${why}`);
   }
 }
@@ -264,7 +268,7 @@ export function published(relation: Relation): string {
 
 /** Returns the stop timeout, rounded up to whole seconds for podman. */
 function stopSecondsOf(item: Item): i64 {
-  return (durationMs(item, "stop_timeout", stopSecondsUsual * 1_000) + 999) / 1_000;
+  return (durationMs(item, "stop_timeout", defaultStopSeconds * 1_000) + 999) / 1_000;
 }
 
 /** Returns the `SOURCE:PATH` value if the argument at `at` specifies a volume, or else an empty string. */

@@ -1,29 +1,29 @@
 import { Host, Item } from "../../plugin-pdk/assemblyscript/mod";
-import { ending, start } from "../_shared/leave";
+import { stopInvocationScript, invocationVariable } from "../_shared/leave";
 import { podmanName } from "./container";
 
 /**
  * A command prefix that keeps rootless podman in its unit's control group. On hosts with several cgroup hierarchies,
  * podman before 4.6 asks systemd for a separate scope, which outlives the unit and logs elsewhere.
  */
-const inItsUnit = ["env", "DBUS_SESSION_BUS_ADDRESS=unix:path=/dev/null"];
+const stayInUnitPrefix = ["env", "DBUS_SESSION_BUS_ADDRESS=unix:path=/dev/null"];
 
 /** Returns the command prefix with which a user runs a command in the container. */
-export function entering(item: Item, hasTerminal: bool): string[] {
+export function userExecPrefix(item: Item, hasTerminal: bool): string[] {
   const options = hasTerminal ? ["--interactive", "--tty"] : ["--interactive"];
   return ["podman", "exec"].concat(options).concat([podmanName(item.name)]);
 }
 
 /** Returns the command prefix with which a unit runs a command in the container. */
-export function enterOf(item: Item, host: Host): string[] {
-  const command = ["podman", "exec", "--interactive", `--env=${start}`, podmanName(item.name)];
-  return host.systemd == "user" ? inItsUnit.concat(command) : command;
+export function unitExecPrefix(item: Item, host: Host): string[] {
+  const command = ["podman", "exec", "--interactive", `--env=${invocationVariable}`, podmanName(item.name)];
+  return host.systemd == "user" ? stayInUnitPrefix.concat(command) : command;
 }
 
 /**
  * Returns the command that stops a unit's leftover processes in a container. In user mode this needs `podman unshare`.
  */
-export function leaveOf(host: Host): string[] {
-  const command = ["/bin/sh", "-c", ending];
-  return host.systemd == "user" ? inItsUnit.concat(["podman", "unshare"]).concat(command) : command;
+export function cleanupCommand(host: Host): string[] {
+  const command = ["/bin/sh", "-c", stopInvocationScript];
+  return host.systemd == "user" ? stayInUnitPrefix.concat(["podman", "unshare"]).concat(command) : command;
 }

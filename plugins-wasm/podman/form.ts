@@ -8,7 +8,7 @@ import {
   readFile,
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
-import { ran } from "./container";
+import { runningMarker } from "./container";
 import { isJob } from "./job";
 import { quadletImage } from "./options";
 import { isPod } from "./pod";
@@ -16,7 +16,7 @@ import { isPod } from "./pod";
 const generators = "/usr/lib/systemd/system-generators";
 
 /** The file that defines a container on its host: a quadlet or a plain service unit. */
-export class Form {
+export class ContainerFile {
   constructor(
     readonly isQuadlet: bool,
     readonly path: string,
@@ -32,7 +32,7 @@ export class Form {
   }
 
   /** Whether the existing file was written for this revision. File names may follow the revision in the header line. */
-  isOf(revision: i64): bool {
+  hasRevision(revision: i64): bool {
     const start = `, revision ${revision}`;
     return this.text.includes(`${start}\n`) || this.text.includes(`${start}, `);
   }
@@ -61,9 +61,9 @@ export class Form {
 }
 
 /** Returns each item's unit file. An existing file keeps its format, even if podman is upgraded or downgraded. */
-export function formsOf(items: Item[], host: Host): Form[] {
+export function readContainerFiles(items: Item[], host: Host): ContainerFile[] {
   let hasQuadlets = -1;
-  const forms: Form[] = [];
+  const files: ContainerFile[] = [];
   for (let i = 0; i < items.length; i++) {
     // Pods never use quadlets, because pod quadlets need podman 5.0 and produce different unit names.
     const isQuadlet = host.quadlets.length > 0 && !isPod(items[i]);
@@ -78,35 +78,35 @@ export function formsOf(items: Item[], host: Host): Form[] {
     }
     const known = written === null ? readFile(service) : written;
     if (known !== null) {
-      forms.push(new Form(written !== null, written !== null ? quadlet : service, known.text));
+      files.push(new ContainerFile(written !== null, written !== null ? quadlet : service, known.text));
       continue;
     }
-    if (isQuadlet && hasQuadlets < 0) hasQuadlets = knowsQuadlets(host) ? 1 : 0;
+    if (isQuadlet && hasQuadlets < 0) hasQuadlets = supportsQuadlets(host) ? 1 : 0;
     // Jobs never use quadlets, because a quadlet cannot wrap the command in a retry loop.
     const isNew = isQuadlet && hasQuadlets == 1 && !isJob(items[i]);
-    forms.push(new Form(isNew, isNew ? quadlet : service, ""));
+    files.push(new ContainerFile(isNew, isNew ? quadlet : service, ""));
   }
-  return forms;
+  return files;
 }
 
 /**
  * Whether a pod runs inside its unit's control group. Rootless pods do not before podman 4.6. A running pod keeps its
  * unit format, even if podman's version changes.
  */
-export function isPodInUnit(item: Item, form: Form, host: Host): bool {
+export function isPodInUnit(item: Item, form: ContainerFile, host: Host): bool {
   if (host.systemd != "user") return true;
-  return item.owns(ran) && form.text.length > 0
+  return item.owns(runningMarker) && form.text.length > 0
     ? form.text.includes(" --infra-conmon-pidfile=")
-    : knowsQuadlets(host);
+    : supportsQuadlets(host);
 }
 
 /**
  * Rejects new containers if podman is older than the oldest tested version, because it may not support the units'
  * options.
  */
-export function refuseOldPodman(items: Item[], forms: Form[]): void {
+export function rejectOldPodman(items: Item[], files: ContainerFile[]): void {
   for (let i = 0; i < items.length; i++) {
-    if (items[i].want != "running" || forms[i].text.length > 0) continue;
+    if (items[i].want != "running" || files[i].text.length > 0) continue;
     const found = podmanRelease();
     if (found.number == 0 || found.number >= oldest) return;
     panic(
@@ -117,7 +117,7 @@ export function refuseOldPodman(items: Item[], forms: Form[]): void {
 }
 
 /** Whether podman supports all required quadlet features, which needs version 4.6 or newer. */
-export function knowsQuadlets(host: Host): bool {
+export function supportsQuadlets(host: Host): bool {
   const found = host.quadlets.length > 0 ? listDirectory(generators) : null;
   if (found === null || !found.includes("podman-system-generator")) return false;
   return podmanRelease().number >= 4_006;

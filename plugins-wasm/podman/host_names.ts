@@ -1,5 +1,5 @@
 import { Host, Item, readFile } from "../../plugin-pdk/assemblyscript/mod";
-import { Form } from "./form";
+import { ContainerFile } from "./form";
 import { Options } from "./options";
 import { hasNetwork } from "./own_address";
 
@@ -16,19 +16,19 @@ const mark = "\nX-Containers=169.254.53.53\n";
  * Makes a container or pod use the host's resolver, which resolves service names. Containers on a `Network` or on the
  * host network already use it. A running container keeps its current DNS setting, to avoid a restart.
  */
-export function addHostNames(options: Options, item: Item, host: Host, form: Form): void {
-  if (host.systemd != "system" || hasNetwork(item) || choosesNames(item)) return;
-  const isKept = form.text.length > 0 && form.isOf(item.revision);
-  if (isKept ? form.text.includes(option) : isTold()) options.addWords([option]);
+export function addHostNames(options: Options, item: Item, host: Host, form: ContainerFile): void {
+  if (host.systemd != "system" || hasNetwork(item) || setsOwnDns(item)) return;
+  const isKept = form.text.length > 0 && form.hasRevision(item.revision);
+  if (isKept ? form.text.includes(option) : hasHostResolver()) options.addWords([option]);
 }
 
-function choosesNames(item: Item): bool {
+function setsOwnDns(item: Item): bool {
   const words = item.properties.textsOr("podman_arguments", []);
   for (let i = 0; i < words.length; i++) if (words[i].startsWith("--dns")) return true;
   return false;
 }
 
-function isTold(): bool {
+function hasHostResolver(): bool {
   const found = readFile(unit);
   return found !== null && found.text.includes(mark);
 }

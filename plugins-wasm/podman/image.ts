@@ -1,8 +1,8 @@
 import { Host, Item, Json, panic, Step } from "../../plugin-pdk/assemblyscript/mod";
 import { podmanName } from "./container";
 import { ImageFacts } from "./image_facts";
-import { ArchiveNames, giveBack, inTurn } from "./names";
-import { brought, PulledImages } from "./pulled";
+import { ArchiveNames, restoreName, withImageLock } from "./names";
+import { imagePrefix, PulledImages } from "./pulled";
 
 /** Loads an archive and tags the image with a unique name, before another archive can take over the original name. */
 const loading = 'podman load --input "$1" && podman tag "$2" "$3"';
@@ -26,13 +26,15 @@ export class Image {
     this.archive = archive;
     this.containerfile = containerfile;
     this.name = archive !== null
-      ? ownName(item, archive.at("digest").asText())
+      ? localName(item, archive.at("digest").asText())
       : containerfile !== null
-      ? ownName(item, digestOfAll(item))
+      ? localName(item, digestOfAll(item))
       : given;
     if (given.length == 0 && containerfile === null) {
       panic(
-        `${item.id}: image is required${archive === null ? "" : ", and must be the image's name in the archive"}`,
+        `${item.id}: image is required${
+          archive === null ? "" : ", and must be the image's name in the archive"
+        }`,
       );
     }
     if (given.length > 0 && !isReference(given)) {
@@ -46,9 +48,9 @@ export class Image {
    * Determines how to preserve the image that currently has the name. For an archive, returns the resource of the
    * borrowed name. For a repeated pull, returns a new tag for the old image. Otherwise returns an empty string.
    */
-  lookBefore(names: ArchiveNames, last: ImageFacts | null): string {
+  observeName(names: ArchiveNames, last: ImageFacts | null): string {
     if (this.archive !== null) return names.borrow(this.given);
-    return this.isRenewed && last !== null ? ownName(this.item, last.id) : "";
+    return this.isAlwaysPulled && last !== null ? localName(this.item, last.id) : "";
   }
 
   /** Whether the image comes from a registry instead of the template's artifacts. */
@@ -62,7 +64,7 @@ export class Image {
   }
 
   /** Whether the image is pulled even if it is already present (`pull: always`). */
-  get isRenewed(): bool {
+  get isAlwaysPulled(): bool {
     return this.isPulled && this.item.properties.textOr("pull", "missing") == "always";
   }
 
@@ -70,7 +72,7 @@ export class Image {
    * Appends the steps that pull, load or build the image, and returns their keys. `before` is the result of
    * `observeName`.
    */
-  bring(host: Host, before: string, isThere: bool, pulled: PulledImages): string[] {
+  fetch(host: Host, before: string, isThere: bool, pulled: PulledImages): string[] {
     if (this.archive !== null) {
       return this.load(this.archive!.at("path").asText(), before, pulled.loaded);
     }
@@ -84,13 +86,13 @@ export class Image {
     const step = new Step(key, this.item.id, `pull the image of ${this.item.id}`).lasting().whole()
       .fix(this.pullFix(login));
     if (isThere) {
-      if (before.length > 0) step.needing(this.keep(before));
+      if (before.length > 0) step.needing(this.tagPrevious(before));
       step.exec(argv.concat([this.name]));
       return [key];
     }
-    if (pulled.has(this.name)) step.needing(pulled.forgetGone(this.item, this.name));
-    step.owning(brought + this.name).exec(argv.concat([this.name]));
-    return [pulled.note(this.item, this.name, [key]), key];
+    if (pulled.has(this.name)) step.needing(pulled.deleteStaleRecord(this.item, this.name));
+    step.owning(imagePrefix + this.name).exec(argv.concat([this.name]));
+    return [pulled.record(this.item, this.name, [key]), key];
   }
 
   private pullFix(login: string): string {
@@ -102,26 +104,26 @@ export class Image {
   }
 
   /** Tags the old image, which the pull would leave untagged. The tag is removed at the next update. */
-  private keep(name: string): string {
+  private tagPrevious(name: string): string {
     const key = `tag ${name}`;
     new Step(key, this.item.id, `tag the previous image of ${this.item.id} to keep it`)
-      .owning(brought + name).exec(["podman", "tag", this.name, name]);
+      .owning(imagePrefix + name).exec(["podman", "tag", this.name, name]);
     return key;
   }
 
   private load(path: string, name: string, loaded: Map<string, string>): string[] {
     const key = `load ${this.name}`;
     const step = new Step(key, this.item.id, `load the image of ${this.item.id}`).lasting().whole()
-      .owning(brought + this.name).owning(name).fix(
+      .owning(imagePrefix + this.name).owning(name).fix(
         "Create a new archive with: podman save --output FILE IMAGE. Or set image to the name that the image has in the archive, " +
           "as podman load shows it. Then deploy again",
       );
     const isFirst = !loaded.has(this.given) || loaded.get(this.given).endsWith(` after ${key}`);
     if (!isFirst) step.needing(loaded.get(this.given));
-    step.exec(inTurn(["sh", "-c", loading, "load", path, this.given, this.name]));
-    const givingBack = giveBack(this.item, name, [key]);
-    loaded.set(this.given, givingBack);
-    return [givingBack, key];
+    step.exec(withImageLock(["sh", "-c", loading, "load", path, this.given, this.name]));
+    const restoreKey = restoreName(this.item, name, [key]);
+    loaded.set(this.given, restoreKey);
+    return [restoreKey, key];
   }
 
   private build(file: Json): string[] {
@@ -130,7 +132,7 @@ export class Image {
     // Without `--layers=false`, podman keeps an intermediate image for each instruction, even when it is unused.
     const argv = ["podman", "build", "--layers=false", "--tag", this.name, "--file", path];
     new Step(key, this.item.id, `build the image of ${this.item.id}`)
-      .owning(brought + this.name).lasting().whole()
+      .owning(imagePrefix + this.name).lasting().whole()
       .fix("Fix the errors in the Containerfile, then deploy again")
       .exec(argv.concat(buildOptions(file)).concat([path.substring(0, path.lastIndexOf("/"))]));
     return [key];
@@ -153,7 +155,7 @@ function buildOptions(file: Json): string[] {
 }
 
 /** Returns a content-based local image name, such as `localhost/khutulun.shop.db:0f3a51c09d2e`. */
-function ownName(item: Item, digest: string): string {
+function localName(item: Item, digest: string): string {
   const node = podmanName(item.name).substring(0, podmanName(item.name).lastIndexOf("-"));
   const start = digest.indexOf(":") + 1;
   return `localhost/${node.toLowerCase()}:${digest.substr(start, digestLength)}`;

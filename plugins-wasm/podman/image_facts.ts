@@ -13,11 +13,11 @@ export class ImageFacts {
 }
 
 /** Caches `podman image inspect`, so that each image is inspected once per call. */
-export class HostImages {
+export class ImageCache {
   private readonly known: Map<string, ImageFacts | null> = new Map();
 
   /** Returns `null` if the image is not on the host. */
-  look(name: string): ImageFacts | null {
+  get(name: string): ImageFacts | null {
     if (!this.known.has(name)) this.known.set(name, inspect(name));
     return this.known.get(name);
   }

@@ -1,28 +1,28 @@
 import { Answer, exec, Host, Item, Json, panic, Step } from "../../plugin-pdk/assemblyscript/mod";
-import { podmanName, ran } from "./container";
-import { knowsQuadlets } from "./form";
-import { isSpanning, Span } from "./span";
+import { podmanName, runningMarker } from "./container";
+import { supportsQuadlets } from "./form";
+import { isSpanning, VxlanSegment } from "./span";
 
 /** Resource prefix for a podman network that an item owns. */
-export const made = "network:";
+export const networkPrefix = "network:";
 
 /** Resource prefix that records the options with which a network was created. */
-const madeWith = "other:network made:";
+const optionsPrefix = "other:network made:";
 
 /** The podman network of a Network instance. */
 export class Network {
   private readonly name: string;
   private readonly unit: string;
   /** Set if the network spans hosts and is not being removed. */
-  private readonly span: Span | null;
+  private readonly span: VxlanSegment | null;
   private isMissing: bool = false;
 
   constructor(readonly item: Item, private readonly host: Host) {
     this.name = podmanName(item.name);
     this.unit = `${item.name}.service`;
     const spans = item.want != "absent" && isSpanning(item.properties);
-    this.span = spans ? new Span(item, host) : null;
-    this.isMissing = !item.owns(made + this.name);
+    this.span = spans ? new VxlanSegment(item, host) : null;
+    this.isMissing = !item.owns(networkPrefix + this.name);
   }
 
   place(): Answer {
@@ -34,10 +34,10 @@ export class Network {
    * Checks whether the network exists. Podman is queried only if the ledger lacks the network, or a container on it is
    * not running.
    */
-  look(others: Item[]): void {
+  observe(others: Item[]): void {
     let isKnown = !this.isMissing;
     for (let i = 0; i < others.length; i++) {
-      if (others[i].want != "running" || others[i].owns(ran)) continue;
+      if (others[i].want != "running" || others[i].owns(runningMarker)) continue;
       for (let r = 0; r < others[i].relations.length; r++) {
         if (others[i].relations[r].other.at("id").asText() == this.item.id) isKnown = false;
       }
@@ -46,33 +46,33 @@ export class Network {
     const span = this.span;
     if (span === null) return;
     // Podman before 4.6 cannot be given the name of the bridge to use.
-    if (this.isMissing && !knowsQuadlets(this.host)) {
+    if (this.isMissing && !supportsQuadlets(this.host)) {
       panic(
         `${this.item.id}: a network across hosts needs podman 4.6 or newer`,
         "Update podman on this host, or exclude the host for the network's containers with a Placement policy",
       );
     }
-    span.look();
+    span.observe();
   }
 
   /** Appends the steps that create the network, or update its VXLAN peers. */
-  make(): void {
+  create(): void {
     const span = this.span;
     if (this.isMissing) {
       const before: string[] = span === null ? [] : span.freeSubnet();
       const options = this.options();
-      new Step(this.key, this.item.id, `create the network "${this.name}"`).owning(made + this.name)
-        .owning(madeWith + options.join(" ")).needingAll(before)
+      new Step(this.key, this.item.id, `create the network "${this.name}"`).owning(networkPrefix + this.name)
+        .owning(optionsPrefix + options.join(" ")).needingAll(before)
         .fix("If podman reports that the subnet is in use, choose another subnet in the template")
         .exec(["podman", "network", "create"].concat(options).concat([this.name]));
-    } else if (span !== null && !this.isOther) span.tellPeers();
+    } else if (span !== null && !this.hasOtherOptions) span.updatePeers();
   }
 
   /** Returns the network's unit definition for the systemd plugin, or `null` if the network has no unit. */
   unitProperties(): Json | null {
     const span = this.span;
     const isThere = span !== null || this.item.owns(`unit:${this.unit}`);
-    if (!isThere || this.isOther) return null;
+    if (!isThere || this.hasOtherOptions) return null;
     const unit = Json.object().setText("path", `${this.host.units}/${this.unit}`)
       .setText("enabling", "link").setText("text", span === null ? "" : span.unitText());
     const properties = Json.object().set("unit", unit);
@@ -80,18 +80,18 @@ export class Network {
   }
 
   /** @param unit The systemd plugin's answer for the network's unit. */
-  tell(unit: Json | null): Answer {
+  report(unit: Json | null): Answer {
     const answer = this.named();
     if (this.isMissing) {
       return answer.phase("pending", "podman does not have the network yet").owned(this.item.owned);
     }
-    if (this.isOther) {
+    if (this.hasOtherOptions) {
       return answer.owned(this.item.owned)
         .phase("failed", "podman cannot change the subnet, internal or across_hosts of a network")
         .fix("Rename its node in the template: a new network then replaces this network");
     }
-    const options = madeWith + this.options().join(" ");
-    const owned = this.item.owns(made + this.name) ? [made + this.name, options] : [];
+    const options = optionsPrefix + this.options().join(" ");
+    const owned = this.item.owns(networkPrefix + this.name) ? [networkPrefix + this.name, options] : [];
     if (unit === null) return answer.phase("ready").owned(owned);
     if (unit.has("fix")) answer.fix(unit.at("fix").asText());
     return answer.phase(unit.at("phase").asText(), unit.textOr("why", ""))
@@ -104,9 +104,9 @@ export class Network {
    */
   remove(): Answer {
     const name = this.name;
-    if (this.item.owns(made + name)) {
+    if (this.item.owns(networkPrefix + name)) {
       new Step(`remove network ${name}`, this.item.id, `remove the network "${name}"`)
-        .gated("stop").sole(made + name).fix(
+        .gated("stop").sole(networkPrefix + name).fix(
           `Remove the containers on the network; podman ps --all --filter network=${name} lists them. ` +
             "The agent then removes the network automatically",
         ).exec(["podman", "network", "rm", name], [1]);
@@ -115,9 +115,9 @@ export class Network {
   }
 
   /** Whether the existing network was created with different options. */
-  private get isOther(): bool {
-    return this.item.want != "absent" && !this.isMissing && this.item.owns(made + this.name) &&
-      !this.item.owns(madeWith + this.options().join(" "));
+  private get hasOtherOptions(): bool {
+    return this.item.want != "absent" && !this.isMissing && this.item.owns(networkPrefix + this.name) &&
+      !this.item.owns(optionsPrefix + this.options().join(" "));
   }
 
   private get key(): string {

@@ -1,14 +1,14 @@
 import { Item, Step } from "../../plugin-pdk/assemblyscript/mod";
-import { HostImages } from "./image_facts";
-import { brought } from "./pulled";
+import { ImageCache } from "./image_facts";
+import { imagePrefix } from "./pulled";
 
 /** Resource prefix for a name that a loaded archive has taken from another image: `other:name:ID:NAME`. */
-const taken = "other:name:";
+const borrowedPrefix = "other:name:";
 
 const idLength = 64;
 
 /** The timeout for restoring a name. The step may have to wait for the lock while another archive loads. */
-const turnMs: i32 = 600_000;
+const lockTimeoutMs: i32 = 600_000;
 
 /**
  * Tracks the image names that loading an archive borrows. `podman load` moves the archive's name to the loaded image,
@@ -19,7 +19,7 @@ export class ArchiveNames {
   private readonly resources: Map<string, string> = new Map();
 
   /** Names that items still own have not been restored yet, because the agent was killed first. */
-  constructor(items: Item[], private readonly images: HostImages) {
+  constructor(items: Item[], private readonly images: ImageCache) {
     for (let i = 0; i < items.length; i++) {
       const owned = borrowedBy(items[i]);
       for (let n = 0; n < owned.length; n++) this.resources.set(nameOf(owned[n]), owned[n]);
@@ -31,8 +31,8 @@ export class ArchiveNames {
    */
   borrow(name: string): string {
     if (!this.resources.has(name)) {
-      const last = this.images.look(name);
-      this.resources.set(name, last !== null ? `${taken}${last.id}:${name}` : brought + name);
+      const last = this.images.get(name);
+      this.resources.set(name, last !== null ? `${borrowedPrefix}${last.id}:${name}` : imagePrefix + name);
     }
     return this.resources.get(name);
   }
@@ -44,17 +44,17 @@ export function borrowedBy(item: Item): string[] {
   const loaded = item.artifacts.has("image") ? item.properties.textOr("image", "") : "";
   for (let i = 0; i < item.owned.length; i++) {
     const each = item.owned[i];
-    if (isBorrowed(each) || (loaded.length > 0 && each == brought + loaded)) owned.push(each);
+    if (isBorrowed(each) || (loaded.length > 0 && each == imagePrefix + loaded)) owned.push(each);
   }
   return owned;
 }
 
 export function isBorrowed(resource: string): bool {
-  return resource.startsWith(taken);
+  return resource.startsWith(borrowedPrefix);
 }
 
 /** Wraps a command in a host-wide lock, because archives of different services may contain the same image name. */
-export function inTurn(argv: string[]): string[] {
+export function withImageLock(argv: string[]): string[] {
   return ["flock", "/usr/bin/podman"].concat(argv);
 }
 
@@ -62,22 +62,22 @@ export function inTurn(argv: string[]): string[] {
  * Appends the step that restores a borrowed name to its previous image, or removes the name if it was new. Returns the
  * step's key.
  */
-export function giveBack(item: Item, resource: string, needs: string[]): string {
+export function restoreName(item: Item, resource: string, needs: string[]): string {
   const name = nameOf(resource);
   const key = `give back ${name}${needs.length > 0 ? ` after ${needs[needs.length - 1]}` : ""}`;
   const why = isBorrowed(resource)
     ? `restore the tag "${name}" to its previous image`
     : `remove the temporary image tag "${name}"`;
   const step = new Step(key, item.id, why).needingAll(needs)
-    .sole(resource).within(turnMs);
+    .sole(resource).within(lockTimeoutMs);
   if (isBorrowed(resource)) {
-    step.exec(inTurn(["podman", "tag", resource.substr(taken.length, idLength), name]));
-  } else step.exec(inTurn(["podman", "image", "rm", name]), [1, 2]);
+    step.exec(withImageLock(["podman", "tag", resource.substr(borrowedPrefix.length, idLength), name]));
+  } else step.exec(withImageLock(["podman", "image", "rm", name]), [1, 2]);
   return key;
 }
 
 function nameOf(resource: string): string {
   return isBorrowed(resource)
-    ? resource.substring(taken.length + idLength + 1)
-    : resource.substring(brought.length);
+    ? resource.substring(borrowedPrefix.length + idLength + 1)
+    : resource.substring(imagePrefix.length);
 }

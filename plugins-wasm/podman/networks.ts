@@ -1,6 +1,6 @@
 import { Answer, callPlugin, Json, Plugin, Request } from "../../plugin-pdk/assemblyscript/mod";
 import { podmanName } from "./container";
-import { made, Network } from "./made_network";
+import { networkPrefix, Network } from "./made_network";
 import { networkType } from "./network";
 
 /**
@@ -8,51 +8,51 @@ import { networkType } from "./network";
  * if a container on it is not running, because only an unused network can be pruned.
  */
 export class WithNetworks extends Plugin {
-  constructor(private readonly others: Plugin) {
+  constructor(private readonly inner: Plugin) {
     super();
   }
 
   describe(): string {
-    return this.others.describe();
+    return this.inner.describe();
   }
 
   override place(request: Request): Answer[] {
     const networks = takeNetworks(request);
-    const answers = request.items.length > 0 ? this.others.place(request) : [];
+    const answers = request.items.length > 0 ? this.inner.place(request) : [];
     for (let i = 0; i < networks.length; i++) answers.push(networks[i].place());
     return answers;
   }
 
   override reconcile(request: Request): Answer[] {
     const networks = takeNetworks(request);
-    for (let i = 0; i < networks.length; i++) networks[i].look(request.items);
-    const answers = request.items.length > 0 ? this.others.reconcile(request) : [];
-    for (let i = 0; i < networks.length; i++) networks[i].make();
-    return answers.concat(tell("reconcile", networks));
+    for (let i = 0; i < networks.length; i++) networks[i].observe(request.items);
+    const answers = request.items.length > 0 ? this.inner.reconcile(request) : [];
+    for (let i = 0; i < networks.length; i++) networks[i].create();
+    return answers.concat(report("reconcile", networks));
   }
 
   override observe(request: Request): Answer[] {
     const networks = takeNetworks(request);
-    const answers = request.items.length > 0 ? this.others.observe(request) : [];
-    return answers.concat(tell("observe", networks));
+    const answers = request.items.length > 0 ? this.inner.observe(request) : [];
+    return answers.concat(report("observe", networks));
   }
 
   override remove(request: Request): Answer[] {
     const networks = takeNetworks(request);
-    const answers = request.items.length > 0 ? this.others.remove(request) : [];
+    const answers = request.items.length > 0 ? this.inner.remove(request) : [];
     for (let i = 0; i < networks.length; i++) answers.push(networks[i].remove());
-    askForUnits("remove", networks);
+    callSystemd("remove", networks);
     return answers;
   }
 
   override interact(request: Request): Answer[] {
     takeNetworks(request);
-    return request.items.length > 0 ? this.others.interact(request) : [];
+    return request.items.length > 0 ? this.inner.interact(request) : [];
   }
 
   override logs(request: Request): Answer[] {
     takeNetworks(request);
-    return request.items.length > 0 ? this.others.logs(request) : [];
+    return request.items.length > 0 ? this.inner.logs(request) : [];
   }
 }
 
@@ -64,25 +64,25 @@ function takeNetworks(request: Request): Network[] {
   const networks: Network[] = [];
   for (let i = request.items.length - 1; i >= 0; i--) {
     const item = request.items[i];
-    if (!item.types.includes(networkType) && !item.owns(made + podmanName(item.name))) continue;
+    if (!item.types.includes(networkType) && !item.owns(networkPrefix + podmanName(item.name))) continue;
     networks.push(new Network(item, request.host));
     request.items.splice(i, 1);
   }
   return networks.reverse();
 }
 
-function tell(verb: string, networks: Network[]): Answer[] {
-  const units = askForUnits(verb, networks);
+function report(verb: string, networks: Network[]): Answer[] {
+  const units = callSystemd(verb, networks);
   const answers: Answer[] = [];
   for (let i = 0; i < networks.length; i++) {
     const id = networks[i].item.id;
-    answers.push(networks[i].tell(units.has(id) ? units.get(id) : null));
+    answers.push(networks[i].report(units.has(id) ? units.get(id) : null));
   }
   return answers;
 }
 
 /** Calls the systemd plugin for the units of cross-host networks, and returns its answers by item id. */
-function askForUnits(verb: string, networks: Network[]): Map<string, Json> {
+function callSystemd(verb: string, networks: Network[]): Map<string, Json> {
   const found = new Map<string, Json>();
   const given: Json[] = [];
   for (let i = 0; i < networks.length; i++) {

@@ -14,21 +14,21 @@ import {
   serve,
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
-import { Container, podmanName, ran } from "./container";
-import { entering, enterOf, leaveOf } from "./enter";
-import { Form, formsOf, isPodInUnit, refuseOldPodman } from "./form";
+import { Container, podmanName, runningMarker } from "./container";
+import { userExecPrefix, unitExecPrefix, cleanupCommand } from "./enter";
+import { ContainerFile, readContainerFiles, isPodInUnit, rejectOldPodman } from "./form";
 import { healthAttribute, healthNotices, readHealth } from "./health";
 import { Image } from "./image";
-import { HostImages } from "./image_facts";
+import { ImageCache } from "./image_facts";
 import { isJob } from "./job";
-import { tellIdleLimits } from "./limits";
-import { ArchiveNames, borrowedBy, giveBack, isBorrowed } from "./names";
+import { reportIneffectiveLimits } from "./limits";
+import { ArchiveNames, borrowedBy, restoreName, isBorrowed } from "./names";
 import { placeOnNetworks } from "./network";
 import { WithNetworks } from "./networks";
 import { addHostNames } from "./host_names";
 import { addOwnAddress } from "./own_address";
-import { isPod, madePod, placePod, podText } from "./pod";
-import { brought, noted, PulledImages } from "./pulled";
+import { isPod, podPrefix, placePod, podText } from "./pod";
+import { imagePrefix, pullRecordPrefix, PulledImages } from "./pulled";
 import { findReplaced, Replaced, replacedName } from "./replaced";
 import { quadletText, serviceText } from "./unit_texts";
 import { keepsUserLine, userNotices } from "./user";
@@ -42,27 +42,27 @@ const volume = "other:volume:";
 const fronts = ["conmon", "pasta", "pasta.avx2", "rootlessport"];
 
 /** The host's image state, observed before the first step. */
-class Found {
+class ImageState {
   constructor(
-    readonly images: HostImages,
+    readonly images: ImageCache,
     readonly names: ArchiveNames,
     readonly pulled: PulledImages,
   ) {}
 }
 
 /** A container that should run, with the state observed before the first step. */
-class Wanted {
+class DesiredContainer {
   constructor(
     readonly container: Container,
     readonly image: Image,
     readonly isMissing: bool,
-    readonly isBrought: bool,
+    readonly needsFetch: bool,
     /** How to preserve the image that currently has the name. See `Image.observeName`. */
     readonly before: string,
     /** Borrowed image names that were not restored because the agent was killed. */
     readonly borrowed: string[],
     /** Whether the image is removed together with the last item that uses it. */
-    readonly isOurs: bool,
+    readonly isOwned: bool,
     /** The paths that the image declares as volumes, if known. */
     readonly volumes: string[],
     readonly replaced: Replaced,
@@ -88,8 +88,8 @@ class Podman extends Plugin {
       new Image(item);
       replacedName(item);
       const answer = new Answer(item.id).needsCommands(["podman"])
-        .attribute("enter", Json.texts(enterOf(item, host)))
-        .attribute("leave", Json.texts(leaveOf(host)))
+        .attribute("enter", Json.texts(unitExecPrefix(item, host)))
+        .attribute("leave", Json.texts(cleanupCommand(host)))
         .attribute("host", Json.text(host.id))
         .attribute("address", Json.text(host.address))
         .attribute("unit", Json.text(`${item.name}.service`))
@@ -100,52 +100,52 @@ class Podman extends Plugin {
   }
 
   override reconcile(request: Request): Answer[] {
-    const forms = formsOf(request.items, request.host);
-    refuseOldPodman(request.items, forms);
+    const files = readContainerFiles(request.items, request.host);
+    rejectOldPodman(request.items, files);
     const label = labelOf(request);
     const pulled = new PulledImages(request.host);
-    const images = new HostImages();
-    const found = new Found(images, new ArchiveNames(request.items, images), pulled);
-    const wanted: Map<string, Wanted> = new Map();
+    const images = new ImageCache();
+    const found = new ImageState(images, new ArchiveNames(request.items, images), pulled);
+    const wanted: Map<string, DesiredContainer> = new Map();
     const pods: Map<string, string> = new Map();
     for (let i = 0; i < request.items.length; i++) {
       const item = request.items[i];
       if (isPod(item)) {
-        const isInUnit = isPodInUnit(item, forms[i], request.host);
-        pods.set(item.id, podText(item, request.host, isInUnit, forms[i]));
+        const isInUnit = isPodInUnit(item, files[i], request.host);
+        pods.set(item.id, podText(item, request.host, isInUnit, files[i]));
       } else if (item.want == "running") {
-        const container = new Container(item, request.host, label, keepsUserLine(item, forms[i]));
-        addOwnAddress(container.options, item, request.host, forms[i].text);
-        addHostNames(container.options, item, request.host, forms[i]);
-        const replaced = findReplaced(item, request.host, forms[i].text);
-        wanted.set(item.id, lookAt(item, forms[i], container, found, replaced));
+        const container = new Container(item, request.host, label, keepsUserLine(item, files[i]));
+        addOwnAddress(container.options, item, request.host, files[i].text);
+        addHostNames(container.options, item, request.host, files[i]);
+        const replaced = findReplaced(item, request.host, files[i].text);
+        wanted.set(item.id, observeContainer(item, files[i], container, found, replaced));
       }
     }
     const units = Json.object();
     for (let i = 0; i < request.items.length; i++) {
       const item = request.items[i];
-      const unit = forms[i].unit();
+      const unit = files[i].unit();
       units.set(item.id, unit);
-      if (wanted.has(item.id)) describe(unit, item, request, forms[i], wanted.get(item.id), pulled);
+      if (wanted.has(item.id)) planUnit(unit, item, request, files[i], wanted.get(item.id), pulled);
       else if (pods.has(item.id)) {
         unit.setText("text", pods.get(item.id))
-          .set("owns", Json.texts([madePod + podmanName(item.name)]));
+          .set("owns", Json.texts([podPrefix + podmanName(item.name)]));
       }
     }
-    const told = callPlugin("process", "reconcile", itemsOf(request), withUnits(request, units))
+    const processAnswers = callPlugin("process", "reconcile", itemsOf(request), withUnits(request, units))
       .at("items").asList();
     const answers: Answer[] = [];
     for (let i = 0; i < request.items.length; i++) {
       const item = request.items[i];
-      forms[i].change(item, told[i]);
+      files[i].change(item, processAnswers[i]);
       if (wanted.has(item.id)) {
-        clearAway(item, forms[i], wanted.get(item.id), stepsOf(told[i]), pulled);
+        removeUnused(item, files[i], wanted.get(item.id), stepsOf(processAnswers[i]), pulled);
       }
-      const answer = answerOf(item, told[i]);
-      tellIdleLimits(answer, item, forms[i], request.host);
+      const answer = answerOf(item, processAnswers[i]);
+      reportIneffectiveLimits(answer, item, files[i], request.host);
       if (wanted.has(item.id)) {
-        const it = wanted.get(item.id);
-        tellLosses(answer, item, it.container, it.volumes);
+        const desired = wanted.get(item.id);
+        reportUnpersistedVolumes(answer, item, desired.container, desired.volumes);
       }
       answers.push(answer);
     }
@@ -153,28 +153,28 @@ class Podman extends Plugin {
   }
 
   override observe(request: Request): Answer[] {
-    const forms = formsOf(request.items, request.host);
-    const found = ask(request, "observe", forms);
+    const files = readContainerFiles(request.items, request.host);
+    const found = callProcess(request, "observe", files);
     const answers: Answer[] = [];
-    const images = new HostImages();
+    const images = new ImageCache();
     for (let i = 0; i < request.items.length; i++) {
       const item = request.items[i];
       const answer = answerOf(item, found[i]);
-      tellIdleLimits(answer, item, forms[i], request.host);
+      reportIneffectiveLimits(answer, item, files[i], request.host);
       const isReady = item.want == "running" && found[i].textOr("phase", "") == "ready";
       let health = "";
       if (isReady && !isPod(item)) {
         const isNewStart = !item.attributes.has("image_id") ||
           item.attributes.integerOr("pid", 0) !=
             found[i].objectOr("attributes").integerOr("pid", 0);
-        if (isNewStart) tellImage(answer, item, request, images);
+        if (isNewStart) reportImage(answer, item, request, images);
         const hasCheck = item.attributes.textOr(healthAttribute, "").length > 0;
         if (!isJob(item) && (isNewStart || hasCheck)) health = readHealth(item);
       }
       if (health.length > 0 || item.attributes.has(healthAttribute)) {
         answer.attribute(healthAttribute, Json.text(health));
       }
-      const notices = userNotices(item, forms[i]).concat(healthNotices(item, health));
+      const notices = userNotices(item, files[i]).concat(healthNotices(item, health));
       if (notices.length > 0 || item.attributes.has("notices")) {
         answer.attribute("notices", Json.texts(notices));
       }
@@ -184,13 +184,13 @@ class Podman extends Plugin {
   }
 
   override remove(request: Request): Answer[] {
-    const forms = formsOf(request.items, request.host);
+    const files = readContainerFiles(request.items, request.host);
     const pulled = new PulledImages(request.host);
-    const found = ask(request, "remove", forms);
+    const found = callProcess(request, "remove", files);
     const answers: Answer[] = [];
     for (let i = 0; i < request.items.length; i++) {
       const item = request.items[i];
-      forms[i].change(item, found[i]);
+      files[i].change(item, found[i]);
       removeAll(item, item.owned, stepsOf(found[i]), pulled);
       answers.push(new Answer(item.id).phase("absent").owned([]));
     }
@@ -203,16 +203,19 @@ class Podman extends Plugin {
     for (let i = 0; i < request.items.length; i++) {
       const item = request.items[i];
       if (isPod(item)) {
-        panic(`${item.id}: commands cannot run in a pod itself`, "Name one of the pod's containers");
+        panic(
+          `${item.id}: commands cannot run in a pod itself`,
+          "Name one of the pod's containers",
+        );
       }
-      const words = entering(item, request.options.booleanOr("terminal", false));
+      const words = userExecPrefix(item, request.options.booleanOr("terminal", false));
       answers.push(new Answer(item.id).command(words.concat(argv), Json.object(), ""));
     }
     return answers;
   }
 
   override logs(request: Request): Answer[] {
-    const found = ask(request, "logs");
+    const found = callProcess(request, "logs");
     const answers: Answer[] = [];
     for (let i = 0; i < request.items.length; i++) {
       const command = found[i].at("command");
@@ -224,22 +227,22 @@ class Podman extends Plugin {
 }
 
 /** Inspects the container's image, unless the container is already running with the desired image. */
-function lookAt(
+function observeContainer(
   item: Item,
-  form: Form,
+  form: ContainerFile,
   container: Container,
-  found: Found,
+  found: ImageState,
   replaced: Replaced,
-): Wanted {
+): DesiredContainer {
   const image = new Image(item);
-  const isAsWritten = form.runs(image.name) && (!image.isRenewed || form.isOf(item.revision));
-  const isKnown = item.owns(brought + image.name) || !image.isPulled ||
+  const isAsWritten = form.runs(image.name) && (!image.isAlwaysPulled || form.hasRevision(item.revision));
+  const isKnown = item.owns(imagePrefix + image.name) || !image.isPulled ||
     found.pulled.has(image.name);
-  if (item.owns(ran) && isAsWritten) {
+  if (item.owns(runningMarker) && isAsWritten) {
     const unkept = item.attributes.textsOr("unkept", []);
-    return new Wanted(container, image, false, false, "", [], isKnown, unkept, replaced);
+    return new DesiredContainer(container, image, false, false, "", [], isKnown, unkept, replaced);
   }
-  const facts = found.images.look(image.name);
+  const facts = found.images.get(image.name);
   const isThere = facts !== null;
   if (!isThere && item.properties.textOr("pull", "") == "never" && image.isPulled) {
     panic(
@@ -247,72 +250,72 @@ function lookAt(
       "Load it there with podman load or podman pull, or set pull to missing and deploy again",
     );
   }
-  const isBrought = !isThere || (image.isRenewed && !isAsWritten);
-  const before = isBrought ? image.lookBefore(found.names, isKnown ? facts : null) : "";
+  const needsFetch = !isThere || (image.isAlwaysPulled && !isAsWritten);
+  const before = needsFetch ? image.observeName(found.names, isKnown ? facts : null) : "";
   let borrowed: string[] = [];
-  if (!isBrought) borrowed = borrowedBy(item);
+  if (!needsFetch) borrowed = borrowedBy(item);
   const volumes: string[] = facts === null ? [] : facts.volumes;
-  const isOurs = isKnown || !isThere;
-  return new Wanted(
+  const isOwned = isKnown || !isThere;
+  return new DesiredContainer(
     container,
     image,
     !isThere,
-    isBrought,
+    needsFetch,
     before,
     borrowed,
-    isOurs,
+    isOwned,
     volumes,
     replaced,
   );
 }
 
 /** Appends the steps that fetch the image, and fills in the unit definition. */
-function describe(
+function planUnit(
   unit: Json,
   item: Item,
   request: Request,
-  form: Form,
-  it: Wanted,
+  form: ContainerFile,
+  desired: DesiredContainer,
   pulled: PulledImages,
 ): void {
   const host = request.host;
-  const name = it.image.name;
-  const brings = it.isBrought ? it.image.bring(host, it.before, !it.isMissing, pulled) : [];
-  for (let i = 0; i < it.borrowed.length; i++) brings.push(giveBack(item, it.borrowed[i], []));
-  const owns = it.isOurs ? [brought + name] : [];
-  if (it.isOurs && it.image.isPulled) {
-    owns.push(noted + name);
+  const name = desired.image.name;
+  const fetchKeys = desired.needsFetch ? desired.image.fetch(host, desired.before, !desired.isMissing, pulled) : [];
+  for (let i = 0; i < desired.borrowed.length; i++) fetchKeys.push(restoreName(item, desired.borrowed[i], []));
+  const owns = desired.isOwned ? [imagePrefix + name] : [];
+  if (desired.isOwned && desired.image.isPulled) {
+    owns.push(pullRecordPrefix + name);
     // Record a pull that finished after an agent crash or after its reconcile pass ended. This does not restart the
     // container.
-    if (!it.isMissing && !pulled.has(name)) pulled.note(item, name, []);
+    if (!desired.isMissing && !pulled.has(name)) pulled.record(item, name, []);
   }
-  const needs = it.replaced.stop(item, unit, brings);
-  for (let i = 0; i < it.container.volumes.length; i++) {
-    owns.push(volume + it.container.volumes[i].name);
+  const needs = desired.replaced.stop(item, unit, fetchKeys);
+  for (let i = 0; i < desired.container.volumes.length; i++) {
+    owns.push(volume + desired.container.volumes[i].name);
   }
   const others: string[] = [];
   const artifacts = item.artifacts.keys();
   for (let i = 0; i < artifacts.length; i++) {
-    if (!it.container.artifacts.includes(artifacts[i])) others.push(artifacts[i]);
+    if (!desired.container.artifacts.includes(artifacts[i])) others.push(artifacts[i]);
   }
   const textOf = form.isQuadlet ? quadletText : serviceText;
-  const text = textOf(item, it.container, it.image.name, host);
-  it.container.options.form = "inline";
-  unit.setText("inlineText", textOf(item, it.container, it.image.name, host));
-  it.container.variables.describe(unit);
+  const text = textOf(item, desired.container, desired.image.name, host);
+  desired.container.options.form = "inline";
+  unit.setText("inlineText", textOf(item, desired.container, desired.image.name, host));
+  desired.container.variables.describe(unit);
   unit.setText("text", text).set("needs", Json.texts(needs)).set("owns", Json.texts(owns))
-    .set("image", Json.texts(brings)).set("artifacts", Json.texts(others))
-    .set("readAgain", Json.texts(it.container.reload.files));
+    .set("image", Json.texts(fetchKeys)).set("artifacts", Json.texts(others))
+    .set("readAgain", Json.texts(desired.container.reload.files));
 }
 
 /**
  * Removes the item's unused images and volumes after it has restarted. The previous image is kept for rollback until
  * the next update.
  */
-function clearAway(
+function removeUnused(
   item: Item,
-  form: Form,
-  it: Wanted,
+  form: ContainerFile,
+  desired: DesiredContainer,
   steps: string[],
   pulled: PulledImages,
 ): void {
@@ -321,9 +324,9 @@ function clearAway(
   for (let i = 0; i < item.owned.length; i++) {
     const each = item.owned[i];
     const image = imageOf(each);
-    const isImage = image.length > 0 && !form.runs(image) && !it.image.uses(image);
+    const isImage = image.length > 0 && !form.runs(image) && !desired.image.uses(image);
     if (
-      isImage || (each.startsWith(volume) && !it.container.hasVolume(each.substring(volume.length)))
+      isImage || (each.startsWith(volume) && !desired.container.hasVolume(each.substring(volume.length)))
     ) {
       unused.push(each);
     }
@@ -336,18 +339,18 @@ function removeAll(item: Item, resources: string[], after: string[], pulled: Pul
   const needs = after.slice(0);
   // Restore borrowed names first, so that no image is left without a name.
   for (let i = 0; i < resources.length; i++) {
-    if (isBorrowed(resources[i])) needs.push(giveBack(item, resources[i], after));
+    if (isBorrowed(resources[i])) needs.push(restoreName(item, resources[i], after));
   }
   for (let i = 0; i < resources.length; i++) {
     const each = resources[i];
-    if (!isMade(each) || isBorrowed(each)) continue;
-    if (each.startsWith(noted)) {
-      const image = each.substring(noted.length);
-      const isThere = resources.includes(brought + image);
-      pulled.forget(item, image, isThere ? needs.concat([`remove image ${image}`]) : needs);
+    if (!isPodmanResource(each) || isBorrowed(each)) continue;
+    if (each.startsWith(pullRecordPrefix)) {
+      const image = each.substring(pullRecordPrefix.length);
+      const isThere = resources.includes(imagePrefix + image);
+      pulled.deleteRecord(item, image, isThere ? needs.concat([`remove image ${image}`]) : needs);
       continue;
     }
-    const kind = each.startsWith(brought) ? "image" : each.startsWith(volume) ? "volume" : "pod";
+    const kind = each.startsWith(imagePrefix) ? "image" : each.startsWith(volume) ? "volume" : "pod";
     const name = each.substring(each.indexOf(`${kind}:`) + kind.length + 1);
     new Step(`remove ${kind} ${name}`, item.id, `remove the ${kind} "${name}"`).needingAll(needs)
       .sole(each).exec(["podman", kind, "rm", name], [1, 2]);
@@ -356,28 +359,28 @@ function removeAll(item: Item, resources: string[], after: string[], pulled: Pul
 
 /** Returns the image name in an image resource or a pull record, or an empty string for other resources. */
 function imageOf(resource: string): string {
-  if (resource.startsWith(brought)) return resource.substring(brought.length);
-  return resource.startsWith(noted) ? resource.substring(noted.length) : "";
+  if (resource.startsWith(imagePrefix)) return resource.substring(imagePrefix.length);
+  return resource.startsWith(pullRecordPrefix) ? resource.substring(pullRecordPrefix.length) : "";
 }
 
 /** Whether a resource is a podman image, image name, volume or pod. */
-function isMade(resource: string): bool {
+function isPodmanResource(resource: string): bool {
   return imageOf(resource).length > 0 || isBorrowed(resource) || resource.startsWith(volume) ||
-    resource.startsWith(madePod);
+    resource.startsWith(podPrefix);
 }
 
 /** Reports the running image's id and its non-persistent volumes. Called once after each start. */
-function tellImage(answer: Answer, item: Item, request: Request, images: HostImages): void {
-  const facts = images.look(new Image(item).name);
+function reportImage(answer: Answer, item: Item, request: Request, images: ImageCache): void {
+  const facts = images.get(new Image(item).name);
   if (facts === null) return;
   answer.attribute("image_id", Json.text(facts.id));
-  tellLosses(answer, item, new Container(item, request.host, ""), facts.volumes);
+  reportUnpersistedVolumes(answer, item, new Container(item, request.host, ""), facts.volumes);
 }
 
 /** Reports the image's declared volumes that have no persistent mount. */
-function tellLosses(answer: Answer, item: Item, container: Container, volumes: string[]): void {
+function reportUnpersistedVolumes(answer: Answer, item: Item, container: Container, volumes: string[]): void {
   const lost: string[] = [];
-  for (let i = 0; i < volumes.length; i++) if (!container.keeps(volumes[i])) lost.push(volumes[i]);
+  for (let i = 0; i < volumes.length; i++) if (!container.isPersistent(volumes[i])) lost.push(volumes[i]);
   if (lost.length > 0 || item.attributes.has("unkept")) {
     answer.attribute("unkept", Json.texts(lost));
   }
@@ -404,25 +407,25 @@ function answerOf(item: Item, found: Json): Answer {
   const owned = found.textsOr("owned", []);
   for (let i = 0; i < item.owned.length; i++) {
     const each = item.owned[i];
-    if (isMade(each) && !owned.includes(each)) owned.push(each);
+    if (isPodmanResource(each) && !owned.includes(each)) owned.push(each);
   }
-  const at = owned.indexOf(ran);
+  const at = owned.indexOf(runningMarker);
   if (at >= 0) owned.splice(at, 1);
   // Jobs are not marked as running, so that their image is checked before each run.
-  if (phase == "ready" && !isJob(item)) owned.push(ran);
+  if (phase == "ready" && !isJob(item)) owned.push(runningMarker);
   return answer.owned(owned);
 }
 
 /** Forwards a verb to the process plugin, passing only the units' locations. */
-function ask(
+function callProcess(
   request: Request,
   verb: string,
-  forms: Form[] = formsOf(request.items, request.host),
+  files: ContainerFile[] = readContainerFiles(request.items, request.host),
 ): Json[] {
   const units = Json.object();
   for (let i = 0; i < request.items.length; i++) {
     const item = request.items[i];
-    const unit = forms[i].unit();
+    const unit = files[i].unit();
     if (!isJob(item)) unit.setText("journal", `CONTAINER_NAME=${podmanName(item.name)}`);
     units.set(item.id, unit);
   }

@@ -1,6 +1,6 @@
 import { Answer, Host, Item, Json, panic, Relation } from "../../plugin-pdk/assemblyscript/mod";
 import { podmanName, published } from "./container";
-import { Form } from "./form";
+import { ContainerFile } from "./form";
 import { addHostNames } from "./host_names";
 import { addNetworks, networkType, placeOnNetworks } from "./network";
 import { Options, quoteAll } from "./options";
@@ -8,7 +8,7 @@ import { addOwnAddress } from "./own_address";
 import { unitSection } from "./unit_texts";
 
 /** Resource prefix for a podman pod that an item owns. */
-export const madePod = "pod:";
+export const podPrefix = "pod:";
 
 const podType = "org.khutulun:1.0::Pod";
 const inside = "org.khutulun:1.0::Inside";
@@ -22,7 +22,7 @@ const creating = 'podman pod create --name "$0" "$@"';
 const starting = `${creating} && exec podman pod start "$0"`;
 
 /** Like `starting`, but also leaves a process that waits for the pod's infra container and exits with the same code. */
-const following = `${creating} && podman pod start "$0" && ` +
+const startingAndWaiting = `${creating} && podman pod start "$0" && ` +
   '{ (exit $(podman wait --interval=1s "$0-infra")) & echo $! > "$XDG_RUNTIME_DIR/$0.pid"; }';
 
 export function isPod(item: Item): bool {
@@ -54,7 +54,9 @@ export function addPod(options: Options, item: Item): void {
     if (relation.side != "source") continue;
     const isNetwork = relation.other.at("types").asTexts().includes(networkType);
     if (isNetwork || relation.isOf(reserves)) {
-      panic(`${item.id}: it is in pod ${name}, so move its port and network requirements to the pod`);
+      panic(
+        `${item.id}: it is in pod ${name}, so move its port and network requirements to the pod`,
+      );
     }
   }
   if (item.properties.booleanOr("host_network", false)) {
@@ -80,10 +82,10 @@ export function placePod(item: Item, host: Host): Answer {
  *
  * @param written The existing unit file.
  */
-export function podText(item: Item, host: Host, isInUnit: bool, written: Form): string {
+export function podText(item: Item, host: Host, isInUnit: bool, written: ContainerFile): string {
   const name = podmanName(item.name);
   const pidFile = `%t/${name}.pid`;
-  const script = isInUnit ? starting : following;
+  const script = isInUnit ? starting : startingAndWaiting;
   const start = [
     quoteAll(["/bin/sh", "-c", script, name, "--replace", `--infra-name=${name}-infra`]),
   ];

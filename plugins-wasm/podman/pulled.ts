@@ -1,10 +1,10 @@
 import { Host, Item, listDirectory, Step } from "../../plugin-pdk/assemblyscript/mod";
 
 /** Resource prefix for an image that was fetched for services. The image is removed with the last item that uses it. */
-export const brought = "other:image:";
+export const imagePrefix = "other:image:";
 
 /** Resource prefix for the record that an image was pulled for services. */
-export const noted = "other:pulled:";
+export const pullRecordPrefix = "other:pulled:";
 
 /**
  * Records the images that were pulled for services, with one marker file per image. All items that use such an image
@@ -32,27 +32,29 @@ export class PulledImages {
   }
 
   /** Appends the step that records an image as pulled for services, and returns its key. */
-  note(item: Item, image: string, needs: string[]): string {
+  record(item: Item, image: string, needs: string[]): string {
     const path = this.pathOf(image);
     new Step(`write ${path}`, item.id, `record that Khutulun pulled the image "${image}"`)
-      .needingAll(needs).owning(noted + image).write(path, "0644", "");
+      .needingAll(needs).owning(pullRecordPrefix + image).write(path, "0644", "");
     return `write ${path}`;
   }
 
   /** Appends the step that deletes the pull record unless another item owns it, and returns its key. */
-  forget(item: Item, image: string, needs: string[]): string {
+  deleteRecord(item: Item, image: string, needs: string[]): string {
     const path = this.pathOf(image);
-    new Step(`remove ${path}`, item.id, `delete the pull record of the image "${image}"`).needingAll(needs)
-      .sole(noted + image).remove(path);
+    new Step(`remove ${path}`, item.id, `delete the pull record of the image "${image}"`)
+      .needingAll(needs)
+      .sole(pullRecordPrefix + image).remove(path);
     return `remove ${path}`;
   }
 
   /**
    * Appends the step that deletes the stale pull record of a missing image before a new pull. Returns the step's key.
    */
-  forgetGone(item: Item, image: string): string {
+  deleteStaleRecord(item: Item, image: string): string {
     const path = this.pathOf(image);
-    new Step(`remove ${path}`, item.id, `delete the stale pull record of the image "${image}"`).remove(path);
+    new Step(`remove ${path}`, item.id, `delete the stale pull record of the image "${image}"`)
+      .remove(path);
     return `remove ${path}`;
   }
 

@@ -1,7 +1,7 @@
 import { exec, Host, Item, Json, panic, Step } from "../../plugin-pdk/assemblyscript/mod";
 
 /** The name prefix of Khutulun's own containers. */
-const own = "khutulun.";
+const ownPrefix = "khutulun.";
 
 /** The comment in a unit that records a completed replacement. The systemd plugin writes it. */
 const mark = "\n# Replaces ";
@@ -37,7 +37,9 @@ export class Replaced {
     new Step(keys[0], item.id, `stop container ${name}, which ${item.id} replaces`).gated("start")
       .needingAll(needs).within(stopTimeoutMs).exec(["podman", "stop", name]);
     if (this.isRestarted) {
-      new Step(keys[1], item.id, `turn off the restart policy of container ${name}`).needing(keys[0])
+      new Step(keys[1], item.id, `turn off the restart policy of container ${name}`).needing(
+        keys[0],
+      )
         .exec(["podman", "update", "--restart=no", name]);
     }
     new Step(keys[2], item.id, `rename container ${name} to ${name}.before`)
@@ -50,7 +52,7 @@ export class Replaced {
 /** Returns the validated `replaces` property, or an empty string if it is not set. */
 export function replacedName(item: Item): string {
   const name = item.properties.textOr("replaces", "");
-  if (name.startsWith(own)) panic(`${item.id}: it cannot replace ${name}, which is Khutulun's own`);
+  if (name.startsWith(ownPrefix)) panic(`${item.id}: it cannot replace ${name}, which is Khutulun's own`);
   for (let i = 0; i < name.length; i++) {
     const code = name.charCodeAt(i) | 0x20;
     const isWord = (code >= 0x61 && code <= 0x7a) || "0123456789".includes(name.charAt(i));
@@ -93,7 +95,7 @@ export function findReplaced(item: Item, host: Host, written: string): Replaced 
   const isRestarted = words[1] == "always" || words[1] == "unless-stopped";
   const canUpdate = isRestarted &&
     exec(["podman", "update", "--help"]).stdout.includes("--restart");
-  if (words[1] == "always" && !canUpdate && asks(host, "is-enabled", restarter)) {
+  if (words[1] == "always" && !canUpdate && queryUnit(host, "is-enabled", restarter)) {
     panic(
       `${item.id}: it cannot replace container ${name}: ${restarter} would restart that container at each boot, and this podman cannot ` +
         "change its --restart=always",
@@ -119,10 +121,10 @@ function checkAlone(item: Item, name: string, unit: string): void {
 
 /** Whether a systemd service is active or enabled. */
 function isUsed(unit: string, host: Host): bool {
-  return asks(host, "is-active", unit) || asks(host, "is-enabled", unit);
+  return queryUnit(host, "is-active", unit) || queryUnit(host, "is-enabled", unit);
 }
 
-function asks(host: Host, what: string, unit: string): bool {
+function queryUnit(host: Host, what: string, unit: string): bool {
   const argv = host.systemd == "user" ? ["systemctl", "--user"] : ["systemctl"];
   return exec(argv.concat([what, "--quiet", "--", unit])).isOk;
 }

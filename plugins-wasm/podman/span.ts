@@ -20,7 +20,7 @@ const mtu = 1430;
  * The all-zero MAC address. Its forwarding entries list the hosts that receive broadcast and unknown-destination
  * packets.
  */
-const anybody = "00:00:00:00:00:00";
+const floodMac = "00:00:00:00:00:00";
 
 /** Whether a network spans several hosts. */
 export function isSpanning(properties: Json): bool {
@@ -31,14 +31,14 @@ export function isSpanning(properties: Json): bool {
  * This host's part of a cross-host network: a bridge for local containers, and a VXLAN device that links it to the
  * other hosts. A unit creates both. When a host joins or leaves, only the VXLAN's peer list changes.
  */
-export class Span {
+export class VxlanSegment {
   private readonly subnet: Subnet;
   private readonly id: u32;
   private readonly bridge: string;
   private readonly vxlan: string;
   private peers: string[] = [];
   /** The VXLAN device's current peers, or `null` if the device does not exist. */
-  private known: string[] | null = null;
+  private currentPeers: string[] | null = null;
 
   constructor(private readonly item: Item, private readonly host: Host) {
     if (host.systemd == "none") {
@@ -59,7 +59,7 @@ export class Span {
   }
 
   /** Reads the network's other hosts and the VXLAN device's current peers. */
-  look(): void {
+  observe(): void {
     const query = new Query();
     query.node = this.item.id.substring(0, this.item.id.lastIndexOf("-"));
     const parts = lookup(query);
@@ -79,9 +79,9 @@ export class Span {
     for (let i = 0; i < lines.length; i++) {
       const words = lines[i].split(" ");
       const at = words.indexOf("dst");
-      if (words[0] == anybody && at > 0) found.push(words[at + 1]);
+      if (words[0] == floodMac && at > 0) found.push(words[at + 1]);
     }
-    this.known = found;
+    this.currentPeers = found;
   }
 
   /** Returns the options for `podman network create`. */
@@ -137,16 +137,20 @@ export class Span {
    * step's key.
    */
   freeSubnet(): string[] {
-    if (this.known === null) return [];
+    if (this.currentPeers === null) return [];
     const key = `free subnet of ${this.bridge}`;
-    new Step(key, this.item.id, `free the subnet ${this.subnet.text} so that podman can recreate the network`)
+    new Step(
+      key,
+      this.item.id,
+      `free the subnet ${this.subnet.text} so that podman can recreate the network`,
+    )
       .exec(["ip", "address", "flush", "dev", this.bridge]);
     return [key];
   }
 
   /** Appends the steps that update the peer list of an existing VXLAN device. */
-  tellPeers(): void {
-    const known = this.known;
+  updatePeers(): void {
+    const known = this.currentPeers;
     if (known === null) return;
     for (let i = 0; i < this.peers.length; i++) {
       if (!known.includes(this.peers[i])) this.change("append", this.peers[i], "reach");
@@ -165,7 +169,7 @@ export class Span {
   }
 
   private entry(how: string, peer: string): string[] {
-    return ["bridge", "fdb", how, anybody, "dev", this.vxlan, "dst", peer];
+    return ["bridge", "fdb", how, floodMac, "dev", this.vxlan, "dst", peer];
   }
 }
 

@@ -11,30 +11,30 @@ const podman = "/usr/bin/podman";
 const terminated = "SuccessExitStatus=143";
 
 /** Returns a container's quadlet file, from which podman's generator creates a unit. */
-export function quadletText(item: Item, it: Container, image: string, host: Host): string {
+export function quadletText(item: Item, container: Container, image: string, host: Host): string {
   const lines = unitSection(item, host);
   // By default, podman makes a user unit wait up to 90 seconds for a system target that few hosts reach.
   if (host.systemd == "user") lines.push("[Quadlet]\nDefaultDependencies=false\n");
   lines.push("[Container]");
-  lines.push(`ContainerName=${it.name}`);
+  lines.push(`ContainerName=${container.name}`);
   lines.push(`Image=${quadletImage(image)}`);
   // Separate steps fetch the image, so that a start never waits for a pull.
   lines.push("Pull=never");
-  const options = it.options.lines();
+  const options = container.options.lines();
   for (let i = 0; i < options.length; i++) lines.push(options[i]);
-  if (it.command.length > 0) lines.push(`Exec=${quadletWords(it.command)}`);
+  if (container.command.length > 0) lines.push(`Exec=${quadletWords(container.command)}`);
   lines.push("");
   lines.push("[Service]");
-  for (let i = 0; i < it.volumes.length; i++) {
-    lines.push(`ExecStartPre=${making(it.volumes[i], ["--ignore"])}`);
+  for (let i = 0; i < container.volumes.length; i++) {
+    lines.push(`ExecStartPre=${createVolumeCommand(container.volumes[i], ["--ignore"])}`);
   }
-  return lines.concat(agentLines(it)).concat([terminated, ""]).join("\n");
+  return lines.concat(agentLines(container)).concat([terminated, ""]).join("\n");
 }
 
 /**
  * Returns a plain service unit for the container, for jobs and for podman versions without sufficient quadlet support.
  */
-export function serviceText(item: Item, it: Container, image: string, host: Host): string {
+export function serviceText(item: Item, container: Container, image: string, host: Host): string {
   const isUsers = host.systemd == "user";
   // A job's output goes through its unit, so that the journal can distinguish the runs.
   const how = isJob(item)
@@ -42,11 +42,11 @@ export function serviceText(item: Item, it: Container, image: string, host: Host
     : isUsers
     ? ["--log-driver=journald"]
     : ["--detach", "--cgroups=split", "--sdnotify=conmon"];
-  const run = [podman, "run", "--name", it.name, "--replace", "--rm", "--pull=never"].concat(how);
-  const words = [quoteAll(run)].concat(it.options.words());
+  const run = [podman, "run", "--name", container.name, "--replace", "--rm", "--pull=never"].concat(how);
+  const words = [quoteAll(run)].concat(container.options.words());
   words.push(image);
-  if (it.command.length > 0) words.push(quoteAll(it.command));
-  const removal = quoteAll([podman, "rm", "--force", "--volumes", "--ignore", it.name]);
+  if (container.command.length > 0) words.push(quoteAll(container.command));
+  const removal = quoteAll([podman, "rm", "--force", "--volumes", "--ignore", container.name]);
   let lines = unitSection(item, host).concat(["[Service]"]);
   if (isJob(item)) {
     lines = lines.concat(isUsers ? ["Type=oneshot"] : ["Type=oneshot", "Delegate=yes"]);
@@ -54,11 +54,11 @@ export function serviceText(item: Item, it: Container, image: string, host: Host
   else lines = lines.concat(["Type=notify", "NotifyAccess=all", "Delegate=yes", "KillMode=mixed"]);
   // Older podman versions have no `volume create --ignore`.
   const unlessThere = 'podman volume exists "$0" || exec "$@"';
-  for (let i = 0; i < it.volumes.length; i++) {
-    const shell = quoteAll(["/bin/sh", "-c", unlessThere, it.volumes[i].name]);
-    lines.push(`ExecStartPre=${shell} ${making(it.volumes[i], [])}`);
+  for (let i = 0; i < container.volumes.length; i++) {
+    const shell = quoteAll(["/bin/sh", "-c", unlessThere, container.volumes[i].name]);
+    lines.push(`ExecStartPre=${shell} ${createVolumeCommand(container.volumes[i], [])}`);
   }
-  lines = lines.concat(agentLines(it));
+  lines = lines.concat(agentLines(container));
   if (isJob(item)) {
     lines.push(`ExecStart=${withRetries(item, words.join(" "))}`);
     return lines.concat([`ExecStopPost=-${removal}`, ""]).join("\n");
@@ -85,19 +85,19 @@ export function unitSection(item: Item, host: Host): string[] {
 }
 
 /** Returns the `[Service]` lines for the mesh socket directory and for reloading files. */
-function agentLines(it: Container): string[] {
+function agentLines(container: Container): string[] {
   const lines: string[] = [];
-  if (it.socketDirectory.length > 0) {
-    lines.push(`ExecStartPre=${quoteAll(["mkdir", "--parents", it.socketDirectory])}`);
+  if (container.socketDirectory.length > 0) {
+    lines.push(`ExecStartPre=${quoteAll(["mkdir", "--parents", container.socketDirectory])}`);
   }
-  return lines.concat(it.reload.lines(it.name));
+  return lines.concat(container.reload.lines(container.name));
 }
 
 /**
  * Returns the command that creates a volume backed by a directory. It runs before each start, because after `podman
  * volume prune` podman would create an empty volume elsewhere under the same name.
  */
-function making(volume: Volume, options: string[]): string {
+function createVolumeCommand(volume: Volume, options: string[]): string {
   return quoteAll(
     [podman, "volume", "create"].concat(options)
       .concat(["--opt=type=none", "--opt=o=bind", `--opt=device=${volume.path}`, volume.name]),

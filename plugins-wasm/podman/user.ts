@@ -1,5 +1,5 @@
 import { Item } from "../../plugin-pdk/assemblyscript/mod";
-import { Form, podmanRelease } from "./form";
+import { ContainerFile, podmanRelease } from "./form";
 
 /** The first podman version whose generator accepts a name in `User=`. Earlier versions turn a name into `--user 0`. */
 const namesFrom: f64 = 4_008;
@@ -8,13 +8,13 @@ const namesFrom: f64 = 4_008;
  * Whether the quadlet keeps its `User=` line. New quadlets pass `--user` instead. A quadlet that an earlier version has written keeps
  * the line until the instance is restarted, because a changed line would restart the container.
  */
-export function keepsUserLine(item: Item, form: Form): bool {
+export function keepsUserLine(item: Item, form: ContainerFile): bool {
   const user = item.properties.textOr("user", "");
-  return form.isQuadlet && form.isOf(item.revision) && form.text.includes(`\nUser=${user}\n`);
+  return form.isQuadlet && form.hasRevision(item.revision) && form.text.includes(`\nUser=${user}\n`);
 }
 
 /** Returns a notice if the container runs as root because of a kept `User=` line. */
-export function userNotices(item: Item, form: Form): string[] {
+export function userNotices(item: Item, form: ContainerFile): string[] {
   const user = item.properties.textOr("user", "");
   if (!keepsUserLine(item, form) || user == "root" || isNumber(user)) return [];
   const release = podmanRelease();

@@ -65,19 +65,19 @@ export class Archive {
  * unpacking. A modified folder is kept in case the archive returns, and is set aside with the item's other files when
  * the item is removed.
  */
-export class FormerFolder {
+export class ObsoleteFolder {
   private readonly folder: string;
   private readonly mark: string;
   private readonly isMarked: bool;
-  private readonly isThere: bool;
-  private isTouched: bool = false;
+  private readonly exists: bool;
+  private isModified: bool = false;
 
   /** `names` lists the entries of the item's directory. */
   constructor(private readonly item: Item, private readonly packed: string, names: string[]) {
     const folder = packed.substr(0, packed.length - packedEnd.length);
     this.folder = folder;
     this.mark = folder + markEnd;
-    this.isThere = names.includes(nameOf(folder));
+    this.exists = names.includes(nameOf(folder));
     this.isMarked = names.includes(nameOf(folder + markEnd));
   }
 
@@ -85,8 +85,8 @@ export class FormerFolder {
    * Checks whether the folder was modified after unpacking. An incompletely unpacked folder was never used, so it is
    * skipped.
    */
-  look(): void {
-    if (!this.isThere || !this.isMarked) return;
+  checkModified(): void {
+    if (!this.exists || !this.isMarked) return;
     // A file that changed before the archive or after the marker was not unpacked from it. This also holds if the clock
     // was set back.
     const argv = [
@@ -101,14 +101,14 @@ export class FormerFolder {
       this.packed,
     ];
     const found = exec(argv.concat([")", "-print", "-quit"]));
-    this.isTouched = !found.isOk || found.stdout.length > 0;
+    this.isModified = !found.isOk || found.stdout.length > 0;
   }
 
   /** Appends the steps that remove the folder, the marker and finally the archive. Returns their keys. */
   remove(after: string[]): string[] {
     const keys: string[] = [];
-    if (this.isTouched) return keys;
-    if (this.isThere) keys.push(this.folder);
+    if (this.isModified) return keys;
+    if (this.exists) keys.push(this.folder);
     if (this.isMarked) keys.push(this.mark);
     keys.push(this.packed);
     let needs = after;
@@ -124,17 +124,17 @@ export class FormerFolder {
 }
 
 /** Returns the unpacked folders in an item's directory whose archives are not in `wanted`. */
-export function formerFolders(
+export function obsoleteFolders(
   item: Item,
   directory: string,
   names: string[],
   wanted: string[] = [],
-): FormerFolder[] {
-  const folders: FormerFolder[] = [];
+): ObsoleteFolder[] {
+  const folders: ObsoleteFolder[] = [];
   for (let i = 0; i < names.length; i++) {
     const path = `${directory}/${names[i]}`;
     const isFormer = isOfArchive(path) && path.endsWith(packedEnd) && !wanted.includes(path);
-    if (isFormer && item.owns(`file:${path}`)) folders.push(new FormerFolder(item, path, names));
+    if (isFormer && item.owns(`file:${path}`)) folders.push(new ObsoleteFolder(item, path, names));
   }
   return folders;
 }

@@ -7,7 +7,7 @@ import {
   panic,
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
-import { Archive, FormerFolder, formerFolders, isArchive, isOfArchive } from "./archive";
+import { Archive, ObsoleteFolder, obsoleteFolders, isArchive, isOfArchive } from "./archive";
 import { isRendered } from "./reload";
 
 /** The number of digest characters that identify a file's content. */
@@ -22,9 +22,9 @@ export class Artifacts {
   /** Names of the archives that are not unpacked yet. */
   private readonly packed: string[] = [];
   /** Paths of leftover files whose artifacts were removed from the template. */
-  private readonly foreign: string[] = [];
+  private readonly leftover: string[] = [];
   /** Unpacked folders whose archives were removed from the template. */
-  private former: FormerFolder[] = [];
+  private obsolete: ObsoleteFolder[] = [];
   private readonly owned: string[] = [];
   /** Keys of the steps that write reloadable files, which need no restart. */
   readonly reloadKeys: string[] = [];
@@ -39,7 +39,7 @@ export class Artifacts {
     private readonly item: Item,
     host: Host,
     others: string[],
-    private readonly readAgain: string[],
+    private readonly reloadable: string[],
   ) {
     this.directory = `${host.data}/${item.name}`;
     const names: string[] = [];
@@ -53,7 +53,9 @@ export class Artifacts {
     for (let i = 0; i < this.names.length; i++) {
       const artifact = item.artifacts.at(this.names[i]);
       const path = this.pathOf(artifact);
-      if (wanted.includes(path)) panic(`${item.id}: two artifacts would be copied to the same path "${path}"`);
+      if (wanted.includes(path)) {
+        panic(`${item.id}: two artifacts would be copied to the same path "${path}"`);
+      }
       wanted.push(path);
       const isSame = isThere && digestFile(path) == artifact.at("digest").asText();
       if (!isSame) this.differing.push(this.names[i]);
@@ -62,20 +64,20 @@ export class Artifacts {
       wanted.push(mark);
       if (!found.includes(mark.substr(this.directory.length + 1))) this.packed.push(this.names[i]);
     }
-    this.former = formerFolders(item, this.directory, found, wanted);
+    this.obsolete = obsoleteFolders(item, this.directory, found, wanted);
     for (let i = 0; i < found.length; i++) {
       const path = `${this.directory}/${found[i]}`;
       if (wanted.includes(path) || !item.owns(`file:${path}`)) continue;
       if (isOfArchive(path)) this.owned.push(`file:${path}`);
-      else this.foreign.push(path);
+      else this.leftover.push(path);
     }
   }
 
   /**
    * Checks obsolete archive folders for modifications. This is separate from the constructor because it can be slow.
    */
-  lookAtFormer(): void {
-    for (let i = 0; i < this.former.length; i++) this.former[i].look();
+  checkObsolete(): void {
+    for (let i = 0; i < this.obsolete.length; i++) this.obsolete[i].checkModified();
   }
 
   /** Whether the item has or had artifact files. If not, the directory's contents belong to someone else. */
@@ -103,7 +105,7 @@ export class Artifacts {
         .needingAll(isRendered(artifact) ? image : [])
         .owning(`directory:${this.directory}`).owning(`file:${path}`)
         .copy(path, modeOf(artifact), artifact.at("path").asText(), artifact.at("digest").asText());
-      (this.readAgain.includes(this.differing[i]) ? this.reloadKeys : keys).push(key);
+      (this.reloadable.includes(this.differing[i]) ? this.reloadKeys : keys).push(key);
     }
     for (let i = 0; i < this.packed.length; i++) {
       const artifact = this.item.artifacts.at(this.packed[i]);
@@ -111,23 +113,23 @@ export class Artifacts {
       const needs = this.differing.includes(this.packed[i]) ? [`write ${path}`] : [];
       keys.push(new Archive(this.item, artifact).unpack(needs));
     }
-    for (let i = 0; i < this.foreign.length; i++) {
-      new Step(`remove ${this.foreign[i]}`, this.item.id, `remove "${this.foreign[i]}"`)
-        .remove(this.foreign[i]);
+    for (let i = 0; i < this.leftover.length; i++) {
+      new Step(`remove ${this.leftover[i]}`, this.item.id, `remove "${this.leftover[i]}"`)
+        .remove(this.leftover[i]);
     }
     return keys;
   }
 
   /** Appends the steps that remove obsolete archive folders, after the program has stopped using them. */
-  removeFormer(after: string[]): void {
-    for (let i = 0; i < this.former.length; i++) this.former[i].remove(after);
+  removeObsolete(after: string[]): void {
+    for (let i = 0; i < this.obsolete.length; i++) this.obsolete[i].remove(after);
   }
 
   /** Returns the joined digests of the reloadable files, or an empty string if there are none. */
-  digestsReadAgain(): string {
+  reloadableDigests(): string {
     const digests: string[] = [];
     for (let i = 0; i < this.names.length; i++) {
-      if (!this.readAgain.includes(this.names[i])) continue;
+      if (!this.reloadable.includes(this.names[i])) continue;
       const digest = this.item.artifacts.at(this.names[i]).at("digest").asText();
       digests.push(digest.substr(digest.indexOf(":") + 1, digitsShown));
     }
@@ -141,7 +143,7 @@ export class Artifacts {
   content(): Json {
     const content = Json.object();
     for (let i = 0; i < this.names.length; i++) {
-      if (this.readAgain.includes(this.names[i])) continue;
+      if (this.reloadable.includes(this.names[i])) continue;
       const artifact = this.item.artifacts.at(this.names[i]);
       content.setText(artifact.at("fileName").asText(), artifact.at("digest").asText());
     }

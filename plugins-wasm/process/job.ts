@@ -1,7 +1,7 @@
 import { Item, Json, panic } from "../../plugin-pdk/assemblyscript/mod";
 import { durationMs } from "./program";
 
-const retryMsUsual: i64 = 10_000;
+const defaultRetryMs: i64 = 10_000;
 
 /** Whether the item is a job, which runs to completion on a schedule or on request. */
 export function isJob(item: Item): bool {
@@ -23,7 +23,7 @@ export function retriesOf(item: Item): i64 {
 }
 
 export function retryMsOf(item: Item): i64 {
-  return durationMs(item, "retry_delay", retryMsUsual);
+  return durationMs(item, "retry_delay", defaultRetryMs);
 }
 
 /** Adds a job's schedule, time limit and pending run or stop request to the definition for the systemd plugin. */

@@ -7,7 +7,7 @@
  * - `needs`: keys of steps that must run first
  * - `image`: the subset of `needs` that fetches an image
  * - `artifacts`: names of artifacts that must not be copied
- * - `readAgain`: names of artifacts that the program rereads when the unit is reloaded
+ * - `reloadable`: names of artifacts that the program rereads when the unit is reloaded
  */
 import {
   Answer,
@@ -23,15 +23,15 @@ import {
   serve,
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
-import { FormerFolder, formerFolders, isArchive, unpackerOf } from "./archive";
+import { ObsoleteFolder, obsoleteFolders, isArchive, unpackerOf } from "./archive";
 import { Artifacts } from "./artifacts";
 import { isJob, retriesOf, retryMsOf, setJob } from "./job";
 import { setLimits } from "./limits";
 import { Program } from "./program";
-import { filesReadAgain, reloadSignal } from "./reload";
+import { reloadableFiles, reloadSignal } from "./reload";
 import { packageType, replacedUnit, setReplaced } from "./replaced";
 import { scriptResources, Scripts } from "./scripts";
-import { Surroundings } from "./surroundings";
+import { Enclosure } from "./surroundings";
 
 /** The relationship to a port that the program listens on. */
 const reserves = "org.khutulun:1.0::Reserves";
@@ -57,10 +57,10 @@ class Process extends Plugin {
       const program = new Program(item);
       program.check(request.host);
       replacedUnit(item, request.host);
-      const answer = tellPlace(new Answer(item.id), item, request.host);
+      const answer = addPlacement(new Answer(item.id), item, request.host);
       const commands = unpackersOf(item);
       if (item.operations.keys().length > 0) commands.push("flock");
-      const first = program.before.concat(program.around.isHost ? program.command : []);
+      const first = program.prefix.concat(program.enclosure.isHost ? program.command : []);
       if (first.length > 0 && !first[0].includes("/")) commands.push(first[0]);
       // Do not require the commands if the item depends on a package, which may install them.
       if (commands.length > 0 && !usesPackage(item)) answer.needsCommands(commands);
@@ -71,9 +71,9 @@ class Process extends Plugin {
 
   override reconcile(request: Request): Answer[] {
     const artifacts = artifactsOf(request);
-    for (let i = 0; i < artifacts.length; i++) artifacts[i].lookAtFormer();
+    for (let i = 0; i < artifacts.length; i++) artifacts[i].checkObsolete();
     const scripts = new Scripts(request);
-    scripts.ask("reconcile", true);
+    scripts.callScript("reconcile", true);
     const given: Json[] = [];
     for (let i = 0; i < request.items.length; i++) {
       const item = request.items[i];
@@ -98,9 +98,9 @@ class Process extends Plugin {
     const response = callPlugin("systemd", "reconcile", given);
     const found = response.at("items").asList();
     for (let i = 0; i < request.items.length; i++) {
-      artifacts[i].removeFormer(stepsIn(answerFor(request.items[i], found)));
+      artifacts[i].removeObsolete(stepsIn(answerFor(request.items[i], found)));
     }
-    scripts.ask("reconcile", false, found);
+    scripts.callScript("reconcile", false, found);
     return answersOf(request, artifacts, response, scripts);
   }
 
@@ -115,25 +115,25 @@ class Process extends Plugin {
       given.push(Json.object().setText("id", request.items[i].id).set("properties", properties));
     }
     const scripts = new Scripts(request);
-    scripts.ask("observe", true);
+    scripts.callScript("observe", true);
     return answersOf(request, artifacts, callPlugin("systemd", "observe", given), scripts);
   }
 
   override remove(request: Request): Answer[] {
     const isThere: bool[] = [];
-    const folders: FormerFolder[][] = [];
+    const folders: ObsoleteFolder[][] = [];
     const given: Json[] = [];
     for (let i = 0; i < request.items.length; i++) {
       const item = request.items[i];
       const directory = directoryOf(item, request.host);
       const names = listDirectory(directory);
       isThere.push(names !== null);
-      folders.push(names === null ? [] : formerFolders(item, directory, names));
-      for (let n = 0; n < folders[i].length; n++) folders[i][n].look();
+      folders.push(names === null ? [] : obsoleteFolders(item, directory, names));
+      for (let n = 0; n < folders[i].length; n++) folders[i][n].checkModified();
       given.push(Json.object().setText("id", item.id).set("properties", unitOnly(request, item)));
     }
     const removed = callPlugin("systemd", "remove", given).at("items").asList();
-    new Scripts(request).ask("remove", false, removed);
+    new Scripts(request).callScript("remove", false, removed);
     const answers: Answer[] = [];
     for (let i = 0; i < request.items.length; i++) {
       const item = request.items[i];
@@ -160,7 +160,7 @@ class Process extends Plugin {
         .setText("workingDirectory", program.directory)
         .setText("secretValuesFile", program.secretValuesFile)
         .set("environmentFiles", Json.texts(program.environmentFiles))
-        .set("before", Json.texts(program.before));
+        .set("before", Json.texts(program.prefix));
       given.push(Json.object().setText("id", request.items[i].id).set("properties", properties));
     }
     return commandsOf(request, callPlugin("systemd", "interact", given, request.options));
@@ -208,8 +208,8 @@ function artifactsOf(request: Request): Artifacts[] {
   for (let i = 0; i < request.items.length; i++) {
     const unit = givenUnit(request, request.items[i]);
     const others = unit === null ? [] as string[] : unit.textsOr("artifacts", []);
-    const readAgain = filesReadAgain(request.items[i], request.host, unit);
-    artifacts.push(new Artifacts(request.items[i], request.host, others, readAgain));
+    const reloadable = reloadableFiles(request.items[i], request.host, unit);
+    artifacts.push(new Artifacts(request.items[i], request.host, others, reloadable));
   }
   return artifacts;
 }
@@ -230,7 +230,7 @@ function unitOnly(request: Request, item: Item): Json {
  */
 function reloadOf(item: Item, artifacts: Artifacts, signal: string): Json {
   const files: string[] = [];
-  const own = artifacts.digestsReadAgain();
+  const own = artifacts.reloadableDigests();
   if (own.length > 0) files.push(own);
   // The agent writes certificate files itself, and passes their digest in this property.
   const trusted = item.properties.textOr("trusted_files", "");
@@ -296,7 +296,7 @@ function describeProgram(item: Item, program: Program, host: Host, unit: Json | 
       .set("stopMs", Json.number((program.stopMs + managerMs) as f64));
   }
   const command = retrying(
-    program.before.concat(program.command),
+    program.prefix.concat(program.command),
     retriesOf(item),
     retryMsOf(item),
   );
@@ -307,8 +307,8 @@ function describeProgram(item: Item, program: Program, host: Host, unit: Json | 
   if (program.user.length > 0 && program.user != "root" && hasLowPort(item)) {
     definition.set("bindsLowPorts", Json.boolean(true));
   }
-  if (program.around.leave.length > 0) {
-    definition.set("afterStop", Json.texts(program.around.leave));
+  if (program.enclosure.leave.length > 0) {
+    definition.set("afterStop", Json.texts(program.enclosure.leave));
   }
   if (program.directory.length > 0) definition.setText("workingDirectory", program.directory);
   if (program.user.length > 0) definition.setText("user", program.user);
@@ -327,7 +327,7 @@ function answersOf(
   for (let i = 0; i < request.items.length; i++) {
     const item = request.items[i];
     const run = answerFor(item, found);
-    const answer = tellPlace(new Answer(item.id), item, request.host)
+    const answer = addPlacement(new Answer(item.id), item, request.host)
       .phase(run.at("phase").asText(), run.textOr("why", ""));
     if (run.has("fix")) answer.fix(run.at("fix").asText());
     answer.endedAs(run);
@@ -347,11 +347,11 @@ function answersOf(
 }
 
 /** Adds the attributes that follow from the placement alone. */
-function tellPlace(answer: Answer, item: Item, host: Host): Answer {
+function addPlacement(answer: Answer, item: Item, host: Host): Answer {
   const unit = host.systemd == "none" ? item.name : `${item.name}.service`;
-  const around = new Surroundings(item);
-  if (around.enter.length > 0) answer.attribute("enter", Json.texts(around.enter));
-  if (around.leave.length > 0) answer.attribute("leave", Json.texts(around.leave));
+  const enclosure = new Enclosure(item);
+  if (enclosure.enter.length > 0) answer.attribute("enter", Json.texts(enclosure.enter));
+  if (enclosure.leave.length > 0) answer.attribute("leave", Json.texts(enclosure.leave));
   return answer.attribute("host", Json.text(host.id)).attribute("address", Json.text(host.address))
     .attribute("unit", Json.text(unit));
 }
@@ -372,7 +372,7 @@ function directoryOf(item: Item, host: Host): string {
  * Appends the steps that remove the item's files after its process has stopped. They have no stop gate, so that items
  * waiting for the stop do not also wait for cleanup behind the shared daemon-reload.
  */
-function removeFiles(item: Item, host: Host, after: string[], folders: FormerFolder[]): void {
+function removeFiles(item: Item, host: Host, after: string[], folders: ObsoleteFolder[]): void {
   const path = directoryOf(item, host);
   let needs = after;
   for (let i = 0; i < folders.length; i++) needs = needs.concat(folders[i].remove(after));

@@ -2,16 +2,16 @@ import { Host, Item, Json, panic } from "../../plugin-pdk/assemblyscript/mod";
 import { isShellVariable } from "../_shared/variables";
 import { checkJob, isJob } from "./job";
 import { reloadSignal } from "./reload";
-import { whyWrong } from "./settings";
-import { Surroundings } from "./surroundings";
+import { settingsProblem } from "./settings";
+import { Enclosure } from "./surroundings";
 
 /** The validated configuration of a program, built from its node's properties. */
 export class Program {
   /** The command from the node, without any prefix. */
   readonly command: string[];
-  readonly around: Surroundings;
+  readonly enclosure: Enclosure;
   /** The command prefix that enters the enclosing instance. Empty if the program runs directly on the host. */
-  readonly before: string[];
+  readonly prefix: string[];
   /**
    * The variables set on the host. For a program inside another instance, the variables and the directory are in
    * `before` instead.
@@ -40,15 +40,15 @@ export class Program {
   constructor(private readonly item: Item, private readonly isGiven: bool = false) {
     const json = item.properties;
     this.command = isGiven ? [] : json.at("command").asTexts();
-    const around = new Surroundings(item);
+    const enclosure = new Enclosure(item);
     const environment = json.objectOr("environment");
     const directory = json.textOr("working_directory", "");
-    this.around = around;
-    this.before = around.isHost ? [] : around.before(environment, directory);
-    this.environment = around.isHost ? environment : Json.object();
+    this.enclosure = enclosure;
+    this.prefix = enclosure.isHost ? [] : enclosure.commandPrefix(environment, directory);
+    this.environment = enclosure.isHost ? environment : Json.object();
     this.environmentFiles = isGiven ? [] : environmentFilesOf(item);
     this.settings = isGiven ? Json.object() : json.objectOr("settings");
-    this.directory = around.isHost ? directory : "";
+    this.directory = enclosure.isHost ? directory : "";
     const valuesFile = json.textOr("secret_values_file", "");
     this.secretValuesFile = valuesFile;
     this.secretValues = valuesFile.length > 0 ? json.objectOr("secret_values") : Json.object();
@@ -68,21 +68,21 @@ export class Program {
   check(host: Host): void {
     checkJob(this.item);
     if (this.restart != "always" && this.restart != "on-failure" && this.restart != "no") {
-      this.refuse(`restart must be "always", "on-failure" or "no", found "${this.restart}"`);
+      this.reject(`restart must be "always", "on-failure" or "no", found "${this.restart}"`);
     }
     if (this.isGiven) return;
     this.checkCommand();
-    if (!this.around.isHost) this.checkInside();
+    if (!this.enclosure.isHost) this.checkInside();
     this.checkEnvironment();
     this.checkSettings(host);
     if (this.directory.length > 0 && !this.directory.startsWith("/")) {
-      this.refuse(`working_directory must be an absolute path, found "${this.directory}"`);
+      this.reject(`working_directory must be an absolute path, found "${this.directory}"`);
     }
-    if (hasControl(this.directory)) this.refuse("working_directory contains control characters");
+    if (hasControl(this.directory)) this.reject("working_directory contains control characters");
     this.checkName("user", this.user);
     this.checkName("group", this.group);
     if (host.mode == "user" && (this.user.length > 0 || this.group.length > 0)) {
-      this.refuse("user and group can be chosen in system mode only");
+      this.reject("user and group can be chosen in system mode only");
     }
   }
 
@@ -91,32 +91,32 @@ export class Program {
    * instead.
    */
   checkEntry(): void {
-    if (this.around.isHost || this.around.enter.length > 0) return;
-    this.refuse(`it runs inside ${this.around.name}, whose plugin provides no command to enter it`);
+    if (this.enclosure.isHost || this.enclosure.enter.length > 0) return;
+    this.reject(`it runs inside ${this.enclosure.name}, whose plugin provides no command to enter it`);
   }
 
   /** Rejects host-level settings, which have no effect on a program inside another instance. */
   private checkInside(): void {
     const names = ["user", "group", "secrets", "secret_values", "memory_limit", "cpu_limit"]
       .concat(["environment_files", "settings"]);
-    if (!this.around.hasMesh) names.push("mesh");
+    if (!this.enclosure.hasMesh) names.push("mesh");
     for (let i = 0; i < names.length; i++) {
       if (!this.item.properties.has(names[i])) continue;
-      this.refuse(`it runs inside ${this.around.name}, so set "${names[i]}" on that node instead`);
+      this.reject(`it runs inside ${this.enclosure.name}, so set "${names[i]}" on that node instead`);
     }
     // Fencing would kill only the command that entered the instance, and not the processes that it started inside.
     if (this.item.properties.booleanOr("exclusive", false)) {
-      this.refuse(`it runs inside ${this.around.name}, so make that node exclusive instead`);
+      this.reject(`it runs inside ${this.enclosure.name}, so make that node exclusive instead`);
     }
   }
 
   private checkCommand(): void {
     if (this.command.length == 0 || this.command[0].length == 0) {
-      this.refuse("command must begin with a program");
+      this.reject("command must begin with a program");
     }
     // systemd treats these characters as special prefixes of a command, even if they are quoted.
     if ("-@:+!|".includes(this.command[0].charAt(0))) {
-      this.refuse(`command must begin with a program, found "${this.command[0]}"`);
+      this.reject(`command must begin with a program, found "${this.command[0]}"`);
     }
   }
 
@@ -125,30 +125,30 @@ export class Program {
     for (let i = 0; i < names.length; i++) {
       this.environment.at(names[i]).asText();
       if (!isShellVariable(names[i])) {
-        this.refuse(`environment has "${names[i]}", which is not a valid variable name`);
+        this.reject(`environment has "${names[i]}", which is not a valid variable name`);
       }
     }
     const secret = this.secretValues.keys();
     for (let i = 0; i < secret.length; i++) {
       if (!isShellVariable(secret[i])) {
-        this.refuse(`secret_values has "${secret[i]}", which is not a valid variable name`);
+        this.reject(`secret_values has "${secret[i]}", which is not a valid variable name`);
       }
     }
   }
 
   private checkSettings(host: Host): void {
-    const why = whyWrong(this.settings);
-    if (why.length > 0) this.refuse(why);
+    const why = settingsProblem(this.settings);
+    if (why.length > 0) this.reject(why);
     if (this.settings.has("ExecReload") && reloadSignal(this.item, host).length > 0) {
-      this.refuse("settings has ExecReload, which conflicts with reload_signal");
+      this.reject("settings has ExecReload, which conflicts with reload_signal");
     }
     if (this.settings.keys().length > 0 && host.systemd == "none") {
-      this.refuse("settings are for systemd, which does not run on this host");
+      this.reject("settings are for systemd, which does not run on this host");
     }
     for (let i = 0; i < this.environmentFiles.length; i++) {
       const path = this.environmentFiles[i];
       if (path.startsWith("/") && !hasControl(path)) continue;
-      this.refuse(`environment_files must name artifacts or absolute paths, found "${path}"`);
+      this.reject(`environment_files must name artifacts or absolute paths, found "${path}"`);
     }
   }
 
@@ -156,11 +156,11 @@ export class Program {
     for (let i = 0; i < name.length; i++) {
       const code = name.charCodeAt(i);
       const isWord = isAlphanumeric(code) || code == 0x5f || code == 0x2d || code == 0x2e;
-      if (!isWord) this.refuse(`${property} must be a name, found "${name}"`);
+      if (!isWord) this.reject(`${property} must be a name, found "${name}"`);
     }
   }
 
-  private refuse(why: string): void {
+  private reject(why: string): void {
     panic(`${this.item.id}: ${why}`);
   }
 }

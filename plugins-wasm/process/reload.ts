@@ -1,5 +1,5 @@
 import { Host, Item, Json, panic } from "../../plugin-pdk/assemblyscript/mod";
-import { Surroundings } from "./surroundings";
+import { Enclosure } from "./surroundings";
 
 const renderedType = "org.khutulun:1.0::RenderedFile";
 
@@ -11,7 +11,7 @@ const signals = ["HUP", "USR1", "USR2"];
  */
 export function reloadSignal(item: Item, host: Host): string {
   const signal = item.properties.textOr("reload_signal", "");
-  if (signal.length == 0 || host.systemd == "none" || !new Surroundings(item).isHost) return "";
+  if (signal.length == 0 || host.systemd == "none" || !new Enclosure(item).isHost) return "";
   if (signals.includes(signal)) return signal;
   panic(`${item.id}: reload_signal must be one of ${signals.join(", ")}, found "${signal}"`);
   return "";
@@ -22,7 +22,7 @@ export function reloadSignal(item: Item, host: Host): string {
  *
  * @param unit The unit from a calling plugin, which lists the reloadable artifacts itself.
  */
-export function filesReadAgain(item: Item, host: Host, unit: Json | null): string[] {
+export function reloadableFiles(item: Item, host: Host, unit: Json | null): string[] {
   if (unit !== null) return unit.textsOr("readAgain", []);
   const files: string[] = [];
   if (reloadSignal(item, host).length == 0) return files;

@@ -10,7 +10,7 @@ export class Scripts {
    * Calls the script plugin for the items that have scripts and whose desired state matches `isRunning`. `stopped`
    * holds the systemd plugin's answers, whose stop steps must run before the scripts.
    */
-  ask(verb: string, isRunning: bool, stopped: Json[] = []): void {
+  callScript(verb: string, isRunning: bool, stopped: Json[] = []): void {
     const given: Json[] = [];
     const after = Json.object();
     for (let i = 0; i < this.request.items.length; i++) {

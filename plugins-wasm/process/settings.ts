@@ -4,7 +4,7 @@ import { Json } from "../../plugin-pdk/assemblyscript/mod";
  * The generated `[Service]` directives, each with the property that controls it. `settings` may not repeat them,
  * because a second directive would override or extend the first.
  */
-const written = [
+const generatedDirectives = [
   ["Type", "always exec"],
   ["RemainAfterExit", "always no"],
   ["ExecStart", "command"],
@@ -27,7 +27,7 @@ const written = [
 ];
 
 /** Validates the `settings` property. Returns the error, or an empty string if the settings are valid. */
-export function whyWrong(settings: Json): string {
+export function settingsProblem(settings: Json): string {
   const names = settings.keys();
   const twice: string[] = [];
   for (let i = 0; i < names.length; i++) {
@@ -36,12 +36,14 @@ export function whyWrong(settings: Json): string {
     if (!isLine(value)) {
       return `settings has "${names[i]}", whose value is not a single line: "${value}"`;
     }
-    for (let n = 0; n < written.length; n++) {
-      if (written[n][0] == names[i]) twice.push(`${names[i]} (${written[n][1]})`);
+    for (let n = 0; n < generatedDirectives.length; n++) {
+      if (generatedDirectives[n][0] == names[i]) twice.push(`${names[i]} (${generatedDirectives[n][1]})`);
     }
   }
   if (twice.length == 0) return "";
-  return `settings has directives that Khutulun generates; use the properties in brackets instead: ${twice.join(", ")}`;
+  return `settings has directives that Khutulun generates; use the properties in brackets instead: ${
+    twice.join(", ")
+  }`;
 }
 
 function isKey(name: string): bool {

@@ -4,7 +4,7 @@ const inside = "org.khutulun:1.0::Inside";
 const container = "org.khutulun:1.0::Container";
 
 /** The place where a program runs: directly on the host, or inside another instance such as a container. */
-export class Surroundings {
+export class Enclosure {
   /** The id of the enclosing instance. Empty if the program runs on the host. */
   readonly name: string;
   /** The command prefix that enters the enclosing instance. Empty on the host, or if the prefix is not known yet. */
@@ -39,7 +39,7 @@ export class Surroundings {
   }
 
   /** Returns the command prefix that enters the instance, and sets these variables and this working directory. */
-  before(environment: Json, directory: string): string[] {
+  commandPrefix(environment: Json, directory: string): string[] {
     let words = this.enter;
     const names = environment.keys();
     if (names.length > 0) words = words.concat(["env"]);

@@ -13,20 +13,20 @@ import { once } from "./once";
 import { Operation } from "./operation";
 
 /** The file that stores how to run `stop` and `delete`, for use after the node is removed from the template. */
-const leaving = "leave.json";
+const teardownFile = "leave.json";
 
 /** An item's script folder on the host, with its scripts and the records of completed operations. */
-export class Folder {
+export class OperationsFolder {
   readonly path: string;
   private names: string[] = [];
   /** The lines of each completed operation's record: a version marker, followed by the outputs. */
-  private readonly notes: Map<string, string[]> = new Map();
+  private readonly records: Map<string, string[]> = new Map();
   /** The stored script and variables of each teardown operation. */
-  leave: Json = Json.object();
+  teardown: Json = Json.object();
 
   /** Reads the host, so it must be called before the first step. */
-  constructor(private readonly item: Item, host: Host, ending: string) {
-    this.path = `${host.data}/${item.name}${ending}`;
+  constructor(private readonly item: Item, host: Host, suffix: string) {
+    this.path = `${host.data}/${item.name}${suffix}`;
     const listed = listDirectory(this.path);
     if (listed !== null) this.read(listed);
   }
@@ -37,13 +37,13 @@ export class Folder {
       if (!names[i].endsWith(".done")) continue;
       const note = readFile(`${this.path}/${names[i]}`);
       const text = note === null ? "" : note.text;
-      this.notes.set(names[i].substring(0, names[i].length - 5), text.split("\n"));
+      this.records.set(names[i].substring(0, names[i].length - 5), text.split("\n"));
     }
-    const leave = names.includes(leaving) ? readFile(`${this.path}/${leaving}`) : null;
-    if (leave !== null) this.leave = parseJson(leave.text);
+    const leave = names.includes(teardownFile) ? readFile(`${this.path}/${teardownFile}`) : null;
+    if (leave !== null) this.teardown = parseJson(leave.text);
   }
 
-  get isThere(): bool {
+  get exists(): bool {
     return this.names.length > 0;
   }
 
@@ -58,18 +58,18 @@ export class Folder {
   }
 
   isDone(operation: string): bool {
-    return this.notes.has(operation);
+    return this.records.has(operation);
   }
 
   /** Returns the version marker of an operation's last success, or an empty string if it has not succeeded. */
   markOf(operation: string): string {
-    return this.notes.has(operation) ? this.notes.get(operation)[0] : "";
+    return this.records.has(operation) ? this.records.get(operation)[0] : "";
   }
 
   /** Returns the outputs of all completed operations, by name. */
   outputs(): Json {
     const outputs = Json.object();
-    const notes = this.notes.values();
+    const notes = this.records.values();
     for (let i = 0; i < notes.length; i++) {
       const lines = notes[i];
       for (let n = 1; n < lines.length; n++) {
@@ -123,18 +123,18 @@ export class Folder {
    * Appends the step that stores the teardown operations. It also owns their future output files, so they are not
    * mistaken for data.
    */
-  writeLeave(leave: Json): string {
-    const path = `${this.path}/${leaving}`;
-    let names = [leaving];
+  writeTeardown(leave: Json): string {
+    const path = `${this.path}/${teardownFile}`;
+    let names = [teardownFile];
     const operations = leave.keys();
-    for (let i = 0; i < operations.length; i++) names = names.concat(notesOf(operations[i]));
+    for (let i = 0; i < operations.length; i++) names = names.concat(recordFiles(operations[i]));
     this.step(`write ${path}`, `save the teardown operations of ${this.item.id}`, names)
       .write(path, "0600", `${leave.toString()}\n`);
     return `write ${path}`;
   }
 
   /** Appends the step that deletes an operation's success record, and returns its key. */
-  forget(operation: string): string {
+  clearRecord(operation: string): string {
     const path = `${this.path}/${operation}.done`;
     const why = `allow "${operation}" of ${this.item.id} to run again`;
     new Step(`remove ${path}`, this.item.id, why).remove(path);
@@ -142,7 +142,7 @@ export class Folder {
   }
 
   /** Appends the step that copies a script to the host, and returns its key. */
-  bring(path: string, file: Json): string {
+  copy(path: string, file: Json): string {
     const name = file.at("fileName").asText();
     this.step(`write ${path}`, `copy "${name}" for ${this.item.id}`, [name])
       .copy(path, "0755", file.at("path").asText(), file.at("digest").asText());
@@ -158,11 +158,11 @@ export class Folder {
 }
 
 /** Returns the names of the files that running an operation creates. */
-export function notesOf(operation: string): string[] {
+export function recordFiles(operation: string): string[] {
   return [`${operation}.out`, `${operation}.new`, `${operation}.done`];
 }
 
 function isReserved(name: string): bool {
-  return name == "once" || name == leaving || name.endsWith(".done") || name.endsWith(".out") ||
+  return name == "once" || name == teardownFile || name.endsWith(".done") || name.endsWith(".out") ||
     name.endsWith(".new");
 }

@@ -1,5 +1,5 @@
 import { Item, Json, Request } from "../../plugin-pdk/assemblyscript/mod";
-import { Folder, notesOf } from "./folder";
+import { OperationsFolder, recordFiles } from "./folder";
 import { Operation, operationsOf } from "./operation";
 import { creating, Roles, rolesOf, starting } from "./roles";
 
@@ -11,7 +11,7 @@ const unmarked = "-";
 
 /** Tracks an item's completed operations on its host, and plans the operations that are due. */
 export class Lifecycle {
-  readonly folder: Folder;
+  readonly folder: OperationsFolder;
   private readonly roles: Roles;
   private readonly operations: Map<string, Operation>;
   /**
@@ -24,7 +24,7 @@ export class Lifecycle {
   constructor(private readonly item: Item, request: Request) {
     const isBeside = request.options.booleanOr("beside", false);
     this.roles = rolesOf(item);
-    this.folder = new Folder(item, request.host, isBeside ? ".operations" : "");
+    this.folder = new OperationsFolder(item, request.host, isBeside ? ".operations" : "");
     this.operations = operationsOf(item);
     this.isBeside = isBeside;
   }
@@ -32,7 +32,7 @@ export class Lifecycle {
   /** Returns the operations that are due, in execution order. */
   due(): string[] {
     if (this.item.want == "running") return this.dueToRun();
-    const undoing = this.folder.leave.find(this.roles.undoing);
+    const undoing = this.folder.teardown.find(this.roles.undoing);
     if (undoing === null || this.folder.isDone(this.roles.undoing)) return [];
     const after = undoing.at("after").asText();
     return after.length == 0 || this.folder.hasBegun(after) ? [this.roles.undoing] : [];
@@ -42,10 +42,10 @@ export class Lifecycle {
    * Returns the operations to run before the item is removed. `delete` is skipped for a moved item, which may still use
    * the resources.
    */
-  dueToLeave(): string[] {
+  dueForRemoval(): string[] {
     const due = this.due();
     const deleting = this.roles.deleting;
-    const call = this.folder.leave.find(deleting);
+    const call = this.folder.teardown.find(deleting);
     if (call === null || this.folder.isDone(deleting) || this.item.isMoved) return due;
     const isSetUp = this.folder.hasBegunAny || call.textOr("after", "").length == 0;
     if (this.isBeside || isSetUp) due.push(deleting);
@@ -68,20 +68,20 @@ export class Lifecycle {
     const hasOnce = folder.hasOnce;
     const differing = folder.differing(this.operations.values());
     const keys: string[] = [];
-    const isUsed = this.operations.size > 0 || folder.isThere;
+    const isUsed = this.operations.size > 0 || folder.exists;
     if (!hasOnce && isUsed) keys.push(folder.writeOnce());
     const paths = differing.keys();
     for (let i = 0; i < paths.length; i++) {
-      keys.push(folder.bring(paths[i], differing.get(paths[i])));
+      keys.push(folder.copy(paths[i], differing.get(paths[i])));
     }
-    if (leave.toString() != folder.leave.toString()) keys.push(folder.writeLeave(leave));
+    if (leave.toString() != folder.teardown.toString()) keys.push(folder.writeTeardown(leave));
     if (this.isNew() && this.has(changing) && !this.isCurrent(changing)) {
       const why = `record the initial configuration of ${this.item.id}`;
       keys.push(folder.write(`${changing}.done`, "0644", `${this.markOf(changing)}\n`, why));
     }
     const last = this.last();
-    const isForGood = last.length == 0 || last == creating;
-    if (isForGood && folder.isDone(undoing)) keys.push(folder.forget(undoing));
+    const isPermanent = last.length == 0 || last == creating;
+    if (isPermanent && folder.isDone(undoing)) keys.push(folder.clearRecord(undoing));
     return keys;
   }
 
@@ -91,10 +91,10 @@ export class Lifecycle {
     for (let i = 0; i < names.length; i++) {
       const name = names[i];
       const isLeaving = name == this.roles.undoing || name == this.roles.deleting;
-      const call = isLeaving ? this.folder.leave.at(name) : this.operations.get(name).call();
+      const call = isLeaving ? this.folder.teardown.at(name) : this.operations.get(name).call();
       const key = `${name} ${this.folder.path}`;
       const argv = [`${this.folder.path}/once`, name, this.markOf(name)];
-      this.folder.step(key, `run "${name}" of ${this.item.id}`, notesOf(name))
+      this.folder.step(key, `run "${name}" of ${this.item.id}`, recordFiles(name))
         .needingAll(needs).gated(gate).lasting().within(scriptMsMax).fix(this.fixOf(name))
         .having(call.at("variables"))
         .exec(argv.concat([call.at("script").asText()]).concat(this.undoneBy(name)));
@@ -135,7 +135,7 @@ export class Lifecycle {
     }
     const undoing = this.roles.undoing;
     const isUp = this.folder.isDone(this.last()) && !this.folder.isDone(undoing);
-    if (due.length > 0 && isUp && !this.isBeside && this.folder.leave.has(undoing)) {
+    if (due.length > 0 && isUp && !this.isBeside && this.folder.teardown.has(undoing)) {
       due.unshift(undoing);
     }
     const changing = this.roles.changing;
@@ -182,7 +182,7 @@ export class Lifecycle {
   private undoneBy(name: string): string[] {
     const names = this.roles.settingUp;
     if (name == this.roles.undoing) {
-      const last = this.folder.leave.at(name).at("after").asText();
+      const last = this.folder.teardown.at(name).at("after").asText();
       return last.length == 0 || last == creating ? [] : [last];
     }
     if (name == this.roles.deleting) return names;

@@ -54,7 +54,9 @@ export function operationsOf(item: Item): Map<string, Operation> {
     if (!types.includes(interfaces[0]) && !types.includes(interfaces[1])) continue;
     const name = keys[i].substring(keys[i].lastIndexOf(".") + 1);
     if (operations.has(name) && item.want == "running") {
-      panic(`${item.id}: two of its interfaces have a script for "${name}", but only one script can run`);
+      panic(
+        `${item.id}: two of its interfaces have a script for "${name}", but only one script can run`,
+      );
     }
     operations.set(name, new Operation(name, each));
   }

@@ -30,14 +30,14 @@ class Script extends Plugin {
     const answers: Answer[] = [];
     for (let i = 0; i < request.items.length; i++) {
       const answer = new Answer(request.items[i].id).needsCommands(["flock"]);
-      answers.push(tellPlace(answer, request.host));
+      answers.push(addPlacement(answer, request.host));
     }
     return answers;
   }
 
   override reconcile(request: Request): Answer[] {
-    const all = lookAt(request);
-    const answers = tellAll(request, all);
+    const all = observeAll(request);
+    const answers = reportAll(request, all);
     for (let i = 0; i < all.length; i++) {
       const isRunning = request.items[i].want == "running";
       const due = all[i].due();
@@ -53,18 +53,18 @@ class Script extends Plugin {
   }
 
   override observe(request: Request): Answer[] {
-    return tellAll(request, lookAt(request));
+    return reportAll(request, observeAll(request));
   }
 
   override remove(request: Request): Answer[] {
-    const all = lookAt(request);
+    const all = observeAll(request);
     const answers: Answer[] = [];
     for (let i = 0; i < all.length; i++) {
       const id = request.items[i].id;
       const folder = all[i].folder;
-      if (folder.isThere) {
+      if (folder.exists) {
         const before = stepsBefore(request, request.items[i]);
-        const after = all[i].run(all[i].dueToLeave(), before, "stop");
+        const after = all[i].run(all[i].dueForRemoval(), before, "stop");
         new Step(`remove ${folder.path}`, id, `remove the scripts of ${id}`).gated("stop")
           .needingAll(after).remove(folder.path, true);
       }
@@ -74,7 +74,7 @@ class Script extends Plugin {
   }
 }
 
-function lookAt(request: Request): Lifecycle[] {
+function observeAll(request: Request): Lifecycle[] {
   const all: Lifecycle[] = [];
   for (let i = 0; i < request.items.length; i++) {
     all.push(new Lifecycle(request.items[i], request));
@@ -87,17 +87,17 @@ function stepsBefore(request: Request, item: Item): string[] {
   return request.options.objectOr("after").textsOr(item.id, []);
 }
 
-function tellAll(request: Request, all: Lifecycle[]): Answer[] {
+function reportAll(request: Request, all: Lifecycle[]): Answer[] {
   const answers: Answer[] = [];
-  for (let i = 0; i < all.length; i++) answers.push(tell(request.items[i], all[i], request.host));
+  for (let i = 0; i < all.length; i++) answers.push(report(request.items[i], all[i], request.host));
   return answers;
 }
 
 /** Returns an item's status before any step has run. */
-function tell(item: Item, it: Lifecycle, host: Host): Answer {
-  const answer = tellPlace(new Answer(item.id), host).attribute("outputs", it.folder.outputs())
+function report(item: Item, lifecycle: Lifecycle, host: Host): Answer {
+  const answer = addPlacement(new Answer(item.id), host).attribute("outputs", lifecycle.folder.outputs())
     .owned(item.owned);
-  const due = it.due();
+  const due = lifecycle.due();
   if (item.types.includes(simpleRoot)) {
     answer.attribute("state", Json.text(stateOf(item, due)));
   }
@@ -113,7 +113,7 @@ function stateOf(item: Item, due: string[]): string {
   return due[0] == "configure" ? "created" : "configured";
 }
 
-function tellPlace(answer: Answer, host: Host): Answer {
+function addPlacement(answer: Answer, host: Host): Answer {
   return answer.attribute("host", Json.text(host.id)).attribute("address", Json.text(host.address));
 }
 

@@ -20,14 +20,14 @@ export function asUser(
   if (user.length == 0) {
     return ["setpriv", `--regid=${group}`, "--clear-groups", "--"].concat(command);
   }
-  return ["sh", "-c", becoming(group, environment, bindsLowPorts), user].concat(command);
+  return ["sh", "-c", switchUserScript(group, environment, bindsLowPorts), user].concat(command);
 }
 
 /**
  * Returns the script that switches to the user named in $0. The group defaults to the user's primary group, whose name
  * may differ. The script does not depend on the process's PATH, and prefixes its own variables to avoid clashes.
  */
-function becoming(group: string, environment: Json, bindsLowPorts: bool): string {
+function switchUserScript(group: string, environment: Json, bindsLowPorts: bool): string {
   const lines = [
     'khutulun_group="$(command -p id -g -- "$0")" || exit',
     'khutulun_entry="$(command -p getent passwd "$0")" || khutulun_entry="$0:::::/:"',

@@ -2,7 +2,7 @@ import { Item, Json } from "../../plugin-pdk/assemblyscript/mod";
 import { Job } from "./job";
 
 /** The stop timeout of units that are not programs, such as mounts. This is systemd's default. */
-const stopMsUsual: i64 = 90_000;
+const defaultStopMs: i64 = 90_000;
 
 /**
  * The definition of a program, which calling plugins pass as an item's properties:
@@ -43,7 +43,7 @@ export class Definition {
   /** Whether the program stops with the agent's fence unit, and is not started at boot. */
   readonly fenced: bool;
   /** Whether the program is running but unhealthy, and must be restarted. */
-  readonly unwell: bool;
+  readonly isUnhealthy: bool;
   /** The maximum number of starts within `startLimitMs`. 0 means unlimited. */
   readonly startLimit: i64;
   readonly startLimitMs: i64;
@@ -72,17 +72,17 @@ export class Definition {
   readonly job: Job;
 
   /**
-   * @param through A command prefix for programs that systemd may not execute directly.
+   * @param launcher A command prefix for programs that systemd may not execute directly.
    * @param isInline Whether the unit holds the variables itself, instead of naming a private file.
    */
-  constructor(item: Item, through: string[], readonly isInline: bool) {
+  constructor(item: Item, launcher: string[], readonly isInline: bool) {
     const json = item.properties;
     const isGiven = json.has("unit");
     const unit = json.objectOr("unit");
     const textKey = isInline && unit.has("inlineText") ? "inlineText" : "text";
     this.text = isGiven ? unit.at(textKey).asText() : "";
     this.description = isGiven ? "" : json.at("description").asText();
-    this.command = isGiven ? [] : through.concat(json.at("command").asTexts());
+    this.command = isGiven ? [] : launcher.concat(json.at("command").asTexts());
     this.environment = (isGiven ? unit : json).objectOr("environment");
     this.environmentFiles = json.textsOr("environmentFiles", []);
     this.settings = json.objectOr("settings");
@@ -98,14 +98,14 @@ export class Definition {
     this.restart = restart;
     this.restartMs = isProgram ? json.at("restartMs").asInteger() : 0;
     this.fenced = json.booleanOr("fenced", false);
-    this.unwell = json.booleanOr("unwell", false);
+    this.isUnhealthy = json.booleanOr("unwell", false);
     this.startLimit = json.integerOr("startLimit", 0);
     this.startLimitMs = json.integerOr("startLimitMs", 0);
     this.memoryMax = json.integerOr("memoryMax", 0);
     const cpusMax = json.find("cpusMax");
     this.cpusMax = cpusMax === null ? 0 : cpusMax.asNumber();
     this.replaces = json.textOr("replaces", "");
-    this.stopMs = isProgram ? json.at("stopMs").asInteger() : stopMsUsual;
+    this.stopMs = isProgram ? json.at("stopMs").asInteger() : defaultStopMs;
     this.content = json.objectOr("content");
     this.needs = json.textsOr("needs", []);
     const reload = json.objectOr("reload");

@@ -2,7 +2,7 @@
  * A shell script that loads environment files and then executes a command. $0 is the number of files, which precede the
  * command. Like systemd, the script strips quotes from values and skips lines that are not assignments.
  */
-const reading = [
+const loadFilesScript = [
   "khutulun_left=$0",
   'while test "$khutulun_left" -gt 0; do',
   '  while IFS= read -r khutulun_line || test -n "$khutulun_line"; do',
@@ -23,5 +23,5 @@ const reading = [
 /** Wraps a command so that it loads environment files. Used for commands that systemd does not start as a unit. */
 export function withEnvironmentFiles(files: string[], command: string[]): string[] {
   if (files.length == 0) return command;
-  return ["sh", "-c", reading, files.length.toString()].concat(files).concat(command);
+  return ["sh", "-c", loadFilesScript, files.length.toString()].concat(files).concat(command);
 }

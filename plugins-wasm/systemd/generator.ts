@@ -9,7 +9,7 @@ export function generatorCommand(host: Host): string[] {
 }
 
 /** Runs the quadlet generator as a dry run on the directory that contains `path`, and returns its diagnostic lines. */
-export function askGenerator(host: Host, path: string): string[] {
+export function runGenerator(host: Host, path: string): string[] {
   const argv = generatorCommand(host);
   if (host.systemd != "user") return exec(argv).stderr.split("\n");
   // The generator finds a user's quadlets through XDG_CONFIG_HOME, which is not set for the agent's commands.
@@ -21,12 +21,12 @@ export function askGenerator(host: Host, path: string): string[] {
  * Returns the generator's error for a quadlet file, or an empty string if there is none. An error line looks like
  * `quadlet-generator[81]: converting "web.container": unsupported key 'Imag' in group 'Container' in /etc/…`.
  */
-export function whyRefused(said: string[], path: string): string {
+export function generatorError(output: string[], path: string): string {
   const name = path.substring(path.lastIndexOf("/") + 1);
-  for (let i = 0; i < said.length; i++) {
-    const at = said[i].indexOf(name);
-    const colon = at < 0 ? -1 : said[i].indexOf(": ", at);
-    if (colon >= 0) return said[i].substring(colon + 2);
+  for (let i = 0; i < output.length; i++) {
+    const at = output[i].indexOf(name);
+    const colon = at < 0 ? -1 : output[i].indexOf(": ", at);
+    if (colon >= 0) return output[i].substring(colon + 2);
   }
   return "";
 }

@@ -10,7 +10,7 @@ export function isRunning(state: UnitState): bool {
  * Reports whether a job is set up, and the raw result of its last run for the caller to interpret. systemd forgets a
  * successful run unless the unit has a timer.
  */
-export function tellJob(answer: Answer, state: UnitState, isSetUp: bool): Answer {
+export function reportJob(answer: Answer, state: UnitState, isSetUp: bool): Answer {
   const run = Json.object();
   const id = state.get("InvocationID");
   const isOver = !isRunning(state);

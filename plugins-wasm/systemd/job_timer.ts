@@ -14,14 +14,14 @@ export class JobTimer {
   readonly unit: string;
   readonly path: string;
   /** The current text of the timer file. Empty if the file does not exist. */
-  readonly known: string;
+  readonly currentText: string;
 
   constructor(private readonly item: Item, private readonly host: Host) {
     const unit = timerOf(item);
     this.unit = unit;
     this.path = `${host.units}/${unit}`;
     const file = item.owns(`unit:${unit}`) ? readFile(`${host.units}/${unit}`) : null;
-    this.known = file === null ? "" : file.text;
+    this.currentText = file === null ? "" : file.text;
   }
 
   resources(): string[] {
@@ -29,22 +29,22 @@ export class JobTimer {
   }
 
   /** Returns the desired text of the timer file, or an empty string if the job has no schedule. */
-  textFor(it: Definition): string {
-    if (it.job.calendar.length == 0) return "";
+  textFor(definition: Definition): string {
+    if (definition.job.calendar.length == 0) return "";
     const lines = [`# ${this.item.name}`, "[Unit]"];
     lines.push(`Description=${plainValue(`Schedule of ${this.item.id} of ${this.item.service}`)}`);
     // A fenced timer is not started at boot. The agent starts it after checking that no other host has taken over the
     // job.
-    if (it.fenced) lines.push(`BindsTo=${fenceUnit}\nAfter=${fenceUnit}`);
-    lines.push(`\n[Timer]\n${calendarLine(it.job.calendar)}`);
+    if (definition.fenced) lines.push(`BindsTo=${fenceUnit}\nAfter=${fenceUnit}`);
+    lines.push(`\n[Timer]\n${calendarLine(definition.job.calendar)}`);
     lines.push("Persistent=true\nAccuracySec=1s");
-    if (!it.fenced) lines.push("\n[Install]\nWantedBy=timers.target");
+    if (!definition.fenced) lines.push("\n[Install]\nWantedBy=timers.target");
     return `${lines.join("\n")}\n`;
   }
 
   /** Whether the schedule differs from the schedule in the existing timer file. */
-  isMoved(it: Definition): bool {
-    return !this.known.includes(`\n${calendarLine(it.job.calendar)}\n`);
+  hasNewSchedule(definition: Definition): bool {
+    return !this.currentText.includes(`\n${calendarLine(definition.job.calendar)}\n`);
   }
 }
 
@@ -53,7 +53,7 @@ export function timerOf(item: Item): string {
 }
 
 /** The directory in which systemd records when each timer last fired (systemd.timer(5), "Persistent="). */
-export class Stamps {
+export class TimerStamps {
   readonly folder: string;
   readonly isMissing: bool;
 

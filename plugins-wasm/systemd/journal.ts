@@ -1,6 +1,6 @@
 import { Host, Item, readFile } from "../../plugin-pdk/assemblyscript/mod";
 import { LogOptions } from "./provider";
-import { UnitPlace } from "./unit_place";
+import { UnitLocation } from "./unit_place";
 import { UnitState } from "./unit_state";
 
 const bootPath = "/proc/sys/kernel/random/boot_id";
@@ -17,12 +17,12 @@ const timed = ["--output=json", "--output-fields=MESSAGE", "--all"];
  */
 export function journalCommand(
   item: Item,
-  place: UnitPlace,
+  location: UnitLocation,
   state: UnitState,
   host: Host,
   options: LogOptions,
 ): string[] {
-  const unit = place.unit;
+  const unit = location.unit;
   const isUsers = host.systemd == "user";
   const argv = ["journalctl"].concat(options.isTimed ? timed : ["--output=cat"])
     .concat(["--quiet", "--no-pager"]);
@@ -36,8 +36,8 @@ export function journalCommand(
   const ofUnit = [`${isUsers ? "_SYSTEMD_USER_UNIT" : "_SYSTEMD_UNIT"}=${unit}`].concat(user);
   const ofManager = ["+", `${isUsers ? "USER_UNIT" : "UNIT"}=${unit}`]
     .concat(isUsers ? user : ["_PID=1"]);
-  if (place.journal.length > 0) {
-    const own = argv.concat([place.journal]).concat(user);
+  if (location.journal.length > 0) {
+    const own = argv.concat([location.journal]).concat(user);
     // Include only the runtime's stdout, which explains failed starts. Podman also writes each of its events to the
     // journal.
     const ofRunner = ["+"].concat(ofUnit).concat(["_TRANSPORT=stdout"]);

@@ -5,10 +5,10 @@ import { systemctl } from "./unit_state";
 const controlGroups = "/sys/fs/cgroup";
 
 /** Returns the `[Service]` lines for memory and CPU limits (systemd.resource-control(5)). */
-export function limitLines(it: Definition): string[] {
+export function limitLines(definition: Definition): string[] {
   const lines: string[] = [];
-  if (it.memoryMax > 0) lines.push(`MemoryMax=${sizeText(it.memoryMax)}`);
-  if (it.cpusMax > 0) lines.push(`CPUQuota=${Math.max(1, Math.round(it.cpusMax * 100)) as i64}%`);
+  if (definition.memoryMax > 0) lines.push(`MemoryMax=${sizeText(definition.memoryMax)}`);
+  if (definition.cpusMax > 0) lines.push(`CPUQuota=${Math.max(1, Math.round(definition.cpusMax * 100)) as i64}%`);
   return lines;
 }
 
@@ -22,30 +22,30 @@ export function isLimited(item: Item): bool {
  *
  * @param missing The result of `missingControllers`.
  */
-export function idleLimits(item: Item, host: Host, missing: string[]): Json {
+export function ineffectiveLimits(item: Item, host: Host, missing: string[]): Json {
   const idle = Json.object();
   if (item.properties.has("memoryMax") && missing.includes("memory")) {
-    idle.setText("memory_limit", whyIdle(host, "memory"));
+    idle.setText("memory_limit", ineffectiveReason(host, "memory"));
   }
   if (item.properties.has("cpusMax") && missing.includes("cpu")) {
-    idle.setText("cpu_limit", whyIdle(host, "cpu"));
+    idle.setText("cpu_limit", ineffectiveReason(host, "cpu"));
   }
   return idle;
 }
 
 /** Returns a suffix for a step description that lists the ineffective limits. Empty if all limits take effect. */
-export function idleNote(idle: Json): string {
+export function ineffectiveSuffix(idle: Json): string {
   const names = idle.keys();
   return names.length == 0 ? "" : ` (no effect on this host: ${names.join(", ")})`;
 }
 
 /** Reports the ineffective limits, or clears an earlier report. */
-export function tellLimits(answer: Answer, item: Item, idle: Json): void {
-  const isTold = idle.keys().length > 0 || item.attributes.has("idle_limits");
-  if (isTold) answer.attribute("idle_limits", idle);
+export function reportLimits(answer: Answer, item: Item, idle: Json): void {
+  const isReported = idle.keys().length > 0 || item.attributes.has("idle_limits");
+  if (isReported) answer.attribute("idle_limits", idle);
 }
 
-function whyIdle(host: Host, controller: string): string {
+function ineffectiveReason(host: Host, controller: string): string {
   return host.systemd == "none"
     ? "only systemd enforces the limit, and it does not run on that host"
     : `systemd cannot use the control group controller "${controller}" there`;

@@ -7,16 +7,16 @@ const prefix = "other:loaded:";
  * The minimum delay before signaling a program after its start or last reload. A signal kills a program that has not
  * installed its handler yet, and haproxy ignores the second of two quick signals.
  */
-export const restMs: i64 = 5_000;
+export const signalDelayMs: i64 = 5_000;
 
 /** The reload signal is sent twice, because the program may ignore the first signal if it closely follows another. */
-export const timesTold: i32 = 2;
+export const signalCount: i32 = 2;
 
 /**
  * Records in the ledger which file versions a program has loaded, as `other:loaded:COUNT:TIMES:FILES`. The record with
  * the highest count is current. The step that signals the program writes the record first.
  */
-export class Loaded {
+export class LoadedFiles {
   /** The current record's resource id. Empty if the ledger has no record. */
   readonly mark: string;
   private readonly count: i32;
@@ -60,8 +60,8 @@ export function uptimeMs(): i64 {
  * Returns the remaining delay before the program may be signaled. Returns 0 in a system container, whose uptime is not
  * comparable with systemd's timestamps, because those count from the host's boot.
  */
-export function restLeftMs(state: UnitState, nowMs: i64): i64 {
+export function remainingDelayMs(state: UnitState, nowMs: i64): i64 {
   const sinceMs = state.time("StateChangeTimestampMonotonic") / 1000;
-  const leftMs = sinceMs + restMs - nowMs;
-  return sinceMs == 0 || nowMs == 0 || leftMs > 2 * restMs ? 0 : leftMs;
+  const leftMs = sinceMs + signalDelayMs - nowMs;
+  return sinceMs == 0 || nowMs == 0 || leftMs > 2 * signalDelayMs ? 0 : leftMs;
 }

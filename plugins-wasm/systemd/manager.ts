@@ -11,26 +11,26 @@ import {
 import { asUser } from "./as_user";
 import { Definition } from "./definition";
 import { withEnvironmentFiles } from "./environment_files";
-import { askGenerator, generatorCommand, whyRefused } from "./generator";
-import { isRunning, tellJob } from "./job_phase";
+import { runGenerator, generatorCommand, generatorError } from "./generator";
+import { isRunning, reportJob } from "./job_phase";
 import { JobSteps } from "./job_steps";
-import { JobTimer, Stamps, timerOf } from "./job_timer";
+import { JobTimer, TimerStamps, timerOf } from "./job_timer";
 import { journalCommand } from "./journal";
-import { idleLimits, idleNote, isLimited, missingControllers, tellLimits } from "./limits";
-import { Loaded, restLeftMs, restMs, timesTold, uptimeMs } from "./loaded";
+import { ineffectiveLimits, ineffectiveSuffix, isLimited, missingControllers, reportLimits } from "./limits";
+import { LoadedFiles, remainingDelayMs, signalDelayMs, signalCount, uptimeMs } from "./loaded";
 import { LogOptions, Provider } from "./provider";
-import { hasStarted, isKilled, tellPhase } from "./unit_phase";
+import { hasStarted, isKilled, reportPhase } from "./unit_phase";
 import { programText } from "./program_text";
 import { findReplaced, replacedIn, ReplacedUnit } from "./replaced_unit";
 import { withSecretValues } from "./secret_values";
-import { isForgiven, restartPause } from "./restart_pause";
-import { UnitFile } from "./unit_file";
-import { UnitPlace } from "./unit_place";
+import { ranLongEnough, restartBackoffMs } from "./restart_pause";
+import { UnitFileChange } from "./unit_file";
+import { UnitLocation } from "./unit_place";
 import { showUnits, systemctl, UnitState } from "./unit_state";
 import { unitText } from "./unit_text";
 import { anyNeedsWrite, readVariableFiles, VariableFile } from "./variable_files";
 import { managerVersion } from "./version";
-import { Visit } from "./visit";
+import { ExecRequest } from "./visit";
 
 const reload = "daemon-reload";
 /** Resource prefix for an invocation that was running when its unit changed, and therefore needs a restart. */
@@ -40,7 +40,7 @@ const outdated = "other:outdated:";
  * Resource prefix for an invocation that the agent stopped. If the item is needed again, it starts regardless of its
  * restart policy.
  */
-const dismissed = "other:dismissed:";
+const stoppedByAgent = "other:dismissed:";
 
 const reloadAfterRemoval = "daemon-reload after removal";
 
@@ -60,13 +60,13 @@ class Difference {
   constructor(
     readonly isChanged: bool,
     /** Whether the change affects the process, and therefore needs a restart. */
-    readonly isAnother: bool,
+    readonly needsRestart: bool,
   ) {}
 }
 
 /** Runs items as systemd units. */
-export class Manager extends Provider {
-  private places: Map<string, UnitPlace> = new Map();
+export class SystemdProvider extends Provider {
+  private locations: Map<string, UnitLocation> = new Map();
   private states: Map<string, UnitState> = new Map();
   /** The text of each existing unit file, by item id. */
   private files: Map<string, string> = new Map();
@@ -79,74 +79,74 @@ export class Manager extends Provider {
   private mounts: Map<string, UnitState> = new Map();
   /** The timers of current and former jobs, by item id. */
   private timers: Map<string, JobTimer> = new Map();
-  private stamps: Stamps | null = null;
+  private stamps: TimerStamps | null = null;
   /** Pre-existing units that items have yet to replace, by item id. */
   private replaced: Map<string, ReplacedUnit> = new Map();
   /** The quadlet generator's error for each item whose file exists but produces no unit. */
-  private refused: Map<string, string> = new Map();
+  private generatorErrors: Map<string, string> = new Map();
   /** The host's uptime. Read only if an item has reloadable files. */
   private sinceBootMs: i64 = 0;
   /** The delay after which each item must be reconciled again. */
-  private againMs: Map<string, i64> = new Map();
+  private requeueAfterMs: Map<string, i64> = new Map();
 
   constructor(private readonly request: Request) {
     super();
     const units: string[] = [];
-    const strangers: string[] = [];
+    const newUnits: string[] = [];
     for (let i = 0; i < request.items.length; i++) {
       const item = request.items[i];
-      const place = new UnitPlace(item, request.host);
-      this.places.set(item.id, place);
-      const text = place.readText();
+      const location = new UnitLocation(item, request.host);
+      this.locations.set(item.id, location);
+      const text = location.readText();
       if (text !== null) this.files.set(item.id, text);
       this.variableFiles.set(item.id, readVariableFiles(item, request.host));
       // New units are queried with a glob pattern. That does not work for names with a backslash, which is special in
       // patterns.
-      const isNew = text === null && item.owned.length == 0 && !place.unit.includes("\\");
-      (isNew ? strangers : units).push(place.unit);
+      const isNew = text === null && item.owned.length == 0 && !location.unit.includes("\\");
+      (isNew ? newUnits : units).push(location.unit);
       if (!item.properties.has("job") && !item.owns(`unit:${timerOf(item)}`)) continue;
       const timer = new JobTimer(item, request.host);
       this.timers.set(item.id, timer);
-      (timer.known.length == 0 && !timer.unit.includes("\\") ? strangers : units).push(timer.unit);
+      (timer.currentText.length == 0 && !timer.unit.includes("\\") ? newUnits : units).push(timer.unit);
     }
-    this.states = showUnits(request.host, units, strangers);
-    this.look();
-    if (this.timers.size > 0) this.stamps = new Stamps(request.host);
-    this.findRefused();
+    this.states = showUnits(request.host, units, newUnits);
+    this.observeOptionalFacts();
+    if (this.timers.size > 0) this.stamps = new TimerStamps(request.host);
+    this.findGeneratorErrors();
   }
 
   /** Finds quadlet files that the generator rejects. */
-  private findRefused(): void {
-    let said: string[] = [];
+  private findGeneratorErrors(): void {
+    let output: string[] = [];
     for (let i = 0; i < this.request.items.length; i++) {
       const item = this.request.items[i];
       if (!this.files.has(item.id) || !this.isMissing(item)) continue;
-      const path = this.placeOf(item).path;
-      if (said.length == 0) said = askGenerator(this.request.host, path);
-      const why = whyRefused(said, path);
-      if (why.length > 0) this.refused.set(item.id, why);
+      const path = this.locationOf(item).path;
+      if (output.length == 0) output = runGenerator(this.request.host, path);
+      const why = generatorError(output, path);
+      if (why.length > 0) this.generatorErrors.set(item.id, why);
     }
   }
 
   /** Whether the item has a quadlet for which no unit was generated. */
   private isMissing(item: Item): bool {
-    return this.placeOf(item).isGenerated && this.stateOf(item).get("LoadState") == "not-found";
+    return this.locationOf(item).isGenerated && this.stateOf(item).get("LoadState") == "not-found";
   }
 
   /**
    * Reads the host facts that only some items need. This happens in advance, because observing is forbidden after the
    * first step.
    */
-  private look(): void {
+  private observeOptionalFacts(): void {
     const host = this.request.host;
-    let isStrange = false;
+    let hasControls = false;
     let isOwn = false;
     let hasLimits = false;
     let mounts: string[] = [];
     let isReloaded = false;
     for (let i = 0; i < this.request.items.length; i++) {
       const item = this.request.items[i];
-      isStrange = isStrange || strangeVariable(item.properties.objectOr("environment")).length > 0;
+      hasControls = hasControls || variableWithControls(item.properties.objectOr("environment")).length > 0;
       isOwn = isOwn || isOwnProgram(item, host);
       hasLimits = hasLimits || isLimited(item);
       isReloaded = isReloaded || item.properties.objectOr("reload").textOr("files", "").length > 0;
@@ -159,7 +159,7 @@ export class Manager extends Provider {
     this.mounts = showUnits(host, mounts);
     if (isReloaded) this.sinceBootMs = uptimeMs();
     if (hasLimits) this.missing = missingControllers(host);
-    if (isStrange) this.version = managerVersion(host);
+    if (hasControls) this.version = managerVersion(host);
     if (isOwn) this.hasSelinux = readFile("/sys/fs/selinux/enforce") !== null;
   }
 
@@ -167,8 +167,8 @@ export class Manager extends Provider {
     if (this.replaced.has(item.id) && item.properties.booleanOr("awaitsPackage", false)) {
       return this.awaitPackage(item);
     }
-    if (item.want == "running") this.run(item, new Definition(item, this.through(item), false));
-    else if (item.want == "stopped") this.halt(item);
+    if (item.want == "running") this.run(item, new Definition(item, this.launcher(item), false));
+    else if (item.want == "stopped") this.stop(item);
     else return this.remove(item);
     return this.withKeys(this.observe(item));
   }
@@ -189,10 +189,10 @@ export class Manager extends Provider {
   override observe(item: Item): Answer {
     const state = this.stateOf(item);
     if (item.properties.has("job") && item.want == "running") return this.observeJob(item);
-    const answer = tellPhase(new Answer(item.id), item, this.unitOf(item), state, this.request.host)
+    const answer = reportPhase(new Answer(item.id), item, this.unitOf(item), state, this.request.host)
       .attribute("unit", Json.text(this.unitOf(item)));
-    tellLimits(answer, item, this.idleOf(item));
-    if (this.refused.has(item.id) && item.want == "running") this.tellRefused(item, answer);
+    reportLimits(answer, item, this.ineffectiveLimitsOf(item));
+    if (this.generatorErrors.has(item.id) && item.want == "running") this.reportGeneratorError(item, answer);
     const replaced = replacedIn(this.textOf(item));
     if (replaced.length > 0 || item.attributes.has("replaced")) {
       answer.attribute("replaced", Json.text(replaced));
@@ -210,11 +210,11 @@ export class Manager extends Provider {
     if (!this.files.has(item.id)) return answer.owned(this.variableResources(item));
     const owned = this.resourcesOf(item);
     const marks: string[] = [];
-    if (this.isOutdated(item)) marks.push(this.mark(item));
-    if (!state.isLive && this.isDismissed(item)) marks.push(this.dismissal(item));
-    const loaded = new Loaded(item).mark;
+    if (this.isOutdated(item)) marks.push(this.outdatedMark(item));
+    if (!state.isLive && this.wasStoppedByAgent(item)) marks.push(this.stopMark(item));
+    const loaded = new LoadedFiles(item).mark;
     if (loaded.length > 0) marks.push(loaded);
-    if (this.againMs.has(item.id)) answer.again(this.againMs.get(item.id) as i32);
+    if (this.requeueAfterMs.has(item.id)) answer.again(this.requeueAfterMs.get(item.id) as i32);
     return answer.owned(owned.concat(marks));
   }
 
@@ -223,16 +223,16 @@ export class Manager extends Provider {
     const isDue = item.properties.at("job").textOr("calendar", "").length > 0;
     const isThere = this.files.has(item.id);
     const isSetUp = isThere && (!isDue || this.timerStateOf(item).isLive);
-    const answer = tellJob(new Answer(item.id), this.stateOf(item), isSetUp)
+    const answer = reportJob(new Answer(item.id), this.stateOf(item), isSetUp)
       .attribute("unit", Json.text(this.unitOf(item)));
-    tellLimits(answer, item, this.idleOf(item));
+    reportLimits(answer, item, this.ineffectiveLimitsOf(item));
     const owned = isThere ? this.resourcesOf(item) : this.variableResources(item);
-    return answer.owned(timer.known.length > 0 ? owned.concat(timer.resources()) : owned);
+    return answer.owned(timer.currentText.length > 0 ? owned.concat(timer.resources()) : owned);
   }
 
   /** Returns the resources of an item's unit, and its existing variable files. */
   private resourcesOf(item: Item): string[] {
-    return this.placeOf(item).resources().concat(this.variableResources(item));
+    return this.locationOf(item).resources().concat(this.variableResources(item));
   }
 
   private variableResources(item: Item): string[] {
@@ -242,11 +242,11 @@ export class Manager extends Provider {
     return owned;
   }
 
-  private tellRefused(item: Item, answer: Answer): void {
+  private reportGeneratorError(item: Item, answer: Answer): void {
     const start = this.stateOf(item).isLive ? "It keeps running, but cannot be restarted: " : "";
-    answer.phase("failed", `${start}podman refuses its unit: ${this.refused.get(item.id)}`)
+    answer.phase("failed", `${start}podman refuses its unit: ${this.generatorErrors.get(item.id)}`)
       .fix(
-        `Correct the template, or the drop-in files in ${this.placeOf(item).path}.d. ` +
+        `Correct the template, or the drop-in files in ${this.locationOf(item).path}.d. ` +
           `For podman's full output, run: ${generatorCommand(this.request.host).join(" ")}`,
       );
   }
@@ -257,28 +257,31 @@ export class Manager extends Provider {
     // Remove the timer first, because it could start the job again.
     const needs = this.removeTimer(item);
     if (state.isLive) {
-      this.step(item, `stop ${unit}`, `stop ${item.id}`).owning(this.dismissal(item))
+      this.step(item, `stop ${unit}`, `stop ${item.id}`).owning(this.stopMark(item))
         .needingAll(needs.slice(0)).gated("stop").within(stopTimeoutMs).joinable().exec(
           this.systemctl(["stop", unit]),
         );
       needs.push(`stop ${unit}`);
     }
-    const place = this.placeOf(item);
+    const location = this.locationOf(item);
     if (this.files.has(item.id)) {
-      if (!place.isGenerated) {
+      if (!location.isGenerated) {
         this.step(item, `disable ${unit}`, `do not start ${item.id} at boot`)
           .needingAll(needs.slice(0)).joinable()
           .exec(this.systemctl(["--no-reload", "disable", unit]));
         needs.push(`disable ${unit}`);
       }
-      this.changeFile(item, new UnitFile(`remove ${unit}`, `remove the systemd unit for ${item.id}`, needs));
+      this.changeFile(
+        item,
+        new UnitFileChange(`remove ${unit}`, `remove the systemd unit for ${item.id}`, needs),
+      );
       needs.push(`remove ${unit}`);
     }
     this.removeVariableFiles(item, needs, true);
     // A generated unit outlives its quadlet until the next reload, and the agent may have been killed before that
     // reload.
-    if (this.files.has(item.id) || place.isGenerated && state.isKnown) {
-      this.reloading(item, reloadAfterRemoval, needs.slice(-1));
+    if (this.files.has(item.id) || location.isGenerated && state.isKnown) {
+      this.daemonReload(item, reloadAfterRemoval, needs.slice(-1));
       this.step(item, `forget ${unit}`, `clear systemd's state of ${item.id}`)
         .needing(reloadAfterRemoval).joinable().exec(this.systemctl(["reset-failed", unit]), [1]);
     } else if (state.isFailed) {
@@ -293,13 +296,13 @@ export class Manager extends Provider {
    * agent, and stops with the unit. systemd sets the user's `HOME`, `SHELL` and groups. Health checks get no scope,
    * because systemd would log each run.
    */
-  override interact(item: Item, it: Visit): Answer {
-    if (it.isCheck) {
-      const command = asUser(it.user, it.group, it.argv, it.environment);
+  override interact(item: Item, execRequest: ExecRequest): Answer {
+    if (execRequest.isCheck) {
+      const command = asUser(execRequest.user, execRequest.group, execRequest.argv, execRequest.environment);
       return new Answer(item.id).command(
-        withEnvironmentFiles(it.environmentFiles, withSecretValues(it.secretValuesFile, command)),
-        it.environment,
-        it.directory,
+        withEnvironmentFiles(execRequest.environmentFiles, withSecretValues(execRequest.secretValuesFile, command)),
+        execRequest.environment,
+        execRequest.directory,
       );
     }
     let argv = ["systemd-run"];
@@ -309,18 +312,18 @@ export class Manager extends Provider {
     if (managerVersion(this.request.host) >= 254) argv.push("--expand-environment=no");
     argv.push(`--description=Command in ${item.id} of ${item.service}`);
     argv.push(`--property=PartOf=${this.unitOf(item)}`);
-    if (it.user.length > 0) argv.push(`--uid=${it.user}`);
-    if (it.group.length > 0) argv.push(`--gid=${it.group}`);
+    if (execRequest.user.length > 0) argv.push(`--uid=${execRequest.user}`);
+    if (execRequest.group.length > 0) argv.push(`--gid=${execRequest.group}`);
     argv.push("--");
-    const command = withSecretValues(it.secretValuesFile, argv.concat(it.argv));
+    const command = withSecretValues(execRequest.secretValuesFile, argv.concat(execRequest.argv));
     return new Answer(item.id)
-      .command(withEnvironmentFiles(it.environmentFiles, command), it.environment, it.directory);
+      .command(withEnvironmentFiles(execRequest.environmentFiles, command), execRequest.environment, execRequest.directory);
   }
 
   override logs(item: Item, options: LogOptions): Answer {
     const argv = journalCommand(
       item,
-      this.placeOf(item),
+      this.locationOf(item),
       this.stateOf(item),
       this.request.host,
       options,
@@ -333,50 +336,50 @@ export class Manager extends Provider {
    * Writes the changed files, then starts a stopped unit or restarts a unit whose program has changed. Changes that
    * systemd applies on daemon-reload, such as ordering or the restart policy, cause no restart.
    */
-  private run(item: Item, it: Definition): void {
-    if (it.job.isJob) return this.runJob(item, it);
+  private run(item: Item, definition: Definition): void {
+    if (definition.job.isJob) return this.runJob(item, definition);
     const unit = this.unitOf(item);
     const state = this.stateOf(item);
     const known = this.textOf(item);
     const inline = this.runningInline(item);
-    const current = inline === null ? it : inline;
+    const current = inline === null ? definition : inline;
     const asked = unitText(item, current, this.request.host);
     const hasOtherVariables = inline === null && anyNeedsWrite(this.variableFiles.get(item.id));
-    if (this.refused.has(item.id) && known == asked && !hasOtherVariables) return;
-    const isAnother = hasOtherVariables || programText(known) != programText(asked);
-    if (isAnother) this.checkEnvironment(item, it);
-    const isStarted = isAnother || it.needs.length > 0 ||
-      (state.isLive ? it.unwell || this.isOutdated(item) : this.isStartOwed(item, it));
+    if (this.generatorErrors.has(item.id) && known == asked && !hasOtherVariables) return;
+    const needsRestart = hasOtherVariables || programText(known) != programText(asked);
+    if (needsRestart) this.checkEnvironment(item, definition);
+    const isStarted = needsRestart || definition.needs.length > 0 ||
+      (state.isLive ? definition.isUnhealthy || this.isOutdated(item) : this.needsStart(item, definition));
     // Inline variables move to their file only with a start that is due anyway.
-    const written = isStarted ? it : current;
+    const written = isStarted ? definition : current;
     const text = isStarted
-      ? unitText(item, it, this.request.host)
-      : this.paced(item, current, asked, known);
-    const replaced = this.replace(item, it);
-    const difference = new Difference(known != text, isAnother);
-    const halted = isAnother ? this.endRestarts(item, it) : [] as string[];
+      ? unitText(item, definition, this.request.host)
+      : this.withBackoff(item, current, asked, known);
+    const replaced = this.replace(item, definition);
+    const difference = new Difference(known != text, needsRestart);
+    const halted = needsRestart ? this.stopCrashLoop(item, definition) : [] as string[];
     const before = this.removeTimer(item)
       .concat(this.install(item, written, text, difference, replaced.concat(halted)));
     // A quadlet has no unit until the next daemon-reload, and the agent may have been interrupted before that reload.
     const isUnread = known.length > 0 && this.isMissing(item);
     if (before.length > 0 || isUnread || state.get("NeedDaemonReload") == "yes") {
-      const key = replaced.length > 0 ? `${reload} after ${replaced[0]}` : reloadOf(it);
-      this.reloading(item, key, before);
+      const key = replaced.length > 0 ? `${reload} after ${replaced[0]}` : reloadOf(definition);
+      this.daemonReload(item, key, before);
       before.push(key);
     }
     this.removeVariableFiles(item, before, false);
-    const needs = before.concat(it.needs).concat(it.reloadNeeds);
+    const needs = before.concat(definition.needs).concat(definition.reloadNeeds);
     if (state.isLive) {
       if (!isStarted) {
-        this.reload(item, it, needs);
-        return this.forgive(item, it);
+        this.reload(item, definition, needs);
+        return this.resetBackoff(item, definition);
       }
-      this.countAnew(item, it, before, needs);
+      this.resetStartLimit(item, definition, before, needs);
       // Restarting a mount also restarts the units that require it.
       const others = unit.endsWith(".mount") ? " and the units that use it" : "";
-      this.loading(item, it, this.step(item, `restart ${unit}`, `restart ${item.id}${others}`))
+      this.markLoaded(item, definition, this.step(item, `restart ${unit}`, `restart ${item.id}${others}`))
         .gated("start").needingAll(needs)
-        .within((it.stopMs as i32) + 30_000).joinable()
+        .within((definition.stopMs as i32) + 30_000).joinable()
         .exec(this.systemctl(["restart", unit]), this.okExit(item));
       return;
     }
@@ -386,12 +389,12 @@ export class Manager extends Provider {
         .needingAll(before).joinable().exec(this.systemctl(["reset-failed", unit]), [1]);
       needs.push(`forget ${unit}`);
     } else {
-      this.countAnew(item, it, before, needs);
+      this.resetStartLimit(item, definition, before, needs);
     }
-    const start = this.loading(item, it, this.step(item, `start ${unit}`, `start ${item.id}`))
+    const start = this.markLoaded(item, definition, this.step(item, `start ${unit}`, `start ${item.id}`))
       .gated("start").needingAll(needs).joinable();
     // Allow more time for units such as mounts, whose start blocks until they are ready and may wait for a slow server.
-    if (it.restart.length == 0) start.within((it.stopMs as i32) + 30_000);
+    if (definition.restart.length == 0) start.within((definition.stopMs as i32) + 30_000);
     start.exec(this.systemctl(["start", unit]), this.okExit(item));
   }
 
@@ -399,13 +402,13 @@ export class Manager extends Provider {
    * Stops a unit in a crash loop before its new text is written, and returns the step's key. Otherwise systemd may start the new
    * version just before our restart, which then interrupts its start-up, such as a database migration or the boot of a machine.
    */
-  private endRestarts(item: Item, it: Definition): string[] {
+  private stopCrashLoop(item: Item, definition: Definition): string[] {
     const state = this.stateOf(item);
     const isFailing = state.restarts > 0 && state.get("ActiveState") == "activating";
     if (!isFailing) return [];
     const unit = this.unitOf(item);
     this.step(item, `stop ${unit}`, `stop ${item.id}, which keeps failing`)
-      .owning(this.dismissal(item)).needingAll(it.needs).within(stopTimeoutMs)
+      .owning(this.stopMark(item)).needingAll(definition.needs).within(stopTimeoutMs)
       .exec(this.systemctl(["stop", unit]));
     return [`stop ${unit}`];
   }
@@ -416,7 +419,7 @@ export class Manager extends Provider {
    */
   private runningInline(item: Item): Definition | null {
     if (!anyNeedsWrite(this.variableFiles.get(item.id)) || !this.files.has(item.id)) return null;
-    const inline = new Definition(item, this.through(item), true);
+    const inline = new Definition(item, this.launcher(item), true);
     const text = unitText(item, inline, this.request.host);
     return programText(text) == programText(this.textOf(item)) ? inline : null;
   }
@@ -432,18 +435,18 @@ export class Manager extends Provider {
   }
 
   /** Writes a job's changed files and manages its timer. A run in progress continues with its old definition. */
-  private runJob(item: Item, it: Definition): void {
+  private runJob(item: Item, definition: Definition): void {
     const unit = this.unitOf(item);
     const state = this.stateOf(item);
     const known = this.textOf(item);
     const inline = this.runningInline(item);
-    const written = it.job.isToRun ? it : inline === null ? it : inline;
+    const written = definition.job.isToRun ? definition : inline === null ? definition : inline;
     const text = unitText(item, written, this.request.host);
     const steps = this.jobStepsOf(item);
     let before: string[] = [];
     const isOther = known.length > 0 && !known.includes("\nType=oneshot\n");
     // A former run-once job stays active after it exits, which would prevent the timer from starting it.
-    const isOver = state.get("SubState") == "exited" && !it.job.isKept;
+    const isOver = state.get("SubState") == "exited" && !definition.job.isKept;
     if (state.isLive && (isOther || isOver)) {
       const why = isOver
         ? `reset ${item.id} so that it can run again`
@@ -453,19 +456,19 @@ export class Manager extends Provider {
       before.push(`stop ${unit}`);
     }
     before = this.install(item, written, text, new Difference(known != text, false), before)
-      .concat(steps.install(it, this.stamps!));
+      .concat(steps.install(definition, this.stamps!));
     const isUnread = state.get("NeedDaemonReload") == "yes" ||
       this.timerStateOf(item).get("NeedDaemonReload") == "yes";
     if (before.length > 0 || isUnread) {
-      const key = reloadOf(it);
-      this.reloading(item, key, before);
+      const key = reloadOf(definition);
+      this.daemonReload(item, key, before);
       before.push(key);
     }
     this.removeVariableFiles(item, before, false);
-    const needs = before.concat(it.needs).concat(it.reloadNeeds);
-    steps.schedule(it, needs);
-    steps.act(it, unit, isRunning(state), needs);
-    this.note(steps.keys);
+    const needs = before.concat(definition.needs).concat(definition.reloadNeeds);
+    steps.schedule(definition, needs);
+    steps.handleRequests(definition, unit, isRunning(state), needs);
+    this.recordKeys(steps.keys);
   }
 
   /** Appends the steps that remove the timer of a former or removed job, and returns their keys. */
@@ -473,7 +476,7 @@ export class Manager extends Provider {
     if (!this.timers.has(item.id)) return [];
     const steps = this.jobStepsOf(item);
     const keys = steps.remove();
-    this.note(steps.keys);
+    this.recordKeys(steps.keys);
     return keys;
   }
 
@@ -488,20 +491,20 @@ export class Manager extends Provider {
   }
 
   /** Makes a start step record the current file versions as loaded, so that no reload follows. */
-  private loading(item: Item, it: Definition, step: Step): Step {
-    const loaded = new Loaded(item);
-    const isKnown = it.reloadFiles.length == 0 || loaded.timesOf(it.reloadFiles) >= timesTold;
-    return isKnown ? step : step.owning(loaded.after(it.reloadFiles, timesTold));
+  private markLoaded(item: Item, definition: Definition, step: Step): Step {
+    const loaded = new LoadedFiles(item);
+    const isKnown = definition.reloadFiles.length == 0 || loaded.timesOf(definition.reloadFiles) >= signalCount;
+    return isKnown ? step : step.owning(loaded.after(definition.reloadFiles, signalCount));
   }
 
   /** Signals a running program to reload its changed files, after the minimum delay since its start or last reload. */
-  private reload(item: Item, it: Definition, needs: string[]): void {
-    const loaded = new Loaded(item);
-    const times = loaded.timesOf(it.reloadFiles);
-    if (it.reloadFiles.length == 0 || times >= timesTold) return;
-    const leftMs = restLeftMs(this.stateOf(item), this.sinceBootMs);
+  private reload(item: Item, definition: Definition, needs: string[]): void {
+    const loaded = new LoadedFiles(item);
+    const times = loaded.timesOf(definition.reloadFiles);
+    if (definition.reloadFiles.length == 0 || times >= signalCount) return;
+    const leftMs = remainingDelayMs(this.stateOf(item), this.sinceBootMs);
     if (leftMs > 0) {
-      this.againMs.set(item.id, leftMs);
+      this.requeueAfterMs.set(item.id, leftMs);
       return;
     }
     const unit = this.unitOf(item);
@@ -509,20 +512,20 @@ export class Manager extends Provider {
       ? `signal ${item.id} to reload its files`
       : `signal ${item.id} again to reload its files`;
     this.step(item, `reload ${unit}`, why).needingAll(needs)
-      .owning(loaded.after(it.reloadFiles, times + 1)).joinable()
+      .owning(loaded.after(definition.reloadFiles, times + 1)).joinable()
       .exec(this.systemctl(["reload", unit]));
-    if (times + 1 < timesTold) this.againMs.set(item.id, restMs);
+    if (times + 1 < signalCount) this.requeueAfterMs.set(item.id, signalDelayMs);
   }
 
   /**
    * Stops and disables the replaced unit, as late as possible. The new unit file then records the replacement, so the
    * old unit is left alone if an administrator starts it again.
    */
-  private replace(item: Item, it: Definition): string[] {
+  private replace(item: Item, definition: Definition): string[] {
     const replaced = this.replaced.has(item.id) ? this.replaced.get(item.id) : null;
     if (replaced === null || replaced.commands.length == 0) return [];
     const last = replaced.commands.length - 1;
-    let needs = it.needs.concat(it.reloadNeeds);
+    let needs = definition.needs.concat(definition.reloadNeeds);
     for (let i = 0; i <= last; i++) {
       const what = i == last ? replaced.unit : `what starts ${replaced.unit}`;
       const target = i == last ? replaced.unit : `the triggers of ${replaced.unit}`;
@@ -539,12 +542,12 @@ export class Manager extends Provider {
    * reason.
    */
   private okExit(item: Item): i32[] {
-    return this.placeOf(item).isGenerated ? [notFoundExit] : [];
+    return this.locationOf(item).isGenerated ? [notFoundExit] : [];
   }
 
   /** Rejects a variable that this systemd version would silently drop. */
-  private checkEnvironment(item: Item, it: Definition): void {
-    const name = strangeVariable(it.environment);
+  private checkEnvironment(item: Item, definition: Definition): void {
+    const name = variableWithControls(definition.environment);
     if (name.length == 0 || this.version == 0 || this.version >= controlsFrom) return;
     panic(
       `${item.id}: environment has a control character in "${name}", such as a Windows line ending. ` +
@@ -556,24 +559,24 @@ export class Manager extends Provider {
    * Returns an `env` prefix for programs from the template if SELinux is enabled. systemd (`init_t`) may not execute
    * `var_lib_t` files, but `env` may.
    */
-  private through(item: Item): string[] {
+  private launcher(item: Item): string[] {
     return this.hasSelinux && isOwnProgram(item, this.request.host) ? ["/usr/bin/env"] : [];
   }
 
   /**
    * Returns the unit text with the restart backoff for a crash-looping program. Manual edits of the unit are reverted.
    */
-  private paced(item: Item, it: Definition, asked: string, known: string): string {
+  private withBackoff(item: Item, definition: Definition, asked: string, known: string): string {
     const state = this.stateOf(item);
-    const pauseMs = restartPause(it, state, known);
-    const text = unitText(item, it, this.request.host, pauseMs);
+    const pauseMs = restartBackoffMs(definition, state, known);
+    const text = unitText(item, definition, this.request.host, pauseMs);
     return state.isRestarting || text == known ? text : asked;
   }
 
   /** Resets systemd's restart counter if the program ran for a long time, which also resets the backoff. */
-  private forgive(item: Item, it: Definition): void {
+  private resetBackoff(item: Item, definition: Definition): void {
     const state = this.stateOf(item);
-    if (!state.isRestarting || state.restarts < 2 || it.startLimit > 0 || !isForgiven(state)) {
+    if (!state.isRestarting || state.restarts < 2 || definition.startLimit > 0 || !ranLongEnough(state)) {
       return;
     }
     const unit = this.unitOf(item);
@@ -582,8 +585,8 @@ export class Manager extends Provider {
   }
 
   /** Resets the start counter before a requested start, so that the start limit counts only automatic restarts. */
-  private countAnew(item: Item, it: Definition, before: string[], needs: string[]): void {
-    if (it.startLimit == 0 || !hasStarted(this.stateOf(item))) return;
+  private resetStartLimit(item: Item, definition: Definition, before: string[], needs: string[]): void {
+    if (definition.startLimit == 0 || !hasStarted(this.stateOf(item))) return;
     const unit = this.unitOf(item);
     this.step(item, `forget ${unit}`, `reset the start limit counter of ${item.id}`)
       .needingAll(before).joinable().exec(this.systemctl(["reset-failed", unit]), [1]);
@@ -593,53 +596,53 @@ export class Manager extends Provider {
   /** Appends the steps that write, link and enable the unit after the steps in `after`. Returns their keys. */
   private install(
     item: Item,
-    it: Definition,
+    definition: Definition,
     text: string,
     file: Difference,
     after: string[],
   ): string[] {
-    const place = this.placeOf(item);
-    const unit = place.unit;
+    const location = this.locationOf(item);
+    const unit = location.unit;
     const state = this.stateOf(item);
     const keys: string[] = [];
-    const isOutdated = file.isAnother && (hasStarted(state) || state.isLive);
+    const isOutdated = file.needsRestart && (hasStarted(state) || state.isLive);
     // Write a supplied unit only after its image is fetched, so that the host can still start the old version during a
     // slow pull.
-    const needs = it.text.length > 0 ? after.concat(it.needs) : after;
+    const needs = definition.text.length > 0 ? after.concat(definition.needs) : after;
     const variables = this.variableFiles.get(item.id);
-    for (let i = 0; i < variables.length && !it.isInline; i++) {
+    for (let i = 0; i < variables.length && !definition.isInline; i++) {
       if (!variables[i].needsWrite) continue;
       const path = variables[i].path;
       const step = this.step(item, `write ${path}`, `write the environment file for ${item.id}`)
         .needingAll(needs).owning(`file:${path}`);
-      if (isOutdated) step.owning(this.mark(item));
+      if (isOutdated) step.owning(this.outdatedMark(item));
       step.write(path, "0600", variables[i].wanted);
       keys.push(`write ${path}`);
     }
     if (file.isChanged) {
-      const note = idleNote(this.idleOf(item));
-      const owned = place.resources();
-      if (isOutdated) owned.push(this.mark(item));
+      const note = ineffectiveSuffix(this.ineffectiveLimitsOf(item));
+      const owned = location.resources();
+      if (isOutdated) owned.push(this.outdatedMark(item));
       const why = `write the systemd unit for ${item.id}${note}`;
-      this.changeFile(item, new UnitFile(`write ${unit}`, why, needs.concat(keys), owned, text));
+      this.changeFile(item, new UnitFileChange(`write ${unit}`, why, needs.concat(keys), owned, text));
       keys.push(`write ${unit}`);
     }
-    if (place.isGenerated) return keys;
+    if (location.isGenerated) return keys;
     if (this.request.host.unitsLinked && !state.isKnown) {
       this.step(item, `link ${unit}`, `link the unit of ${item.id} into systemd`)
         .needingAll(keys.slice(0)).joinable()
-        .exec(this.systemctl(["--no-reload", "link", place.path]));
+        .exec(this.systemctl(["--no-reload", "link", location.path]));
       keys.push(`link ${unit}`);
     }
-    if ((it.fenced || it.job.isJob) && state.isEnabled) {
+    if ((definition.fenced || definition.job.isJob) && state.isEnabled) {
       this.step(item, `disable ${unit}`, `do not start ${item.id} at boot`)
         .needingAll(keys.slice(0)).joinable()
         .exec(this.systemctl(["--no-reload", "disable", unit]));
       keys.push(`disable ${unit}`);
     }
     // After an interrupted removal, systemd reports a disabled unit as enabled until the next reload.
-    const mayBeDisabled = !this.files.has(item.id) || !state.isLive && this.isDismissed(item);
-    if (!it.fenced && !it.job.isJob && (!state.isEnabled || mayBeDisabled)) {
+    const mayBeDisabled = !this.files.has(item.id) || !state.isLive && this.wasStoppedByAgent(item);
+    if (!definition.fenced && !definition.job.isJob && (!state.isEnabled || mayBeDisabled)) {
       this.step(item, `enable ${unit}`, `start ${item.id} at every boot`)
         .needingAll(keys.slice(0)).joinable().exec(this.systemctl(["--no-reload", "enable", unit]));
       keys.push(`enable ${unit}`);
@@ -647,8 +650,8 @@ export class Manager extends Provider {
     return keys;
   }
 
-  private idleOf(item: Item): Json {
-    return idleLimits(item, this.request.host, this.missing);
+  private ineffectiveLimitsOf(item: Item): Json {
+    return ineffectiveLimits(item, this.request.host, this.missing);
   }
 
   /**
@@ -656,19 +659,19 @@ export class Manager extends Provider {
    * are unreliable.
    */
   private isOutdated(item: Item): bool {
-    return this.invocationOf(item).length > 0 && item.owned.includes(this.mark(item));
+    return this.invocationOf(item).length > 0 && item.owned.includes(this.outdatedMark(item));
   }
 
-  private mark(item: Item): string {
+  private outdatedMark(item: Item): string {
     return outdated + this.invocationOf(item);
   }
 
-  private isDismissed(item: Item): bool {
-    return this.invocationOf(item).length > 0 && item.owned.includes(this.dismissal(item));
+  private wasStoppedByAgent(item: Item): bool {
+    return this.invocationOf(item).length > 0 && item.owned.includes(this.stopMark(item));
   }
 
-  private dismissal(item: Item): string {
-    return dismissed + this.invocationOf(item);
+  private stopMark(item: Item): string {
+    return stoppedByAgent + this.invocationOf(item);
   }
 
   private invocationOf(item: Item): string {
@@ -676,22 +679,22 @@ export class Manager extends Provider {
   }
 
   /** Whether a stopped unit must be started, according to its restart policy. */
-  private isStartOwed(item: Item, it: Definition): bool {
+  private needsStart(item: Item, definition: Definition): bool {
     const state = this.stateOf(item);
     // Always start a unit whose program never ran, and a unit that is not a program. The restart policy covers only
     // program exits.
-    if (!hasStarted(state) || it.restart.length == 0) return true;
-    if (this.isOutdated(item) || this.isDismissed(item) || it.restart == "always") return true;
+    if (!hasStarted(state) || definition.restart.length == 0) return true;
+    if (this.isOutdated(item) || this.wasStoppedByAgent(item) || definition.restart == "always") return true;
     // The fence stops a program cleanly, so a clean exit does not mean that the program finished.
-    if (it.fenced && it.restart != "no") return true;
-    return it.restart == "on-failure" && (state.isFailed || this.isDiskBack(state));
+    if (definition.fenced && definition.restart != "no") return true;
+    return definition.restart == "on-failure" && (state.isFailed || this.hasMountReturned(state));
   }
 
   /**
    * Whether a required mount has returned since the unit stopped. systemd stops a unit with its mount, but does not
    * restart it.
    */
-  private isDiskBack(state: UnitState): bool {
+  private hasMountReturned(state: UnitState): bool {
     const endedUs = state.time("ActiveExitTimestampMonotonic");
     // If the process exited before the unit left the active state, systemd did not stop it.
     if (state.time("ExecMainExitTimestampMonotonic") <= endedUs) return false;
@@ -706,28 +709,28 @@ export class Manager extends Provider {
     return false;
   }
 
-  private halt(item: Item): void {
+  private stop(item: Item): void {
     const unit = this.unitOf(item);
     const state = this.stateOf(item);
     if (this.timers.has(item.id)) {
       const steps = this.jobStepsOf(item);
-      const disabled = steps.halt();
-      this.note(steps.keys);
+      const disabled = steps.disable();
+      this.recordKeys(steps.keys);
       // systemd reports the timer as enabled until the next reload.
-      if (disabled.length > 0) this.reloading(item, reload, disabled);
+      if (disabled.length > 0) this.daemonReload(item, reload, disabled);
     }
     if (state.isEnabled) {
       this.step(item, `disable ${unit}`, `do not start ${item.id} at boot`)
         .joinable().exec(this.systemctl(["--no-reload", "disable", unit]));
-      this.reloading(item, reload, [`disable ${unit}`]);
+      this.daemonReload(item, reload, [`disable ${unit}`]);
     }
     const known = this.textOf(item);
-    const install = this.placeOf(item).isGenerated ? known.indexOf("\n[Install]\n") : -1;
+    const install = this.locationOf(item).isGenerated ? known.indexOf("\n[Install]\n") : -1;
     if (install >= 0) {
       const why = `do not start ${item.id} at boot`;
       const text = known.substring(0, install);
-      this.changeFile(item, new UnitFile(`write ${unit}`, why, [], [], text));
-      this.reloading(item, reload, [`write ${unit}`]);
+      this.changeFile(item, new UnitFileChange(`write ${unit}`, why, [], [], text));
+      this.daemonReload(item, reload, [`write ${unit}`]);
     }
     if (state.isLive) {
       this.step(item, `stop ${unit}`, `stop ${item.id}`).gated("stop").within(stopTimeoutMs)
@@ -741,14 +744,14 @@ export class Manager extends Provider {
   /**
    * Writes or removes a unit file. Changes to a quadlet file are delegated to the calling plugin, which owns the file.
    */
-  private changeFile(item: Item, file: UnitFile): void {
-    const place = this.placeOf(item);
-    if (place.isGenerated) this.leaveToCaller(file);
-    else file.change(this.step(item, file.key, file.why), place.path);
+  private changeFile(item: Item, file: UnitFileChange): void {
+    const location = this.locationOf(item);
+    if (location.isGenerated) this.delegateToCaller(file);
+    else file.change(this.step(item, file.key, file.why), location.path);
   }
 
   /** Appends a daemon-reload step. Steps with the same key are merged, so all units share one reload. */
-  private reloading(item: Item, key: string, after: string[]): void {
+  private daemonReload(item: Item, key: string, after: string[]): void {
     new Step(key, item.id, "reload the systemd configuration").needingAll(after)
       .exec(this.systemctl(["daemon-reload"]));
   }
@@ -767,12 +770,12 @@ export class Manager extends Provider {
     return systemctl(this.request.host, words);
   }
 
-  private placeOf(item: Item): UnitPlace {
-    return this.places.get(item.id);
+  private locationOf(item: Item): UnitLocation {
+    return this.locations.get(item.id);
   }
 
   private unitOf(item: Item): string {
-    return this.placeOf(item).unit;
+    return this.locationOf(item).unit;
   }
 }
 
@@ -780,9 +783,9 @@ export class Manager extends Provider {
  * Returns the key of a unit's daemon-reload step. Units share one reload, except those that wait for a slow step such
  * as a pull.
  */
-function reloadOf(it: Definition): string {
-  const last = it.needs.length > 0 ? it.needs[it.needs.length - 1] : "";
-  const isLong = it.text.length > 0 && last.length > 0 && !last.startsWith("write ");
+function reloadOf(definition: Definition): string {
+  const last = definition.needs.length > 0 ? definition.needs[definition.needs.length - 1] : "";
+  const isLong = definition.text.length > 0 && last.length > 0 && !last.startsWith("write ");
   return isLong ? `${reload} after ${last}` : reload;
 }
 
@@ -800,7 +803,7 @@ function isOwnProgram(item: Item, host: Host): bool {
  * Returns the name of a variable that old systemd versions drop for its control characters, or an empty string if there
  * is none.
  */
-function strangeVariable(environment: Json): string {
+function variableWithControls(environment: Json): string {
   const names = environment.keys();
   for (let i = 0; i < names.length; i++) {
     if (hasControl(environment.at(names[i]).asText())) return names[i];

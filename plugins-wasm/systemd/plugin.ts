@@ -3,10 +3,10 @@
  * the processes instead. Callers see the difference only in the steps and in the `unit` attribute.
  */
 import { Answer, Plugin, Request, serve } from "../../plugin-pdk/assemblyscript/mod";
-import { Manager } from "./manager";
+import { SystemdProvider } from "./manager";
 import { LogOptions, Provider } from "./provider";
 import { Supervisor } from "./supervisor";
-import { Visit } from "./visit";
+import { ExecRequest } from "./visit";
 
 class Systemd extends Plugin {
   describe(): string {
@@ -47,7 +47,7 @@ class Systemd extends Plugin {
     const isCheck = request.options.booleanOr("check", false);
     const answers: Answer[] = [];
     for (let i = 0; i < request.items.length; i++) {
-      answers.push(provider.interact(request.items[i], new Visit(request.items[i], argv, isCheck)));
+      answers.push(provider.interact(request.items[i], new ExecRequest(request.items[i], argv, isCheck)));
     }
     return answers;
   }
@@ -64,7 +64,7 @@ class Systemd extends Plugin {
 }
 
 function providerOf(request: Request): Provider {
-  return request.host.systemd == "none" ? new Supervisor(request) : new Manager(request);
+  return request.host.systemd == "none" ? new Supervisor(request) : new SystemdProvider(request);
 }
 
 export function call(): i32 {

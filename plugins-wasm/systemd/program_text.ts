@@ -3,7 +3,7 @@ import { replacedMark } from "./replaced_unit";
 /**
  * Directives whose change needs no restart: systemd applies them on daemon-reload, or they affect only the next start.
  */
-const takenUp = [
+const restartFreeDirectives = [
   "Description",
   "After",
   "Wants",
@@ -41,14 +41,14 @@ export function programText(text: string): string {
     const line = lines[i];
     const isHead = line.length == 0 || line.startsWith("[") || line.startsWith(replacedMark);
     const at = line.indexOf("=");
-    const isTakenUp = at >= 0 && takenUp.includes(line.substring(0, at)) ||
+    const isRestartFree = at >= 0 && restartFreeDirectives.includes(line.substring(0, at)) ||
       line == lowPorts || line.startsWith("BindsTo=") && line.endsWith(".mount");
-    if (!isHead && !isTakenUp) kept.push(direct(line));
+    if (!isHead && !isRestartFree) kept.push(withoutEnvPrefix(line));
   }
   return kept.join("\n");
 }
 
-function direct(line: string): string {
+function withoutEnvPrefix(line: string): string {
   const rest = line.startsWith(throughEnv) ? line.substring(throughEnv.length) : "";
   return rest.startsWith("/") || rest.startsWith('"/') ? `ExecStart=${rest}` : line;
 }

@@ -1,6 +1,6 @@
 import { Answer, Item, Json, Step } from "../../plugin-pdk/assemblyscript/mod";
-import { UnitFile } from "./unit_file";
-import { Visit } from "./visit";
+import { UnitFileChange } from "./unit_file";
+import { ExecRequest } from "./visit";
 
 /** The options of a `logs` request. */
 export class LogOptions {
@@ -35,12 +35,12 @@ export abstract class Provider {
   /** Keys of the steps for the current item. */
   private keys: string[] = [];
   /** Unit file changes for the current item that the calling plugin must perform. */
-  private left: Json = Json.list();
+  private delegated: Json = Json.list();
 
   abstract reconcile(item: Item): Answer;
   abstract observe(item: Item): Answer;
   abstract remove(item: Item): Answer;
-  abstract interact(item: Item, it: Visit): Answer;
+  abstract interact(item: Item, execRequest: ExecRequest): Answer;
   abstract logs(item: Item, options: LogOptions): Answer;
 
   /** Starts a step, and records its key for the calling plugin. */
@@ -50,14 +50,14 @@ export abstract class Provider {
   }
 
   /** Records the keys of steps that another class appended. */
-  protected note(keys: string[]): void {
+  protected recordKeys(keys: string[]): void {
     this.keys = this.keys.concat(keys);
   }
 
   /** Delegates a unit file change to the calling plugin, because only that plugin may write the file. */
-  protected leaveToCaller(file: UnitFile): void {
+  protected delegateToCaller(file: UnitFileChange): void {
     this.keys.push(file.key);
-    this.left.push(file.toJson());
+    this.delegated.push(file.toJson());
   }
 
   /**
@@ -65,8 +65,8 @@ export abstract class Provider {
    * steps.
    */
   protected withKeys(answer: Answer): Answer {
-    answer.data(Json.object().set("steps", Json.texts(this.keys)).set("files", this.left));
-    this.left = Json.list();
+    answer.data(Json.object().set("steps", Json.texts(this.keys)).set("files", this.delegated));
+    this.delegated = Json.list();
     this.keys = [];
     return answer;
   }

@@ -2,7 +2,7 @@ import { Host, Item, panic, plainValue } from "../../plugin-pdk/assemblyscript/m
 import { showUnits, UnitState } from "./unit_state";
 
 /** The name prefixes of Khutulun's own units: services, the agent, the fence and the boot gate. */
-const own = ["khutulun.", "khutulun-"];
+const ownPrefixes = ["khutulun.", "khutulun-"];
 
 /** The start of the unit comment that records a completed replacement, so that the old unit is stopped only once. */
 export const replacedMark = "# Replaces ";
@@ -36,22 +36,24 @@ export function findReplaced(item: Item, host: Host): ReplacedUnit {
   const state = showUnits(host, [name]).get(name);
   // Resolve an alias to the unit's real name.
   const unit = state.get("Id").length > 0 ? state.get("Id") : name;
-  for (let i = 0; i < own.length; i++) {
-    if (!unit.startsWith(own[i])) continue;
+  for (let i = 0; i < ownPrefixes.length; i++) {
+    if (!unit.startsWith(ownPrefixes[i])) continue;
     panic(`${item.id}: it cannot replace ${unit}, which is Khutulun's own`);
   }
   const file = state.get("UnitFileState");
   if (file == "transient") {
-    panic(`${item.id}: it cannot replace ${unit}, which systemd-run created: stopping a transient unit would delete it`);
+    panic(
+      `${item.id}: it cannot replace ${unit}, which systemd-run created: stopping a transient unit would delete it`,
+    );
   }
   const isGenerated = file == "generated";
   const isThere = state.isLive || file.startsWith("enabled") || isGenerated ||
-    state.starters.length > 0;
+    state.triggers.length > 0;
   if (!state.isKnown || !isThere) return new ReplacedUnit(unit, []);
   const disable = ["--no-reload", "disable", "--now"];
-  if (!isGenerated) return new ReplacedUnit(unit, [disable.concat([unit]).concat(state.starters)]);
+  if (!isGenerated) return new ReplacedUnit(unit, [disable.concat([unit]).concat(state.triggers)]);
   // Mask a generated unit, because it cannot be disabled. Its triggers have unit files, so they can only be disabled.
   const mask = ["--no-reload", "mask", "--now", unit];
-  const starters = state.starters;
+  const starters = state.triggers;
   return new ReplacedUnit(unit, starters.length > 0 ? [disable.concat(starters), mask] : [mask]);
 }

@@ -9,7 +9,7 @@ const pauseMsMax: i64 = 60_000;
 const pauseMsMin: i64 = 500;
 
 /** The uptime after which a program's earlier failures stop counting towards the backoff. */
-const forgivenAfterMs: i64 = 60_000;
+const resetAfterMs: i64 = 60_000;
 
 /**
  * Exponential restart backoff: returns `RestartSec=` as the template's delay, doubled for each further failure.
@@ -19,12 +19,12 @@ const forgivenAfterMs: i64 = 60_000;
  *
  * @param written The existing unit text. The delay changes only while systemd is waiting to restart the program.
  */
-export function restartPause(it: Definition, state: UnitState, written: string): i64 {
+export function restartBackoffMs(definition: Definition, state: UnitState, written: string): i64 {
   // A start limit counts starts within a time window, and a growing delay would never reach the limit.
-  if (it.startLimit > 0 || state.restarts == 0) return it.restartMs;
-  if (!state.isRestarting) return timeIn(written, "RestartSec", it.restartMs);
-  if (state.get("Result") == "success" || isForgiven(state)) return it.restartMs;
-  let pauseMs = it.restartMs;
+  if (definition.startLimit > 0 || state.restarts == 0) return definition.restartMs;
+  if (!state.isRestarting) return timeIn(written, "RestartSec", definition.restartMs);
+  if (state.get("Result") == "success" || ranLongEnough(state)) return definition.restartMs;
+  let pauseMs = definition.restartMs;
   for (let i: i64 = 1; i < state.restarts && pauseMs < pauseMsMax; i++) {
     pauseMs = min(max(pauseMs, pauseMsMin) * 2, pauseMsMax);
   }
@@ -32,8 +32,8 @@ export function restartPause(it: Definition, state: UnitState, written: string):
 }
 
 /** Whether the program's last run was long enough to reset the backoff. */
-export function isForgiven(state: UnitState): bool {
+export function ranLongEnough(state: UnitState): bool {
   const startedUs = state.time("ExecMainStartTimestampMonotonic");
   const endedUs = state.time("ExecMainExitTimestampMonotonic");
-  return startedUs > 0 && endedUs - startedUs >= forgivenAfterMs * 1000;
+  return startedUs > 0 && endedUs - startedUs >= resetAfterMs * 1000;
 }

@@ -10,20 +10,20 @@ import {
 import { asUser } from "./as_user";
 import { Definition } from "./definition";
 import { withEnvironmentFiles } from "./environment_files";
-import { idleLimits, idleNote, missingControllers, tellLimits } from "./limits";
+import { ineffectiveLimits, ineffectiveSuffix, missingControllers, reportLimits } from "./limits";
 import { LogOptions, Provider } from "./provider";
 import { programText } from "./program_text";
 import { timeIn } from "./time_span";
 import { foregroundFix } from "./unit_phase";
 import { withSecretValues } from "./secret_values";
 import { unitText } from "./unit_text";
-import { Visit } from "./visit";
+import { ExecRequest } from "./visit";
 
 /** The default grace period before SIGKILL, if the program's unit file is missing. */
 const graceMs: i64 = 10_000;
 
 /** The content of a pid file: `PID STARTTICKS REVISION`, and a second line with the exit status if it is known. */
-class Started {
+class PidFile {
   constructor(
     readonly pid: string,
     readonly ticks: string,
@@ -38,7 +38,7 @@ class Started {
   }
 
   /** The exit status as a message for users. */
-  get ending(): string {
+  get exitMessage(): string {
     if (this.end.startsWith("exit ")) return `It ended with exit code ${this.end.substring(5)}`;
     if (this.end.startsWith("signal ")) return `It was ended by signal ${this.end.substring(7)}`;
     return "It has ended";
@@ -53,7 +53,7 @@ class Started {
  */
 export class Supervisor extends Provider {
   private specs: Map<string, ReadFile> = new Map();
-  private started: Map<string, Started> = new Map();
+  private started: Map<string, PidFile> = new Map();
   private running: Set<string> = new Set();
 
   constructor(private readonly request: Request) {
@@ -79,8 +79,8 @@ export class Supervisor extends Provider {
   override observe(item: Item): Answer {
     const answer = new Answer(item.id).attribute("unit", Json.text(item.name))
       .owned(this.specs.has(item.id) ? this.resources(item) : []);
-    if (item.properties.has("job") && item.want == "running") return this.tellJob(item, answer);
-    tellLimits(answer, item, this.idleOf(item));
+    if (item.properties.has("job") && item.want == "running") return this.reportJob(item, answer);
+    reportLimits(answer, item, this.ineffectiveLimitsOf(item));
     if (this.running.has(item.id)) {
       const pid = I64.parseInt(this.started.get(item.id).pid);
       return answer.phase("ready").attribute("pid", Json.number(pid as f64));
@@ -90,13 +90,13 @@ export class Supervisor extends Provider {
       return answer.phase(this.specs.has(item.id) ? "stopped" : "absent");
     }
     if (!this.started.has(item.id)) return answer.phase("pending", "It has not been started");
-    const ending = this.started.get(item.id).ending;
-    answer.ended(ending, this.started.get(item.id).exitCode);
+    const exitMessage = this.started.get(item.id).exitMessage;
+    answer.ended(exitMessage, this.started.get(item.id).exitCode);
     const restart = item.properties.textOr("restart", "");
     if (this.started.get(item.id).end == "exit 0") answer.fix(foregroundFix);
-    return this.isOver(item, restart)
-      ? answer.phase("stopped", ending)
-      : answer.phase("failed", `${ending}; see ${this.logPath(item)}`);
+    return this.isFinished(item, restart)
+      ? answer.phase("stopped", exitMessage)
+      : answer.phase("failed", `${exitMessage}; see ${this.logPath(item)}`);
   }
 
   override remove(item: Item): Answer {
@@ -113,13 +113,13 @@ export class Supervisor extends Provider {
     return this.withKeys(new Answer(item.id).phase("absent").owned([]));
   }
 
-  override interact(item: Item, it: Visit): Answer {
+  override interact(item: Item, execRequest: ExecRequest): Answer {
     const argv = withSecretValues(
-      it.secretValuesFile,
-      asUser(it.user, it.group, it.argv, it.environment),
+      execRequest.secretValuesFile,
+      asUser(execRequest.user, execRequest.group, execRequest.argv, execRequest.environment),
     );
     return new Answer(item.id)
-      .command(withEnvironmentFiles(it.environmentFiles, argv), it.environment, it.directory);
+      .command(withEnvironmentFiles(execRequest.environmentFiles, argv), execRequest.environment, execRequest.directory);
   }
 
   override logs(item: Item, options: LogOptions): Answer {
@@ -128,38 +128,38 @@ export class Supervisor extends Provider {
     return new Answer(item.id).command(argv.concat(["--", this.logPath(item)]), Json.object(), "");
   }
 
-  private run(item: Item, it: Definition): void {
-    const text = unitText(item, it, this.request.host);
+  private run(item: Item, definition: Definition): void {
+    const text = unitText(item, definition, this.request.host);
     const revision = digestOf(programText(text));
     const isRunning = this.running.has(item.id);
-    const isOldSame = this.isOldSame(item, text);
+    const isOldSame = this.isSameLegacyProgram(item, text);
     const isWritten = isOldSame || this.specs.has(item.id) && this.specs.get(item.id).text == text;
     const isSame = isOldSame ||
       this.started.has(item.id) && this.started.get(item.id).revision == revision;
-    const needs = it.needs.slice(0);
+    const needs = definition.needs.slice(0);
     if (!isWritten) {
-      this.writeSpec(item, text, idleNote(this.idleOf(item)));
+      this.writeSpec(item, text, ineffectiveSuffix(this.ineffectiveLimitsOf(item)));
       needs.push(`write ${this.specPath(item)}`);
     }
-    if (it.job.isJob) return this.runJob(item, it, needs);
-    const isCurrent = isSame && it.needs.length == 0 && !(it.unwell && isRunning);
-    const restart = it.fenced && it.restart == "on-failure" ? "always" : it.restart;
-    if (isCurrent && (isRunning || this.isOver(item, restart))) return;
+    if (definition.job.isJob) return this.runJob(item, definition, needs);
+    const isCurrent = isSame && definition.needs.length == 0 && !(definition.isUnhealthy && isRunning);
+    const restart = definition.fenced && definition.restart == "on-failure" ? "always" : definition.restart;
+    if (isCurrent && (isRunning || this.isFinished(item, restart))) return;
     if (isRunning) {
-      this.end(item, it.stopMs, "start", needs);
+      this.end(item, definition.stopMs, "start", needs);
       needs.push(`end ${item.name}`);
     }
     const why = isRunning ? `start ${item.id} again` : `start ${item.id}`;
     this.step(item, `start ${item.name}`, why).gated("start").needingAll(needs)
       .owning(`process:${item.name}`).owning(`file:${this.logPath(item)}`)
-      .spawn(this.spawned(item, it, revision));
+      .spawn(this.spawned(item, definition, revision));
   }
 
   /**
    * Whether an earlier version of this plugin started the same program. That version hashed the whole unit text, so the
    * file must stay unchanged until the next start.
    */
-  private isOldSame(item: Item, text: string): bool {
+  private isSameLegacyProgram(item: Item, text: string): bool {
     if (!this.started.has(item.id) || !this.specs.has(item.id)) return false;
     const written = this.specs.get(item.id).text;
     return this.started.get(item.id).revision == digestOf(written) &&
@@ -167,20 +167,20 @@ export class Supervisor extends Provider {
   }
 
   /** Starts or cancels a run on the agent's request. Without systemd, the agent keeps the schedule itself. */
-  private runJob(item: Item, it: Definition, needs: string[]): void {
+  private runJob(item: Item, definition: Definition, needs: string[]): void {
     const isRunning = this.running.has(item.id);
-    if (it.job.isToStop && isRunning) {
+    if (definition.job.isToStop && isRunning) {
       this.step(item, `cancel ${item.name}`, `cancel the current run of ${item.id}`)
-        .within((it.stopMs as i32) + 30_000).end(this.pidPath(item), it.stopMs);
+        .within((definition.stopMs as i32) + 30_000).end(this.pidPath(item), definition.stopMs);
     }
-    if (!it.job.isToRun || isRunning) return;
+    if (!definition.job.isToRun || isRunning) return;
     this.step(item, `run ${item.name}`, `run ${item.id}`).gated("start").needingAll(needs)
       .owning(`process:${item.name}`).owning(`file:${this.logPath(item)}`)
-      .spawn(this.spawned(item, it, "job"));
+      .spawn(this.spawned(item, definition, "job"));
   }
 
   /** Reports the raw result of the last run, for the caller to interpret. */
-  private tellJob(item: Item, answer: Answer): Answer {
+  private reportJob(item: Item, answer: Answer): Answer {
     const isRunning = this.running.has(item.id);
     const run = Json.object().set("running", Json.boolean(isRunning));
     if (this.started.has(item.id)) {
@@ -200,20 +200,22 @@ export class Supervisor extends Provider {
   }
 
   /** Whether the process has exited and its restart policy does not restart it. */
-  private isOver(item: Item, restart: string): bool {
+  private isFinished(item: Item, restart: string): bool {
     if (!this.started.has(item.id)) return false;
     return restart == "no" ||
       (restart == "on-failure" && this.started.get(item.id).end == "exit 0");
   }
 
-  private idleOf(item: Item): Json {
+  private ineffectiveLimitsOf(item: Item): Json {
     const host = this.request.host;
-    return idleLimits(item, host, missingControllers(host));
+    return ineffectiveLimits(item, host, missingControllers(host));
   }
 
   private writeSpec(item: Item, text: string, note: string): void {
     const path = this.specPath(item);
-    this.step(item, `write ${path}`, `write the systemd unit for ${item.id}${note}`).owning(`file:${path}`)
+    this.step(item, `write ${path}`, `write the systemd unit for ${item.id}${note}`).owning(
+      `file:${path}`,
+    )
       .write(path, "0600", text);
   }
 
@@ -228,14 +230,14 @@ export class Supervisor extends Provider {
     return timeIn(text, "TimeoutStopSec", graceMs);
   }
 
-  private spawned(item: Item, it: Definition, revision: string): Json {
-    const command = asUser(it.user, it.group, timed(it), it.environment, it.bindsLowPorts);
-    const argv = withSecretValues(it.secretValuesFile, command);
+  private spawned(item: Item, definition: Definition, revision: string): Json {
+    const command = asUser(definition.user, definition.group, timed(definition), definition.environment, definition.bindsLowPorts);
+    const argv = withSecretValues(definition.secretValuesFile, command);
     const spawned = Json.object()
-      .set("argv", Json.texts(withEnvironmentFiles(it.environmentFiles, argv)))
-      .set("env", it.environment).setText("logPath", this.logPath(item))
+      .set("argv", Json.texts(withEnvironmentFiles(definition.environmentFiles, argv)))
+      .set("env", definition.environment).setText("logPath", this.logPath(item))
       .setText("pidPath", this.pidPath(item)).setText("revision", revision);
-    spawned.setText("cwd", it.directory.length > 0 ? it.directory : "/");
+    spawned.setText("cwd", definition.directory.length > 0 ? definition.directory : "/");
     return spawned;
   }
 
@@ -261,30 +263,30 @@ export class Supervisor extends Provider {
 }
 
 /** Returns the program's command, wrapped in `timeout` if it is a job with a time limit. */
-function timed(it: Definition): string[] {
-  if (it.job.limitMs == 0) return it.command;
-  const limit = ["timeout", `--kill-after=${inSeconds(it.stopMs)}`, inSeconds(it.job.limitMs)];
-  return limit.concat(it.command);
+function timed(definition: Definition): string[] {
+  if (definition.job.limitMs == 0) return definition.command;
+  const limit = ["timeout", `--kill-after=${inSeconds(definition.stopMs)}`, inSeconds(definition.job.limitMs)];
+  return limit.concat(definition.command);
 }
 
 function inSeconds(milliseconds: i64): string {
   return ((milliseconds + 999) / 1_000).toString();
 }
 
-function readPidFile(path: string): Started | null {
+function readPidFile(path: string): PidFile | null {
   const file = readFile(path);
   if (file === null) return null;
   const lines = file.text.trim().split("\n");
   const words = lines[0].split(" ");
   if (words.length < 3) return null;
-  return new Started(words[0], words[1], words[2], lines.length > 1 ? lines[1] : "");
+  return new PidFile(words[0], words[1], words[2], lines.length > 1 ? lines[1] : "");
 }
 
 /**
  * Whether the recorded process is still running and is not a zombie. The start time is compared too, because pids are
  * reused.
  */
-function isRunning(started: Started): bool {
+function isRunning(started: PidFile): bool {
   const file = readFile(`/proc/${started.pid}/stat`);
   if (file === null) return false;
   const words = file.text.substring(file.text.lastIndexOf(")") + 2).split(" ");

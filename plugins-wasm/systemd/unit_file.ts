@@ -1,7 +1,7 @@
 import { Json, Step } from "../../plugin-pdk/assemblyscript/mod";
 
 /** A planned change to a unit file: a write, or a removal if `text` is `null`. */
-export class UnitFile {
+export class UnitFileChange {
   constructor(
     readonly key: string,
     readonly why: string,

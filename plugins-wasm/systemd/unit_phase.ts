@@ -12,7 +12,7 @@ const commandFix =
   "(systemd-path search-binaries-default)";
 
 /** Maps the state of an item's unit to a phase. */
-export function tellPhase(
+export function reportPhase(
   answer: Answer,
   item: Item,
   unit: string,
@@ -32,29 +32,29 @@ export function tellPhase(
     if (!state.isRestarting) return answer.phase("starting");
     // A program that systemd cannot launch at all will not recover without intervention, so report it as failed.
     const phase = neverRan(state) ? "failed" : "starting";
-    if (hasEndedWell(state)) answer.fix(foregroundFix);
-    return tellEnd(answer, state).phase(phase, `${ending(state)}; systemd starts it again`);
+    if (hasExitedCleanly(state)) answer.fix(foregroundFix);
+    return reportExit(answer, state).phase(phase, `${describeExit(state)}; systemd starts it again`);
   }
   if (state.isQueued) return answer.phase("starting", "systemd starts it after its dependencies");
   if (active == "deactivating") return answer.phase("degraded", "It is stopping");
   if (item.want == "absent") return answer.phase(state.isKnown ? "stopped" : "absent");
   if (active == "failed" && !(item.want == "stopped" && isKilled(state))) {
-    return tellEnd(answer, state).phase(
+    return reportExit(answer, state).phase(
       "failed",
-      `${ending(state)}; see journalctl ${unitOption(host)}=${unit}`,
+      `${describeExit(state)}; see journalctl ${unitOption(host)}=${unit}`,
     );
   }
   if (item.want == "stopped") return answer.phase("stopped");
   if (hasStarted(state)) {
-    if (hasEndedWell(state)) answer.fix(foregroundFix);
-    return tellEnd(answer, state).phase("stopped", ending(state));
+    if (hasExitedCleanly(state)) answer.fix(foregroundFix);
+    return reportExit(answer, state).phase("stopped", describeExit(state));
   }
   return answer.phase("pending", "It has not been started");
 }
 
-function tellEnd(answer: Answer, state: UnitState): Answer {
+function reportExit(answer: Answer, state: UnitState): Answer {
   const hasCode = state.get("ExecMainCode") == "1" && !neverRan(state);
-  return answer.ended(ending(state), hasCode ? I32.parseInt(state.get("ExecMainStatus")) : -1);
+  return answer.ended(describeExit(state), hasCode ? I32.parseInt(state.get("ExecMainStatus")) : -1);
 }
 
 /** Returns the journalctl option that selects a system unit or a user unit. */
@@ -76,12 +76,12 @@ export function hasStarted(state: UnitState): bool {
   return state.time("ExecMainStartTimestampMonotonic") > 0;
 }
 
-function hasEndedWell(state: UnitState): bool {
+function hasExitedCleanly(state: UnitState): bool {
   return state.get("ExecMainCode") == "1" && state.get("ExecMainStatus") == "0";
 }
 
 /** Describes how the unit's process exited, as a message for users. */
-function ending(state: UnitState): string {
+function describeExit(state: UnitState): string {
   const result = state.get("Result");
   const status = state.get("ExecMainStatus");
   if (result == "start-limit-hit") return `${exitOf(state, status)} too often within a short time`;

@@ -18,7 +18,7 @@ import { Host, Item, readFile } from "../../plugin-pdk/assemblyscript/mod";
  * - `environment` and `podmanVariables`: variables that are written to private files (see `variable_files.ts`).
  * - `inlineText`: `text` with inline variables, as earlier versions wrote it.
  */
-export class UnitPlace {
+export class UnitLocation {
   readonly unit: string;
   readonly path: string;
   /** Whether a generator creates the unit from the file. Such a unit cannot be enabled or linked. */

@@ -71,7 +71,7 @@ export class UnitState {
   }
 
   /** The sockets and timers that trigger this unit. */
-  get starters(): string[] {
+  get triggers(): string[] {
     return this.unitsIn("TriggeredBy");
   }
 

@@ -39,102 +39,102 @@ const gateUnit = "khutulun-boot.service";
  */
 export function unitText(
   item: Item,
-  it: Definition,
+  definition: Definition,
   host: Host,
-  restartMs: i64 = it.restartMs,
+  restartMs: i64 = definition.restartMs,
 ): string {
-  const isGiven = it.text.length > 0;
+  const isGiven = definition.text.length > 0;
   // Omit the revision, so that a service restart does not restart a mount and stop the units that use it.
-  if (isGiven && it.restart.length == 0) return `# ${item.name}\n${it.text}`;
-  const file = new Sections(it.text);
-  if (!isGiven) file.add("[Unit]", [`Description=${plainValue(it.description)}`]);
-  file.add("[Unit]", startLines(item, it, host));
-  if (!isGiven) file.add("[Service]", [it.job.isJob ? "Type=oneshot" : "Type=exec"]);
+  if (isGiven && definition.restart.length == 0) return `# ${item.name}\n${definition.text}`;
+  const file = new Sections(definition.text);
+  if (!isGiven) file.add("[Unit]", [`Description=${plainValue(definition.description)}`]);
+  file.add("[Unit]", startLines(item, definition, host));
+  if (!isGiven) file.add("[Service]", [definition.job.isJob ? "Type=oneshot" : "Type=exec"]);
   const script = item.boot.textOr("script", "");
   if (script.length > 0) {
     // The "+" prefix runs the script with systemd's privileges, regardless of the program's user.
     const prefix = host.systemd == "user" ? "" : "+";
     file.add("[Service]", [`ExecStartPre=${prefix}${commandLine(["/bin/sh", script])}`]);
   }
-  const variables = variableLines(item, it, host);
+  const variables = variableLines(item, definition, host);
   file.add(
     "[Service]",
-    isGiven ? variables.concat(secretValueLines(it)) : programLines(it, variables),
+    isGiven ? variables.concat(secretValueLines(definition)) : programLines(definition, variables),
   );
-  file.add("[Service]", restartLines(item, it, restartMs));
+  file.add("[Service]", restartLines(item, definition, restartMs));
   // A fenced unit does not start at boot, because another host may have taken it over.
   const target = host.systemd == "user" ? "default.target" : "multi-user.target";
-  if (!it.fenced && !it.job.isJob) file.add("[Install]", [`WantedBy=${target}`]);
-  const lines = [header(item, it)].concat(replacedLines(it.replaces));
+  if (!definition.fenced && !definition.job.isJob) file.add("[Install]", [`WantedBy=${target}`]);
+  const lines = [header(item, definition)].concat(replacedLines(definition.replaces));
   return `${lines.join("\n")}\n${file.toString()}`;
 }
 
 /** Returns the `[Unit]` lines for dependencies and the start limit. */
-function startLines(item: Item, it: Definition, host: Host): string[] {
+function startLines(item: Item, definition: Definition, host: Host): string[] {
   const lines: string[] = [];
   // A fenced unit does not start at boot, so it needs no boot gate.
-  const isChecked = !it.fenced && item.boot.booleanOr("isChecked", false);
+  const isChecked = !definition.fenced && item.boot.booleanOr("isChecked", false);
   if (isChecked) lines.push(`Wants=${gateUnit}`);
   let after: string[] = host.systemd == "user" ? [] : ["network.target"];
   if (isChecked) after.push(gateUnit);
-  after = after.concat(unitNames(it.after));
+  after = after.concat(unitNames(definition.after));
   if (after.length > 0) lines.push(`After=${after.join(" ")}`);
   const mounts = item.boot.textsOr("mounts", []);
   if (mounts.length > 0) lines.push(`RequiresMountsFor=${quotedPaths(mounts)}`);
-  const bound = unitNames(it.boundTo);
+  const bound = unitNames(definition.boundTo);
   if (bound.length > 0) lines.push(`BindsTo=${bound.join(" ")}`);
-  if (it.startLimit > 0) {
-    lines.push(`StartLimitIntervalSec=${timeSpan(it.startLimitMs)}`);
-    lines.push(`StartLimitBurst=${it.startLimit}`);
+  if (definition.startLimit > 0) {
+    lines.push(`StartLimitIntervalSec=${timeSpan(definition.startLimitMs)}`);
+    lines.push(`StartLimitBurst=${definition.startLimit}`);
   } else {
     // Disable systemd's default limit of five starts in ten seconds.
     lines.push("StartLimitIntervalSec=0");
   }
-  return it.fenced ? lines.concat([`BindsTo=${fenceUnit}`, `After=${fenceUnit}`]) : lines;
+  return definition.fenced ? lines.concat([`BindsTo=${fenceUnit}`, `After=${fenceUnit}`]) : lines;
 }
 
-function variableLines(item: Item, it: Definition, host: Host): string[] {
-  if (it.environment.keys().length == 0) return [];
-  if (!it.isInline) return [`EnvironmentFile=${plainValue(variablesPath(item, host))}`];
+function variableLines(item: Item, definition: Definition, host: Host): string[] {
+  if (definition.environment.keys().length == 0) return [];
+  if (!definition.isInline) return [`EnvironmentFile=${plainValue(variablesPath(item, host))}`];
   // A supplied unit text already contains its inline variables.
-  return it.text.length > 0 ? [] : [`Environment=${assignments(it)}`];
+  return definition.text.length > 0 ? [] : [`Environment=${assignments(definition)}`];
 }
 
-function programLines(it: Definition, variables: string[]): string[] {
-  let lines = [`ExecStart=${commandLine(it.command)}`];
-  if (it.reloadSignal.length > 0) lines.push(`ExecReload=kill -${it.reloadSignal} $MAINPID`);
+function programLines(definition: Definition, variables: string[]): string[] {
+  let lines = [`ExecStart=${commandLine(definition.command)}`];
+  if (definition.reloadSignal.length > 0) lines.push(`ExecReload=kill -${definition.reloadSignal} $MAINPID`);
   lines = lines.concat(variables);
-  for (let i = 0; i < it.environmentFiles.length; i++) {
-    lines.push(`EnvironmentFile=${plainValue(it.environmentFiles[i])}`);
+  for (let i = 0; i < definition.environmentFiles.length; i++) {
+    lines.push(`EnvironmentFile=${plainValue(definition.environmentFiles[i])}`);
   }
-  lines = lines.concat(secretValueLines(it));
-  if (it.directory.length > 0) lines.push(`WorkingDirectory=${plainValue(it.directory)}`);
-  if (it.user.length > 0) lines.push(`User=${plainValue(it.user)}`);
-  if (it.group.length > 0) lines.push(`Group=${plainValue(it.group)}`);
-  if (it.bindsLowPorts) lines.push(lowPorts);
-  if (it.afterStop.length > 0) lines.push(`ExecStopPost=-${commandLine(it.afterStop)}`);
-  const keys = it.settings.keys();
+  lines = lines.concat(secretValueLines(definition));
+  if (definition.directory.length > 0) lines.push(`WorkingDirectory=${plainValue(definition.directory)}`);
+  if (definition.user.length > 0) lines.push(`User=${plainValue(definition.user)}`);
+  if (definition.group.length > 0) lines.push(`Group=${plainValue(definition.group)}`);
+  if (definition.bindsLowPorts) lines.push(lowPorts);
+  if (definition.afterStop.length > 0) lines.push(`ExecStopPost=-${commandLine(definition.afterStop)}`);
+  const keys = definition.settings.keys();
   for (let i = 0; i < keys.length; i++) {
-    lines.push(`${keys[i]}=${it.settings.at(keys[i]).asText()}`);
+    lines.push(`${keys[i]}=${definition.settings.at(keys[i]).asText()}`);
   }
   return lines;
 }
 
-function restartLines(item: Item, it: Definition, restartMs: i64): string[] {
-  const lines = limitLines(it).concat(it.job.lines(item.name));
-  if (it.restart != "no") {
-    lines.push(`Restart=${plainValue(it.restart)}`);
+function restartLines(item: Item, definition: Definition, restartMs: i64): string[] {
+  const lines = limitLines(definition).concat(definition.job.lines(item.name));
+  if (definition.restart != "no") {
+    lines.push(`Restart=${plainValue(definition.restart)}`);
     lines.push(`RestartSec=${timeSpan(restartMs)}`);
   }
-  lines.push(`TimeoutStopSec=${timeSpan(it.stopMs)}`);
+  lines.push(`TimeoutStopSec=${timeSpan(definition.stopMs)}`);
   return lines;
 }
 
-function header(item: Item, it: Definition): string {
+function header(item: Item, definition: Definition): string {
   const parts = [`# ${item.name}, revision ${item.revision}`];
-  const names = it.content.keys();
+  const names = definition.content.keys();
   for (let i = 0; i < names.length; i++) {
-    const digest = it.content.at(names[i]).asText();
+    const digest = definition.content.at(names[i]).asText();
     const start = digest.indexOf(":") + 1;
     parts.push(`${names[i]} ${digest.substr(start, digestLength)}`);
   }
@@ -152,25 +152,25 @@ export function commandLine(command: string[]): string {
  * Returns the lines that load secret values. The comment names the secrets, so that using another secret triggers a
  * restart.
  */
-function secretValueLines(it: Definition): string[] {
-  if (it.secretValuesFile.length == 0) return [];
-  const names = it.secretValues.keys();
+function secretValueLines(definition: Definition): string[] {
+  if (definition.secretValuesFile.length == 0) return [];
+  const names = definition.secretValues.keys();
   const words: string[] = [];
   for (let i = 0; i < names.length; i++) {
-    words.push(`${names[i]} is "${it.secretValues.at(names[i]).asText()}"`);
+    words.push(`${names[i]} is "${definition.secretValues.at(names[i]).asText()}"`);
   }
   // The "-" prefix makes the file optional, because `ExecStartPre` writes it and runs before it exists.
   return [
     plainValue(`# Secrets: ${words.join(", ")}`),
-    `EnvironmentFile=-${plainValue(it.secretValuesFile)}`,
+    `EnvironmentFile=-${plainValue(definition.secretValuesFile)}`,
   ];
 }
 
-function assignments(it: Definition): string {
-  const names = it.environment.keys();
+function assignments(definition: Definition): string {
+  const names = definition.environment.keys();
   const words: string[] = [];
   for (let i = 0; i < names.length; i++) {
-    words.push(quoteAssignment(names[i], it.environment.at(names[i]).asText()));
+    words.push(quoteAssignment(names[i], definition.environment.at(names[i]).asText()));
   }
   return words.join(" ");
 }

@@ -1,7 +1,7 @@
 import { Item, Json } from "../../plugin-pdk/assemblyscript/mod";
 
 /** An `interact` command, with the environment, directory, user and group of the item's program. */
-export class Visit {
+export class ExecRequest {
   readonly directory: string;
   /** Empty if not set, like `group`. */
   readonly user: string;

@@ -1,21 +1,25 @@
 import { exec, Host, Item, readFile } from "../../plugin-pdk/assemblyscript/mod";
 import { Listener } from "./listeners";
 import { canReplace } from "./replaced";
-import { runningUser } from "./users";
+import { runningWorkload } from "./users";
 
 /** Returns how to free a port that a foreign program holds. */
 export function holderFix(item: Item, listener: Listener, host: Host): string {
   const unit = replaceableUnit(listener, host);
   const node = replacingNode(item);
-  const running = listener.commands.length > 0 ? runningUser(item, host) : "";
+  const running = listener.commands.length > 0 ? runningWorkload(item, host) : "";
   const fronts = running.length > 0
-    ? `if it listens for ${running}, add this property to that node: fronts: [ ${listener.commands[0]} ]`
+    ? `if it listens for ${running}, add this property to that node: fronts: [ ${
+      listener.commands[0]
+    } ]`
     : "";
   if (unit.length > 0 && node.length > 0) {
     return `The program belongs to ${unit}. To stop and disable that unit, add this property to "${node}" and deploy again: ` +
       `replaces: ${unit}${fronts.length > 0 ? `. Or, ${fronts}` : ""}`;
   }
-  return fronts.length > 0 ? `Stop that program; or, ${fronts}` : "Stop that program, or use another port";
+  return fronts.length > 0
+    ? `Stop that program; or, ${fronts}`
+    : "Stop that program, or use another port";
 }
 
 /** Returns the node that reserves the port and could have the property `replaces`; empty if there is none. */

@@ -21,7 +21,7 @@ export function openPorts(request: Request, answers: Answer[]): void {
   for (let i = 0; i < request.items.length; i++) {
     const item = request.items[i];
     const isHeld = answers[i].json.textOr("phase", "") == "failed";
-    if (item.kind == "instance" && (isOpened(item) && !isHeld || hasRules(item))) {
+    if (item.kind == "instance" && (hasOpenTo(item) && !isHeld || hasRules(item))) {
       given.push(Json.object().setText("id", item.id));
     }
   }
@@ -30,7 +30,7 @@ export function openPorts(request: Request, answers: Answer[]): void {
   for (let i = 0; i < found.length; i++) {
     const id = found[i].at("id").asText();
     for (let a = 0; a < answers.length; a++) {
-      if (answers[a].json.at("id").asText() == id) join(answers[a], found[i]);
+      if (answers[a].json.at("id").asText() == id) mergeAnswer(answers[a], found[i]);
     }
   }
 }
@@ -39,12 +39,12 @@ export function openPorts(request: Request, answers: Answer[]): void {
  * Whether a port restricts its clients, which needs nftables. Derived types are skipped, as they may use `open_to`
  * differently.
  */
-export function refusesSome(item: Item): bool {
-  if (!isOpened(item) || item.types[0] != "org.khutulun:1.0::Port") return false;
+export function restrictsClients(item: Item): bool {
+  if (!hasOpenTo(item) || item.types[0] != "org.khutulun:1.0::Port") return false;
   return !item.properties.at("open_to").asTexts().includes("all");
 }
 
-function isOpened(item: Item): bool {
+function hasOpenTo(item: Item): bool {
   const openTo = item.properties.find("open_to");
   return item.want != "absent" && openTo !== null && openTo.kind == JsonKind.List;
 }
@@ -55,7 +55,7 @@ function hasRules(item: Item): bool {
 }
 
 /** Merges the firewall's answer into the port's answer. A port conflict takes priority over a firewall problem. */
-function join(answer: Answer, found: Json): void {
+function mergeAnswer(answer: Answer, found: Json): void {
   const phase = found.at("phase").asText();
   if (answer.json.at("phase").asText() == "ready" && phase != "ready") {
     answer.phase(phase, found.textOr("why", ""));

@@ -16,9 +16,9 @@ import {
 import { connect } from "./connection";
 import { holderFix } from "./holder_fix";
 import { findListeners, isAnyAddress, Listener } from "./listeners";
-import { openPorts, refusesSome } from "./open_to";
+import { openPorts, restrictsClients } from "./open_to";
 import { isHeldByReplaced } from "./replaced";
-import { isHeldByUser } from "./users";
+import { isHeldByWorkload } from "./users";
 
 const claimName = "port";
 
@@ -49,13 +49,13 @@ class Tcp extends Plugin {
   /** Removes only the firewall rules, because the placer releases the claim. */
   override remove(request: Request): Answer[] {
     const answers: Answer[] = [];
-    for (let i = 0; i < request.items.length; i++) answers.push(gone(request.items[i]));
+    for (let i = 0; i < request.items.length; i++) answers.push(absent(request.items[i]));
     openPorts(request, answers);
     return answers;
   }
 }
 
-function gone(item: Item): Answer {
+function absent(item: Item): Answer {
   return new Answer(item.id).phase("absent").owned([]);
 }
 
@@ -70,12 +70,12 @@ function placePort(item: Item, host: Host): Answer {
     if (from > to) panic(`${item.id}: "from" (${from}) is greater than "to" (${to})`);
     answer.claimRange(claimName, protocol, from, to);
   }
-  if (host.mode == "system" && refusesSome(item)) answer.needsCommands(["nft"]);
-  return item.claims.has(claimName) ? tellPort(answer, item, host.address) : answer;
+  if (host.mode == "system" && restrictsClients(item)) answer.needsCommands(["nft"]);
+  return item.claims.has(claimName) ? addPortAttributes(answer, item, host.address) : answer;
 }
 
 /** Adds the number and address of a claimed port to the answer. */
-function tellPort(answer: Answer, item: Item, hostAddress: string): Answer {
+function addPortAttributes(answer: Answer, item: Item, hostAddress: string): Answer {
   const bound = item.properties.textOr("address", "");
   return answer.attribute("port", Json.number(claimedPort(item) as f64))
     .attribute("address", Json.text(isAnyAddress(bound) ? hostAddress : bound));
@@ -87,7 +87,7 @@ function observe(request: Request): Answer[] {
   const answers: Answer[] = [];
   for (let i = 0; i < request.items.length; i++) {
     const item = request.items[i];
-    if (item.want == "absent") answers.push(gone(item));
+    if (item.want == "absent") answers.push(absent(item));
     else if (item.kind == "edge") answers.push(connect(item));
     else {
       if (!isLookedUp) listeners = findListeners();
@@ -101,14 +101,14 @@ function observe(request: Request): Answer[] {
 /** Reports a port as ready unless a program other than the reserving workload listens on it. */
 function observePort(item: Item, request: Request, listeners: Listener[]): Answer {
   const port = claimedPort(item);
-  const answer = tellPort(new Answer(item.id), item, request.host.address)
+  const answer = addPortAttributes(new Answer(item.id), item, request.host.address)
     .owned([`claim:${protocolOf(item)}/${port}`]);
   const bound = item.properties.textOr("address", "");
   for (let i = 0; i < listeners.length; i++) {
     const each = listeners[i];
     if (each.protocol != protocolOf(item) || each.port != port) continue;
     if (!isAnyAddress(bound) && !isAnyAddress(each.address) && each.address != bound) continue;
-    if (isHeldByUser(item, each, request.host)) continue;
+    if (isHeldByWorkload(item, each, request.host)) continue;
     if (isHeldByReplaced(item, each, request.host)) continue;
     return answer.phase("failed", `Port ${port} is held by ${each.describe()}`)
       .fix(holderFix(item, each, request.host));

@@ -2,17 +2,17 @@ import { exec, Host, Item, Json, readFile } from "../../plugin-pdk/assemblyscrip
 import { Listener } from "./listeners";
 import { isOfContainer } from "./replaced";
 
-const found = "org.khutulun:1.0::Unit";
+const unitType = "org.khutulun:1.0::Unit";
 
 /** Whether the socket belongs to a workload that reserved the port, or to a proxy that listens on its behalf. */
-export function isHeldByUser(item: Item, listener: Listener, host: Host): bool {
+export function isHeldByWorkload(item: Item, listener: Listener, host: Host): bool {
   for (let i = 0; i < item.relations.length; i++) {
     const relation = item.relations[i];
     if (relation.side != "target") continue;
     const unit = relation.other.at("attributes").textOr("unit", "");
     if (unit.length == 0) continue;
     // A manually started container is outside its unit's control group.
-    const container = relation.other.at("types").asTexts().includes(found)
+    const container = relation.other.at("types").asTexts().includes(unitType)
       ? relation.other.at("properties").textOr("container", "")
       : "";
     if (container.length > 0 && isOfContainer(listener, container)) return true;
@@ -22,13 +22,13 @@ export function isHeldByUser(item: Item, listener: Listener, host: Host): bool {
     if (isOwn) return true;
     // Without `ss` the socket's holder is unknown, so assume that it is the workload if the workload is running.
     const isUnknown = listener.pids.length == 0 && listener.uid >= 0;
-    if ((isUnknown || isFront(listener, relation.other)) && isUp(unit, host)) return true;
+    if ((isUnknown || isProxy(listener, relation.other)) && isUp(unit, host)) return true;
   }
   return false;
 }
 
 /** Returns the id of a running instance that reserved the port, or an empty string if there is none. */
-export function runningUser(item: Item, host: Host): string {
+export function runningWorkload(item: Item, host: Host): string {
   for (let i = 0; i < item.relations.length; i++) {
     const relation = item.relations[i];
     if (relation.side != "target") continue;
@@ -58,9 +58,9 @@ function isSupervised(listener: Listener, name: string, host: Host): bool {
 }
 
 /** Whether the listener is a known proxy for the workload, as `docker-proxy` is for `docker run`. */
-function isFront(listener: Listener, user: Json): bool {
-  const told = user.at("attributes").textsOr("fronts", []);
-  const fronts = told.concat(user.at("properties").textsOr("fronts", []));
+function isProxy(listener: Listener, user: Json): bool {
+  const reported = user.at("attributes").textsOr("fronts", []);
+  const fronts = reported.concat(user.at("properties").textsOr("fronts", []));
   for (let i = 0; i < listener.commands.length; i++) {
     if (fronts.includes(listener.commands[i])) return true;
   }

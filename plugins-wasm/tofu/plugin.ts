@@ -16,13 +16,13 @@ import {
   serve,
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
-import { Folder, folderPath, runCommand } from "../_shared/folder";
-import { refuseAny, refuseProgramParts } from "../_shared/needs";
+import { ScriptFolder, folderPath, runCommand } from "../_shared/folder";
+import { rejectSettings, rejectProgramFeatures } from "../_shared/needs";
 import { digestOf } from "../_shared/texts";
 import { previewScript, script } from "./script";
 import { contentOf, programOf, settingsOf } from "./settings";
 
-const ending = "module";
+const suffix = "module";
 const kind = "a module";
 
 /** The timeout of a plan preview. The requesting host waits at most 30 seconds. */
@@ -40,8 +40,8 @@ class Tofu extends Plugin {
     const answers: Answer[] = [];
     for (let i = 0; i < request.items.length; i++) {
       const item = request.items[i];
-      refuseProgramParts(item, kind);
-      refuseAny(item, kind, ["memory_limit", "cpu_limit", "port"]);
+      rejectProgramFeatures(item, kind);
+      rejectSettings(item, kind, ["memory_limit", "cpu_limit", "port"]);
       if (item.artifacts.keys().length == 0) {
         panic(
           `${item.id}: it has no files`,
@@ -53,30 +53,30 @@ class Tofu extends Plugin {
       const commands = program.includes("/") || program.length == 0
         ? ["flock"]
         : ["flock", program];
-      answers.push(tellPlace(item, request.host).needsCommands(commands));
+      answers.push(placementAnswer(item, request.host).needsCommands(commands));
     }
     return answers;
   }
 
   override reconcile(request: Request): Answer[] {
-    const all = lookAt(request);
+    const all = observeAll(request);
     const answers: Answer[] = [];
-    for (let i = 0; i < all.length; i++) answers.push(all[i].tell(true));
-    for (let i = 0; i < all.length; i++) if (all[i].item.want == "running") all[i].make();
+    for (let i = 0; i < all.length; i++) answers.push(all[i].report(true));
+    for (let i = 0; i < all.length; i++) if (all[i].item.want == "running") all[i].appendSteps();
     return answers;
   }
 
   override observe(request: Request): Answer[] {
-    const all = lookAt(request);
+    const all = observeAll(request);
     const answers: Answer[] = [];
-    for (let i = 0; i < all.length; i++) answers.push(all[i].tell(false));
+    for (let i = 0; i < all.length; i++) answers.push(all[i].report(false));
     return answers;
   }
 
   override remove(request: Request): Answer[] {
-    const folders: Folder[] = [];
+    const folders: ScriptFolder[] = [];
     for (let i = 0; i < request.items.length; i++) {
-      folders.push(new Folder(request.items[i], request.host, ending));
+      folders.push(new ScriptFolder(request.items[i], request.host, suffix));
     }
     const answers: Answer[] = [];
     for (let i = 0; i < folders.length; i++) {
@@ -88,7 +88,7 @@ class Tofu extends Plugin {
         new Step(after[0], item.id, `destroy all resources of ${item.id}`).gated("stop").lasting()
           .fix(failedFix).exec(folder.run(["destroy"]));
       }
-      if (folder.isThere) folder.remove(after);
+      if (folder.exists) folder.remove(after);
       answers.push(new Answer(item.id).phase("absent").owned([]));
     }
     return answers;
@@ -98,7 +98,7 @@ class Tofu extends Plugin {
     const words = ["exec"].concat(request.options.at("argv").asTexts());
     const answers: Answer[] = [];
     for (let i = 0; i < request.items.length; i++) {
-      const argv = runCommand(folderPath(request.items[i], request.host, ending), words);
+      const argv = runCommand(folderPath(request.items[i], request.host, suffix), words);
       answers.push(new Answer(request.items[i].id).command(argv, Json.object(), ""));
     }
     return answers;
@@ -109,7 +109,7 @@ class Tofu extends Plugin {
     if (request.options.booleanOr("follow", false)) tail.push("-F");
     const answers: Answer[] = [];
     for (let i = 0; i < request.items.length; i++) {
-      const path = `${folderPath(request.items[i], request.host, ending)}/log`;
+      const path = `${folderPath(request.items[i], request.host, suffix)}/log`;
       answers.push(new Answer(request.items[i].id).command(tail.concat([path]), Json.object(), ""));
     }
     return answers;
@@ -125,14 +125,14 @@ class Module {
   /** The summary of the saved plan. Empty if there is no current plan. */
   private summary: string = "";
 
-  constructor(readonly item: Item, private readonly host: Host, private readonly folder: Folder) {}
+  constructor(readonly item: Item, private readonly host: Host, private readonly folder: ScriptFolder) {}
 
-  look(): void {
+  observe(): void {
     const item = this.item;
     this.inputs = `${item.properties.objectOr("inputs").toString()}\n`;
-    this.folder.want("run", script);
-    this.folder.want("settings", settingsOf(item, this.host));
-    this.folder.want("inputs.json", this.inputs);
+    this.folder.setDesired("run", script);
+    this.folder.setDesired("settings", settingsOf(item, this.host));
+    this.folder.setDesired("inputs.json", this.inputs);
     this.mark = digestOf(`${item.epoch} ${item.revision} ${this.inputs} ${contentOf(item)}`);
     this.isApplied = this.folder.read("applied").trim() == this.mark;
     const planned = this.folder.read("planned").split("\n");
@@ -140,17 +140,17 @@ class Module {
   }
 
   /** @param isActing Whether this call also appends steps. */
-  tell(isActing: bool): Answer {
+  report(isActing: bool): Answer {
     const item = this.item;
-    const answer = tellPlace(item, this.host);
-    answer.owned(this.folder.isThere ? [this.folder.resource] : []);
+    const answer = placementAnswer(item, this.host);
+    answer.owned(this.folder.exists ? [this.folder.resource] : []);
     // Keep the previous outputs for dependent instances until the change has been applied.
     if (item.attributes.has("applied")) {
       answer.attribute("applied", item.attributes.at("applied"))
         .attribute("outputs", item.attributes.objectOr("outputs"));
     }
     if (item.want != "running") return answer.phase("stopped");
-    if (this.isApplied) return this.tellOutputs(answer);
+    if (this.isApplied) return this.reportOutputs(answer);
     if (this.summary.length > 0) return answer.phase("pending", `To be applied: ${this.summary}`);
     if (!isActing) return answer.phase("pending", "It is not planned yet");
     const summary = item.properties.has("preview") ? this.preview() : "";
@@ -171,7 +171,7 @@ class Module {
     return `; no preview is available. ${why}`;
   }
 
-  private tellOutputs(answer: Answer): Answer {
+  private reportOutputs(answer: Answer): Answer {
     if (this.item.attributes.textOr("applied", "") == this.mark) return answer.phase("ready");
     const found = exec(this.folder.run(["outputs"]));
     if (!found.isOk) {
@@ -192,7 +192,7 @@ class Module {
       .attribute("outputs", outputs);
   }
 
-  make(): void {
+  appendSteps(): void {
     const written = this.folder.write();
     if (this.isApplied) return;
     const id = this.item.id;
@@ -207,17 +207,17 @@ class Module {
   }
 }
 
-function lookAt(request: Request): Module[] {
+function observeAll(request: Request): Module[] {
   const all: Module[] = [];
   for (let i = 0; i < request.items.length; i++) {
     const item = request.items[i];
-    all.push(new Module(item, request.host, new Folder(item, request.host, ending)));
-    if (item.want == "running") all[i].look();
+    all.push(new Module(item, request.host, new ScriptFolder(item, request.host, suffix)));
+    if (item.want == "running") all[i].observe();
   }
   return all;
 }
 
-function tellPlace(item: Item, host: Host): Answer {
+function placementAnswer(item: Item, host: Host): Answer {
   return new Answer(item.id).attribute("host", Json.text(host.id))
     .attribute("address", Json.text(host.address));
 }

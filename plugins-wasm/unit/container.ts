@@ -28,7 +28,7 @@ const stopMs: i32 = 300_000;
  * An adopted container that was started manually. Its new unit starts while the container runs, and systemd takes
  * podman's monitor process as the main process, so nothing restarts. Removing the unit leaves the container running.
  */
-export class FoundContainer {
+export class AdoptedContainer {
   private readonly path: string;
   private readonly unit: string;
   private readonly isWritten: bool;
@@ -54,13 +54,13 @@ export class FoundContainer {
   }
 
   /** The properties with which the systemd plugin finds the container's unit and log lines. */
-  get place(): Json {
+  get location(): Json {
     const unit = Json.object().setText("journal", `CONTAINER_NAME=${this.name}`);
     return Json.object().set("unit", unit);
   }
 
   /** Inspects the container, so it must be called before the first step. */
-  look(): void {
+  inspect(): void {
     const found = exec(["podman", "container", "inspect", "--format", facts, this.name]);
     if (found.isOk) this.words = found.stdout.trim().split("|");
     if (this.isRestarted) {
@@ -99,7 +99,7 @@ export class FoundContainer {
   }
 
   /** Appends the steps that remove the unit and restore the restart policy. The container keeps running. */
-  leave(): void {
+  release(): void {
     const item = this.item;
     const unit = this.unit;
     const before = this.policyBefore;
@@ -114,14 +114,18 @@ export class FoundContainer {
     if (!this.isWritten) return;
     new Step(`disable ${unit}`, item.id, `do not start ${item.id} at boot`)
       .exec(systemctl(this.host, ["--no-reload", "disable", unit]));
-    new Step(`remove ${unit}`, item.id, `remove the systemd unit for ${item.id}, and keep its container`)
+    new Step(
+      `remove ${unit}`,
+      item.id,
+      `remove the systemd unit for ${item.id}, and keep its container`,
+    )
       .needingAll(needs).remove(this.path);
     new Step("daemon-reload after removal", item.id, "reload the systemd configuration")
       .needing(`remove ${unit}`).exec(systemctl(this.host, ["daemon-reload"]));
   }
 
   /** Adds the recorded restart policy to the resources that the systemd plugin reported. */
-  tell(answer: Answer, owned: string[]): Answer {
+  report(answer: Answer, owned: string[]): Answer {
     const before = this.policyBefore;
     return answer.owned(before.length > 0 ? owned.concat([policy + before]) : owned);
   }
@@ -147,7 +151,9 @@ export class FoundContainer {
     if (words.length < 5) panic(`${item.id}: there is no container ${name} on this host`);
     if (this.isWritten) return;
     if (words[2] == "true") {
-      panic(`${item.id}: container ${name} was created with --rm, so podman deletes it when it stops`);
+      panic(
+        `${item.id}: container ${name} was created with --rm, so podman deletes it when it stops`,
+      );
     }
     if (words[4].length > 0) {
       panic(

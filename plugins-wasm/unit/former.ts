@@ -4,16 +4,16 @@
  */
 import { Item } from "../../plugin-pdk/assemblyscript/mod";
 import { dropInName } from "./drop_in";
-import { Marks } from "./marks";
+import { UnitRecords } from "./marks";
 
-export function isFormer(item: Item): bool {
+export function isRemovedNode(item: Item): bool {
   return item.want == "absent" && item.properties.textOr("unit", "").length == 0 &&
     item.properties.textOr("container", "").length == 0;
 }
 
 /** Whether a removed item was a container. Only adopted containers own a unit. */
 export function wasContainer(item: Item): bool {
-  return isFormer(item) && item.owns(`unit:${item.name}.service`);
+  return isRemovedNode(item) && item.owns(`unit:${item.name}.service`);
 }
 
 /**
@@ -27,6 +27,6 @@ export function formerUnit(item: Item): string {
     const path = item.owned[i].slice(0, -end.length);
     return path.slice(path.lastIndexOf("/") + 1);
   }
-  const started = new Marks(item, "").started;
+  const started = new UnitRecords(item, "").started;
   return started.length > 0 ? started : `${item.name}.service`;
 }

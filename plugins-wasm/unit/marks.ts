@@ -21,7 +21,7 @@ const stopped = "other:stopped:";
  * The ledger records of an adopted unit. They hold state that cannot be stored in the unit file, which the plugin does
  * not own.
  */
-export class Marks {
+export class UnitRecords {
   constructor(private readonly item: Item, private readonly invocation: string) {}
 
   get isKnown(): bool {
@@ -34,7 +34,7 @@ export class Marks {
   }
 
   /** Whether a restart was requested after the unit last started. */
-  get isRestartOwed(): bool {
+  get isRestartPending(): bool {
     if (!this.isKnown) return false;
     const words = this.valueOf(restarting).split(":");
     const isDone = words.length == 2 && words[0] == this.revision && words[1] != this.invocation;
@@ -60,7 +60,7 @@ export class Marks {
 
   /** Returns the updated records to store in the ledger. */
   resources(): string[] {
-    if (this.isRestartOwed) return this.item.owned;
+    if (this.isRestartPending) return this.item.owned;
     const kept = [revision + this.revision];
     if (this.started.length > 0) kept.push(started + this.started);
     if (this.isStopped) kept.push(this.stopping());

@@ -13,9 +13,9 @@ import {
   Request,
   serve,
 } from "../../plugin-pdk/assemblyscript/mod";
-import { containerOf, FoundContainer } from "./container";
+import { containerOf, AdoptedContainer } from "./container";
 import { wasContainer } from "./former";
-import { FoundUnit, othersOf } from "./found_unit";
+import { AdoptedUnit, foreignDropIns } from "./found_unit";
 import { checkProperties, unitNamed } from "./refused";
 
 class Unit extends Plugin {
@@ -28,7 +28,7 @@ class Unit extends Plugin {
     for (let i = 0; i < request.items.length; i++) {
       const item = request.items[i];
       check(item, request.host);
-      const answer = tellPlace(new Answer(item.id), item, request.host);
+      const answer = addPlacement(new Answer(item.id), item, request.host);
       if (containerOf(item).length > 0) answer.needsCommands(["podman"]);
       answers.push(answer);
     }
@@ -36,23 +36,23 @@ class Unit extends Plugin {
   }
 
   override reconcile(request: Request): Answer[] {
-    const found = new Found(request);
-    return found.reconcile();
+    const adopted = new AdoptedItems(request);
+    return adopted.reconcile();
   }
 
   override observe(request: Request): Answer[] {
-    return new Found(request).observe();
+    return new AdoptedItems(request).observe();
   }
 
   override remove(request: Request): Answer[] {
-    const found = new Found(request);
+    const adopted = new AdoptedItems(request);
     const answers: Answer[] = [];
-    for (let i = 0; i < request.items.length; i++) answers.push(found.leave(request.items[i]));
+    for (let i = 0; i < request.items.length; i++) answers.push(adopted.release(request.items[i]));
     return answers;
   }
 
   override interact(request: Request): Answer[] {
-    const found = new Found(request);
+    const adopted = new AdoptedItems(request);
     const argv = request.options.at("argv").asTexts();
     const answers: Answer[] = [];
     for (let i = 0; i < request.items.length; i++) {
@@ -65,7 +65,7 @@ class Unit extends Plugin {
         answers.push(new Answer(item.id).command(command, Json.object(), ""));
         continue;
       }
-      const given = [itemWith(item, found.units.get(item.id).visit)];
+      const given = [itemWith(item, adopted.units.get(item.id).execProperties)];
       const response = callPlugin("systemd", "interact", given, request.options);
       answers.push(commandOf(item, response.at("items").asList()[0]));
     }
@@ -73,7 +73,7 @@ class Unit extends Plugin {
   }
 
   override logs(request: Request): Answer[] {
-    const given = new Found(request).places();
+    const given = new AdoptedItems(request).locations();
     const seen = callPlugin("systemd", "logs", given, request.options).at("items").asList();
     const answers: Answer[] = [];
     for (let i = 0; i < request.items.length; i++) {
@@ -86,26 +86,26 @@ class Unit extends Plugin {
 /**
  * The adopted units and containers of a call. The constructor observes the host, so it must run before the first step.
  */
-class Found {
-  readonly units: Map<string, FoundUnit> = new Map();
-  readonly containers: Map<string, FoundContainer> = new Map();
+class AdoptedItems {
+  readonly units: Map<string, AdoptedUnit> = new Map();
+  readonly containers: Map<string, AdoptedContainer> = new Map();
 
   constructor(private readonly request: Request) {
     for (let i = 0; i < request.items.length; i++) {
       const item = request.items[i];
       if (isContainer(item)) {
-        this.containers.set(item.id, new FoundContainer(item, request.host));
-      } else this.units.set(item.id, new FoundUnit(item, request.host));
+        this.containers.set(item.id, new AdoptedContainer(item, request.host));
+      } else this.units.set(item.id, new AdoptedUnit(item, request.host));
     }
   }
 
   /** Returns the items with the properties that the systemd plugin needs to find their units. */
-  places(): Json[] {
+  locations(): Json[] {
     const given: Json[] = [];
     for (let i = 0; i < this.request.items.length; i++) {
       const item = this.request.items[i];
       const isUnit = this.units.has(item.id);
-      const place = isUnit ? this.units.get(item.id).place : this.containers.get(item.id).place;
+      const place = isUnit ? this.units.get(item.id).location : this.containers.get(item.id).location;
       given.push(itemWith(item, place));
     }
     return given;
@@ -121,7 +121,7 @@ class Found {
       if (want != "absent") check(items[i], host);
       if (!this.containers.has(id) || want == "absent") continue;
       const container = this.containers.get(id);
-      container.look();
+      container.inspect();
       made.push(itemWith(items[i], container.definition()));
     }
     const answers = this.observe();
@@ -130,7 +130,7 @@ class Found {
       const id = items[i].id;
       const want = items[i].want;
       if (this.units.has(id)) this.units.get(id).reconcile();
-      else if (want == "absent") this.containers.get(id).leave();
+      else if (want == "absent") this.containers.get(id).release();
       else this.containers.get(id).takeOver();
     }
     return answers;
@@ -139,22 +139,22 @@ class Found {
   observe(): Answer[] {
     const host = this.request.host;
     const items = this.request.items;
-    const seen = callPlugin("systemd", "observe", this.places()).at("items").asList();
+    const seen = callPlugin("systemd", "observe", this.locations()).at("items").asList();
     const answers: Answer[] = [];
     for (let i = 0; i < items.length; i++) {
-      const answer = relay(tellPlace(new Answer(items[i].id), items[i], host), seen[i]);
+      const answer = relay(addPlacement(new Answer(items[i].id), items[i], host), seen[i]);
       const isUnit = this.units.has(items[i].id);
-      if (isUnit) this.units.get(items[i].id).tell(answer);
-      else this.containers.get(items[i].id).tell(answer, seen[i].textsOr("owned", []));
+      if (isUnit) this.units.get(items[i].id).report(answer);
+      else this.containers.get(items[i].id).report(answer, seen[i].textsOr("owned", []));
       answers.push(answer);
     }
     return answers;
   }
 
-  leave(item: Item): Answer {
+  release(item: Item): Answer {
     const id = item.id;
-    if (this.units.has(id)) this.units.get(id).leave();
-    else this.containers.get(id).leave();
+    if (this.units.has(id)) this.units.get(id).release();
+    else this.containers.get(id).release();
     return new Answer(id).phase("absent").owned([]);
   }
 }
@@ -180,7 +180,7 @@ function check(item: Item, host: Host): void {
 }
 
 /** Adds the attributes that follow from the placement alone. */
-function tellPlace(answer: Answer, item: Item, host: Host): Answer {
+function addPlacement(answer: Answer, item: Item, host: Host): Answer {
   return answer.attribute("host", Json.text(host.id)).attribute("address", Json.text(host.address))
     .attribute("unit", Json.text(isContainer(item) ? `${item.name}.service` : unitNamed(item)));
 }
@@ -196,7 +196,7 @@ function relay(answer: Answer, seen: Json): Answer {
     const value = attributes.at(names[i]);
     answer.attribute(
       names[i],
-      names[i] == "drop_ins" ? Json.texts(othersOf(value.asTexts())) : value,
+      names[i] == "drop_ins" ? Json.texts(foreignDropIns(value.asTexts())) : value,
     );
   }
   return answer;

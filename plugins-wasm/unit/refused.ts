@@ -1,28 +1,28 @@
 import { Item, panic } from "../../plugin-pdk/assemblyscript/mod";
-import { formerUnit, isFormer } from "./former";
+import { formerUnit, isRemovedNode } from "./former";
 
 /** Name prefixes of units that the host needs in order to run or to stay reachable. */
-const needed = ["ssh.", "sshd.", "ssh@", "sshd@", "dbus.", "dbus-broker.", "systemd-", "user@"]
+const essentialPrefixes = ["ssh.", "sshd.", "ssh@", "sshd@", "dbus.", "dbus-broker.", "systemd-", "user@"]
   .concat(["user-runtime-dir@", "getty@", "serial-getty@", "console-getty.", "init."])
   .concat(["NetworkManager.", "networking.", "polkit."]);
 
-const own = ["khutulun.", "khutulun-"];
+const ownPrefixes = ["khutulun.", "khutulun-"];
 
 /** Workload properties that have no effect on an adopted unit. */
-const others = ["secrets", "secret_values", "schedule", "retries", "retry_delay", "time_limit"];
+const unsupportedProperties = ["secrets", "secret_values", "schedule", "retries", "retry_delay", "time_limit"];
 
 /** Returns the unit that an item names. Rejects Khutulun's own units and units that the host depends on. */
 export function unitNamed(item: Item): string {
-  if (isFormer(item)) return formerUnit(item);
+  if (isRemovedNode(item)) return formerUnit(item);
   const unit = item.properties.textOr("unit", "");
   if (!unit.endsWith(".service") || unit.startsWith("-") || unit.includes("/")) {
     panic(`${item.id}: unit must be the name of a service, such as nginx.service, found "${unit}"`);
   }
-  for (let i = 0; i < own.length; i++) {
-    if (unit.startsWith(own[i])) panic(`${item.id}: ${unit} is Khutulun's own`);
+  for (let i = 0; i < ownPrefixes.length; i++) {
+    if (unit.startsWith(ownPrefixes[i])) panic(`${item.id}: ${unit} is Khutulun's own`);
   }
-  for (let i = 0; i < needed.length; i++) {
-    if (!unit.startsWith(needed[i])) continue;
+  for (let i = 0; i < essentialPrefixes.length; i++) {
+    if (!unit.startsWith(essentialPrefixes[i])) continue;
     panic(
       `${item.id}: the host itself needs ${unit}, so a service must not control it`,
       "Manage the unit outside Khutulun",
@@ -33,11 +33,11 @@ export function unitNamed(item: Item): string {
 
 /** Rejects properties that would have no effect on an adopted unit. */
 export function checkProperties(item: Item): void {
-  for (let i = 0; i < others.length; i++) {
-    const value = item.properties.find(others[i]);
+  for (let i = 0; i < unsupportedProperties.length; i++) {
+    const value = item.properties.find(unsupportedProperties[i]);
     if (value === null || value.isNull) continue;
     panic(
-      `${item.id}: "${others[i]}" has no effect on an existing unit`,
+      `${item.id}: "${unsupportedProperties[i]}" has no effect on an existing unit`,
       "Remove it, or use a Process that replaces the unit",
     );
   }

@@ -4,7 +4,7 @@ const properties = "Id,LoadState,ActiveState,UnitFileState,Type,TriggeredBy,Invo
   "ExecMainStartTimestampMonotonic,NeedDaemonReload,User,Group,WorkingDirectory";
 
 /** The properties of one unit, from `systemctl show`. */
-export class Shown {
+export class UnitState {
   private readonly facts: Map<string, string> = new Map();
 
   constructor(unit: string, host: Host) {

@@ -75,7 +75,7 @@ Deno.test("the built-in plugins run a service from deploy to delete without syst
   } finally {
     ended.abort();
     await agent?.close();
-    await endAll(`${root}/run`);
+    await killLeftovers(`${root}/run`);
     await world.close();
     await Deno.remove(root, { recursive: true });
   }
@@ -133,7 +133,7 @@ async function textOf(path: string, isWhole: (text: string) => boolean): Promise
 }
 
 /** Kills the processes that a failed test left running. */
-async function endAll(runtime: string): Promise<void> {
+async function killLeftovers(runtime: string): Promise<void> {
   for (const path of walk(runtime)) {
     if (!path.endsWith(".pid")) continue;
     const pid = Number((await Deno.readTextFile(`${runtime}/${path}`)).split(" ")[0]);

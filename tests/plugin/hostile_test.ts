@@ -118,7 +118,12 @@ const attacks: readonly [string, Attack, ProblemCode, RegExp][] = [
     /time limit of 2000 ms/,
   ],
   ["recurses infinitely", { options: { do: "recurse" } }, "PLUGIN_LIMIT", /stack is full/],
-  ["exhausts its memory", { options: { do: "memory" } }, "PLUGIN_LIMIT", /of at most 8388608 bytes/],
+  [
+    "exhausts its memory",
+    { options: { do: "memory" } },
+    "PLUGIN_LIMIT",
+    /of at most 8388608 bytes/,
+  ],
   [
     "exhausts the Extism kernel's memory",
     { options: { do: "kernel memory" } },

@@ -1,7 +1,7 @@
 /** Runs the golden case scenarios and the `plugin test` conformance checks against every built-in plugin. */
 import assert from "node:assert/strict";
 import { readCases } from "../../core/author/mod.ts";
-import { habitsOf } from "../../core/author/habits.ts";
+import { conformanceChecks } from "../../core/author/habits.ts";
 import type { Item } from "../../core/plugin/mod.ts";
 import { includedNames } from "../../scripts/build_plugins.ts";
 import type { PluginHost } from "../support/plugin_host.ts";
@@ -59,11 +59,11 @@ Deno.test("every built-in plugin has a test item in this file", () => {
   assert.deepEqual(Object.keys(items), includedNames());
 });
 
-async function assertHabits(host: PluginHost, plugin: string, given: Item): Promise<void> {
+async function assertConformance(host: PluginHost, plugin: string, given: Item): Promise<void> {
   const calls = [{ verb: "reconcile", items: [given], host: {} }];
-  const habits = habitsOf(readCases(JSON.stringify({ calls }), plugin).calls);
-  assert.equal(habits.length, 4);
-  for (const { name, cases: [only], check } of habits) {
+  const checks = conformanceChecks(readCases(JSON.stringify({ calls }), plugin).calls);
+  assert.equal(checks.length, 4);
+  for (const { name, cases: [only], check } of checks) {
     const found = await check(only, async ({ verb, items }) => {
       const answer = await host.call(plugin, verb, items as Item[]);
       return { response: { items: answer.items }, steps: answer.steps };
@@ -81,7 +81,7 @@ for (const [plugin, parts] of Object.entries(items)) {
       const { items: [answer], steps } = await host.call(plugin, "reconcile", [given]);
       assert.equal(answer.id, given.id);
       assert.ok(steps.length > 0 || answer.phase === "ready", answer.why);
-      await assertHabits(host, plugin, given);
+      await assertConformance(host, plugin, given);
       const gone = await host.call(plugin, "remove", [{
         ...given,
         want: "absent",

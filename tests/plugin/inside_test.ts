@@ -64,7 +64,11 @@ Deno.test("a program inside another instance never falls back to the host, and h
       ["place", inside({ exclusive: true }), /db-0, so make that node exclusive instead/],
       ["place", inside({ user: "web" }), /inside db-0, so set "user" on that node instead/],
       ["place", inside({ mesh: true }), /inside db-0, so set "mesh" on that node instead/],
-      ["place", inside({ memory_limit: "9 B" }), /db-0, so set "memory_limit" on that node instead/],
+      [
+        "place",
+        inside({ memory_limit: "9 B" }),
+        /db-0, so set "memory_limit" on that node instead/,
+      ],
       [
         "place",
         inside({ secret_values: { A: "b" } }),
@@ -102,7 +106,7 @@ Deno.test("processes that a unit starts in a container share its log and control
         leave.slice(0, -shell.length),
         isUsers ? ["env", bus, "podman", "unshare"] : [],
       );
-      await endsItsOwn(shell);
+      await assertKillsOwnInvocation(shell);
     });
   }
 });
@@ -111,7 +115,7 @@ Deno.test("processes that a unit starts in a container share its log and control
  * Starts two programs that ignore SIGTERM, and asserts that the command kills only the program with its own invocation
  * id.
  */
-async function endsItsOwn([command, ...args]: readonly string[]): Promise<void> {
+async function assertKillsOwnInvocation([command, ...args]: readonly string[]): Promise<void> {
   const [own, other] = [crypto.randomUUID(), crypto.randomUUID()].map((id) => {
     const env = { INVOCATION_ID: id, container: "podman" };
     const script = "trap '' TERM; echo; while :; do sleep 0.1; done";

@@ -51,7 +51,10 @@ Deno.test("the process plugin rounds the CPU limit to a whole percentage", async
 
 Deno.test("the process plugin reports limits that the host cannot enforce", async () => {
   const missing = await reconcile({ controllers: "cpuset cpu pids\n" });
-  assert.equal(missing.why, "write the systemd unit for web-0 (no effect on this host: memory_limit)");
+  assert.equal(
+    missing.why,
+    "write the systemd unit for web-0 (no effect on this host: memory_limit)",
+  );
   assert.deepEqual(missing.idle, {
     memory_limit: `systemd cannot use the control group controller "memory" there`,
   });

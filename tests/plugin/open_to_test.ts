@@ -19,7 +19,7 @@ const port = (openTo?: readonly string[], parts: Partial<Item> = {}) =>
   });
 
 /** A fake host with nftables and, optionally, other firewalls. */
-class Filtered {
+class FirewallHost {
   /** The output of `nft list`, by table name. */
   readonly tables = new Map<string, string>();
   readonly peers: PeerHost[] = [{ id: "h2", address: "10.0.0.2" }, { id: "h3", address: "fd::3" }];
@@ -59,7 +59,7 @@ class Filtered {
 }
 
 /** Formats steps as shell commands. */
-const typed = (steps: readonly { do: object }[]) =>
+const formatSteps = (steps: readonly { do: object }[]) =>
   steps.map(({ do: effect }) => {
     const { exec, write, remove } = effect as Record<string, { argv: string[]; path: string }>;
     return exec ? exec.argv.join(" ") : write ? `write ${write.path}` : `remove ${remove.path}`;
@@ -68,13 +68,13 @@ const typed = (steps: readonly { do: object }[]) =>
 const restart = [`write ${unit}`, "systemctl daemon-reload", `systemctl restart ${table}.service`];
 
 Deno.test("clients that are not in open_to are blocked before the port's workload starts, also after a reboot", async () => {
-  const filtered = new Filtered();
-  await filtered.with(async (host) => {
+  const firewall = new FirewallHost();
+  await firewall.with(async (host) => {
     const opened = port(["cluster", "192.168.0.0/16"]);
     const { items: [placed] } = await host.call("tcp", "place", [opened]);
     assert.deepEqual(placed.needsCommands, ["nft"]);
     const made = await host.apply("tcp", "reconcile", [opened]);
-    assert.deepEqual(typed(made.steps), [
+    assert.deepEqual(formatSteps(made.steps), [
       `write ${unit}`,
       `systemctl --no-reload enable ${table}.service`,
       "systemctl daemon-reload",
@@ -87,20 +87,20 @@ Deno.test("clients that are not in open_to are blocked before the port's workloa
 });
 
 Deno.test("a port's firewall rules are updated when the template or the cluster's hosts change", async () => {
-  const filtered = new Filtered();
-  await filtered.with(async (host) => {
+  const firewall = new FirewallHost();
+  await firewall.with(async (host) => {
     const change = async (...openTo: string[]) =>
-      typed((await host.apply("tcp", "reconcile", [port(openTo)])).steps);
+      formatSteps((await host.apply("tcp", "reconcile", [port(openTo)])).steps);
     await change("cluster");
-    filtered.peers.push({ id: "h4", address: "10.0.0.4" });
+    firewall.peers.push({ id: "h4", address: "10.0.0.4" });
     const phase = async (...openTo: string[]) =>
       (await host.call("tcp", "observe", [port(openTo)])).items[0].phase;
     assert.equal(await phase("cluster"), "pending", "changed clients are not a failure");
     assert.deepEqual(await change("cluster"), restart);
-    assert.match(filtered.tables.get(table)!, /ip saddr { 10\.0\.0\.2, 10\.0\.0\.4 } accept/);
+    assert.match(firewall.tables.get(table)!, /ip saddr { 10\.0\.0\.2, 10\.0\.0\.4 } accept/);
     assert.deepEqual(await change("10.0.0.2"), restart);
     // Simulate a flush of all rules.
-    filtered.tables.clear();
+    firewall.tables.clear();
     assert.equal(await phase("10.0.0.2"), "failed");
     assert.deepEqual(await change("10.0.0.2"), restart.slice(-1));
     // The table's unit stops together with nftables.service, which flushes the rules.
@@ -108,18 +108,18 @@ Deno.test("a port's firewall rules are updated when the template or the cluster'
     assert.deepEqual(await change("10.0.0.2"), [`systemctl start ${table}.service`]);
     const opened = await change("all");
     assert.equal(opened.at(-1), `nft delete table inet ${table}`);
-    assert.deepEqual([...filtered.tables], []);
+    assert.deepEqual([...firewall.tables], []);
     assert.equal(host.machine.disk.texts()[unit], undefined);
   });
 });
 
 Deno.test("open_to: connections admits only the hosts that connect to the port's workload", async () => {
-  const filtered = new Filtered();
-  await filtered.with(async (host) => {
+  const firewall = new FirewallHost();
+  await firewall.with(async (host) => {
     const change = async (...callers: string[]) => {
       const properties = { open_to: ["connections", "192.168.0.0/16"], callers };
       await host.apply("tcp", "reconcile", [port([], { properties })]);
-      return filtered.tables.get(table)!.match(/(?<=saddr )[^;]+(?= accept)|podman/g) ?? [];
+      return firewall.tables.get(table)!.match(/(?<=saddr )[^;]+(?= accept)|podman/g) ?? [];
     };
     assert.deepEqual(await change("h2"), ["192.168.0.0/16", "{ 10.0.0.2 }"]);
     assert.deepEqual(await change("h2", "h3"), ["192.168.0.0/16", "{ 10.0.0.2 }", "{ fd::3 }"]);
@@ -129,18 +129,18 @@ Deno.test("open_to: connections admits only the hosts that connect to the port's
 });
 
 Deno.test("removing a port removes all its firewall rules, and a port without open_to gets no rules", async () => {
-  const filtered = new Filtered();
-  await filtered.with(async (host) => {
+  const firewall = new FirewallHost();
+  await firewall.with(async (host) => {
     assert.deepEqual((await host.apply("tcp", "reconcile", [port()])).steps, []);
     const before = host.machine.disk.texts();
     await host.apply("tcp", "reconcile", [port([])]);
-    assert.match(filtered.tables.get(table)!, /tcp dport 5432 jump callers/);
+    assert.match(firewall.tables.get(table)!, /tcp dport 5432 jump callers/);
     // Simulate an agent crash before the last step.
     const gone = port([], { want: "absent", properties: {} });
     const { steps } = await host.call("tcp", "remove", [gone]);
     for (const step of steps.slice(0, -1)) await host.carryOut([{ ...step, needs: [] }]);
     await host.apply("tcp", "remove", [gone]);
-    assert.deepEqual([...filtered.tables], []);
+    assert.deepEqual([...firewall.tables], []);
     assert.deepEqual(host.machine.disk.texts(), before);
   });
 });
@@ -148,8 +148,8 @@ Deno.test("removing a port removes all its firewall rules, and a port without op
 Deno.test("no blocking rules are added for a port that another program holds", async () => {
   let listening = "";
   const ss: FakeCommand = () => ({ stdout: listening });
-  const filtered = new Filtered();
-  await filtered.with(async (host) => {
+  const firewall = new FirewallHost();
+  await firewall.with(async (host) => {
     const sshd = 'tcp LISTEN 0 5 0.0.0.0:5432 0.0.0.0:* users:(("sshd",pid=7,fd=3))\n';
     listening = sshd;
     const { steps, items: [held] } = await host.apply("tcp", "reconcile", [port([])]);
@@ -158,7 +158,7 @@ Deno.test("no blocking rules are added for a port that another program holds", a
     await host.apply("tcp", "reconcile", [port([])]);
     listening = sshd;
     await host.apply("tcp", "reconcile", [port([])]);
-    assert.deepEqual([...filtered.tables.keys()], [table], "blocked clients stay blocked");
+    assert.deepEqual([...firewall.tables.keys()], [table], "blocked clients stay blocked");
   }, { commands: { ss } });
 });
 
@@ -184,15 +184,15 @@ class Firewalld {
   };
 
   /** Starts the fake firewalld as a unit, then calls `run`. */
-  with(run: (host: PluginHost, filtered: Filtered) => Promise<void>): Promise<void> {
-    const filtered = new Filtered();
+  with(run: (host: PluginHost, firewall: FirewallHost) => Promise<void>): Promise<void> {
+    const firewall = new FirewallHost();
     const commands = { "firewall-cmd": this.command };
-    return filtered.with(async (host) => {
+    return firewall.with(async (host) => {
       const path = "/etc/systemd/system/firewalld.service";
       const text = "[Service]\nExecStart=/usr/sbin/firewalld\n";
       host.machine.disk.writeNew(path, new TextEncoder().encode(text), 0o644);
       host.machine.systemd!.run(["systemctl", "start", "firewalld"]);
-      await run(host, filtered);
+      await run(host, firewall);
     }, { commands });
   }
 }
@@ -200,8 +200,8 @@ class Firewalld {
 const accept = (family: string, address: string) =>
   `rich-rule=rule family="${family}" source address="${address}" port port="5432" protocol="tcp" accept`;
 
-const ofFirewalld = (steps: Parameters<typeof typed>[0]) =>
-  typed(steps).filter((each) => each.startsWith("firewall-"));
+const ofFirewalld = (steps: Parameters<typeof formatSteps>[0]) =>
+  formatSteps(steps).filter((each) => each.startsWith("firewall-"));
 
 Deno.test("a port is opened in firewalld's runtime and permanent rules without a reload, and closed after its workload stops", async () => {
   const firewalld = new Firewalld();
@@ -254,7 +254,7 @@ Deno.test("a port is opened in ufw if ufw is enabled", async () => {
     else rules.add(words);
     return {};
   };
-  await new Filtered().with(async (host) => {
+  await new FirewallHost().with(async (host) => {
     host.machine.disk.makeDirectory("/etc/ufw", 0o755, true);
     const settings = new TextEncoder().encode("# /etc/ufw/ufw.conf\nENABLED=yes\n");
     host.machine.disk.writeNew("/etc/ufw/ufw.conf", settings, 0o644);
@@ -286,7 +286,7 @@ Deno.test("client addresses are normalized to ufw's format, so that existing rul
     if (argv[1] === "allow") added.push(argv.slice(2).join(" "));
     return { stdout: added.map((each) => `ufw allow ${each}\n`).join("") };
   };
-  await new Filtered().with(async (host) => {
+  await new FirewallHost().with(async (host) => {
     host.machine.disk.makeDirectory("/etc/ufw", 0o755, true);
     const settings = new TextEncoder().encode("ENABLED=yes\n");
     host.machine.disk.writeNew("/etc/ufw/ufw.conf", settings, 0o644);
@@ -294,7 +294,7 @@ Deno.test("client addresses are normalized to ufw's format, so that existing rul
     const rules = listed.map(([, shown]) => `from ${shown} to any port 5432 proto tcp`);
     assert.deepEqual(added, rules);
     const { steps } = await host.call("tcp", "reconcile", [port(["0.0.0.0/0"])]);
-    assert(typed(steps).includes("ufw allow 5432/tcp"), "the rule matches ufw's format");
+    assert(formatSteps(steps).includes("ufw allow 5432/tcp"), "the rule matches ufw's format");
   }, { commands: { ufw } });
 });
 
@@ -328,7 +328,7 @@ Deno.test("the rules for a port bound to one address do not affect the host's ot
     if (argv[1] === "delete") added.delete(argv.slice(2).join(" "));
     return { stdout: [...added].map((each) => `ufw ${each}\n`).join("") };
   };
-  await new Filtered().with(async (host) => {
+  await new FirewallHost().with(async (host) => {
     host.machine.disk.makeDirectory("/etc/ufw", 0o755, true);
     const settings = new TextEncoder().encode("ENABLED=yes\n");
     host.machine.disk.writeNew("/etc/ufw/ufw.conf", settings, 0o644);
@@ -352,12 +352,12 @@ Deno.test("the missing nftables rule is reported if the administrator's rules dr
       "}",
     ].join("\n");
   let rules = "";
-  const filtered = new Filtered();
+  const firewall = new FirewallHost();
   const nft: FakeCommand = (argv, ...rest) =>
     argv[2] === "chains" || argv.at(-1) === "filter"
       ? { stdout: rules }
-      : filtered.nft(argv, ...rest);
-  await filtered.with(async (host) => {
+      : firewall.nft(argv, ...rest);
+  await firewall.with(async (host) => {
     const look = async (rule: string, parts: Partial<Item> = {}) => {
       rules = rulesWith(rule);
       return (await host.call("tcp", "reconcile", [port(["all"], parts)])).items[0];
@@ -375,27 +375,31 @@ Deno.test("the missing nftables rule is reported if the administrator's rules dr
     for (const rule of open) assert.equal((await look(rule)).phase, "ready", rule);
     const other = { types: ["org.khutulun:1.0::Container"] };
     const relations = [relation({ side: "target", other })];
-    assert.equal((await look("", { relations })).phase, "ready", "podman's redirect bypasses the input chain");
+    assert.equal(
+      (await look("", { relations })).phase,
+      "ready",
+      "podman's redirect bypasses the input chain",
+    );
   }, { commands: { nft } });
 });
 
 Deno.test("open_to also blocks clients on a host without systemd", async () => {
-  const filtered = new Filtered();
-  await filtered.with(async (host) => {
+  const firewall = new FirewallHost();
+  await firewall.with(async (host) => {
     const udp = port(["cluster"], { properties: { open_to: ["cluster"], protocol: "udp" } });
     const { steps } = await host.apply("tcp", "reconcile", [udp]);
     assert.equal(steps.length, 1);
     assert.match(
-      typed(steps)[0],
+      formatSteps(steps)[0],
       /^nft add table .* udp dport 5432 jump callers; .* reject comment/,
     );
     await host.apply("tcp", "remove", [port([], { want: "absent", properties: {} })]);
-    assert.deepEqual([...filtered.tables], []);
+    assert.deepEqual([...firewall.tables], []);
   }, { systemd: "none" });
 });
 
 Deno.test("in user mode, the fix lists the firewall commands that root must run", async () => {
-  await new Filtered().with(async (host) => {
+  await new FirewallHost().with(async (host) => {
     const { items: [{ phase, fix }], steps } = await host.call("tcp", "reconcile", [port([])]);
     assert.deepEqual([steps, phase], [[], "degraded"]);
     assert.match(fix!, /^As root: nft 'add table inet khutulun\.shop\.sql-0; [^']*'$/);
@@ -413,7 +417,7 @@ Deno.test("in user mode, the fix lists the firewall commands that root must run"
 });
 
 Deno.test("an invalid open_to entry is rejected, except in derived types that define their own open_to", async () => {
-  await new Filtered().with(async (host) => {
+  await new FirewallHost().with(async (host) => {
     for (
       const wrong of ["everybody", "10.0.0.256", "10.0.0.0/33", "1.2.3", "fd::1::2", "fd::/129"]
     ) {

@@ -76,7 +76,7 @@ function unshielded(argv: readonly string[]): readonly string[] {
 }
 
 /** Formats steps as shell commands. */
-const typed = (steps: readonly { do: object }[]) =>
+const formatSteps = (steps: readonly { do: object }[]) =>
   steps.map(({ do: effect }) => {
     const { exec, write, remove } = effect as Record<string, { argv: string[]; path: string }>;
     return exec
@@ -95,7 +95,7 @@ const aptInstall = "env DEBIAN_FRONTEND=noninteractive apt-get install --yes " +
 Deno.test("a missing package is installed, and is marked as automatically installed when no service needs it", async () => {
   await onHost({}, async (host, packages) => {
     const made = await host.apply("package", "reconcile", [java()]);
-    assert.deepEqual(typed(made.steps), [
+    assert.deepEqual(formatSteps(made.steps), [
       `write ${notes}/default-jre`,
       "apt-get update",
       `${aptInstall} default-jre`,
@@ -108,12 +108,12 @@ Deno.test("a missing package is installed, and is marked as automatically instal
     }]);
     const gone = java({ want: "absent", properties: {} });
     const { steps } = await host.apply("package", "remove", [gone]);
-    assert.deepEqual(typed(steps), [`remove ${notes}/default-jre`, "apt-mark auto default-jre"]);
+    assert.deepEqual(formatSteps(steps), [`remove ${notes}/default-jre`, "apt-mark auto default-jre"]);
     assert(steps.every(({ sole }) => sole === "other:package:default-jre"));
     assert(packages.has("default-jre"));
     // A package that is needed again before autoremove runs is marked as manually installed.
     const again = await host.apply("package", "reconcile", [java()]);
-    assert.deepEqual(typed(again.steps), [
+    assert.deepEqual(formatSteps(again.steps), [
       "apt-mark manual default-jre",
       `write ${notes}/default-jre`,
     ]);
@@ -155,10 +155,10 @@ Deno.test("a virtual package counts as installed if a provider is installed, and
     { commands: provides("mawk"), facts: { distribution: "debian" } },
     async (host) => {
       const { items, steps } = await host.apply("package", "reconcile", [awk]);
-      assert.deepEqual(typed(steps), ["apt-mark manual mawk", `write ${notes}/mawk`]);
+      assert.deepEqual(formatSteps(steps), ["apt-mark manual mawk", `write ${notes}/mawk`]);
       assert.deepEqual(items[0].owned, ["other:package:mawk"]);
       const { steps: last } = await host.apply("package", "remove", [awk]);
-      assert.deepEqual(typed(last), [`remove ${notes}/mawk`, "apt-mark auto mawk"]);
+      assert.deepEqual(formatSteps(last), [`remove ${notes}/mawk`, "apt-mark auto mawk"]);
     },
   );
 });
@@ -171,7 +171,7 @@ Deno.test("services share ownership of an installed package, and a package that 
     assert.deepEqual([steps, items[0].owned], [[], ["other:package:default-jre"]]);
     const changed = java({ properties: { names: { debian: "openjdk" } } });
     const { steps: next } = await host.apply("package", "reconcile", [changed]);
-    assert.deepEqual(typed(next).filter((each) => !/update|write/.test(each)), [
+    assert.deepEqual(formatSteps(next).filter((each) => !/update|write/.test(each)), [
       `${aptInstall} openjdk`,
       `remove ${notes}/default-jre`,
       "apt-mark auto default-jre",
@@ -216,7 +216,7 @@ Deno.test("package files from the template are installed without a repository, a
     for (const version of ["1", "2"]) {
       const path = `${files}/default-jre_${version}.deb`;
       const { steps } = await host.apply("package", "reconcile", [withFile(version)]);
-      assert.deepEqual(typed(steps), [
+      assert.deepEqual(formatSteps(steps), [
         `write ${path}`,
         ...version === "1" ? [`write ${notes}/default-jre`] : [],
         `${aptInstall} ${path}`,
@@ -231,12 +231,12 @@ Deno.test("package files from the template are installed without a repository, a
 Deno.test("the package plugin uses dnf on Fedora-like distributions", async () => {
   await onHost({ distribution: "rocky rhel centos fedora" }, async (host) => {
     const { steps } = await host.apply("package", "reconcile", [java()]);
-    assert.deepEqual(typed(steps), [
+    assert.deepEqual(formatSteps(steps), [
       `write ${notes}/java-latest`,
       "dnf install --assumeyes --setopt=install_weak_deps=False java-latest",
     ]);
     const { steps: last } = await host.apply("package", "remove", [java()]);
-    assert.equal(typed(last)[1], "dnf mark dependency java-latest");
+    assert.equal(formatSteps(last)[1], "dnf mark dependency java-latest");
   });
 });
 

@@ -106,8 +106,14 @@ Deno.test("podman place rejects invalid settings of a pod and its containers wit
         ({ problem }: ProblemError) => why.test(problem.why!),
       );
     };
-    await refused(inFront("web-0", "web:1", [port(80)]), /in pod front-0, so move its port and network requirements/);
-    await refused(inFront("web-0", "web:1", [network]), /in pod front-0, so move its port and network requirements/);
+    await refused(
+      inFront("web-0", "web:1", [port(80)]),
+      /in pod front-0, so move its port and network requirements/,
+    );
+    await refused(
+      inFront("web-0", "web:1", [network]),
+      /in pod front-0, so move its port and network requirements/,
+    );
     await refused(front([], { secrets: { A: "b" } }), /a pod cannot have secrets/);
   });
 });

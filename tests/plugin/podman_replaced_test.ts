@@ -103,8 +103,18 @@ Deno.test("the podman plugin refuses to replace a container that would be delete
     why: RegExp,
   ][] = [
     ["5.4.2", "web", { web: "true||" }, /created with --rm: stopping it would delete it/],
-    ["5.4.2", "web", { web: "false||", "web.before": "false||" }, /a container with that name exists$/],
-    ["4.3.1", "web", { web: "false|always|" }, /podman-restart.service would restart that container/],
+    [
+      "5.4.2",
+      "web",
+      { web: "false||", "web.before": "false||" },
+      /a container with that name exists$/,
+    ],
+    [
+      "4.3.1",
+      "web",
+      { web: "false|always|" },
+      /podman-restart.service would restart that container/,
+    ],
     ["5.4.2", "khutulun.blog.web-0", {}, /which is Khutulun's own$/],
     ["5.4.2", "--all", {}, /must be the name of a container or a service, found "--all"$/],
   ];

@@ -390,7 +390,10 @@ Deno.test("podman place rejects invalid properties with a clear message", async 
     await refused({ image: "-x" }, /image must be a name/);
     await refused({ files: { "/etc/a": "site" } }, /must name artifacts or absolute paths/);
     await refused({ files: { "etc/a": "/srv/a" } }, /must be an absolute path/);
-    await refused({ files: { "/var/lib/postgresql/data": "/srv/a" } }, /two files or directories are mounted at/);
+    await refused(
+      { files: { "/var/lib/postgresql/data": "/srv/a" } },
+      /two files or directories are mounted at/,
+    );
   });
 });
 

@@ -204,7 +204,10 @@ Deno.test("tcp observe accepts a proxy listed in fronts, and suggests fronts for
   const proxy = listening(`tcp LISTEN 0 5 *:9001 *:* users:(("docker-proxy",pid=7,fd=3))`);
   const [unnamed] = await phasesWithUnit(proxy);
   assert.equal(unnamed.phase, "failed");
-  assert.match(unnamed.fix!, /listens for web-0, add this property to that node: fronts: \[ docker-proxy \]$/);
+  assert.match(
+    unnamed.fix!,
+    /listens for web-0, add this property to that node: fronts: \[ docker-proxy \]$/,
+  );
   const named = await phasesWithUnit(proxy, { fronts: ["docker-proxy"] });
   assert.deepEqual(named.map(({ phase }) => phase), ["ready", "failed"]);
 });
