@@ -1,6 +1,6 @@
 import { fail, shellLine } from "../base/mod.ts";
 import { type Language, languageOf } from "./projects.ts";
-import { loadPlugin, type ToolCommand, type Workbench } from "./workbench.ts";
+import { loadPlugin, type ToolCommand, type Workbench } from "./environment.ts";
 
 /** The compiler invocation for a language. */
 interface Compiler {
@@ -100,7 +100,11 @@ function formatCommand({ argv, env = {} }: Compiler): string {
   return set.join("") + shellLine(argv);
 }
 
-function failCompilation(folder: string, { argv, installHint: get }: Compiler, code: number | undefined): never {
+function failCompilation(
+  folder: string,
+  { argv, installHint: get }: Compiler,
+  code: number | undefined,
+): never {
   const what = `Cannot build the plugin in "${folder}"`;
   if (code === undefined) {
     fail("CLI_FILE", { what, why: `The program "${argv[0]}" is not installed`, fix: get });

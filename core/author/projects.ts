@@ -1,6 +1,6 @@
 import { fail } from "../base/mod.ts";
 import { isPluginName } from "../plugin/mod.ts";
-import type { FileTree } from "./workbench.ts";
+import type { FileTree } from "./environment.ts";
 
 /** For each language, the file that identifies a project and the folder that holds the kit. */
 const languages = {

@@ -1,10 +1,10 @@
 import type { Json } from "../base/mod.ts";
 import { parseYaml, positionOf, writeCommented, type YamlMap } from "../yaml/mod.ts";
-import { type Bench, expandCase, nameOf } from "./bench.ts";
+import { type Bench, expandCase, nameOf } from "./case_runner.ts";
 import type { CaseFile } from "./cases.ts";
-import { insertPlaceholders } from "./host_texts.ts";
-import { RecordingHost } from "./watched_host.ts";
-import type { Workbench } from "./workbench.ts";
+import { insertPlaceholders } from "./placeholders.ts";
+import { RecordingHost } from "./recording_host.ts";
+import type { Workbench } from "./environment.ts";
 
 /** A text edit that replaces the range between two offsets. */
 interface TextEdit {

@@ -3,7 +3,7 @@ import type { HostServices, ObservedFiles, ObservedProcesses } from "../agent/mo
 import type { HostFunctionOutputs, SeenInstance } from "../plugin/mod.ts";
 import type { Command, CommandResult, FileInfo } from "../ports/mod.ts";
 import type { HostRecord } from "./cases.ts";
-import { keptPath } from "./host_texts.ts";
+import { keptPath } from "./placeholders.ts";
 
 /** The key under which a recording lists the instances that `lookup` returns. */
 export const instancesKey = "instances";

@@ -1,6 +1,7 @@
 import type { JsonObject } from "../base/mod.ts";
 import type { EndEffect, RemoveEffect, SpawnEffect, WriteEffect } from "../plan/mod.ts";
 import {
+  omitUndefined,
   optional,
   readBoolean,
   readInteger,
@@ -11,7 +12,6 @@ import {
   readTextMap,
   readTexts,
   ShapeError,
-  omitUndefined,
 } from "./_shape.ts";
 import type { ContractVersion, HostFunctionInputs, Item, StepHeader, Verb } from "./contract.ts";
 import type { HostFunctionName } from "./host_functions.ts";

@@ -2,6 +2,7 @@ import type { Json, JsonObject } from "../base/mod.ts";
 import type { ClaimWanted } from "../plan/mod.ts";
 import {
   join,
+  omitUndefined,
   optional,
   readInteger,
   readList,
@@ -11,7 +12,6 @@ import {
   readTextMap,
   readTexts,
   ShapeError,
-  omitUndefined,
 } from "./_shape.ts";
 import type {
   ContractVersion,

@@ -1,6 +1,6 @@
 import { exec, Host, Item, panic, Step } from "../../plugin-pdk/assemblyscript/mod";
-import { ScriptFolder } from "./folder";
-import { checkPath, pathOf, relationsOf } from "./needs";
+import { ScriptFolder } from "./script_folder";
+import { checkPath, pathOf, relationsOf } from "./requirements";
 import { Settings, stopScript } from "./texts";
 
 /**

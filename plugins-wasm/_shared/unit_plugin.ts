@@ -11,7 +11,7 @@ import {
   Request,
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
-import { ScriptFolder } from "./folder";
+import { ScriptFolder } from "./script_folder";
 
 /** One machine on its host. Subclasses may observe the host only before the first step. */
 export abstract class Machine {
@@ -87,25 +87,38 @@ export abstract class UnitPlugin extends Plugin {
   override reconcile(request: Request): Answer[] {
     this.place(request);
     const all = this.observeMachines(request);
-    for (let i = 0; i < all.length; i++) if (all[i].item.want == "running") all[i].setDesiredFiles();
+    for (let i = 0; i < all.length; i++) {
+      if (all[i].item.want == "running") all[i].setDesiredFiles();
+    }
     const units = this.unitsOf(request);
     for (let i = 0; i < all.length; i++) {
       const machine = all[i];
       if (machine.item.want != "running") continue;
-      if (machine.degradedReason.length > 0) machine.item.properties.set("unwell", Json.boolean(false));
+      if (machine.degradedReason.length > 0) {
+        machine.item.properties.set("unwell", Json.boolean(false));
+      }
       const written = machine.folder.write();
       const made = machine.create(written);
-      const head = ["[Unit]", `Description=${plainValue(`${machine.item.id} of ${machine.item.service}`)}`];
+      const head = [
+        "[Unit]",
+        `Description=${plainValue(`${machine.item.id} of ${machine.item.service}`)}`,
+      ];
       // The digest changes the unit's text, so changed input files trigger a restart as soon as the unit is written.
       const mark = `# Its files: ${machine.folder.digest}`;
-      units.at(machine.item.id).setText("text", head.concat(machine.unitLines()).concat([mark]).join("\n"))
+      units.at(machine.item.id).setText(
+        "text",
+        head.concat(machine.unitLines()).concat([mark]).join("\n"),
+      )
         .set("needs", Json.texts(machine.folder.isChanged ? written.concat(made) : made));
     }
     return this.answersOf(all, callProcess(request, "reconcile", units));
   }
 
   override observe(request: Request): Answer[] {
-    return this.answersOf(this.observeMachines(request), callProcess(request, "observe", this.unitsOf(request)));
+    return this.answersOf(
+      this.observeMachines(request),
+      callProcess(request, "observe", this.unitsOf(request)),
+    );
   }
 
   override remove(request: Request): Answer[] {

@@ -1,5 +1,5 @@
 import { Host, Item, Json, JsonKind, panic, plainValue } from "../../plugin-pdk/assemblyscript/mod";
-import { MountInfo } from "./mounted";
+import { MountInfo } from "./mount_info";
 
 const directory = "org.khutulun:1.0::Directory";
 

@@ -8,8 +8,8 @@ import {
   readFile,
   Request,
 } from "../../plugin-pdk/assemblyscript/mod";
-import { MountPoint, mountUnitOf, unitLocation, sourceOf } from "./mount_point";
-import { MountInfo, readMounted } from "./mounted";
+import { MountPoint, mountUnitOf, sourceOf, unitLocation } from "./mount_point";
+import { MountInfo, readMounted } from "./mount_info";
 
 /** Resource prefix for a mount point that this plugin created. The mount point is removed only if it is empty. */
 export const mountPointPrefix = "other:mount-point:";
@@ -120,7 +120,9 @@ export class Mounts {
 
   /** Returns the resources that the item owns for its current and earlier mounts. */
   ownedBy(item: Item): string[] {
-    const owned = this.systemdAnswers.has(item.id) ? this.systemdAnswers.get(item.id).textsOr("owned", []) : [];
+    const owned = this.systemdAnswers.has(item.id)
+      ? this.systemdAnswers.get(item.id).textsOr("owned", [])
+      : [];
     const units = this.formerUnits(item);
     for (let i = 0; i < units.length; i++) {
       owned.push(unitPrefix + units[i]);

@@ -18,8 +18,15 @@ import {
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
 import { mountUnitOf } from "./mount_point";
-import { findNeeded, mountPointPrefix, mountLogs, Mounts, mountUnitsOf, removeUnit } from "./mounts";
-import { PathStatus, observePaths } from "./observed";
+import {
+  findNeeded,
+  mountLogs,
+  mountPointPrefix,
+  Mounts,
+  mountUnitsOf,
+  removeUnit,
+} from "./mounts";
+import { observePaths, PathStatus } from "./path_status";
 
 /** Resource prefix for a directory that this plugin created and removes with its item. */
 const ownedPrefix = "directory:";
@@ -369,7 +376,9 @@ function isObsoleteChange(item: Item, path: string, each: string): bool {
 
 function addOwned(paths: string[], item: Item): void {
   for (let i = 0; i < item.owned.length; i++) {
-    if (item.owned[i].startsWith(ownedPrefix)) paths.push(item.owned[i].substring(ownedPrefix.length));
+    if (item.owned[i].startsWith(ownedPrefix)) {
+      paths.push(item.owned[i].substring(ownedPrefix.length));
+    }
   }
 }
 

@@ -11,15 +11,15 @@ import {
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
 import { durationMs } from "../_shared/duration";
-import { ScriptFolder, folderPath, runCommand } from "../_shared/folder";
-import { stopInvocationScript } from "../_shared/leave";
+import { folderPath, runCommand, ScriptFolder } from "../_shared/script_folder";
+import { stopInvocationScript } from "../_shared/stop_invocation";
 import {
   checkPath,
   directoriesOf,
-  rejectSettings,
   rejectInsidePorts,
   rejectProgramFeatures,
-} from "../_shared/needs";
+  rejectSettings,
+} from "../_shared/requirements";
 import { bytesOf } from "../_shared/size";
 import { digestOf, isPlain, machineName, Settings } from "../_shared/texts";
 import { Machine, UnitPlugin } from "../_shared/unit_plugin";
@@ -90,7 +90,8 @@ class Box extends Machine {
     this.folder.setDesired("run", script);
     this.folder.setDesired("settings", settings.text);
     this.version = digestOf([user, image].concat(options).join("\n"));
-    this.needsCreation = this.folder.read("made").trim() != this.version || this.folder.has("start_owed") ||
+    this.needsCreation = this.folder.read("made").trim() != this.version ||
+      this.folder.has("start_owed") ||
       exec(this.folder.run(["exists"])).exit == 1;
   }
 

@@ -58,7 +58,8 @@ export class PendingWork {
     for (let i = 0; i < ports.length; i++) {
       this.hasCallers = this.hasCallers || ports[i].clients !== null;
       for (let p = 0; p < places.length; p++) {
-        this.hasExtra = this.hasExtra || places[p].obsolete(ports[i], wantedBy(ports[i])).length > 0;
+        this.hasExtra = this.hasExtra ||
+          places[p].obsolete(ports[i], wantedBy(ports[i])).length > 0;
       }
     }
   }

@@ -51,7 +51,11 @@ const timeoutMs: i32 = 60_000;
 
 /** Opens ports in firewalld if it is running. Pre-existing rules are never owned or removed. */
 export class Firewalld {
-  private readonly runtime: Configuration = new Configuration(["firewall-cmd"], "rule:firewalld:", "");
+  private readonly runtime: Configuration = new Configuration(
+    ["firewall-cmd"],
+    "rule:firewalld:",
+    "",
+  );
   private readonly permanent: Configuration = new Configuration(
     ["firewall-cmd", "--permanent"],
     "rule:firewalld, permanent:",

@@ -16,7 +16,7 @@ import {
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
 import { Firewalld } from "./firewalld";
-import { AdminRules } from "./own_rules";
+import { AdminRules } from "./admin_rules";
 import { Port } from "./port";
 import { Table, tableMark, tableOf, TableState, unitLocation } from "./table";
 import { Ufw } from "./ufw";

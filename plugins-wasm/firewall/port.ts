@@ -1,6 +1,6 @@
 import { Host, Item } from "../../plugin-pdk/assemblyscript/mod";
 import { isIpv6, readAddress } from "./address";
-import { AllowedClients, allowedClients } from "./callers";
+import { AllowedClients, allowedClients } from "./allowed_clients";
 
 /** A claimed port and its allowed clients. */
 export class Port {

@@ -1,6 +1,6 @@
 import { exec, Host, Json, plainValue } from "../../plugin-pdk/assemblyscript/mod";
 import { isIpv6, isSubnet } from "./address";
-import { AllowedClients } from "./callers";
+import { AllowedClients } from "./allowed_clients";
 import { Port } from "./port";
 
 /** Resource prefix for a port's nftables table. */

@@ -1,5 +1,5 @@
 import { Host, Item, panic } from "../../plugin-pdk/assemblyscript/mod";
-import { checkPath, directoriesOf, portOf, relationsOf } from "../_shared/needs";
+import { checkPath, directoriesOf, portOf, relationsOf } from "../_shared/requirements";
 import { bytesOf } from "../_shared/size";
 import { digestOf, machineName } from "../_shared/texts";
 
@@ -65,10 +65,11 @@ export function domainXml(item: Item, host: Host, environment: DomainEnvironment
   if (directoriesOf(item).length > 0) {
     lines.push("<memoryBacking><source type='memfd'/><access mode='shared'/></memoryBacking>");
   }
-  const devices = disks(item, environment, isArm).concat(network(item)).concat(filesystems(item)).concat([
-    `<serial type='pty'><log file='${xml(environment.console)}'/></serial>`,
-    "<rng model='virtio'><backend model='random'>/dev/urandom</backend></rng>",
-  ]);
+  const devices = disks(item, environment, isArm).concat(network(item)).concat(filesystems(item))
+    .concat([
+      `<serial type='pty'><log file='${xml(environment.console)}'/></serial>`,
+      "<rng model='virtio'><backend model='random'>/dev/urandom</backend></rng>",
+    ]);
   const all = lines.concat(system(item, environment, isArm)).concat(secrets(item, environment))
     .concat(element("devices", "", devices));
   return `${element("domain", ` type='${environment.hasKvm ? "kvm" : "qemu"}'`, all).join("\n")}\n`;
@@ -117,7 +118,9 @@ function disks(item: Item, environment: DomainEnvironment, isArm: bool): string[
     ]);
   }
   // Attach the seed as a disk, because cloud image kernels may have no CD driver.
-  if (environment.hasSeed) lines = lines.concat(readOnly("disk", `${environment.runtime}/seed.iso`, "vdb", "virtio"));
+  if (environment.hasSeed) {
+    lines = lines.concat(readOnly("disk", `${environment.runtime}/seed.iso`, "vdb", "virtio"));
+  }
   const iso = fileOf(item, "iso");
   if (iso.length == 0) return lines;
   // Installers need a display.

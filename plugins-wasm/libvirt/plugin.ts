@@ -13,13 +13,13 @@ import {
   serve,
 } from "../../plugin-pdk/assemblyscript/mod";
 import { durationMs } from "../_shared/duration";
-import { ScriptFolder } from "../_shared/folder";
-import { rejectSettings, rejectProgramFeatures, relationsOf, secretNames } from "../_shared/needs";
+import { ScriptFolder } from "../_shared/script_folder";
+import { rejectProgramFeatures, rejectSettings, relationsOf, secretNames } from "../_shared/requirements";
 import { bytesOf } from "../_shared/size";
 import { Storage } from "../_shared/storage";
 import { machineName } from "../_shared/texts";
 import { Machine, UnitPlugin } from "../_shared/unit_plugin";
-import { domainXml, DomainEnvironment } from "./domain";
+import { DomainEnvironment, domainXml } from "./domain";
 import { script } from "./script";
 import { hasSeed, setSeedFiles } from "./seed";
 
@@ -130,7 +130,9 @@ class VirtualMachine extends Machine {
       );
     } else if (state == "paused") {
       this.degradedReason = "It is paused";
-      this.degradedFix = `virsh --connect=${uriOf(this.host)} resume ${machineName(this.item.name)}`;
+      this.degradedFix = `virsh --connect=${uriOf(this.host)} resume ${
+        machineName(this.item.name)
+      }`;
     } else if (state == "paused by its disk") {
       this.degradedReason =
         `It is paused, because there is no free space for its disk in "${this.storage.directory}"`;

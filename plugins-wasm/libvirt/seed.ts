@@ -1,6 +1,6 @@
 import { Item } from "../../plugin-pdk/assemblyscript/mod";
-import { ScriptFolder } from "../_shared/folder";
-import { directoriesOf } from "../_shared/needs";
+import { ScriptFolder } from "../_shared/script_folder";
+import { directoriesOf } from "../_shared/requirements";
 import { machineName, shellWords } from "../_shared/texts";
 import { uuidOf } from "./domain";
 

@@ -11,7 +11,7 @@ import {
   quoteArgument,
   serve,
 } from "../../plugin-pdk/assemblyscript/mod";
-import { ScriptFolder, folderPath, runCommand } from "../_shared/folder";
+import { folderPath, runCommand, ScriptFolder } from "../_shared/script_folder";
 import {
   directoriesOf,
   portOf,
@@ -19,7 +19,7 @@ import {
   rejectProgramFeatures,
   relationsOf,
   secretNames,
-} from "../_shared/needs";
+} from "../_shared/requirements";
 import { Storage } from "../_shared/storage";
 import { isPlain, machineName } from "../_shared/texts";
 import { commandLine, Machine, UnitPlugin } from "../_shared/unit_plugin";

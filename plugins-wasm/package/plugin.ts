@@ -183,7 +183,9 @@ function install(item: Item, host: HostPackages, files: PackageFiles): void {
   if (isThere && (!host.isManaged(name) || files.areInstalled)) return;
   const hasFiles = files.paths.length > 0;
   const needs = files.copy();
-  if (!host.isManaged(name) || !item.owns(packagePrefix + name)) needs.push(host.record(item, name));
+  if (!host.isManaged(name) || !item.owns(packagePrefix + name)) {
+    needs.push(host.record(item, name));
+  }
   if (manager.isApt && !hasFiles) {
     // Accept exit code 100: if a repository is unreachable, the cached package lists may be sufficient.
     new Step("update the lists of packages", item.id, "update the package lists")
@@ -250,7 +252,9 @@ function isName(name: string): bool {
 function packagesOf(item: Item): string[] {
   const names: string[] = [];
   for (let i = 0; i < item.owned.length; i++) {
-    if (item.owned[i].startsWith(packagePrefix)) names.push(item.owned[i].substring(packagePrefix.length));
+    if (item.owned[i].startsWith(packagePrefix)) {
+      names.push(item.owned[i].substring(packagePrefix.length));
+    }
   }
   return names;
 }

@@ -1,5 +1,5 @@
 import { Host, Item } from "../../plugin-pdk/assemblyscript/mod";
-import { stopInvocationScript, invocationVariable } from "../_shared/leave";
+import { invocationVariable, stopInvocationScript } from "../_shared/stop_invocation";
 import { podmanName } from "./container";
 
 /**
@@ -16,7 +16,13 @@ export function userExecPrefix(item: Item, hasTerminal: bool): string[] {
 
 /** Returns the command prefix with which a unit runs a command in the container. */
 export function unitExecPrefix(item: Item, host: Host): string[] {
-  const command = ["podman", "exec", "--interactive", `--env=${invocationVariable}`, podmanName(item.name)];
+  const command = [
+    "podman",
+    "exec",
+    "--interactive",
+    `--env=${invocationVariable}`,
+    podmanName(item.name),
+  ];
   return host.systemd == "user" ? stayInUnitPrefix.concat(command) : command;
 }
 
@@ -25,5 +31,7 @@ export function unitExecPrefix(item: Item, host: Host): string[] {
  */
 export function cleanupCommand(host: Host): string[] {
   const command = ["/bin/sh", "-c", stopInvocationScript];
-  return host.systemd == "user" ? stayInUnitPrefix.concat(["podman", "unshare"]).concat(command) : command;
+  return host.systemd == "user"
+    ? stayInUnitPrefix.concat(["podman", "unshare"]).concat(command)
+    : command;
 }

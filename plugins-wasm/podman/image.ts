@@ -1,8 +1,8 @@
 import { Host, Item, Json, panic, Step } from "../../plugin-pdk/assemblyscript/mod";
 import { podmanName } from "./container";
 import { ImageFacts } from "./image_facts";
-import { ArchiveNames, restoreName, withImageLock } from "./names";
-import { imagePrefix, PulledImages } from "./pulled";
+import { ArchiveNames, restoreName, withImageLock } from "./archive_names";
+import { imagePrefix, PulledImages } from "./pulled_images";
 
 /** Loads an archive and tags the image with a unique name, before another archive can take over the original name. */
 const loading = 'podman load --input "$1" && podman tag "$2" "$3"';

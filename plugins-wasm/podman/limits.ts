@@ -1,12 +1,17 @@
 import { Answer, Host, Item, Json } from "../../plugin-pdk/assemblyscript/mod";
-import { ContainerFile } from "./form";
+import { ContainerFile } from "./container_file";
 import { isPod } from "./pod";
 
 /**
  * Reports resource limits that have no effect. Without a quadlet, a rootless container runs outside its unit's control
  * group.
  */
-export function reportIneffectiveLimits(answer: Answer, item: Item, form: ContainerFile, host: Host): void {
+export function reportIneffectiveLimits(
+  answer: Answer,
+  item: Item,
+  form: ContainerFile,
+  host: Host,
+): void {
   if (host.systemd != "user" || form.isQuadlet || isPod(item)) return;
   const names = ["memory_limit", "cpu_limit"];
   const idle = Json.object();

@@ -1,6 +1,6 @@
 import { Answer, Item, Json, panic, Relation } from "../../plugin-pdk/assemblyscript/mod";
 import { Options } from "./options";
-import { isSpanning } from "./span";
+import { isSpanning } from "./vxlan";
 import { numbersFrom, numbersTo, Subnet } from "./subnet";
 
 export const networkType = "org.khutulun:1.0::Network";

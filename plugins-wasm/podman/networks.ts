@@ -1,6 +1,6 @@
 import { Answer, callPlugin, Json, Plugin, Request } from "../../plugin-pdk/assemblyscript/mod";
 import { podmanName } from "./container";
-import { networkPrefix, Network } from "./made_network";
+import { Network, networkPrefix } from "./podman_network";
 import { networkType } from "./network";
 
 /**
@@ -64,7 +64,9 @@ function takeNetworks(request: Request): Network[] {
   const networks: Network[] = [];
   for (let i = request.items.length - 1; i >= 0; i--) {
     const item = request.items[i];
-    if (!item.types.includes(networkType) && !item.owns(networkPrefix + podmanName(item.name))) continue;
+    if (!item.types.includes(networkType) && !item.owns(networkPrefix + podmanName(item.name))) {
+      continue;
+    }
     networks.push(new Network(item, request.host));
     request.items.splice(i, 1);
   }

@@ -15,20 +15,20 @@ import {
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
 import { Container, podmanName, runningMarker } from "./container";
-import { userExecPrefix, unitExecPrefix, cleanupCommand } from "./enter";
-import { ContainerFile, readContainerFiles, isPodInUnit, rejectOldPodman } from "./form";
+import { cleanupCommand, unitExecPrefix, userExecPrefix } from "./enter";
+import { ContainerFile, isPodInUnit, readContainerFiles, rejectOldPodman } from "./container_file";
 import { healthAttribute, healthNotices, readHealth } from "./health";
 import { Image } from "./image";
 import { ImageCache } from "./image_facts";
 import { isJob } from "./job";
 import { reportIneffectiveLimits } from "./limits";
-import { ArchiveNames, borrowedBy, restoreName, isBorrowed } from "./names";
+import { ArchiveNames, borrowedBy, isBorrowed, restoreName } from "./archive_names";
 import { placeOnNetworks } from "./network";
 import { WithNetworks } from "./networks";
-import { addHostNames } from "./host_names";
+import { addHostNames } from "./host_resolver";
 import { addOwnAddress } from "./own_address";
-import { isPod, podPrefix, placePod, podText } from "./pod";
-import { imagePrefix, pullRecordPrefix, PulledImages } from "./pulled";
+import { isPod, placePod, podPrefix, podText } from "./pod";
+import { imagePrefix, PulledImages, pullRecordPrefix } from "./pulled_images";
 import { findReplaced, Replaced, replacedName } from "./replaced";
 import { quadletText, serviceText } from "./unit_texts";
 import { keepsUserLine, userNotices } from "./user";
@@ -132,7 +132,12 @@ class Podman extends Plugin {
           .set("owns", Json.texts([podPrefix + podmanName(item.name)]));
       }
     }
-    const processAnswers = callPlugin("process", "reconcile", itemsOf(request), withUnits(request, units))
+    const processAnswers = callPlugin(
+      "process",
+      "reconcile",
+      itemsOf(request),
+      withUnits(request, units),
+    )
       .at("items").asList();
     const answers: Answer[] = [];
     for (let i = 0; i < request.items.length; i++) {
@@ -235,7 +240,8 @@ function observeContainer(
   replaced: Replaced,
 ): DesiredContainer {
   const image = new Image(item);
-  const isAsWritten = form.runs(image.name) && (!image.isAlwaysPulled || form.hasRevision(item.revision));
+  const isAsWritten = form.runs(image.name) &&
+    (!image.isAlwaysPulled || form.hasRevision(item.revision));
   const isKnown = item.owns(imagePrefix + image.name) || !image.isPulled ||
     found.pulled.has(image.name);
   if (item.owns(runningMarker) && isAsWritten) {
@@ -280,8 +286,12 @@ function planUnit(
 ): void {
   const host = request.host;
   const name = desired.image.name;
-  const fetchKeys = desired.needsFetch ? desired.image.fetch(host, desired.before, !desired.isMissing, pulled) : [];
-  for (let i = 0; i < desired.borrowed.length; i++) fetchKeys.push(restoreName(item, desired.borrowed[i], []));
+  const fetchKeys = desired.needsFetch
+    ? desired.image.fetch(host, desired.before, !desired.isMissing, pulled)
+    : [];
+  for (let i = 0; i < desired.borrowed.length; i++) {
+    fetchKeys.push(restoreName(item, desired.borrowed[i], []));
+  }
   const owns = desired.isOwned ? [imagePrefix + name] : [];
   if (desired.isOwned && desired.image.isPulled) {
     owns.push(pullRecordPrefix + name);
@@ -326,7 +336,8 @@ function removeUnused(
     const image = imageOf(each);
     const isImage = image.length > 0 && !form.runs(image) && !desired.image.uses(image);
     if (
-      isImage || (each.startsWith(volume) && !desired.container.hasVolume(each.substring(volume.length)))
+      isImage ||
+      (each.startsWith(volume) && !desired.container.hasVolume(each.substring(volume.length)))
     ) {
       unused.push(each);
     }
@@ -350,7 +361,11 @@ function removeAll(item: Item, resources: string[], after: string[], pulled: Pul
       pulled.deleteRecord(item, image, isThere ? needs.concat([`remove image ${image}`]) : needs);
       continue;
     }
-    const kind = each.startsWith(imagePrefix) ? "image" : each.startsWith(volume) ? "volume" : "pod";
+    const kind = each.startsWith(imagePrefix)
+      ? "image"
+      : each.startsWith(volume)
+      ? "volume"
+      : "pod";
     const name = each.substring(each.indexOf(`${kind}:`) + kind.length + 1);
     new Step(`remove ${kind} ${name}`, item.id, `remove the ${kind} "${name}"`).needingAll(needs)
       .sole(each).exec(["podman", kind, "rm", name], [1, 2]);
@@ -378,9 +393,16 @@ function reportImage(answer: Answer, item: Item, request: Request, images: Image
 }
 
 /** Reports the image's declared volumes that have no persistent mount. */
-function reportUnpersistedVolumes(answer: Answer, item: Item, container: Container, volumes: string[]): void {
+function reportUnpersistedVolumes(
+  answer: Answer,
+  item: Item,
+  container: Container,
+  volumes: string[],
+): void {
   const lost: string[] = [];
-  for (let i = 0; i < volumes.length; i++) if (!container.isPersistent(volumes[i])) lost.push(volumes[i]);
+  for (let i = 0; i < volumes.length; i++) {
+    if (!container.isPersistent(volumes[i])) lost.push(volumes[i]);
+  }
   if (lost.length > 0 || item.attributes.has("unkept")) {
     answer.attribute("unkept", Json.texts(lost));
   }

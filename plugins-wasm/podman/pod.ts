@@ -1,7 +1,7 @@
 import { Answer, Host, Item, Json, panic, Relation } from "../../plugin-pdk/assemblyscript/mod";
 import { podmanName, published } from "./container";
-import { ContainerFile } from "./form";
-import { addHostNames } from "./host_names";
+import { ContainerFile } from "./container_file";
+import { addHostNames } from "./host_resolver";
 import { addNetworks, networkType, placeOnNetworks } from "./network";
 import { Options, quoteAll } from "./options";
 import { addOwnAddress } from "./own_address";

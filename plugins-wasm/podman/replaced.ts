@@ -52,7 +52,9 @@ export class Replaced {
 /** Returns the validated `replaces` property, or an empty string if it is not set. */
 export function replacedName(item: Item): string {
   const name = item.properties.textOr("replaces", "");
-  if (name.startsWith(ownPrefix)) panic(`${item.id}: it cannot replace ${name}, which is Khutulun's own`);
+  if (name.startsWith(ownPrefix)) {
+    panic(`${item.id}: it cannot replace ${name}, which is Khutulun's own`);
+  }
   for (let i = 0; i < name.length; i++) {
     const code = name.charCodeAt(i) | 0x20;
     const isWord = (code >= 0x61 && code <= 0x7a) || "0123456789".includes(name.charAt(i));

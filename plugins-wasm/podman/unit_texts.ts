@@ -42,7 +42,9 @@ export function serviceText(item: Item, container: Container, image: string, hos
     : isUsers
     ? ["--log-driver=journald"]
     : ["--detach", "--cgroups=split", "--sdnotify=conmon"];
-  const run = [podman, "run", "--name", container.name, "--replace", "--rm", "--pull=never"].concat(how);
+  const run = [podman, "run", "--name", container.name, "--replace", "--rm", "--pull=never"].concat(
+    how,
+  );
   const words = [quoteAll(run)].concat(container.options.words());
   words.push(image);
   if (container.command.length > 0) words.push(quoteAll(container.command));

@@ -1,5 +1,5 @@
 import { Item } from "../../plugin-pdk/assemblyscript/mod";
-import { ContainerFile, podmanRelease } from "./form";
+import { ContainerFile, podmanRelease } from "./container_file";
 
 /** The first podman version whose generator accepts a name in `User=`. Earlier versions turn a name into `--user 0`. */
 const namesFrom: f64 = 4_008;
@@ -10,7 +10,8 @@ const namesFrom: f64 = 4_008;
  */
 export function keepsUserLine(item: Item, form: ContainerFile): bool {
   const user = item.properties.textOr("user", "");
-  return form.isQuadlet && form.hasRevision(item.revision) && form.text.includes(`\nUser=${user}\n`);
+  return form.isQuadlet && form.hasRevision(item.revision) &&
+    form.text.includes(`\nUser=${user}\n`);
 }
 
 /** Returns a notice if the container runs as root because of a kept `User=` line. */

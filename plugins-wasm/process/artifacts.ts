@@ -7,7 +7,7 @@ import {
   panic,
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
-import { Archive, ObsoleteFolder, obsoleteFolders, isArchive, isOfArchive } from "./archive";
+import { Archive, isArchive, isOfArchive, ObsoleteFolder, obsoleteFolders } from "./archive";
 import { isRendered } from "./reload";
 
 /** The number of digest characters that identify a file's content. */

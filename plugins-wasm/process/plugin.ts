@@ -23,7 +23,7 @@ import {
   serve,
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
-import { ObsoleteFolder, obsoleteFolders, isArchive, unpackerOf } from "./archive";
+import { isArchive, ObsoleteFolder, obsoleteFolders, unpackerOf } from "./archive";
 import { Artifacts } from "./artifacts";
 import { isJob, retriesOf, retryMsOf, setJob } from "./job";
 import { setLimits } from "./limits";
@@ -31,7 +31,7 @@ import { Program } from "./program";
 import { reloadableFiles, reloadSignal } from "./reload";
 import { packageType, replacedUnit, setReplaced } from "./replaced";
 import { scriptResources, Scripts } from "./scripts";
-import { Enclosure } from "./surroundings";
+import { Enclosure } from "./enclosure";
 
 /** The relationship to a port that the program listens on. */
 const reserves = "org.khutulun:1.0::Reserves";

@@ -3,7 +3,7 @@ import { isShellVariable } from "../_shared/variables";
 import { checkJob, isJob } from "./job";
 import { reloadSignal } from "./reload";
 import { settingsProblem } from "./settings";
-import { Enclosure } from "./surroundings";
+import { Enclosure } from "./enclosure";
 
 /** The validated configuration of a program, built from its node's properties. */
 export class Program {
@@ -92,7 +92,9 @@ export class Program {
    */
   checkEntry(): void {
     if (this.enclosure.isHost || this.enclosure.enter.length > 0) return;
-    this.reject(`it runs inside ${this.enclosure.name}, whose plugin provides no command to enter it`);
+    this.reject(
+      `it runs inside ${this.enclosure.name}, whose plugin provides no command to enter it`,
+    );
   }
 
   /** Rejects host-level settings, which have no effect on a program inside another instance. */
@@ -102,7 +104,9 @@ export class Program {
     if (!this.enclosure.hasMesh) names.push("mesh");
     for (let i = 0; i < names.length; i++) {
       if (!this.item.properties.has(names[i])) continue;
-      this.reject(`it runs inside ${this.enclosure.name}, so set "${names[i]}" on that node instead`);
+      this.reject(
+        `it runs inside ${this.enclosure.name}, so set "${names[i]}" on that node instead`,
+      );
     }
     // Fencing would kill only the command that entered the instance, and not the processes that it started inside.
     if (this.item.properties.booleanOr("exclusive", false)) {

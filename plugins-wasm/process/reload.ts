@@ -1,5 +1,5 @@
 import { Host, Item, Json, panic } from "../../plugin-pdk/assemblyscript/mod";
-import { Enclosure } from "./surroundings";
+import { Enclosure } from "./enclosure";
 
 const renderedType = "org.khutulun:1.0::RenderedFile";
 

@@ -37,7 +37,9 @@ export function settingsProblem(settings: Json): string {
       return `settings has "${names[i]}", whose value is not a single line: "${value}"`;
     }
     for (let n = 0; n < generatedDirectives.length; n++) {
-      if (generatedDirectives[n][0] == names[i]) twice.push(`${names[i]} (${generatedDirectives[n][1]})`);
+      if (generatedDirectives[n][0] == names[i]) {
+        twice.push(`${names[i]} (${generatedDirectives[n][1]})`);
+      }
     }
   }
   if (twice.length == 0) return "";

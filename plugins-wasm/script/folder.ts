@@ -163,6 +163,7 @@ export function recordFiles(operation: string): string[] {
 }
 
 function isReserved(name: string): bool {
-  return name == "once" || name == teardownFile || name.endsWith(".done") || name.endsWith(".out") ||
+  return name == "once" || name == teardownFile || name.endsWith(".done") ||
+    name.endsWith(".out") ||
     name.endsWith(".new");
 }

@@ -95,7 +95,10 @@ function reportAll(request: Request, all: Lifecycle[]): Answer[] {
 
 /** Returns an item's status before any step has run. */
 function report(item: Item, lifecycle: Lifecycle, host: Host): Answer {
-  const answer = addPlacement(new Answer(item.id), host).attribute("outputs", lifecycle.folder.outputs())
+  const answer = addPlacement(new Answer(item.id), host).attribute(
+    "outputs",
+    lifecycle.folder.outputs(),
+  )
     .owned(item.owned);
   const due = lifecycle.due();
   if (item.types.includes(simpleRoot)) {

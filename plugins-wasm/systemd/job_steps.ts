@@ -60,7 +60,8 @@ export class JobSteps {
   }
 
   private isToStart(definition: Definition): bool {
-    return definition.job.calendar.length > 0 && (!this.state.isLive || this.timer.hasNewSchedule(definition));
+    return definition.job.calendar.length > 0 &&
+      (!this.state.isLive || this.timer.hasNewSchedule(definition));
   }
 
   /**
@@ -105,7 +106,9 @@ export class JobSteps {
   /** Appends the step that stops and disables the timer, and returns its key. */
   disable(): string[] {
     const unit = this.timer.unit;
-    if (this.timer.currentText.length == 0 || (!this.state.isLive && !this.state.isEnabled)) return [];
+    if (this.timer.currentText.length == 0 || (!this.state.isLive && !this.state.isEnabled)) {
+      return [];
+    }
     this.step(`disable ${unit}`, `stop the timer of ${this.item.id}`).within(timerMs)
       .exec(this.systemctl(["--no-reload", "disable", "--now", unit]));
     return [`disable ${unit}`];

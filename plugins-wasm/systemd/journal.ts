@@ -1,6 +1,6 @@
 import { Host, Item, readFile } from "../../plugin-pdk/assemblyscript/mod";
 import { LogOptions } from "./provider";
-import { UnitLocation } from "./unit_place";
+import { UnitLocation } from "./unit_location";
 import { UnitState } from "./unit_state";
 
 const bootPath = "/proc/sys/kernel/random/boot_id";

@@ -8,7 +8,9 @@ const controlGroups = "/sys/fs/cgroup";
 export function limitLines(definition: Definition): string[] {
   const lines: string[] = [];
   if (definition.memoryMax > 0) lines.push(`MemoryMax=${sizeText(definition.memoryMax)}`);
-  if (definition.cpusMax > 0) lines.push(`CPUQuota=${Math.max(1, Math.round(definition.cpusMax * 100)) as i64}%`);
+  if (definition.cpusMax > 0) {
+    lines.push(`CPUQuota=${Math.max(1, Math.round(definition.cpusMax * 100)) as i64}%`);
+  }
   return lines;
 }
 

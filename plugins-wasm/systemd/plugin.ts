@@ -3,10 +3,10 @@
  * the processes instead. Callers see the difference only in the steps and in the `unit` attribute.
  */
 import { Answer, Plugin, Request, serve } from "../../plugin-pdk/assemblyscript/mod";
-import { SystemdProvider } from "./manager";
+import { SystemdProvider } from "./systemd_provider";
 import { LogOptions, Provider } from "./provider";
 import { Supervisor } from "./supervisor";
-import { ExecRequest } from "./visit";
+import { ExecRequest } from "./exec_request";
 
 class Systemd extends Plugin {
   describe(): string {
@@ -47,7 +47,9 @@ class Systemd extends Plugin {
     const isCheck = request.options.booleanOr("check", false);
     const answers: Answer[] = [];
     for (let i = 0; i < request.items.length; i++) {
-      answers.push(provider.interact(request.items[i], new ExecRequest(request.items[i], argv, isCheck)));
+      answers.push(
+        provider.interact(request.items[i], new ExecRequest(request.items[i], argv, isCheck)),
+      );
     }
     return answers;
   }

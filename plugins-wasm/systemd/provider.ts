@@ -1,6 +1,6 @@
 import { Answer, Item, Json, Step } from "../../plugin-pdk/assemblyscript/mod";
 import { UnitFileChange } from "./unit_file";
-import { ExecRequest } from "./visit";
+import { ExecRequest } from "./exec_request";
 
 /** The options of a `logs` request. */
 export class LogOptions {

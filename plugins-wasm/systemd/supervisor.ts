@@ -17,7 +17,7 @@ import { timeIn } from "./time_span";
 import { foregroundFix } from "./unit_phase";
 import { withSecretValues } from "./secret_values";
 import { unitText } from "./unit_text";
-import { ExecRequest } from "./visit";
+import { ExecRequest } from "./exec_request";
 
 /** The default grace period before SIGKILL, if the program's unit file is missing. */
 const graceMs: i64 = 10_000;
@@ -119,7 +119,11 @@ export class Supervisor extends Provider {
       asUser(execRequest.user, execRequest.group, execRequest.argv, execRequest.environment),
     );
     return new Answer(item.id)
-      .command(withEnvironmentFiles(execRequest.environmentFiles, argv), execRequest.environment, execRequest.directory);
+      .command(
+        withEnvironmentFiles(execRequest.environmentFiles, argv),
+        execRequest.environment,
+        execRequest.directory,
+      );
   }
 
   override logs(item: Item, options: LogOptions): Answer {
@@ -142,8 +146,11 @@ export class Supervisor extends Provider {
       needs.push(`write ${this.specPath(item)}`);
     }
     if (definition.job.isJob) return this.runJob(item, definition, needs);
-    const isCurrent = isSame && definition.needs.length == 0 && !(definition.isUnhealthy && isRunning);
-    const restart = definition.fenced && definition.restart == "on-failure" ? "always" : definition.restart;
+    const isCurrent = isSame && definition.needs.length == 0 &&
+      !(definition.isUnhealthy && isRunning);
+    const restart = definition.fenced && definition.restart == "on-failure"
+      ? "always"
+      : definition.restart;
     if (isCurrent && (isRunning || this.isFinished(item, restart))) return;
     if (isRunning) {
       this.end(item, definition.stopMs, "start", needs);
@@ -231,7 +238,13 @@ export class Supervisor extends Provider {
   }
 
   private spawned(item: Item, definition: Definition, revision: string): Json {
-    const command = asUser(definition.user, definition.group, timed(definition), definition.environment, definition.bindsLowPorts);
+    const command = asUser(
+      definition.user,
+      definition.group,
+      timed(definition),
+      definition.environment,
+      definition.bindsLowPorts,
+    );
     const argv = withSecretValues(definition.secretValuesFile, command);
     const spawned = Json.object()
       .set("argv", Json.texts(withEnvironmentFiles(definition.environmentFiles, argv)))
@@ -265,7 +278,11 @@ export class Supervisor extends Provider {
 /** Returns the program's command, wrapped in `timeout` if it is a job with a time limit. */
 function timed(definition: Definition): string[] {
   if (definition.job.limitMs == 0) return definition.command;
-  const limit = ["timeout", `--kill-after=${inSeconds(definition.stopMs)}`, inSeconds(definition.job.limitMs)];
+  const limit = [
+    "timeout",
+    `--kill-after=${inSeconds(definition.stopMs)}`,
+    inSeconds(definition.job.limitMs),
+  ];
   return limit.concat(definition.command);
 }
 

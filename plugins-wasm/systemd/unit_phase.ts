@@ -33,7 +33,10 @@ export function reportPhase(
     // A program that systemd cannot launch at all will not recover without intervention, so report it as failed.
     const phase = neverRan(state) ? "failed" : "starting";
     if (hasExitedCleanly(state)) answer.fix(foregroundFix);
-    return reportExit(answer, state).phase(phase, `${describeExit(state)}; systemd starts it again`);
+    return reportExit(answer, state).phase(
+      phase,
+      `${describeExit(state)}; systemd starts it again`,
+    );
   }
   if (state.isQueued) return answer.phase("starting", "systemd starts it after its dependencies");
   if (active == "deactivating") return answer.phase("degraded", "It is stopping");
@@ -54,7 +57,10 @@ export function reportPhase(
 
 function reportExit(answer: Answer, state: UnitState): Answer {
   const hasCode = state.get("ExecMainCode") == "1" && !neverRan(state);
-  return answer.ended(describeExit(state), hasCode ? I32.parseInt(state.get("ExecMainStatus")) : -1);
+  return answer.ended(
+    describeExit(state),
+    hasCode ? I32.parseInt(state.get("ExecMainStatus")) : -1,
+  );
 }
 
 /** Returns the journalctl option that selects a system unit or a user unit. */

@@ -102,17 +102,23 @@ function variableLines(item: Item, definition: Definition, host: Host): string[]
 
 function programLines(definition: Definition, variables: string[]): string[] {
   let lines = [`ExecStart=${commandLine(definition.command)}`];
-  if (definition.reloadSignal.length > 0) lines.push(`ExecReload=kill -${definition.reloadSignal} $MAINPID`);
+  if (definition.reloadSignal.length > 0) {
+    lines.push(`ExecReload=kill -${definition.reloadSignal} $MAINPID`);
+  }
   lines = lines.concat(variables);
   for (let i = 0; i < definition.environmentFiles.length; i++) {
     lines.push(`EnvironmentFile=${plainValue(definition.environmentFiles[i])}`);
   }
   lines = lines.concat(secretValueLines(definition));
-  if (definition.directory.length > 0) lines.push(`WorkingDirectory=${plainValue(definition.directory)}`);
+  if (definition.directory.length > 0) {
+    lines.push(`WorkingDirectory=${plainValue(definition.directory)}`);
+  }
   if (definition.user.length > 0) lines.push(`User=${plainValue(definition.user)}`);
   if (definition.group.length > 0) lines.push(`Group=${plainValue(definition.group)}`);
   if (definition.bindsLowPorts) lines.push(lowPorts);
-  if (definition.afterStop.length > 0) lines.push(`ExecStopPost=-${commandLine(definition.afterStop)}`);
+  if (definition.afterStop.length > 0) {
+    lines.push(`ExecStopPost=-${commandLine(definition.afterStop)}`);
+  }
   const keys = definition.settings.keys();
   for (let i = 0; i < keys.length; i++) {
     lines.push(`${keys[i]}=${definition.settings.at(keys[i]).asText()}`);

@@ -1,7 +1,7 @@
 import { exec, Host, Item, readFile } from "../../plugin-pdk/assemblyscript/mod";
 import { Listener } from "./listeners";
 import { canReplace } from "./replaced";
-import { runningWorkload } from "./users";
+import { runningWorkload } from "./port_holders";
 
 /** Returns how to free a port that a foreign program holds. */
 export function holderFix(item: Item, listener: Listener, host: Host): string {

@@ -18,7 +18,7 @@ import { holderFix } from "./holder_fix";
 import { findListeners, isAnyAddress, Listener } from "./listeners";
 import { openPorts, restrictsClients } from "./open_to";
 import { isHeldByReplaced } from "./replaced";
-import { isHeldByWorkload } from "./users";
+import { isHeldByWorkload } from "./port_holders";
 
 const claimName = "port";
 

@@ -16,8 +16,8 @@ import {
   serve,
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
-import { ScriptFolder, folderPath, runCommand } from "../_shared/folder";
-import { rejectSettings, rejectProgramFeatures } from "../_shared/needs";
+import { folderPath, runCommand, ScriptFolder } from "../_shared/script_folder";
+import { rejectProgramFeatures, rejectSettings } from "../_shared/requirements";
 import { digestOf } from "../_shared/texts";
 import { previewScript, script } from "./script";
 import { contentOf, programOf, settingsOf } from "./settings";
@@ -125,7 +125,11 @@ class Module {
   /** The summary of the saved plan. Empty if there is no current plan. */
   private summary: string = "";
 
-  constructor(readonly item: Item, private readonly host: Host, private readonly folder: ScriptFolder) {}
+  constructor(
+    readonly item: Item,
+    private readonly host: Host,
+    private readonly folder: ScriptFolder,
+  ) {}
 
   observe(): void {
     const item = this.item;

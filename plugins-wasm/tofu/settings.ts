@@ -1,5 +1,5 @@
 import { Host, Item, panic } from "../../plugin-pdk/assemblyscript/mod";
-import { checkPath } from "../_shared/needs";
+import { checkPath } from "../_shared/requirements";
 import { Settings } from "../_shared/texts";
 
 const archive = "org.khutulun:1.0::Archive";

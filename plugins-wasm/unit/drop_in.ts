@@ -1,5 +1,5 @@
 import { Host, Item, Json, JsonKind, readFile, Step } from "../../plugin-pdk/assemblyscript/mod";
-import { systemctl } from "./shown";
+import { systemctl } from "./unit_state";
 
 export const dropInName = "50-khutulun.conf";
 

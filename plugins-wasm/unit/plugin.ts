@@ -13,10 +13,10 @@ import {
   Request,
   serve,
 } from "../../plugin-pdk/assemblyscript/mod";
-import { containerOf, AdoptedContainer } from "./container";
-import { wasContainer } from "./former";
-import { AdoptedUnit, foreignDropIns } from "./found_unit";
-import { checkProperties, unitNamed } from "./refused";
+import { AdoptedContainer, containerOf } from "./adopted_container";
+import { wasContainer } from "./removed_node";
+import { AdoptedUnit, foreignDropIns } from "./adopted_unit";
+import { checkProperties, unitNamed } from "./validation";
 
 class Unit extends Plugin {
   describe(): string {
@@ -105,7 +105,9 @@ class AdoptedItems {
     for (let i = 0; i < this.request.items.length; i++) {
       const item = this.request.items[i];
       const isUnit = this.units.has(item.id);
-      const place = isUnit ? this.units.get(item.id).location : this.containers.get(item.id).location;
+      const place = isUnit
+        ? this.units.get(item.id).location
+        : this.containers.get(item.id).location;
       given.push(itemWith(item, place));
     }
     return given;

@@ -1,7 +1,7 @@
 /** Runs the golden case scenarios and the `plugin test` conformance checks against every built-in plugin. */
 import assert from "node:assert/strict";
 import { readCases } from "../../core/author/mod.ts";
-import { conformanceChecks } from "../../core/author/habits.ts";
+import { conformanceChecks } from "../../core/author/conformance.ts";
 import type { Item } from "../../core/plugin/mod.ts";
 import { includedNames } from "../../scripts/build_plugins.ts";
 import type { PluginHost } from "../support/plugin_host.ts";

@@ -108,7 +108,10 @@ Deno.test("a missing package is installed, and is marked as automatically instal
     }]);
     const gone = java({ want: "absent", properties: {} });
     const { steps } = await host.apply("package", "remove", [gone]);
-    assert.deepEqual(formatSteps(steps), [`remove ${notes}/default-jre`, "apt-mark auto default-jre"]);
+    assert.deepEqual(formatSteps(steps), [
+      `remove ${notes}/default-jre`,
+      "apt-mark auto default-jre",
+    ]);
     assert(steps.every(({ sole }) => sole === "other:package:default-jre"));
     assert(packages.has("default-jre"));
     // A package that is needed again before autoremove runs is marked as manually installed.

@@ -1,13 +1,13 @@
 import { type Problem, ProblemError } from "../base/mod.ts";
 import type { LoadedPlugin, PluginAnswer, PluginRequest } from "../agent/mod.ts";
 import type { Item } from "../plugin/mod.ts";
-import type { Case, CaseFile, PartialItem, HostRecord } from "./cases.ts";
+import type { Case, CaseFile, HostRecord, PartialItem } from "./cases.ts";
 import { type Difference, differences } from "./differences.ts";
-import { type ConformanceCheck, conformanceChecks } from "./habits.ts";
-import { expandPlaceholders, paths } from "./host_texts.ts";
-import { TestPluginSource } from "./known_plugins.ts";
+import { type ConformanceCheck, conformanceChecks } from "./conformance.ts";
+import { expandPlaceholders, paths } from "./placeholders.ts";
+import { TestPluginSource } from "./test_plugin_source.ts";
 import { RecordedHost } from "./recorded_host.ts";
-import type { Workbench } from "./workbench.ts";
+import type { Workbench } from "./environment.ts";
 
 /** The result of one test case. The case passed if there are no differences and no problem. */
 export interface CaseResult {
@@ -38,7 +38,9 @@ export class Bench {
     for (const each of file.calls) results.push(await this.#runCase(expandCase(each), file));
     // Skip cases that failed with a problem, because each conformance check would report the same problem.
     const answered = file.calls.filter((_each, at) => results[at].problem === undefined);
-    for (const conformanceCheck of conformanceChecks(answered)) results.push(await this.#runCheck(conformanceCheck, file));
+    for (const conformanceCheck of conformanceChecks(answered)) {
+      results.push(await this.#runCheck(conformanceCheck, file));
+    }
     return results;
   }
 
@@ -84,7 +86,10 @@ export class Bench {
     }
   }
 
-  async #runCheck({ name, cases, check }: ConformanceCheck, { contract }: CaseFile): Promise<CaseResult> {
+  async #runCheck(
+    { name, cases, check }: ConformanceCheck,
+    { contract }: CaseFile,
+  ): Promise<CaseResult> {
     for (const each of cases.map(expandCase)) {
       const host = new RecordedHost(each.host ?? {}, { isLenient: true });
       const call = (changed: Case) => this.call(changed, contract, host, each.host);

@@ -11,26 +11,32 @@ import {
 import { asUser } from "./as_user";
 import { Definition } from "./definition";
 import { withEnvironmentFiles } from "./environment_files";
-import { runGenerator, generatorCommand, generatorError } from "./generator";
+import { generatorCommand, generatorError, runGenerator } from "./generator";
 import { isRunning, reportJob } from "./job_phase";
 import { JobSteps } from "./job_steps";
-import { JobTimer, TimerStamps, timerOf } from "./job_timer";
+import { JobTimer, timerOf, TimerStamps } from "./job_timer";
 import { journalCommand } from "./journal";
-import { ineffectiveLimits, ineffectiveSuffix, isLimited, missingControllers, reportLimits } from "./limits";
-import { LoadedFiles, remainingDelayMs, signalDelayMs, signalCount, uptimeMs } from "./loaded";
+import {
+  ineffectiveLimits,
+  ineffectiveSuffix,
+  isLimited,
+  missingControllers,
+  reportLimits,
+} from "./limits";
+import { LoadedFiles, remainingDelayMs, signalCount, signalDelayMs, uptimeMs } from "./loaded_files";
 import { LogOptions, Provider } from "./provider";
 import { hasStarted, isKilled, reportPhase } from "./unit_phase";
 import { programText } from "./program_text";
 import { findReplaced, replacedIn, ReplacedUnit } from "./replaced_unit";
 import { withSecretValues } from "./secret_values";
-import { ranLongEnough, restartBackoffMs } from "./restart_pause";
+import { ranLongEnough, restartBackoffMs } from "./restart_backoff";
 import { UnitFileChange } from "./unit_file";
-import { UnitLocation } from "./unit_place";
+import { UnitLocation } from "./unit_location";
 import { showUnits, systemctl, UnitState } from "./unit_state";
 import { unitText } from "./unit_text";
 import { anyNeedsWrite, readVariableFiles, VariableFile } from "./variable_files";
 import { managerVersion } from "./version";
-import { ExecRequest } from "./visit";
+import { ExecRequest } from "./exec_request";
 
 const reload = "daemon-reload";
 /** Resource prefix for an invocation that was running when its unit changed, and therefore needs a restart. */
@@ -107,7 +113,9 @@ export class SystemdProvider extends Provider {
       if (!item.properties.has("job") && !item.owns(`unit:${timerOf(item)}`)) continue;
       const timer = new JobTimer(item, request.host);
       this.timers.set(item.id, timer);
-      (timer.currentText.length == 0 && !timer.unit.includes("\\") ? newUnits : units).push(timer.unit);
+      (timer.currentText.length == 0 && !timer.unit.includes("\\") ? newUnits : units).push(
+        timer.unit,
+      );
     }
     this.states = showUnits(request.host, units, newUnits);
     this.observeOptionalFacts();
@@ -146,7 +154,8 @@ export class SystemdProvider extends Provider {
     let isReloaded = false;
     for (let i = 0; i < this.request.items.length; i++) {
       const item = this.request.items[i];
-      hasControls = hasControls || variableWithControls(item.properties.objectOr("environment")).length > 0;
+      hasControls = hasControls ||
+        variableWithControls(item.properties.objectOr("environment")).length > 0;
       isOwn = isOwn || isOwnProgram(item, host);
       hasLimits = hasLimits || isLimited(item);
       isReloaded = isReloaded || item.properties.objectOr("reload").textOr("files", "").length > 0;
@@ -189,10 +198,18 @@ export class SystemdProvider extends Provider {
   override observe(item: Item): Answer {
     const state = this.stateOf(item);
     if (item.properties.has("job") && item.want == "running") return this.observeJob(item);
-    const answer = reportPhase(new Answer(item.id), item, this.unitOf(item), state, this.request.host)
+    const answer = reportPhase(
+      new Answer(item.id),
+      item,
+      this.unitOf(item),
+      state,
+      this.request.host,
+    )
       .attribute("unit", Json.text(this.unitOf(item)));
     reportLimits(answer, item, this.ineffectiveLimitsOf(item));
-    if (this.generatorErrors.has(item.id) && item.want == "running") this.reportGeneratorError(item, answer);
+    if (this.generatorErrors.has(item.id) && item.want == "running") {
+      this.reportGeneratorError(item, answer);
+    }
     const replaced = replacedIn(this.textOf(item));
     if (replaced.length > 0 || item.attributes.has("replaced")) {
       answer.attribute("replaced", Json.text(replaced));
@@ -298,9 +315,17 @@ export class SystemdProvider extends Provider {
    */
   override interact(item: Item, execRequest: ExecRequest): Answer {
     if (execRequest.isCheck) {
-      const command = asUser(execRequest.user, execRequest.group, execRequest.argv, execRequest.environment);
+      const command = asUser(
+        execRequest.user,
+        execRequest.group,
+        execRequest.argv,
+        execRequest.environment,
+      );
       return new Answer(item.id).command(
-        withEnvironmentFiles(execRequest.environmentFiles, withSecretValues(execRequest.secretValuesFile, command)),
+        withEnvironmentFiles(
+          execRequest.environmentFiles,
+          withSecretValues(execRequest.secretValuesFile, command),
+        ),
         execRequest.environment,
         execRequest.directory,
       );
@@ -317,7 +342,11 @@ export class SystemdProvider extends Provider {
     argv.push("--");
     const command = withSecretValues(execRequest.secretValuesFile, argv.concat(execRequest.argv));
     return new Answer(item.id)
-      .command(withEnvironmentFiles(execRequest.environmentFiles, command), execRequest.environment, execRequest.directory);
+      .command(
+        withEnvironmentFiles(execRequest.environmentFiles, command),
+        execRequest.environment,
+        execRequest.directory,
+      );
   }
 
   override logs(item: Item, options: LogOptions): Answer {
@@ -349,7 +378,9 @@ export class SystemdProvider extends Provider {
     const needsRestart = hasOtherVariables || programText(known) != programText(asked);
     if (needsRestart) this.checkEnvironment(item, definition);
     const isStarted = needsRestart || definition.needs.length > 0 ||
-      (state.isLive ? definition.isUnhealthy || this.isOutdated(item) : this.needsStart(item, definition));
+      (state.isLive
+        ? definition.isUnhealthy || this.isOutdated(item)
+        : this.needsStart(item, definition));
     // Inline variables move to their file only with a start that is due anyway.
     const written = isStarted ? definition : current;
     const text = isStarted
@@ -377,7 +408,11 @@ export class SystemdProvider extends Provider {
       this.resetStartLimit(item, definition, before, needs);
       // Restarting a mount also restarts the units that require it.
       const others = unit.endsWith(".mount") ? " and the units that use it" : "";
-      this.markLoaded(item, definition, this.step(item, `restart ${unit}`, `restart ${item.id}${others}`))
+      this.markLoaded(
+        item,
+        definition,
+        this.step(item, `restart ${unit}`, `restart ${item.id}${others}`),
+      )
         .gated("start").needingAll(needs)
         .within((definition.stopMs as i32) + 30_000).joinable()
         .exec(this.systemctl(["restart", unit]), this.okExit(item));
@@ -391,7 +426,11 @@ export class SystemdProvider extends Provider {
     } else {
       this.resetStartLimit(item, definition, before, needs);
     }
-    const start = this.markLoaded(item, definition, this.step(item, `start ${unit}`, `start ${item.id}`))
+    const start = this.markLoaded(
+      item,
+      definition,
+      this.step(item, `start ${unit}`, `start ${item.id}`),
+    )
       .gated("start").needingAll(needs).joinable();
     // Allow more time for units such as mounts, whose start blocks until they are ready and may wait for a slow server.
     if (definition.restart.length == 0) start.within((definition.stopMs as i32) + 30_000);
@@ -493,7 +532,8 @@ export class SystemdProvider extends Provider {
   /** Makes a start step record the current file versions as loaded, so that no reload follows. */
   private markLoaded(item: Item, definition: Definition, step: Step): Step {
     const loaded = new LoadedFiles(item);
-    const isKnown = definition.reloadFiles.length == 0 || loaded.timesOf(definition.reloadFiles) >= signalCount;
+    const isKnown = definition.reloadFiles.length == 0 ||
+      loaded.timesOf(definition.reloadFiles) >= signalCount;
     return isKnown ? step : step.owning(loaded.after(definition.reloadFiles, signalCount));
   }
 
@@ -576,7 +616,10 @@ export class SystemdProvider extends Provider {
   /** Resets systemd's restart counter if the program ran for a long time, which also resets the backoff. */
   private resetBackoff(item: Item, definition: Definition): void {
     const state = this.stateOf(item);
-    if (!state.isRestarting || state.restarts < 2 || definition.startLimit > 0 || !ranLongEnough(state)) {
+    if (
+      !state.isRestarting || state.restarts < 2 || definition.startLimit > 0 ||
+      !ranLongEnough(state)
+    ) {
       return;
     }
     const unit = this.unitOf(item);
@@ -585,7 +628,12 @@ export class SystemdProvider extends Provider {
   }
 
   /** Resets the start counter before a requested start, so that the start limit counts only automatic restarts. */
-  private resetStartLimit(item: Item, definition: Definition, before: string[], needs: string[]): void {
+  private resetStartLimit(
+    item: Item,
+    definition: Definition,
+    before: string[],
+    needs: string[],
+  ): void {
     if (definition.startLimit == 0 || !hasStarted(this.stateOf(item))) return;
     const unit = this.unitOf(item);
     this.step(item, `forget ${unit}`, `reset the start limit counter of ${item.id}`)
@@ -624,7 +672,10 @@ export class SystemdProvider extends Provider {
       const owned = location.resources();
       if (isOutdated) owned.push(this.outdatedMark(item));
       const why = `write the systemd unit for ${item.id}${note}`;
-      this.changeFile(item, new UnitFileChange(`write ${unit}`, why, needs.concat(keys), owned, text));
+      this.changeFile(
+        item,
+        new UnitFileChange(`write ${unit}`, why, needs.concat(keys), owned, text),
+      );
       keys.push(`write ${unit}`);
     }
     if (location.isGenerated) return keys;
@@ -684,7 +735,9 @@ export class SystemdProvider extends Provider {
     // Always start a unit whose program never ran, and a unit that is not a program. The restart policy covers only
     // program exits.
     if (!hasStarted(state) || definition.restart.length == 0) return true;
-    if (this.isOutdated(item) || this.wasStoppedByAgent(item) || definition.restart == "always") return true;
+    if (this.isOutdated(item) || this.wasStoppedByAgent(item) || definition.restart == "always") {
+      return true;
+    }
     // The fence stops a program cleanly, so a clean exit does not mean that the program finished.
     if (definition.fenced && definition.restart != "no") return true;
     return definition.restart == "on-failure" && (state.isFailed || this.hasMountReturned(state));

@@ -1,8 +1,8 @@
 import { Answer, Host, Item, Json, panic, Step } from "../../plugin-pdk/assemblyscript/mod";
 import { DropIn, dropInName } from "./drop_in";
-import { UnitRecords } from "./marks";
-import { unitNamed } from "./refused";
-import { UnitState, systemctl } from "./shown";
+import { UnitRecords } from "./unit_records";
+import { unitNamed } from "./validation";
+import { systemctl, UnitState } from "./unit_state";
 
 /** The upper bound on waiting for a stop. The unit's own stop timeout applies first. */
 const stopTimeoutMs: i32 = 300_000;

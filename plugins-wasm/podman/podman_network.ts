@@ -1,7 +1,7 @@
 import { Answer, exec, Host, Item, Json, panic, Step } from "../../plugin-pdk/assemblyscript/mod";
 import { podmanName, runningMarker } from "./container";
-import { supportsQuadlets } from "./form";
-import { isSpanning, VxlanSegment } from "./span";
+import { supportsQuadlets } from "./container_file";
+import { isSpanning, VxlanSegment } from "./vxlan";
 
 /** Resource prefix for a podman network that an item owns. */
 export const networkPrefix = "network:";
@@ -61,7 +61,9 @@ export class Network {
     if (this.isMissing) {
       const before: string[] = span === null ? [] : span.freeSubnet();
       const options = this.options();
-      new Step(this.key, this.item.id, `create the network "${this.name}"`).owning(networkPrefix + this.name)
+      new Step(this.key, this.item.id, `create the network "${this.name}"`).owning(
+        networkPrefix + this.name,
+      )
         .owning(optionsPrefix + options.join(" ")).needingAll(before)
         .fix("If podman reports that the subnet is in use, choose another subnet in the template")
         .exec(["podman", "network", "create"].concat(options).concat([this.name]));
@@ -91,7 +93,9 @@ export class Network {
         .fix("Rename its node in the template: a new network then replaces this network");
     }
     const options = optionsPrefix + this.options().join(" ");
-    const owned = this.item.owns(networkPrefix + this.name) ? [networkPrefix + this.name, options] : [];
+    const owned = this.item.owns(networkPrefix + this.name)
+      ? [networkPrefix + this.name, options]
+      : [];
     if (unit === null) return answer.phase("ready").owned(owned);
     if (unit.has("fix")) answer.fix(unit.at("fix").asText());
     return answer.phase(unit.at("phase").asText(), unit.textOr("why", ""))
@@ -116,7 +120,8 @@ export class Network {
 
   /** Whether the existing network was created with different options. */
   private get hasOtherOptions(): bool {
-    return this.item.want != "absent" && !this.isMissing && this.item.owns(networkPrefix + this.name) &&
+    return this.item.want != "absent" && !this.isMissing &&
+      this.item.owns(networkPrefix + this.name) &&
       !this.item.owns(optionsPrefix + this.options().join(" "));
   }
 

@@ -1,15 +1,31 @@
 import { Item, panic } from "../../plugin-pdk/assemblyscript/mod";
-import { formerUnit, isRemovedNode } from "./former";
+import { formerUnit, isRemovedNode } from "./removed_node";
 
 /** Name prefixes of units that the host needs in order to run or to stay reachable. */
-const essentialPrefixes = ["ssh.", "sshd.", "ssh@", "sshd@", "dbus.", "dbus-broker.", "systemd-", "user@"]
+const essentialPrefixes = [
+  "ssh.",
+  "sshd.",
+  "ssh@",
+  "sshd@",
+  "dbus.",
+  "dbus-broker.",
+  "systemd-",
+  "user@",
+]
   .concat(["user-runtime-dir@", "getty@", "serial-getty@", "console-getty.", "init."])
   .concat(["NetworkManager.", "networking.", "polkit."]);
 
 const ownPrefixes = ["khutulun.", "khutulun-"];
 
 /** Workload properties that have no effect on an adopted unit. */
-const unsupportedProperties = ["secrets", "secret_values", "schedule", "retries", "retry_delay", "time_limit"];
+const unsupportedProperties = [
+  "secrets",
+  "secret_values",
+  "schedule",
+  "retries",
+  "retry_delay",
+  "time_limit",
+];
 
 /** Returns the unit that an item names. Rejects Khutulun's own units and units that the host depends on. */
 export function unitNamed(item: Item): string {

@@ -79,7 +79,9 @@ function isAccepted(port: Port, rules: string[]): bool {
 }
 
 function isUnrelated(rule: string): bool {
-  for (let i = 0; i < unrelatedMatches.length; i++) if (rule.includes(unrelatedMatches[i])) return true;
+  for (let i = 0; i < unrelatedMatches.length; i++) {
+    if (rule.includes(unrelatedMatches[i])) return true;
+  }
   return false;
 }
 

@@ -4,7 +4,7 @@
  */
 import { Item } from "../../plugin-pdk/assemblyscript/mod";
 import { dropInName } from "./drop_in";
-import { UnitRecords } from "./marks";
+import { UnitRecords } from "./unit_records";
 
 export function isRemovedNode(item: Item): bool {
   return item.want == "absent" && item.properties.textOr("unit", "").length == 0 &&

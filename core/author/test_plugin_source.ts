@@ -3,7 +3,7 @@ import type { LoadedPlugin, PluginSource } from "../agent/mod.ts";
 import { type Manifest, readManifest, type Request } from "../plugin/mod.ts";
 import type { PluginRuntime } from "../ports/mod.ts";
 import type { HostRecord } from "./cases.ts";
-import { type FileTree, loadPlugin } from "./workbench.ts";
+import { type FileTree, loadPlugin } from "./environment.ts";
 
 /** The placeholder digest of a stub plugin, which has recorded answers instead of code. */
 const recordedDigest = "recorded";

@@ -1,5 +1,5 @@
 import { Host, Item, readFile } from "../../plugin-pdk/assemblyscript/mod";
-import { ContainerFile } from "./form";
+import { ContainerFile } from "./container_file";
 import { Options } from "./options";
 import { hasNetwork } from "./own_address";
 

@@ -1,8 +1,8 @@
 import { type Json, shellLine } from "../base/mod.ts";
 import type { HostServices, ObservedFiles, ObservedProcesses } from "../agent/mod.ts";
-import type { ObservedHost } from "./bench.ts";
-import { keptPath } from "./host_texts.ts";
-import type { Workbench } from "./workbench.ts";
+import type { ObservedHost } from "./case_runner.ts";
+import { keptPath } from "./placeholders.ts";
+import type { Workbench } from "./environment.ts";
 
 /**
  * Passes a plugin's observations through to this machine and records the results. Observing commands run as the current

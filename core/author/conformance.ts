@@ -19,8 +19,16 @@ export function conformanceChecks(cases: readonly Case[]): ConformanceCheck[] {
     cases.filter((each) => each.verb === verb && each.refused === undefined && each.host);
   const reconciles = of("reconcile");
   const checks: ConformanceCheck[] = [
-    { name: "gives the same answer to a repeated request", cases: reconciles, check: checkRepeatable },
-    { name: "ignores unknown fields from newer agents", cases: reconciles, check: checkUnknownFields },
+    {
+      name: "gives the same answer to a repeated request",
+      cases: reconciles,
+      check: checkRepeatable,
+    },
+    {
+      name: "ignores unknown fields from newer agents",
+      cases: reconciles,
+      check: checkUnknownFields,
+    },
     { name: "adds no steps when observing", cases: reconciles, check: checkObserve },
     {
       name: "removes an item that has no properties",

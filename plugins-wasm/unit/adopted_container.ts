@@ -11,7 +11,7 @@ import {
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
 import { isLimited } from "./drop_in";
-import { systemctl } from "./shown";
+import { systemctl } from "./unit_state";
 
 const facts = "{{.State.Status}}|{{.ConmonPidFile}}|{{.HostConfig.AutoRemove}}|" +
   '{{.HostConfig.RestartPolicy.Name}}|{{index .Config.Labels "PODMAN_SYSTEMD_UNIT"}}';

@@ -78,7 +78,9 @@ export function readContainerFiles(items: Item[], host: Host): ContainerFile[] {
     }
     const known = written === null ? readFile(service) : written;
     if (known !== null) {
-      files.push(new ContainerFile(written !== null, written !== null ? quadlet : service, known.text));
+      files.push(
+        new ContainerFile(written !== null, written !== null ? quadlet : service, known.text),
+      );
       continue;
     }
     if (isQuadlet && hasQuadlets < 0) hasQuadlets = supportsQuadlets(host) ? 1 : 0;

@@ -1,6 +1,6 @@
 import { Item, Step } from "../../plugin-pdk/assemblyscript/mod";
 import { ImageCache } from "./image_facts";
-import { imagePrefix } from "./pulled";
+import { imagePrefix } from "./pulled_images";
 
 /** Resource prefix for a name that a loaded archive has taken from another image: `other:name:ID:NAME`. */
 const borrowedPrefix = "other:name:";
@@ -32,7 +32,10 @@ export class ArchiveNames {
   borrow(name: string): string {
     if (!this.resources.has(name)) {
       const last = this.images.get(name);
-      this.resources.set(name, last !== null ? `${borrowedPrefix}${last.id}:${name}` : imagePrefix + name);
+      this.resources.set(
+        name,
+        last !== null ? `${borrowedPrefix}${last.id}:${name}` : imagePrefix + name,
+      );
     }
     return this.resources.get(name);
   }
@@ -71,7 +74,9 @@ export function restoreName(item: Item, resource: string, needs: string[]): stri
   const step = new Step(key, item.id, why).needingAll(needs)
     .sole(resource).within(lockTimeoutMs);
   if (isBorrowed(resource)) {
-    step.exec(withImageLock(["podman", "tag", resource.substr(borrowedPrefix.length, idLength), name]));
+    step.exec(
+      withImageLock(["podman", "tag", resource.substr(borrowedPrefix.length, idLength), name]),
+    );
   } else step.exec(withImageLock(["podman", "image", "rm", name]), [1, 2]);
   return key;
 }
