@@ -14,7 +14,12 @@ import {
 } from "../../plugin-pdk/assemblyscript/mod";
 import { durationMs } from "../_shared/duration";
 import { ScriptFolder } from "../_shared/script_folder";
-import { rejectProgramFeatures, rejectSettings, relationsOf, secretNames } from "../_shared/requirements";
+import {
+  rejectProgramFeatures,
+  rejectSettings,
+  relationsOf,
+  secretNames,
+} from "../_shared/requirements";
 import { bytesOf } from "../_shared/size";
 import { Storage } from "../_shared/storage";
 import { machineName } from "../_shared/texts";

@@ -14,7 +14,7 @@ export class Program {
   readonly prefix: string[];
   /**
    * The variables set on the host. For a program inside another instance, the variables and the directory are in
-   * `before` instead.
+   * `prefix` instead.
    */
   readonly environment: Json;
   /** Paths of additional environment files. */

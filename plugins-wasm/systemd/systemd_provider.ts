@@ -23,7 +23,13 @@ import {
   missingControllers,
   reportLimits,
 } from "./limits";
-import { LoadedFiles, remainingDelayMs, signalCount, signalDelayMs, uptimeMs } from "./loaded_files";
+import {
+  LoadedFiles,
+  remainingDelayMs,
+  signalCount,
+  signalDelayMs,
+  uptimeMs,
+} from "./loaded_files";
 import { LogOptions, Provider } from "./provider";
 import { hasStarted, isKilled, reportPhase } from "./unit_phase";
 import { programText } from "./program_text";
