@@ -8,7 +8,7 @@ imports:
 
 service_template:
   node_templates:
-    net: { type: Network } # all on it are on one host, and call each other by name
+    net: { type: Network } # members run on one host, and reach each other by name
 
     broker:
       type: Container
@@ -28,7 +28,8 @@ service_template:
         environment:
           POSTGRES_DB: letters
           POSTGRES_USER: letters
-          # decide: POSTGRES_PASSWORD looks like a secret, and would be readable in the state
+          # decide: POSTGRES_PASSWORD looks like a secret, and would be stored unencrypted in the
+          # cluster state
           # khutulun secret set archive-db, then import again with --replace --secret POSTGRES_PASSWORD=archive-db
           POSTGRES_PASSWORD: letters # change this before the first start
       requirements:
@@ -36,11 +37,11 @@ service_template:
         - directory: { node: pgdata, relationship: { properties: { inside: /var/lib/postgresql } } }
     pgdata: { type: Directory, properties: { keep: true } }
 
-    # decide: letters.env is not there: without its settings the service may not be what it was
+    # decide: letters.env is missing: without its variables the service may behave differently
     webserver:
       type: Container
       properties:
-        # decide: the image has no version: each host takes what is newest on its first day
+        # decide: the image has no pinned version, so hosts may pull different versions
         image: registry.example.org/letters:latest
         restart: always
         environment:
@@ -61,11 +62,11 @@ service_template:
             relationship: { properties: { inside: /srv/letters/consume } }
     http: { type: Port, properties: { port: 8000 } }
     data: { type: Directory, properties: { keep: true } }
-    # differs: ./export is below /srv/archive now, no longer beside the compose file; --in-place
-    # keeps the old place
+    # differs: ./export is now under /srv/archive instead of next to the compose file;
+    # --in-place keeps the current path
     export: { type: Directory, properties: { path: /srv/archive/export, keep: true } }
-    # differs: ./consume is below /srv/archive now, no longer beside the compose file;
-    # --in-place keeps the old place
+    # differs: ./consume is now under /srv/archive instead of next to the compose file;
+    # --in-place keeps the current path
     consume: { type: Directory, properties: { path: /srv/archive/consume, keep: true } }
 
     converter:
@@ -81,7 +82,7 @@ service_template:
     reader:
       type: Container
       properties:
-        # decide: the image has no version: each host takes what is newest on its first day
+        # decide: the image has no pinned version, so hosts may pull different versions
         image: registry.example.org/reader
         restart: always
       requirements:

@@ -9,7 +9,7 @@ service_template:
     HOST_PORT: { type: integer, default: 3000 }
 
   node_templates:
-    net: { type: Network } # all on it are on one host, and call each other by name
+    net: { type: Network } # members run on one host, and reach each other by name
 
     chat:
       type: Container
@@ -24,7 +24,7 @@ service_template:
         - network: net
         - port: { node: http, relationship: { properties: { inside: 3000 } } }
         - dependency: mongo
-    # differs: BIND_IP was a variable, and is "0.0.0.0" now
+    # differs: BIND_IP cannot be an input here, so the value is fixed as "0.0.0.0"
     http: { type: Port, properties: { port: { $get_input: HOST_PORT } } }
 
     mongo:

@@ -11,10 +11,11 @@ service_template:
         image: registry.example.org/web:1
         files:
           /etc/nginx/conf.d/default.conf: default
-          # decide: colocated_files/php/default.conf has the name of another file of this container,
-          # and cannot come with the template: its host needs /home/colocated_files/php/default.conf
+          # decide: colocated_files/php/default.conf has the same name as another file of this
+          # container, so it cannot be uploaded: the host must provide
+          # /home/colocated_files/php/default.conf
           /etc/php/default.conf: /home/colocated_files/php/default.conf
-          # decide: ./missing.conf is not there: the container gets /srv/colocated-files/missing.conf
-          # of its host
+          # decide: ./missing.conf is missing: the container mounts /srv/colocated-files/missing.conf
+          # from its host
           /etc/missing.conf: /srv/colocated-files/missing.conf
       artifacts: { default: { type: File, file: colocated_files/nginx/default.conf } }

@@ -5,20 +5,22 @@ imports:
 
 service_template:
   node_templates:
-    net: { type: Network } # all on it are on one host, and call each other by name
+    net: { type: Network } # members run on one host, and reach each other by name
 
     reader:
       type: Container
       properties:
         image: docker.io/example/reader:2.2.11
         environment:
-          # decide: DATABASE_URL looks like a secret, and would be readable in the state
+          # decide: DATABASE_URL looks like a secret, and would be stored unencrypted in the cluster
+          # state
           # khutulun secret set feeds-reader, then import again with --replace --secret DATABASE_URL=feeds-reader
           DATABASE_URL: postgres://reader:secret@db/reader?sslmode=disable
           RUN_MIGRATIONS: "1"
           CREATE_ADMIN: "1"
           ADMIN_USERNAME: admin
-          # decide: ADMIN_PASSWORD looks like a secret, and would be readable in the state
+          # decide: ADMIN_PASSWORD looks like a secret, and would be stored unencrypted in the cluster
+          # state
           # khutulun secret set feeds-admin-password, then import again with --replace --secret ADMIN_PASSWORD=feeds-admin-password
           ADMIN_PASSWORD: test123
       requirements:
@@ -33,7 +35,8 @@ service_template:
         image: docker.io/library/postgres:17-alpine
         environment:
           POSTGRES_USER: reader
-          # decide: POSTGRES_PASSWORD looks like a secret, and would be readable in the state
+          # decide: POSTGRES_PASSWORD looks like a secret, and would be stored unencrypted in the
+          # cluster state
           # khutulun secret set feeds-db, then import again with --replace --secret POSTGRES_PASSWORD=feeds-db
           POSTGRES_PASSWORD: secret
       requirements:

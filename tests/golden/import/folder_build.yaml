@@ -5,12 +5,13 @@ imports:
 
 service_template:
   node_templates:
-    net: { type: Network } # all on it are on one host, and call each other by name
+    net: { type: Network } # members run on one host, and reach each other by name
 
     site:
       type: Container
       properties:
-        # decide: the image is built from "folder_build", and a template brings no folders
+        # decide: the image is built from "folder_build", but a template cannot include a build
+        # folder
         # Build it on the hosts that run it: podman build --tag example/site folder_build
         image: docker.io/example/site
       requirements:
@@ -21,7 +22,8 @@ service_template:
     tool:
       type: Container
       properties:
-        # decide: the image is built from "folder_build/tool", and a template brings no folders
+        # decide: the image is built from "folder_build/tool", but a template cannot include a build
+        # folder
         # Build it on the hosts that run it: podman build --tag localhost/folder-build-tool --file folder_build/tool/Containerfile.tool folder_build/tool
         image: localhost/folder-build-tool:latest
         pull: never

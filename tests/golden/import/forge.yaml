@@ -5,7 +5,7 @@ imports:
 
 service_template:
   node_templates:
-    forge: { type: Network } # all on it are on one host, and call each other by name
+    forge: { type: Network } # members run on one host, and reach each other by name
 
     server:
       type: Container
@@ -17,7 +17,8 @@ service_template:
           USER_GID: "1000"
           FORGE__database__DB_TYPE: postgres
           FORGE__database__HOST: db:5432
-          # decide: FORGE__database__PASSWD looks like a secret, and would be readable in the state
+          # decide: FORGE__database__PASSWD looks like a secret, and would be stored unencrypted in
+          # the cluster state
           # khutulun secret set forge-server, then import again with --replace --secret FORGE__database__PASSWD=forge-server
           FORGE__database__PASSWD: forge
         restart: always
@@ -28,8 +29,8 @@ service_template:
         - port: http
         - port: { node: ssh, relationship: { properties: { inside: 22 } } }
         - dependency: db
-    # differs: ./forge is below /srv/forge now, no longer beside the compose file; --in-place
-    # keeps the old place
+    # differs: ./forge is now under /srv/forge instead of next to the compose file; --in-place
+    # keeps the current path
     server-data: { type: Directory, properties: { path: /srv/forge/forge, keep: true } }
     http: { type: Port, properties: { port: 3000 } }
     ssh: { type: Port, properties: { port: 222 } }
@@ -41,7 +42,8 @@ service_template:
         restart: always
         environment:
           POSTGRES_USER: forge
-          # decide: POSTGRES_PASSWORD looks like a secret, and would be readable in the state
+          # decide: POSTGRES_PASSWORD looks like a secret, and would be stored unencrypted in the
+          # cluster state
           # khutulun secret set forge-server, then import again with --replace --secret POSTGRES_PASSWORD=forge-server
           POSTGRES_PASSWORD: forge
           POSTGRES_DB: forge
@@ -50,6 +52,6 @@ service_template:
         - directory:
             node: postgres
             relationship: { properties: { inside: /var/lib/postgresql/data } }
-    # differs: ./postgres is below /srv/forge now, no longer beside the compose file; --in-place
-    # keeps the old place
+    # differs: ./postgres is now under /srv/forge instead of next to the compose file;
+    # --in-place keeps the current path
     postgres: { type: Directory, properties: { path: /srv/forge/postgres, keep: true } }

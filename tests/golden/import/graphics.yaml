@@ -9,6 +9,7 @@ service_template:
       type: Container
       properties:
         image: registry.example.org/model:1
-        # decide: it gets all graphics processors, by the name that NVIDIA's toolkit gives them
+        # decide: the container gets all GPUs, through the device name that the NVIDIA Container
+        # Toolkit defines
         # On each host: nvidia-ctk cdi generate --output=/etc/cdi/nvidia.yaml
         devices: [nvidia.com/gpu=all]

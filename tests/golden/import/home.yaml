@@ -9,7 +9,7 @@ service_template:
       type: Container
       properties:
         image: ghcr.io/example/home:stable
-        # differs: it has the network of its host: no port is reserved for it
+        # differs: the container uses the host's network, so its ports are not reserved
         host_network: true
         files: { /etc/localtime: /etc/localtime }
         restart: always

@@ -4,11 +4,11 @@ imports:
   - profile: org.khutulun:1.0
 
 service_template:
-  # lost: the included file, "https://example.org/compose.yaml", was not read: only files in
-  # the folder of the compose file are
-  # Copy it there, and import again
+  # lost: the included file, "https://example.org/compose.yaml", was not read, because it is
+  # outside the folder of the compose file
+  # Copy the file into that folder, and import again
   node_templates:
-    net: { type: Network } # all on it are on one host, and call each other by name
+    net: { type: Network } # members run on one host, and reach each other by name
 
     db:
       type: Container

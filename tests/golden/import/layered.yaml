@@ -18,6 +18,6 @@ service_template:
         - port: { node: http, relationship: { properties: { inside: 80 } } }
         - directory: { node: data, relationship: { properties: { inside: /data } } }
     http: { type: Port, properties: { port: 8080 } }
-    # differs: ./data is below /srv/layered now, no longer beside the compose file; --in-place
-    # keeps the old place
+    # differs: ./data is now under /srv/layered instead of next to the compose file; --in-place
+    # keeps the current path
     data: { type: Directory, properties: { path: /srv/layered/data, keep: true } }

@@ -27,12 +27,12 @@ service_template:
     smtps: { type: Port, properties: { port: 465 } }
     submission: { type: Port, properties: { port: 587 } }
     imaps: { type: Port, properties: { port: 993 } }
-    # differs: ./data/mail/ is below /srv/mail now, no longer beside the compose file;
-    # --in-place keeps the old place
-    # Copy what is in it: mkdir -p /srv/mail; cd mail; cp -a --parents ./data/mail/ /srv/mail
+    # differs: ./data/mail/ is now under /srv/mail instead of next to the compose file;
+    # --in-place keeps the current path
+    # Copy the contents: mkdir -p /srv/mail; cd mail; cp -a --parents ./data/mail/ /srv/mail
     mail-mail: { type: Directory, properties: { path: /srv/mail/data/mail, keep: true } }
-    # differs: ./data/state/ is below /srv/mail now, no longer beside the compose file;
-    # --in-place keeps the old place
+    # differs: ./data/state/ is now under /srv/mail instead of next to the compose file;
+    # --in-place keeps the current path
     state: { type: Directory, properties: { path: /srv/mail/data/state, keep: true } }
 
   policies:

@@ -14,7 +14,7 @@ service_template:
       type: Container
       properties:
         image: ghcr.io/example/player:10.10
-        # differs: it has the network of its host: no port is reserved for it
+        # differs: the container uses the host's network, so its ports are not reserved
         host_network: true
         devices: ["/dev/dri:/dev/dri"]
         environment: { PUID: { $get_input: PUID }, PGID: { $get_input: PGID } }
@@ -25,6 +25,6 @@ service_template:
     player-config:
       type: Directory
       properties: { path: { $concat: [{ $get_input: CONFIG }, /player] }, keep: true }
-    # differs: ./media is below /srv/media now, no longer beside the compose file; --in-place
-    # keeps the old place
+    # differs: ./media is now under /srv/media instead of next to the compose file; --in-place
+    # keeps the current path
     media: { type: Directory, properties: { path: /srv/media/media, keep: true } }

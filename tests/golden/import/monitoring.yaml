@@ -7,7 +7,7 @@ imports:
 
 service_template:
   node_templates:
-    net: { type: Network } # all on it are on one host, and call each other by name
+    net: { type: Network } # members run on one host, and reach each other by name
 
     prometheus:
       type: Container
@@ -16,8 +16,8 @@ service_template:
         command: [--config.file=/etc/prometheus/prometheus.yml, --storage.tsdb.retention.time=30d]
         user: "65534:65534"
         files: { /etc/prometheus/prometheus.yml: prometheus }
-        # differs: "127.0.0.1:9090:9090" is published by podman alone: no port is reserved, and a
-        # deploy does not see that it is taken
+        # differs: "127.0.0.1:9090:9090" is published directly by podman: the port is not reserved,
+        # so a deploy cannot detect conflicts
         podman_arguments: [--publish, "127.0.0.1:9090:9090"]
       artifacts: { prometheus: { type: File, file: monitoring/prometheus.yml } }
       requirements:
@@ -30,7 +30,8 @@ service_template:
       properties:
         image: docker.io/grafana/grafana:12.1.0
         environment:
-          # decide: GF_SECURITY_ADMIN_PASSWORD looks like a secret, and would be readable in the state
+          # decide: GF_SECURITY_ADMIN_PASSWORD looks like a secret, and would be stored unencrypted in
+          # the cluster state
           # khutulun secret set monitoring-grafana, then import again with --replace --secret GF_SECURITY_ADMIN_PASSWORD=monitoring-grafana
           GF_SECURITY_ADMIN_PASSWORD: admin
       requirements:
@@ -44,6 +45,6 @@ service_template:
       properties:
         image: docker.io/prom/node-exporter:v1.9.1
         command: [--path.rootfs=/host]
-        # differs: it has the network of its host: no port is reserved for it
+        # differs: the container uses the host's network, so its ports are not reserved
         host_network: true
         podman_arguments: [--pid, host, --volume, "/:/host:ro,rslave"]

@@ -18,11 +18,12 @@ service_template:
         command: [server, --console-address, ":9001", "/disk{1...2}"]
         environment:
           STORE_ROOT_USER: { $get_input: ROOT_USER }
-          # decide: STORE_ROOT_PASSWORD looks like a secret, and would be readable in the state
+          # decide: STORE_ROOT_PASSWORD looks like a secret, and would be stored unencrypted in the
+          # cluster state
           # khutulun secret set objects-store, then import again with --replace --secret STORE_ROOT_PASSWORD=objects-store
           STORE_ROOT_PASSWORD: { $get_input: ROOT_PASSWORD }
-        # differs: "9000-9001:9000-9001" is published by podman alone: no port is reserved, and a
-        # deploy does not see that it is taken
+        # differs: "9000-9001:9000-9001" is published directly by podman: the port is not reserved,
+        # so a deploy cannot detect conflicts
         podman_arguments: [--publish, "9000-9001:9000-9001"]
       requirements:
         - directory: { node: disk1, relationship: { properties: { inside: /disk1 } } }

@@ -7,7 +7,7 @@ imports:
 
 service_template:
   node_templates:
-    net: { type: Network } # all on it are on one host, and call each other by name
+    net: { type: Network } # members run on one host, and reach each other by name
 
     db:
       type: Container
@@ -15,12 +15,14 @@ service_template:
         image: docker.io/library/mysql:5.7
         restart: always
         environment:
-          # decide: MYSQL_ROOT_PASSWORD looks like a secret, and would be readable in the state
+          # decide: MYSQL_ROOT_PASSWORD looks like a secret, and would be stored unencrypted in the
+          # cluster state
           # khutulun secret set old-habits-db, then import again with --replace --secret MYSQL_ROOT_PASSWORD=old-habits-db
           MYSQL_ROOT_PASSWORD: somewordpress
           MYSQL_DATABASE: wordpress
           MYSQL_USER: wordpress
-          # decide: MYSQL_PASSWORD looks like a secret, and would be readable in the state
+          # decide: MYSQL_PASSWORD looks like a secret, and would be stored unencrypted in the cluster
+          # state
           # khutulun secret set old-habits-mysql-password, then import again with --replace --secret MYSQL_PASSWORD=old-habits-mysql-password
           MYSQL_PASSWORD: wordpress
       requirements:
@@ -31,13 +33,14 @@ service_template:
     wordpress:
       type: Container
       properties:
-        # decide: the image has no version: each host takes what is newest on its first day
+        # decide: the image has no pinned version, so hosts may pull different versions
         image: docker.io/library/wordpress:latest
         restart: always
         environment:
           WORDPRESS_DB_HOST: db:3306
           WORDPRESS_DB_USER: wordpress
-          # decide: WORDPRESS_DB_PASSWORD looks like a secret, and would be readable in the state
+          # decide: WORDPRESS_DB_PASSWORD looks like a secret, and would be stored unencrypted in the
+          # cluster state
           # khutulun secret set old-habits-mysql-password, then import again with --replace --secret WORDPRESS_DB_PASSWORD=old-habits-mysql-password
           WORDPRESS_DB_PASSWORD: wordpress
       requirements:
@@ -48,6 +51,6 @@ service_template:
             node: wp-content
             relationship: { properties: { inside: /var/www/html/wp-content } }
     http: { type: Port, properties: { port: 8000 } }
-    # differs: ./wp-content is below /srv/old-habits now, no longer beside the compose file;
-    # --in-place keeps the old place
+    # differs: ./wp-content is now under /srv/old-habits instead of next to the compose file;
+    # --in-place keeps the current path
     wp-content: { type: Directory, properties: { path: /srv/old-habits/wp-content, keep: true } }

@@ -8,7 +8,7 @@ service_template:
     web:
       type: Container
       properties:
-        # decide: the image has no version: each host takes what is newest on its first day
+        # decide: the image has no pinned version, so hosts may pull different versions
         image: docker.io/library/nginx
       requirements:
         - port: { node: http, relationship: { properties: { inside: 80 } } }

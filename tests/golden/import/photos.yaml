@@ -13,7 +13,7 @@ service_template:
     DB_DATABASE_NAME: { type: string, default: photos }
 
   node_templates:
-    net: { type: Network } # all on it are on one host, and call each other by name
+    net: { type: Network } # members run on one host, and reach each other by name
 
     photos-server:
       type: Container
@@ -21,7 +21,8 @@ service_template:
         image: { $concat: ["ghcr.io/example/photos-server:", { $get_input: PHOTOS_VERSION }] }
         aliases: [photos_server]
         files: { /etc/localtime: /etc/localtime }
-        # decide: DB_PASSWORD looks like a secret in photos/.env, and would be readable in the state
+        # decide: DB_PASSWORD looks like a secret in photos/.env, and would be stored unencrypted in
+        # the cluster state
         # Set a secret for it, then import again with --replace --secret VARIABLE=SECRET
         environment_files: [env]
         restart: always
@@ -33,8 +34,8 @@ service_template:
         - dependency: redis
         - dependency: database
     # Do not edit the next line. Change the value of UPLOAD_LOCATION in the .env file
-    # differs: ./library is below /srv/photos now, no longer beside the compose file; --in-place
-    # keeps the old place
+    # differs: ./library is now under /srv/photos instead of next to the compose file;
+    # --in-place keeps the current path
     library: { type: Directory, properties: { path: /srv/photos/library, keep: true } }
     photos-server-2283: { type: Port, properties: { port: 2283 } }
 
@@ -53,7 +54,8 @@ service_template:
         image: ghcr.io/example/postgres:14
         aliases: [photos_postgres]
         environment:
-          # decide: POSTGRES_PASSWORD looks like a secret, and would be readable in the state
+          # decide: POSTGRES_PASSWORD looks like a secret, and would be stored unencrypted in the
+          # cluster state
           # khutulun secret set photos-database, then import again with --replace --secret POSTGRES_PASSWORD=photos-database
           POSTGRES_PASSWORD: { $get_input: DB_PASSWORD }
           POSTGRES_USER: { $get_input: DB_USERNAME }
@@ -65,8 +67,8 @@ service_template:
         - directory:
             node: postgres
             relationship: { properties: { inside: /var/lib/postgresql/data } }
-    # differs: ./postgres is below /srv/photos now, no longer beside the compose file;
-    # --in-place keeps the old place
+    # differs: ./postgres is now under /srv/photos instead of next to the compose file;
+    # --in-place keeps the current path
     postgres: { type: Directory, properties: { path: /srv/photos/postgres, keep: true } }
 
   policies:

@@ -5,7 +5,7 @@ imports:
 
 service_template:
   node_templates:
-    net: { type: Network } # all on it are on one host, and call each other by name
+    net: { type: Network } # members run on one host, and reach each other by name
 
     rights:
       type: Container
@@ -13,7 +13,7 @@ service_template:
         image: docker.io/library/busybox:1.37
         command: [chown, -R, "1000", /data]
         schedule: once
-        # differs: others wait for its end: it is tried 3 times more where it fails
+        # differs: other services wait for this job, so it is retried at most 3 times
         retries: 3
       requirements:
         - network: net

@@ -5,10 +5,13 @@ imports:
 
 service_template:
   inputs:
-    debug: { type: integer, default: 0, description: 1 runs what is in profile "debug" }
+    debug:
+      type: integer
+      default: 0
+      description: Set to 1 to run the services of profile "debug"
 
   node_templates:
-    net: { type: Network } # all on it are on one host, and call each other by name
+    net: { type: Network } # members run on one host, and reach each other by name
 
     app:
       type: Container
@@ -19,7 +22,7 @@ service_template:
 
     debugger:
       type: Container
-      # differs: it runs with profile "debug" alone, and not with tools
+      # differs: only profile "debug" enables the service, not tools
       count: { $get_input: debug }
       properties:
         image: registry.example.org/debugger:1

@@ -5,17 +5,18 @@ imports:
 
 service_template:
   node_templates:
-    net: { type: Network } # all on it are on one host, and call each other by name
+    net: { type: Network } # members run on one host, and reach each other by name
 
     traefik:
       type: Container
       properties:
         image: docker.io/library/traefik:v3.5
         command: [--providers.docker=true, "--entrypoints.web.address=:80"]
-        # decide: it commands the container engine, as root: podman answers in place of Docker
-        # Where that is wanted: systemctl enable --now podman.socket
-        # differs: proxy_labels/acme.json is /srv/proxy-labels/acme.json now, and stays on its host;
-        # --in-place keeps the old place
+        # decide: the container controls the container engine as root, and gets podman's socket
+        # instead of Docker's
+        # To allow this: systemctl enable --now podman.socket
+        # differs: proxy_labels/acme.json is now the host file /srv/proxy-labels/acme.json;
+        # --in-place keeps the current path
         # Copy it: install -D -m 600 proxy_labels/acme.json /srv/proxy-labels/acme.json
         podman_arguments:
           - --volume
@@ -34,7 +35,7 @@ service_template:
       properties:
         image: docker.io/traefik/whoami:v1.11
         # decide: traefik reads labels through the socket of the container engine
-        # Without that socket, say the same in its own configuration
+        # If you do not mount that socket, move these settings to the program's own configuration
         labels:
           traefik.enable: "true"
           traefik.http.routers.whoami.rule: Host(`whoami.example.org`)

@@ -7,7 +7,7 @@ imports:
 
 service_template:
   node_templates:
-    # lost: "AutoUpdate" has no place in a template
+    # lost: "AutoUpdate" is not supported in a template
     web:
       type: Container
       description: Web server

@@ -5,7 +5,7 @@ imports:
 
 service_template:
   node_templates:
-    inner: { type: Network } # all on it are on one host, and call each other by name
+    inner: { type: Network } # members run on one host, and reach each other by name
 
     site:
       type: Pod

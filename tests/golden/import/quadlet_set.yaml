@@ -6,26 +6,25 @@ imports:
 service_template:
   node_templates:
     inner: { type: Network, properties: { subnet: 10.91.0.0/24, internal: true } }
-    # decide: network "proxy" is shared with other projects, and belongs to this service alone
-    # now
-    # Containers of other services are reached by ports of their hosts
+    # decide: network "proxy" is external, but becomes private to this service
+    # Reach containers of other services through their published ports
     proxy: { type: Network }
 
-    # lost: "ExecStartPre" has no place in a template
+    # lost: "ExecStartPre" is not supported in a template
     app:
       type: Container
       description: The application
       properties:
         image: registry.example.org/app:3
         command: [serve, --level, very high, --port, "8080"]
-        # differs: /etc/app/env is read on each host that runs it: it has to be there
+        # differs: /etc/app/env must exist on every host that runs the service
         environment_files: [/etc/app/env]
         secret_values:
           # decide: secret "app-key" has to be set
           # podman secret inspect --showsecret --format '{{.SecretData}}' app-key | khutulun secret set app-key
           APP_KEY: app-key
         secrets:
-          # differs: the secret is at /run/secrets/tls-key in the container, no longer at
+          # differs: the secret is at /run/secrets/tls-key in the container instead of
           # /run/secrets/tls.key
           # decide: secret "tls-key" has to be set
           # podman secret inspect --showsecret --format '{{.SecretData}}' tls.key | khutulun secret set tls-key
@@ -35,8 +34,8 @@ service_template:
         user: "1000:100"
         restart: on-failure
         restart_delay: 320 s
-        # differs: "127.0.0.1:8080:8080" is published by podman alone: no port is reserved, and a
-        # deploy does not see that it is taken
+        # differs: "127.0.0.1:8080:8080" is published directly by podman: the port is not reserved,
+        # so a deploy cannot detect conflicts
         podman_arguments:
           - --publish
           - "127.0.0.1:8080:8080"
@@ -51,7 +50,7 @@ service_template:
       requirements:
         - network: inner
         - network: proxy
-        # lost: it waits for "postgresql", which was not imported
+        # lost: the dependency on "postgresql", which was not imported
         - dependency: db
         - directory: { node: files, relationship: { properties: { inside: /files } } }
     files: { type: Directory, properties: { path: /srv/files, keep: true } }
@@ -59,7 +58,7 @@ service_template:
     db:
       type: Container
       properties:
-        # decide: the image has no version: each host takes what is newest on its first day
+        # decide: the image has no pinned version, so hosts may pull different versions
         image: docker.io/library/postgres
         aliases: [database]
         stop_timeout: 90 s
@@ -68,6 +67,6 @@ service_template:
         - directory:
             node: rows
             relationship: { properties: { inside: /var/lib/postgresql/data } }
-    # differs: rows begins empty, without what podman has in its volume; --in-place keeps the
-    # old place
+    # differs: rows is initially empty, because the podman volume's data is not copied;
+    # --in-place keeps the current path
     rows: { type: Directory, properties: { keep: true } }

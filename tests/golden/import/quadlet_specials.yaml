@@ -8,11 +8,11 @@ service_template:
     job@blue:
       type: Container
       properties:
-        # decide: the image has no version: each host takes what is newest on its first day
+        # decide: the image has no pinned version, so hosts may pull different versions
         image: base.image
         entrypoint: [/bin/sh, -c]
         command: [echo $HOME; exec serve]
-        # differs: it has the network of its host: no port is reserved for it
+        # differs: the container uses the host's network, so its ports are not reserved
         host_network: true
         podman_arguments: [--mount, "type=tmpfs,destination=/scratch", --tz, local]
       requirements:

@@ -5,7 +5,7 @@ imports:
 
 service_template:
   node_templates:
-    net: { type: Network } # all on it are on one host, and call each other by name
+    net: { type: Network } # members run on one host, and reach each other by name
 
     rabbit:
       type: Container
@@ -13,7 +13,8 @@ service_template:
         image: docker.io/library/rabbitmq:4-management
         environment:
           RABBITMQ_DEFAULT_USER: user
-          # decide: RABBITMQ_DEFAULT_PASS looks like a secret, and would be readable in the state
+          # decide: RABBITMQ_DEFAULT_PASS looks like a secret, and would be stored unencrypted in the
+          # cluster state
           # khutulun secret set queue-rabbit, then import again with --replace --secret RABBITMQ_DEFAULT_PASS=queue-rabbit
           RABBITMQ_DEFAULT_PASS: password
         memory_limit: 1 GiB

@@ -11,7 +11,7 @@ service_template:
         image: registry.example.org/app:1
         environment:
           NAME: with blanks
-          # decide: TOKEN looks like a secret, and would be readable in the state
+          # decide: TOKEN looks like a secret, and would be stored unencrypted in the cluster state
           # khutulun secret set quoted-env-app, then import again with --replace --secret TOKEN=quoted-env-app
           TOKEN: a$b
           LEVEL: high

@@ -11,15 +11,17 @@ service_template:
     runner:
       type: Container
       properties:
-        # decide: the image has no version: each host takes what is newest on its first day
+        # decide: the image has no pinned version, so hosts may pull different versions
         image: registry.example.org/runner:latest
         restart: always
         environment:
-          # decide: RUNNER_TOKEN looks like a secret, and would be readable in the state
+          # decide: RUNNER_TOKEN looks like a secret, and would be stored unencrypted in the cluster
+          # state
           # khutulun secret set runner-runner-token, then import again with --replace --secret RUNNER_TOKEN=runner-runner-token
           RUNNER_TOKEN: { $get_input: RUNNER_TOKEN }
-        # decide: it commands the container engine, as root: podman answers in place of Docker
-        # Where that is wanted: systemctl enable --now podman.socket
+        # decide: the container controls the container engine as root, and gets podman's socket
+        # instead of Docker's
+        # To allow this: systemctl enable --now podman.socket
         podman_arguments: [--volume, "/run/podman/podman.sock:/var/run/docker.sock"]
       requirements:
         - directory: { node: runner-data, relationship: { properties: { inside: /data } } }

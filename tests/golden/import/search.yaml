@@ -19,7 +19,7 @@ service_template:
           discovery.type: single-node
           JAVA_OPTS: -Xms512m -Xmx512m
           ELASTIC_PASSWORD: { $get_input: ELASTIC_PASSWORD }
-        # differs: MEM_LIMIT was a variable, and is "1073741824" now
+        # differs: MEM_LIMIT cannot be an input here, so the value is fixed as "1073741824"
         memory_limit: 1 GiB
         podman_arguments: [--ulimit, "memlock=-1:-1"]
       requirements:

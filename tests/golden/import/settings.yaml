@@ -11,8 +11,8 @@ service_template:
         image: registry.example.org/app:1
         files:
           /etc/app/app.toml: app
-          # decide: config "greeting" is no file here: the container gets /srv/settings/greeting of
-          # its host
+          # decide: config "greeting" is not available as a file: the container mounts
+          # /srv/settings/greeting from its host
           # Write its "content" to that file
           /greeting: /srv/settings/greeting
         secrets:

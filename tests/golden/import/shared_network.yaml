@@ -5,10 +5,9 @@ imports:
 
 service_template:
   node_templates:
-    # decide: network "proxy" is shared with other projects, and belongs to this service alone
-    # now
-    # Containers of other services are reached by ports of their hosts
-    proxy: { type: Network } # all on it are on one host, and call each other by name
+    # decide: network "proxy" is external, but becomes private to this service
+    # Reach containers of other services through their published ports
+    proxy: { type: Network } # members run on one host, and reach each other by name
 
     app:
       type: Container

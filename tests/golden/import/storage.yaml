@@ -27,9 +27,8 @@ service_template:
         options: ro,nfsvers=4
         keep: true
     disk: { type: Directory, properties: { path: /srv/disk, keep: true } }
-    # decide: volume "cache" is shared with other projects, and is a directory of this service
-    # now
-    # To have what is in it, copy it there, or give the directory the path where it is
+    # decide: volume "cache" is external, but becomes a directory that belongs to this service
+    # To keep its data, copy the data to the directory, or set the directory's path to the volume's location
     cache: { type: Directory, properties: { keep: true } }
     media: { type: Directory, properties: { path: /srv/media, keep: true } }
     files-scratch: { type: Directory }

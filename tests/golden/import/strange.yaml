@@ -5,35 +5,35 @@ imports:
 
 service_template:
   inputs:
-    # decide: PORTS has no value. Compose would take an empty text
-    # Give it with --input PORTS=…
+    # decide: PORTS has no value. Compose would use an empty string
+    # Set it with --input PORTS=…
     PORTS: { type: integer }
     LEVEL: { type: string, default: "1" }
 
   node_templates:
-    # lost: "colour" has no place in a template
-    # lost: it waits for "nowhere", which was not imported
-    # lost: runtime "runsc": podman has one for all containers
-    # lost: "volumes_from" has no place in a template
-    # lost: "blkio_config" has no place in a template
+    # lost: "colour" is not supported in a template
+    # lost: the dependency on "nowhere", which was not imported
+    # lost: runtime "runsc": podman uses one runtime for all containers
+    # lost: "volumes_from" is not supported in a template
+    # lost: "blkio_config" is not supported in a template
     web:
       type: Container
       properties:
         image: registry.example.org/web:1
         pull: always
-        # differs: POLICY was a variable, and is "always" now
+        # differs: POLICY cannot be an input here, so the value is fixed as "always"
         restart: always
         environment:
-          # differs: ${MODE:+…} depended on MODE, and is "" now
-          # differs: LEVEL is "2" here where it is not given, and "1" above: the template has one
-          # default for both
+          # differs: ${MODE:+…} no longer depends on MODE: the value is fixed as ""
+          # differs: LEVEL defaults to "2" here but to "1" above: the template uses the first default
+          # for both
           A: ""
           B: { $get_input: LEVEL }
           C: { $get_input: LEVEL }
-        # differs: "3000-3005:3000-3005" is published by podman alone: no port is reserved, and a
-        # deploy does not see that it is taken
-        # differs: "[::1]:81:80" is published by podman alone: no port is reserved, and a deploy
-        # does not see that it is taken
+        # differs: "3000-3005:3000-3005" is published directly by podman: the port is not reserved,
+        # so a deploy cannot detect conflicts
+        # differs: "[::1]:81:80" is published directly by podman: the port is not reserved, so a
+        # deploy cannot detect conflicts
         podman_arguments: [--publish, "3000-3005:3000-3005", --publish, "[::1]:81:80"]
       requirements:
         - port: dns-udp

@@ -5,12 +5,12 @@ imports:
 
 service_template:
   node_templates:
-    # decide: network "front" spans hosts: its subnet has to be free, and nothing on it is
+    # decide: network "front" spans hosts: its subnet must be unused, and its traffic is not
     # encrypted
-    # Containers find those by name that they depend on
+    # A container can resolve only the names of containers that it depends on
     front: { type: Network, properties: { across_hosts: true, subnet: 10.79.0.0/16 } }
 
-    # lost: the name www: across hosts it is called web alone
+    # lost: alias www: on a network that spans hosts, only the name web resolves
     web:
       type: Container
       properties:

@@ -9,10 +9,10 @@ service_template:
     TRACKER_BIND: { type: integer, default: 9000 }
 
   node_templates:
-    net: { type: Network } # all on it are on one host, and call each other by name
+    net: { type: Network } # members run on one host, and reach each other by name
 
-    # differs: HEALTHCHECK_INTERVAL was a variable, and is "30s" now
-    # differs: HEALTHCHECK_TIMEOUT was a variable, and is "1m30s" now
+    # differs: HEALTHCHECK_INTERVAL cannot be an input here, so the value is fixed as "30s"
+    # differs: HEALTHCHECK_TIMEOUT cannot be an input here, so the value is fixed as "1m30s"
     redis:
       type: Container
       properties:
@@ -40,13 +40,13 @@ service_template:
         - directory: { node: tracker-data, relationship: { properties: { inside: /data } } }
         - directory: { node: tracker, relationship: { properties: { inside: /etc/tracker } } }
     web-9000: { type: Port, properties: { port: { $get_input: TRACKER_BIND } } }
-    # decide: volume "tracker-data" is shared with other projects, and is a directory of this
-    # service now
-    # To have what is in it, copy it there, or give the directory the path where it is
+    # decide: volume "tracker-data" is external, but becomes a directory that belongs to this
+    # service
+    # To keep its data, copy the data to the directory, or set the directory's path to the volume's location
     tracker-data: { type: Directory, properties: { keep: true } }
-    # differs: ./tracker is below /srv/tracker now, no longer beside the compose file;
-    # --in-place keeps the old place
-    # Copy what is in it: mkdir -p /srv/tracker; cd tracker; cp -a --parents ./tracker /srv/tracker
+    # differs: ./tracker is now under /srv/tracker instead of next to the compose file;
+    # --in-place keeps the current path
+    # Copy the contents: mkdir -p /srv/tracker; cd tracker; cp -a --parents ./tracker /srv/tracker
     tracker: { type: Directory, properties: { path: /srv/tracker/tracker, keep: true } }
 
     worker:

@@ -26,7 +26,8 @@ service_template:
         devices: ["/dev/net/tun:/dev/net/tun"]
         environment:
           VPN_TYPE: { $get_input: VPN_TYPE }
-          # decide: WIREGUARD_PRIVATE_KEY looks like a secret, and would be readable in the state
+          # decide: WIREGUARD_PRIVATE_KEY looks like a secret, and would be stored unencrypted in the
+          # cluster state
           # khutulun secret set tunnel-wireguard-private-key, then import again with --replace --secret WIREGUARD_PRIVATE_KEY=tunnel-wireguard-private-key
           WIREGUARD_PRIVATE_KEY: { $get_input: WIREGUARD_PRIVATE_KEY }
           SERVER_CITIES: { $get_input: SERVER_CITIES }
@@ -47,10 +48,11 @@ service_template:
         - pod: tunnel-pod
         - directory: { node: client-config, relationship: { properties: { inside: /config } } }
         - directory: { node: downloads, relationship: { properties: { inside: /downloads } } }
-        # differs: it waits until "tunnel" runs, as the check of its image is not known here
-        # For more, write a HealthCheck policy
+        # differs: the service waits only until "tunnel" runs, because the health check in its image
+        # cannot be imported
+        # To wait for readiness, add a HealthCheck policy
         - dependency: tunnel
-    # differs: ./client is below /srv/tunnel now, no longer beside the compose file; --in-place
-    # keeps the old place
+    # differs: ./client is now under /srv/tunnel instead of next to the compose file; --in-place
+    # keeps the current path
     client-config: { type: Directory, properties: { path: /srv/tunnel/client, keep: true } }
     downloads: { type: Directory, properties: { path: { $get_input: DOWNLOADS }, keep: true } }

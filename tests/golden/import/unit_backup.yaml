@@ -10,9 +10,9 @@ service_template:
       description: Backup of the office
       properties:
         command: [/usr/bin/borg, create, "/mnt/nas/borg::{now}", /srv]
-        # lost: RandomizedDelaySec=10min: a job runs by a calendar
+        # lost: RandomizedDelaySec=10min: a job supports only calendar schedules
         schedule: "*-*-* 03:15"
-        # differs: it is tried 3 times more where it fails, and not until it succeeds
+        # differs: the job is retried at most 3 times instead of until it succeeds
         retries: 3
         retry_delay: 30 s
         time_limit: 3 h

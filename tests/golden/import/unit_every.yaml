@@ -9,6 +9,6 @@ service_template:
       type: Process
       properties:
         command: [/usr/bin/look]
-        # lost: OnBootSec=5min: a job runs by a calendar
-        # differs: it runs by the clock, *:0/15, and not 15min after the last time
+        # lost: OnBootSec=5min: a job supports only calendar schedules
+        # differs: the job runs on the schedule *:0/15 instead of 15min after its last run
         schedule: "*:0/15"

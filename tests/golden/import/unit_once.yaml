@@ -9,5 +9,5 @@ service_template:
       type: Process
       properties:
         command: [/usr/bin/prepare, --all]
-        # differs: it ran at each start of its host, and runs once for each version now
+        # differs: the unit ran at every boot, but the job runs once for each deployed version
         schedule: once

@@ -7,10 +7,11 @@ imports:
 
 service_template:
   node_templates:
-    # differs: it is ready as soon as it runs, and not when it says so
-    # For more, write a HealthCheck policy
-    # lost: it waits for "postgresql", which was not imported
-    # lost: ConditionPathExists=/srv/www: a process has no conditions
+    # differs: the process counts as ready as soon as it runs, without waiting for its readiness
+    # notification
+    # To wait for readiness, add a HealthCheck policy
+    # lost: the dependency on "postgresql", which was not imported
+    # lost: ConditionPathExists=/srv/www: this [Unit] setting is not supported
     pages:
       type: Process
       description: Pages of the office
@@ -22,7 +23,7 @@ service_template:
         user: www-data
         group: www-data
         environment: { PORT: "8080", TITLE: Our pages }
-        # differs: /etc/default/pages has to be there: the process does not start without it
+        # differs: /etc/default/pages must exist: the process does not start if the file is missing
         environment_files: [/etc/default/pages]
         working_directory: /srv/www
         restart: on-failure

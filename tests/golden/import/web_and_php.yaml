@@ -9,7 +9,7 @@ service_template:
     GID: { type: string, default: "1000" }
 
   node_templates:
-    net: { type: Network } # all on it are on one host, and call each other by name
+    net: { type: Network } # members run on one host, and reach each other by name
 
     web:
       type: Container
@@ -22,9 +22,9 @@ service_template:
         - port: { node: http, relationship: { properties: { inside: 80 } } }
         - directory: { node: files, relationship: { properties: { inside: /var/www/html } } }
     http: { type: Port, properties: { port: 8080 } }
-    # differs: ./ is below /srv/web-and-php now, no longer beside the compose file; --in-place
-    # keeps the old place
-    # Copy what is in it: mkdir -p /srv/web-and-php; cd web_and_php; cp -a --parents ./ /srv/web-and-php
+    # differs: ./ is now under /srv/web-and-php instead of next to the compose file; --in-place
+    # keeps the current path
+    # Copy the contents: mkdir -p /srv/web-and-php; cd web_and_php; cp -a --parents ./ /srv/web-and-php
     files: { type: Directory, properties: { path: /srv/web-and-php, keep: true } }
 
     php:

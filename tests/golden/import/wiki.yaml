@@ -8,7 +8,7 @@ service_template:
     WIKI_DB_PASSWORD: { type: string }
 
   node_templates:
-    net: { type: Network } # all on it are on one host, and call each other by name
+    net: { type: Network } # members run on one host, and reach each other by name
 
     wiki:
       type: Container
@@ -18,7 +18,7 @@ service_template:
           DB_TYPE: postgres
           DB_HOST: db
           DB_PORT: "5432"
-          # decide: DB_PASS looks like a secret, and would be readable in the state
+          # decide: DB_PASS looks like a secret, and would be stored unencrypted in the cluster state
           # khutulun secret set wiki-db-pass, then import again with --replace --secret DB_PASS=wiki-db-pass
           DB_PASS: { $get_input: WIKI_DB_PASSWORD }
       requirements:
@@ -32,7 +32,8 @@ service_template:
       properties:
         image: docker.io/library/postgres:17-alpine
         environment:
-          # decide: POSTGRES_PASSWORD looks like a secret, and would be readable in the state
+          # decide: POSTGRES_PASSWORD looks like a secret, and would be stored unencrypted in the
+          # cluster state
           # khutulun secret set wiki-db-pass, then import again with --replace --secret POSTGRES_PASSWORD=wiki-db-pass
           POSTGRES_PASSWORD: { $get_input: WIKI_DB_PASSWORD }
       requirements:
@@ -40,6 +41,6 @@ service_template:
         - directory:
             node: db-data
             relationship: { properties: { inside: /var/lib/postgresql/data } }
-    # differs: ./db is below /srv/wiki now, no longer beside the compose file; --in-place keeps
-    # the old place
+    # differs: ./db is now under /srv/wiki instead of next to the compose file; --in-place keeps
+    # the current path
     db-data: { type: Directory, properties: { path: /srv/wiki/db, keep: true } }

@@ -26,7 +26,7 @@ testWith(
           "size 24 80",
           "wait shop",
           `touch ${agent.directory}/listed`,
-          "wait Showing its last answer",
+          "wait Showing the last known state",
           `touch ${agent.directory}/missed`,
           "wait other",
           "type \\x03",

@@ -132,7 +132,7 @@ Deno.test('cluster status reports a failed backup until a backup succeeds, and t
       await Deno.remove(to, { recursive: true });
       match(await failure(), /This host has no such folder/);
       await Deno.mkdir(to);
-      match(await must("data", "backup", "shop"), /is on the disk of data-0/);
+      match(await must("data", "backup", "shop"), /is on the same disk as data-0/);
       deepEqual(await causes(), []);
       equal(await Deno.readTextFile(`${to}.told`), "before\nafter\n".repeat(2));
       equal(await Deno.readTextFile(`${await pathOf("data-0")}/starts`), "start\n");

@@ -12,7 +12,7 @@ Deno.test("the executable's smoke test accepts the real bundle and rejects broke
     assert.match(await whyNotWorking([other]) ?? "", /version ended with 3: no module/);
     // This program answers "version", but cannot run an agent.
     await write('#!/bin/sh\n[ "$1" = version ] || exit 4\n');
-    assert.match(await whyNotWorking([other]) ?? "", /agent ended with 4/);
+    assert.match(await whyNotWorking([other]) ?? "", /agent exited with code 4/);
     await write("\u007fELF of another machine");
     assert.match(await whyNotWorking([other]) ?? "", /./);
   } finally {

@@ -651,7 +651,7 @@ Deno.test("process observe suggests a fix for a command that cannot be executed"
       "failed",
       `Its command cannot be executed; see journalctl --unit=${unit}`,
     ]);
-    assert.match(fix!, /^Write the whole path of the command/);
+    assert.match(fix!, /^Use the command's absolute path/);
   });
 });
 
@@ -710,7 +710,7 @@ Deno.test("process place lists the command that the host needs, and refuses inva
       );
     };
     await refused({ command: ["-foo"] }, /^command must begin with a program/);
-    await refused({ environment: { "A B": "1" } }, /"A B", which is no name/);
+    await refused({ environment: { "A B": "1" } }, /"A B", which is not a valid variable name/);
     await refused(
       { environment: { A: 1 } },
       /environment.A must be a text, found a number/,

@@ -148,7 +148,7 @@ Deno.test("import reports exactly one problem for an invalid file", async () => 
     "folder/compose.yaml": web,
   };
   const expected: Record<string, RegExp> = {
-    tabs: /tabs:2:1: YAML_SYNTAX[^]*Indent with blanks/,
+    tabs: /tabs:2:1: YAML_SYNTAX[^]*Indent with spaces/,
     one: /version 1, which has no "services"/,
     empty: /It is empty/,
     blank: /It is empty/,

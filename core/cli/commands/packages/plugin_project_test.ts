@@ -89,7 +89,7 @@ Deno.test("plugin build writes two files to dist/, and reports a missing build t
   assert.match(run.stderr, /^GOOS=wasip1 GOARCH=wasm go build /);
   assert.deepEqual(await files.list(`${folder}/dist`), ["plugin.wasm", "plugin.yaml"]);
   const missing = (await build(noTool)).run;
-  assert.match(missing.stderr, /why: {2}There is no program "go"/);
+  assert.match(missing.stderr, /why: {2}The program "go" is not installed/);
   const failed = (await build(() => Promise.resolve(1))).run;
-  assert.match(failed.stderr, /why: {2}The compiler ended with exit code 1/);
+  assert.match(failed.stderr, /why: {2}The compiler exited with code 1/);
 });
