@@ -6,7 +6,7 @@
  */
 import type { Connection } from "./core/api/mod.ts";
 import { fail } from "./core/base/mod.ts";
-import { runCli, type Surroundings } from "./core/cli/mod.ts";
+import { type CliEnvironment, runCli } from "./core/cli/mod.ts";
 import { connectToSocket } from "./core/platform/http/mod.ts";
 import {
   onInterrupt,
@@ -30,12 +30,12 @@ import { version } from "./core/wiring/version.ts";
 
 const here = new URL("./", import.meta.url);
 
-const env: Surroundings = {
+const env: CliEnvironment = {
   version,
   get program() {
     return programName();
   },
-  env: (name) => Deno.env.get(name),
+  variable: (name) => Deno.env.get(name),
   stdout: new StandardOutput(Deno.stdout),
   stderr: new StandardOutput(Deno.stderr),
   stdin: () => Deno.stdin.readable,
@@ -81,7 +81,7 @@ const env: Surroundings = {
   async makeContextKey(name, options) {
     return await (await import("./core/wiring/contexts.ts")).makeContextKey(name, options);
   },
-  async certificateOf(certificate) {
+  async readCertificate(certificate) {
     return (await import("./core/wiring/contexts.ts")).readCertificate(certificate);
   },
   async restoreState(...given) {
@@ -135,7 +135,7 @@ const env: Surroundings = {
     const { readEmbedded } = await import("./core/platform/embedded/mod.ts");
     return (await readEmbedded(here)).profiles;
   },
-  async placeProfile(name, files) {
+  async cacheProfile(name, files) {
     return await (await import("./core/wiring/editor.ts")).cacheProfile(name, files);
   },
   startChecker(hear, onEnd) {

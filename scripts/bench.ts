@@ -10,7 +10,7 @@
  *   reported.
  * - On SIGINT or SIGTERM the run cleans up, prints the results so far, and exits with code 130.
  */
-import { BenchRun, readWishes } from "./bench_run.ts";
+import { BenchRun, loadBenchRun } from "./bench_run.ts";
 
 const about =
   `Runs the benchmarks, and prints each median with its baseline (floor) and target. A run without a FILTER
@@ -18,9 +18,9 @@ takes minutes. The slowest benchmarks run only if a FILTER selects them.`;
 
 if (import.meta.main) {
   // Load the benchmarks before installing the error handlers, so that a load error is not attributed to a benchmark.
-  const { wishes, modules } = await readWishes({ task: "deno task bench", about });
+  const { wishes, modules } = await loadBenchRun({ task: "deno task bench", about });
   const run = new BenchRun(wishes);
-  run.watch();
+  run.installHandlers();
   for (const module of modules) await run.measure(module);
   await run.end();
 }

@@ -1,5 +1,5 @@
-import type { BenchRow, BenchTarget, PreparedBench } from "./bench_row.ts";
-import { undoable, withTimeout } from "./bench_undos.ts";
+import type { Benchmark, BenchTarget, PreparedBench } from "./bench_row.ts";
+import { registerCleanup, withTimeout } from "./bench_undos.ts";
 import { formatTable } from "./table.ts";
 
 const roundsDefault = 15;
@@ -10,7 +10,7 @@ const rowMsMax = 15 * 60_000;
 /** The result of one benchmark. */
 export interface BenchResult {
   readonly name: string;
-  readonly unit: BenchRow["unit"];
+  readonly unit: Benchmark["unit"];
   readonly floorName?: string;
   readonly median?: number;
   readonly p90?: number;
@@ -23,7 +23,7 @@ export interface BenchResult {
 
 /** Runs one benchmark. Never throws or hangs: an error or a timeout becomes a failed result. */
 export async function runBenchmark(
-  row: BenchRow,
+  row: Benchmark,
   isShort = false,
   limitMs = rowMsMax,
 ): Promise<BenchResult> {
@@ -51,7 +51,7 @@ export async function runBenchmark(
       reason: row.remark,
     };
   } catch (error) {
-    return { name, unit, verdict: "failed", reason: lineOf(error) };
+    return { name, unit, verdict: "failed", reason: firstLineOf(error) };
   }
 }
 
@@ -62,9 +62,9 @@ interface Samples {
   readonly target?: BenchTarget;
 }
 
-async function takeSamples(row: BenchRow, isShort: boolean): Promise<Samples> {
+async function takeSamples(row: Benchmark, isShort: boolean): Promise<Samples> {
   const bench = await row.prepare(isShort);
-  const close = undoable(async () => await bench.close?.());
+  const close = registerCleanup(async () => await bench.close?.());
   try {
     return await sampleAll(row, bench, isShort);
   } finally {
@@ -72,7 +72,7 @@ async function takeSamples(row: BenchRow, isShort: boolean): Promise<Samples> {
   }
 }
 
-async function sampleAll(row: BenchRow, bench: PreparedBench, isShort: boolean): Promise<Samples> {
+async function sampleAll(row: Benchmark, bench: PreparedBench, isShort: boolean): Promise<Samples> {
   const rounds = Math.min(row.rounds ?? roundsDefault, isShort ? roundsShort : Infinity);
   const samples: number[] = [];
   const floors: number[] = [];
@@ -89,7 +89,7 @@ async function sampleAll(row: BenchRow, bench: PreparedBench, isShort: boolean):
 }
 
 /** Returns the first line of an error's message. */
-export function lineOf(error: unknown): string {
+export function firstLineOf(error: unknown): string {
   return (error instanceof Error ? error.message : String(error)).split("\n", 1)[0];
 }
 

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { formatFigure, formatResults, quantile, runBenchmark } from "./bench_result.ts";
-import type { BenchRow, BenchTarget } from "./bench_row.ts";
-import { runAllCleanups, undoable } from "./bench_undos.ts";
+import type { Benchmark, BenchTarget } from "./bench_row.ts";
+import { registerCleanup, runAllCleanups } from "./bench_undos.ts";
 
-function rowOf(target: BenchTarget | undefined, sample: number, floor?: number): BenchRow {
+function rowOf(target: BenchTarget | undefined, sample: number, floor?: number): Benchmark {
   return {
     name: "topic: thing",
     unit: "ms",
@@ -80,7 +80,7 @@ Deno.test("formatFigure() prints the median, and the baseline if there is one", 
 
 Deno.test("runBenchmark() times out a hanging benchmark, and runAllCleanups() releases its resources", async () => {
   let undone = 0;
-  const undo = undoable(() => Promise.resolve(void undone++));
+  const undo = registerCleanup(() => Promise.resolve(void undone++));
   const never = { ...rowOf(undefined, 1), prepare: () => new Promise<never>(() => {}) };
   const { verdict, reason } = await runBenchmark(never, false, 6);
   assert.deepEqual([verdict, reason], ["failed", "benchmark timed out after 0.0001 minutes"]);
@@ -99,9 +99,9 @@ Deno.test("runBenchmark() reports only the first line of an error", async () => 
 
 Deno.test("runAllCleanups() continues after a failure, and also runs cleanups that are registered meanwhile", async () => {
   const log: string[] = [];
-  undoable(() => Promise.reject(new Error("stuck")));
-  undoable(() => {
-    undoable(() => Promise.resolve(void log.push("second")));
+  registerCleanup(() => Promise.reject(new Error("stuck")));
+  registerCleanup(() => {
+    registerCleanup(() => Promise.resolve(void log.push("second")));
     return Promise.resolve(void log.push("first"));
   });
   assert.deepEqual((await runAllCleanups()).map(String), ["Error: stuck"]);

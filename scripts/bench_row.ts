@@ -18,7 +18,7 @@
  *     }];
  */
 
-export interface BenchRow {
+export interface Benchmark {
   /** A unique name in the form `topic: measurement`. Command-line filters match against the name. */
   readonly name: string;
   /** The unit of a sample. Higher is better for `/s`, and lower is better for all other units. */

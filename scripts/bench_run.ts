@@ -1,13 +1,13 @@
 import {
   type BenchResult,
+  firstLineOf,
   formatFigure,
   formatResults,
-  lineOf,
   runBenchmark,
 } from "./bench_result.ts";
-import type { BenchRow } from "./bench_row.ts";
+import type { Benchmark } from "./bench_row.ts";
 import { runAllCleanups, withTimeout } from "./bench_undos.ts";
-import { readArguments, refuse, type Usage } from "./read_arguments.ts";
+import { exitWithUsageError, readArguments, type Usage } from "./read_arguments.ts";
 
 const cleanupMsMax = 3 * 60_000;
 const exitInterrupted = 130;
@@ -15,7 +15,7 @@ const secondSignalMsMin = 1_000;
 
 /** The exports of a benchmark file in `scripts/bench/`. */
 export interface BenchModule {
-  readonly rows: readonly BenchRow[];
+  readonly rows: readonly Benchmark[];
   /** Releases the resources that the file's benchmarks share. */
   readonly close?: () => Promise<void>;
 }
@@ -31,7 +31,7 @@ export async function loadModules(): Promise<BenchModule[]> {
 }
 
 /** The parsed command line of a benchmark run. */
-export interface BenchWishes {
+export interface BenchOptions {
   /** Substrings of benchmark names. If the list is empty, all benchmarks run except those that take minutes. */
   readonly filters: readonly string[];
   /** Whether to take fewer samples and use smaller cases. */
@@ -40,10 +40,10 @@ export interface BenchWishes {
 }
 
 /** Parses the command line and loads the benchmarks. Exits with a usage error if a filter matches no benchmark. */
-export async function readWishes(
+export async function loadBenchRun(
   about: Pick<Usage, "task" | "about">,
   args?: readonly string[],
-): Promise<{ readonly wishes: BenchWishes; readonly modules: readonly BenchModule[] }> {
+): Promise<{ readonly wishes: BenchOptions; readonly modules: readonly BenchModule[] }> {
   const { values, words } = readArguments({
     ...about,
     options: {
@@ -55,32 +55,35 @@ export async function readWishes(
   const modules = await loadModules();
   const rows = modules.flatMap((each) => each.rows);
   const unknown = unknownFilter(words, rows);
-  if (unknown !== undefined) refuse(about, formatUnknownFilter(unknown, rows));
+  if (unknown !== undefined) exitWithUsageError(about, formatUnknownFilter(unknown, rows));
   return { wishes: { filters: words, isShort: values.short, isJson: values.json }, modules };
 }
 
 /** Returns the first filter that matches no benchmark, or `undefined`. */
 export function unknownFilter(
   filters: readonly string[],
-  rows: readonly Pick<BenchRow, "name">[],
+  rows: readonly Pick<Benchmark, "name">[],
 ): string | undefined {
-  return filters.find((filter) => !rows.some((row) => isNamed(row, [filter])));
+  return filters.find((filter) => !rows.some((row) => matchesFilters(row, [filter])));
 }
 
 /** Formats the error for an unknown filter, and lists the topics (`store` for the benchmark `store: write`). */
-function formatUnknownFilter(filter: string, rows: readonly Pick<BenchRow, "name">[]): string {
+function formatUnknownFilter(filter: string, rows: readonly Pick<Benchmark, "name">[]): string {
   const topics = new Set(rows.map(({ name }) => name.split(":")[0]));
   return `no benchmark has "${filter}" in its name (topics: ${[...topics].sort().join(", ")})`;
 }
 
 /** Whether a benchmark's name contains one of the filters. An empty filter list matches every benchmark. */
-export function isNamed({ name }: Pick<BenchRow, "name">, filters: readonly string[]): boolean {
+export function matchesFilters(
+  { name }: Pick<Benchmark, "name">,
+  filters: readonly string[],
+): boolean {
   return filters.length === 0 || filters.some((filter) => name.includes(filter));
 }
 
 /** Returns the skip reason for a slow benchmark that no filter explicitly selects, and `undefined` otherwise. */
 export function slowSkipReason(
-  { optInFilter }: Pick<BenchRow, "optInFilter">,
+  { optInFilter }: Pick<Benchmark, "optInFilter">,
   filters: readonly string[],
 ): string | undefined {
   if (optInFilter === undefined || filters.some((filter) => filter.includes(optInFilter))) {
@@ -92,13 +95,13 @@ export function slowSkipReason(
 /** Runs benchmarks sequentially, and reports progress on stderr. */
 export class BenchRun {
   readonly #results: BenchResult[] = [];
-  readonly #options: BenchWishes;
+  readonly #options: BenchOptions;
   readonly #startMs = performance.now();
   readonly #uncaught: unknown[] = [];
   #isEnding = false;
   #endingSinceMs = 0;
 
-  constructor(wishes: BenchWishes) {
+  constructor(wishes: BenchOptions) {
     this.#options = wishes;
   }
 
@@ -129,7 +132,7 @@ export class BenchRun {
   /** Runs the module's benchmarks that match the filters, and then releases the module's shared resources. */
   async measure({ rows, close }: BenchModule): Promise<void> {
     const { filters, isShort } = this.#options;
-    for (const row of rows.filter((each) => isNamed(each, filters))) {
+    for (const row of rows.filter((each) => matchesFilters(each, filters))) {
       if (this.#isEnding) return;
       const reason = slowSkipReason(row, filters);
       if (reason) {
@@ -156,7 +159,7 @@ export class BenchRun {
   }
 
   /** Installs handlers that attribute uncaught errors to the running benchmark, and clean up on SIGINT and SIGTERM. */
-  watch(): void {
+  installHandlers(): void {
     globalThis.addEventListener("unhandledrejection", (event) => {
       event.preventDefault();
       this.#uncaught.push(event.reason);
@@ -189,7 +192,7 @@ export class BenchRun {
     const errors = this.#uncaught.splice(0);
     if (errors.length === 0 || result.verdict === "failed") return result;
     const { name, unit } = result;
-    return { name, unit, verdict: "failed", reason: `uncaught error: ${lineOf(errors[0])}` };
+    return { name, unit, verdict: "failed", reason: `uncaught error: ${firstLineOf(errors[0])}` };
   }
 }
 
@@ -197,6 +200,6 @@ async function cleanUp(work: Promise<unknown> | undefined): Promise<void> {
   try {
     await withTimeout(cleanupMsMax, "cleanup", Promise.resolve(work));
   } catch (error) {
-    console.error(lineOf(error));
+    console.error(firstLineOf(error));
   }
 }

@@ -1,9 +1,15 @@
 import assert from "node:assert/strict";
-import { isNamed, loadModules, readWishes, slowSkipReason, unknownFilter } from "./bench_run.ts";
+import {
+  loadBenchRun,
+  loadModules,
+  matchesFilters,
+  slowSkipReason,
+  unknownFilter,
+} from "./bench_run.ts";
 
 Deno.test("loadBenchRun() treats positional arguments as name filters", async () => {
   const about = { task: "deno task bench", about: "Measures." };
-  const { wishes } = await readWishes(about, ["--short", "store:", "3 lab hosts"]);
+  const { wishes } = await loadBenchRun(about, ["--short", "store:", "3 lab hosts"]);
   assert.deepEqual(wishes, {
     filters: ["store:", "3 lab hosts"],
     isShort: true,
@@ -32,6 +38,9 @@ Deno.test("benchmark names are unique, and the opt-in filter of each slow benchm
   const waiting = rows.filter((row) => slowSkipReason(row, []) !== undefined);
   assert.ok(waiting.length > 0);
   for (const row of waiting) {
-    assert.ok(isNamed(row, [row.optInFilter!]), `"${row.optInFilter}" does not name "${row.name}"`);
+    assert.ok(
+      matchesFilters(row, [row.optInFilter!]),
+      `"${row.optInFilter}" does not name "${row.name}"`,
+    );
   }
 });

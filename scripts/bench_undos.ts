@@ -10,7 +10,7 @@ const passesMax = 5;
  * Registers a cleanup, and returns an idempotent function that runs the cleanup. `runAllCleanups()` runs the cleanups
  * that are still pending.
  */
-export function undoable(cleanup: () => Promise<void>): () => Promise<void> {
+export function registerCleanup(cleanup: () => Promise<void>): () => Promise<void> {
   let running: Promise<void> | undefined;
   const once = () => running ??= cleanup().finally(() => cleanups.delete(once));
   cleanups.add(once);
@@ -30,7 +30,7 @@ export async function runAllCleanups(): Promise<unknown[]> {
 /** Creates a temporary directory and registers its removal. */
 export async function temporaryDirectory(): Promise<{ path: string; remove(): Promise<void> }> {
   const path = await Deno.makeTempDir({ prefix: "khutulun-bench-" });
-  return { path, remove: undoable(() => Deno.remove(path, { recursive: true })) };
+  return { path, remove: registerCleanup(() => Deno.remove(path, { recursive: true })) };
 }
 
 /**

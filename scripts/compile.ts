@@ -16,8 +16,8 @@ import {
   selfExtracting,
 } from "./executable/self_extracting.ts";
 import type { TarEntry } from "./executable/tar.ts";
-import { whyNotWorking } from "./executable/try_executable.ts";
-import { readArguments, refuse } from "./read_arguments.ts";
+import { smokeTestError } from "./executable/try_executable.ts";
+import { exitWithUsageError, readArguments } from "./read_arguments.ts";
 
 const root = new URL("..", import.meta.url).pathname;
 const bundleFolder = `${root}build/bundle`;
@@ -101,7 +101,7 @@ async function denoCompile({ target }: RuntimePackage, path: string): Promise<bo
 /** Smoke-tests the output of `deno compile`, which repackages the modules. Prints the reason if the test fails. */
 async function passesSmokeTest({ target }: RuntimePackage, path: string): Promise<boolean> {
   await Deno.chmod(path, 0o755);
-  const why = await whyNotWorking([path]);
+  const why = await smokeTestError([path]);
   if (why === undefined) return true;
   console.error(`the output of deno compile for ${target} failed its smoke test: ${why}`);
   return false;
@@ -120,7 +120,7 @@ async function makeSelfExtracting(
  * Builds a variant of the last compiled program that contains one extra file and so has a different digest, for upgrade
  * tests.
  */
-export async function compileAnother(machine: string, extra: TarEntry): Promise<Uint8Array> {
+export async function compileVariant(machine: string, extra: TarEntry): Promise<Uint8Array> {
   using _lock = await lockBuild();
   const runtime = runtimePackages.find((each) => each.machine === machine);
   if (!runtime) throw new Error(`There is no runtime for "${machine}"`);
@@ -199,7 +199,10 @@ if (import.meta.main) {
   });
   const unknown = machines.find((each) => !known.includes(each));
   if (unknown !== undefined) {
-    refuse({ task }, `unknown architecture "${unknown}" (supported: ${known.join(", ")})`);
+    exitWithUsageError(
+      { task },
+      `unknown architecture "${unknown}" (supported: ${known.join(", ")})`,
+    );
   }
   if (!lean) await tryEngine();
   for (const each of await compile(machines.length > 0 ? machines : known)) {

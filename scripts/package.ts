@@ -16,7 +16,7 @@ import { makeRpm } from "./package/rpm.ts";
 import { must } from "../tests/lab/command.ts";
 import { commandExists } from "../tests/support/needs.ts";
 import type { Format, PackageOptions } from "./package/tree.ts";
-import { readArguments, refuse } from "./read_arguments.ts";
+import { exitWithUsageError, readArguments } from "./read_arguments.ts";
 
 const root = new URL("..", import.meta.url).pathname;
 
@@ -61,7 +61,7 @@ async function main(): Promise<void> {
   const { values, words } = readArguments(usage);
   const unknown = words.find((each) => !known.includes(each));
   if (unknown !== undefined) {
-    refuse(usage, `unknown architecture "${unknown}" (supported: ${known.join(", ")})`);
+    exitWithUsageError(usage, `unknown architecture "${unknown}" (supported: ${known.join(", ")})`);
   }
   const { repository, key, revision } = values;
   const { possible, lacking } = chooseFormats(values.format, repository !== undefined);
@@ -82,13 +82,13 @@ function chooseFormats(
   isForApt: boolean,
 ): { readonly possible: Format[]; readonly lacking: Format[] } {
   if (format === "rpm" && isForApt) {
-    refuse(usage, "APT cannot read .rpm files: omit --format or --repository");
+    exitWithUsageError(usage, "APT cannot read .rpm files: omit --format or --repository");
   }
   const wanted = format ? [format] : formats;
   const possible = wanted.filter((each) => commandExists(builders[each].tool));
   const lacking = wanted.filter((each) => !possible.includes(each));
   if (possible.length === 0 || isForApt && lacking.includes("deb")) {
-    refuse(usage, `it needs ${lacking.map(toolOf).join(", or ")}`);
+    exitWithUsageError(usage, `it needs ${lacking.map(toolOf).join(", or ")}`);
   }
   return { possible, lacking };
 }

@@ -59,13 +59,13 @@ export function readArguments<const Options extends OptionsUsage>(
 ): Arguments<Options> {
   const read = parseArguments(usage, args);
   if ("values" in read) return read;
-  if ("wrong" in read) return refuse(usage, read.wrong);
+  if ("wrong" in read) return exitWithUsageError(usage, read.wrong);
   console.log(read.help);
   Deno.exit(0);
 }
 
 /** Prints a one-line usage error and exits with code 2. */
-export function refuse({ task }: Pick<Usage, "task">, why: string): never {
+export function exitWithUsageError({ task }: Pick<Usage, "task">, why: string): never {
   console.error(`${task}: ${why}; see ${task} --help`);
   Deno.exit(exitUsage);
 }

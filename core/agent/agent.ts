@@ -1,4 +1,4 @@
-import type { AttachedProcess, Endpoint, TerminalWish } from "../ports/mod.ts";
+import type { AttachedProcess, Endpoint, TerminalOptions } from "../ports/mod.ts";
 import type { AttachCommand } from "./runtime/members/attach.ts";
 import type { Membership } from "./runtime/members/membership.ts";
 import type { PeerUseCases } from "./runtime/members/peers.ts";
@@ -14,7 +14,7 @@ export interface Agent {
   readonly mesh: MeshUseCases;
   readonly membership: Membership;
   /** Starts a command that the use cases have answered with, here or on the host where its instance is. */
-  attach(command: AttachCommand, terminal?: TerminalWish): AttachedProcess;
+  attach(command: AttachCommand, terminal?: TerminalOptions): AttachedProcess;
   /** Where the API listened in the agent's last life: tokens and contexts name it. */
   readonly apiBefore?: Endpoint;
   /** Publishes where the API listens. */

@@ -126,7 +126,7 @@ Deno.test("a scale that takes away the copy beside a consumer lasts seconds, and
   );
   const client = answer.plan!.service.changes.find(({ id }) => id === "client-0");
   assert.deepEqual(client?.reasons, [
-    `its requirement "connection" leads to web-0, no longer to ${target}`,
+    `its requirement "connection" changes from ${target} to web-0`,
   ]);
   const end = await cluster.clock.run(follow(useCases, answer.generation));
   assert.equal(end?.kind, "settled");

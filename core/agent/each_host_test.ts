@@ -53,7 +53,7 @@ Deno.test("what is on each host comes to a host that joins, and goes and returns
     const moved = useCases.services.move(helloRef, { instance: "web-0", ...(to && { to }) })
       .then(({ problems }) => problems[0], (error) => error.problem);
     const { why, fix } = await cluster.clock.run(moved);
-    match(`${why} ${fix}`, /"here" wants one on each host .*khutulun host drain/);
+    match(`${why} ${fix}`, /"here" requires one instance on each host .*khutulun host drain/);
   }
   await cluster.close();
 });

@@ -7,7 +7,7 @@ import {
 } from "../base/mod.ts";
 import { contractVersions } from "../plugin/mod.ts";
 import type { Endpoint } from "../ports/mod.ts";
-import { type HostSpec, openOwnStore, openStore, stateFormat } from "../store/mod.ts";
+import { type HostSpec, openLocalStore, openStore, stateFormat } from "../store/mod.ts";
 import { ringKeys } from "../trust/mod.ts";
 import { checkMode } from "./features/hosts/admin/check_mode.ts";
 import { checkMachine } from "./features/hosts/admin/own_machine.ts";
@@ -49,7 +49,7 @@ export async function enterCluster(
     directory: given.own,
     writer: { host: hostIdOf(given), boot },
   };
-  const self = await openOwnStore(ownOptions).agent.read();
+  const self = await openLocalStore(ownOptions).agent.read();
   if (self === undefined) {
     fail("AGENT_NOT_SEEDED", {
       what: `Cannot start an agent on host "${given.hostName}"`,
@@ -60,7 +60,7 @@ export async function enterCluster(
   await checkMachine(files, given, self);
   const options = underOwnName(given, self.host, logger);
   const writer = { host: self.host, boot };
-  const own = openOwnStore({ ...ownOptions, writer });
+  const own = openLocalStore({ ...ownOptions, writer });
   await own.syncDirectories();
   const store = await openStore({
     clock,

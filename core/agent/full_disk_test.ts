@@ -16,12 +16,12 @@ Deno.test("deploy() tells that the host's own disk is full, and goes on by itsel
   });
   const { end } = await deployHello(host, life);
   assert.equal(end?.kind, "failed", JSON.stringify(end));
-  assert.match(end!.problem!.what, /^Cannot keep the ledger/);
+  assert.match(end!.problem!.what, /^Cannot update the ledger/);
   const { useCases } = life.agent;
   const why = await host.clock.run(useCases.why("hello", "default"));
   assert.match(
     why.lines.join("\n"),
-    /-0 is failed: cannot keep the ledger.*the file system is full/,
+    /-0 is failed: cannot update the ledger.*the file system is full/,
   );
   await host.clock.advance(10 * 60_000);
   const [{ phase }] = await host.clock.run(useCases.services.list());

@@ -1,5 +1,5 @@
 import type { AttachElsewhere, LogOptions } from "../agent/mod.ts";
-import type { AttachedProcess, TerminalSize, TerminalWish } from "../ports/mod.ts";
+import type { AttachedProcess, TerminalOptions, TerminalSize } from "../ports/mod.ts";
 import type { Client } from "./client.ts";
 import { formatLogPlace, formatLogPlaces, readLogPlaces } from "./log_places.ts";
 import { Output } from "./output.ts";
@@ -12,7 +12,7 @@ import { ProblemsError, toProblems } from "./problems_error.ts";
 export function attachThrough(
   client: Client,
   request: AttachElsewhere,
-  terminal?: TerminalWish,
+  terminal?: TerminalOptions,
 ): AttachedProcess {
   const { show } = request;
   return "logs" in show
@@ -92,7 +92,7 @@ function runCommand(
   client: Client,
   { host, ref, instance }: AttachElsewhere,
   argv: readonly string[],
-  terminal: TerminalWish | undefined,
+  terminal: TerminalOptions | undefined,
 ): AttachedProcess {
   const stop = new AbortController();
   const stdin = new TransformStream<Uint8Array, Uint8Array>();

@@ -3,7 +3,7 @@ import { compileGuest } from "../../tests/support/plugins.ts";
 import { PluginInvoker } from "../agent/services/plugins/mod.ts";
 import { ExtismRuntime, fillEngine } from "../platform/extism/mod.ts";
 import { FakeMachine, FakeProcesses, MemoryFiles, VirtualClock } from "../sim/mod.ts";
-import { Bench, loadPlugin, readCases, recordInto, type Workbench } from "./mod.ts";
+import { type AuthorEnvironment, CaseRunner, loadPlugin, readCases, recordInto } from "./mod.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
 const example = `${root}plugin-pdk/assemblyscript/example`;
@@ -23,7 +23,7 @@ function compile(source: string): Promise<Uint8Array> {
  */
 async function withPlugin(
   changed: readonly [string, string] | undefined,
-  check: (runner: Bench, environment: Workbench) => Promise<void>,
+  check: (runner: CaseRunner, environment: AuthorEnvironment) => Promise<void>,
 ) {
   const source = (await Deno.readTextFile(`${example}/plugin.ts`)).replace("./pdk/", "../kit/");
   if (changed) assert.ok(source.includes(changed[0]));
@@ -32,7 +32,7 @@ async function withPlugin(
   const plugin = loadPlugin(new Map([["plugin.yaml", manifest], ["plugin.wasm", code]]), "folder");
   const machine = new FakeMachine({ clock: new VirtualClock() });
   const answer = () => ({ exit: 1, stderr: `stat: "x": No such file\n` });
-  const environment: Workbench = {
+  const environment: AuthorEnvironment = {
     runtime: new ExtismRuntime({ threadsMax: 1 }),
     Invoker: PluginInvoker,
     files: new MemoryFiles(machine.disk),
@@ -43,14 +43,14 @@ async function withPlugin(
     runTool: () => Promise.resolve(undefined),
   };
   try {
-    await check(new Bench(plugin, environment), environment);
+    await check(new CaseRunner(plugin, environment), environment);
   } finally {
     await environment.runtime.close();
   }
 }
 
-async function failures(runner: Bench, text: string) {
-  const results = await runner.play(readCases(text, "x.test.yaml"));
+async function failures(runner: CaseRunner, text: string) {
+  const results = await runner.run(readCases(text, "x.test.yaml"));
   return results.flatMap(({ name, differences, problem }) =>
     problem || differences.length > 0 ? [{ name, differences, code: problem?.code }] : []
   );
@@ -102,7 +102,7 @@ Deno.test("a plugin that needs properties to remove an item fails the conformanc
 Deno.test("a command that is missing from the recorded host fails the case, and the fix shows the entry to add", async () => {
   await withPlugin(undefined, async (runner) => {
     const text = wanted.replace("stat -c", "stat -f");
-    const [result, ...others] = await runner.play(readCases(text, "x.test.yaml"));
+    const [result, ...others] = await runner.run(readCases(text, "x.test.yaml"));
     assert.deepEqual(others, []);
     assert.equal(result.problem?.code, "PLUGIN_CASE");
     assert.match(result.problem?.fix ?? "", /^Add it under host: "stat -c/);

@@ -1,6 +1,6 @@
 import { fail, shellLine } from "../base/mod.ts";
 import { type Language, languageOf } from "./projects.ts";
-import { loadPlugin, type ToolCommand, type Workbench } from "./environment.ts";
+import { type AuthorEnvironment, loadPlugin, type ToolCommand } from "./environment.ts";
 
 /** The compiler invocation for a language. */
 interface Compiler {
@@ -46,7 +46,7 @@ const compilers: Readonly<Record<Exclude<Language, "javascript">, Compiler>> = {
  */
 export async function buildPlugin(
   folder: string,
-  environment: Workbench,
+  environment: AuthorEnvironment,
   printCommand: (command: string) => void,
 ): Promise<{ readonly name: string; readonly bytes: number }> {
   const { files, runtime } = environment;
@@ -73,7 +73,10 @@ export async function buildPlugin(
 }
 
 /** Builds a JavaScript plugin by embedding its source in the kit's engine. No compiler is needed. */
-async function fillEngine(folder: string, { files, fillEngine }: Workbench): Promise<Uint8Array> {
+async function fillEngine(
+  folder: string,
+  { files, fillEngine }: AuthorEnvironment,
+): Promise<Uint8Array> {
   const [kit, plugin] = await Promise.all(
     ["pdk/kit.js", "plugin.js"].map((name) => files.readText(`${folder}/${name}`)),
   );
@@ -83,7 +86,7 @@ async function fillEngine(folder: string, { files, fillEngine }: Workbench): Pro
 async function compile(
   folder: string,
   compiler: Compiler,
-  { files, runTool }: Workbench,
+  { files, runTool }: AuthorEnvironment,
   printCommand: (command: string) => void,
 ): Promise<Uint8Array> {
   printCommand(formatCommand(compiler));

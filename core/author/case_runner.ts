@@ -7,7 +7,7 @@ import { type ConformanceCheck, conformanceChecks } from "./conformance.ts";
 import { expandPlaceholders, paths } from "./placeholders.ts";
 import { TestPluginSource } from "./test_plugin_source.ts";
 import { RecordedHost } from "./recorded_host.ts";
-import type { Workbench } from "./environment.ts";
+import type { AuthorEnvironment } from "./environment.ts";
 
 /** The result of one test case. The case passed if there are no differences and no problem. */
 export interface CaseResult {
@@ -23,17 +23,17 @@ export type ObservedHost = Pick<RecordedHost, "files" | "processes" | "services"
 const silentLogger = { log: () => {} };
 
 /** Runs test cases against one plugin. */
-export class Bench {
+export class CaseRunner {
   readonly #plugin: LoadedPlugin;
-  readonly #environment: Workbench;
+  readonly #environment: AuthorEnvironment;
 
-  constructor(plugin: LoadedPlugin, environment: Workbench) {
+  constructor(plugin: LoadedPlugin, environment: AuthorEnvironment) {
     this.#plugin = plugin;
     this.#environment = environment;
   }
 
   /** Runs every case of a file, then runs the conformance checks on the hosts of those cases. */
-  async play(file: CaseFile): Promise<CaseResult[]> {
+  async run(file: CaseFile): Promise<CaseResult[]> {
     const results: CaseResult[] = [];
     for (const each of file.calls) results.push(await this.#runCase(expandCase(each), file));
     // Skip cases that failed with a problem, because each conformance check would report the same problem.

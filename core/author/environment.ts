@@ -17,7 +17,7 @@ export interface ToolCommand {
 }
 
 /** The machine resources that building and testing a plugin need. */
-export interface Workbench {
+export interface AuthorEnvironment {
   readonly runtime: PluginRuntime;
   /** The class with which the agent calls plugins. */
   readonly Invoker: typeof PluginInvoker;

@@ -6,9 +6,14 @@
  *
  *     const results = await new CaseRunner(plugin, environment).run(readCases(text, "folder.test.yaml"));
  */
-export { Bench, type CaseResult } from "./case_runner.ts";
+export { type CaseResult, CaseRunner } from "./case_runner.ts";
 export { type Case, type CaseFile, readCases } from "./cases.ts";
 export { buildPlugin } from "./build_plugin.ts";
 export { kitFiles, languageOf, newProject } from "./projects.ts";
 export { recordInto } from "./record_into.ts";
-export { type FileTree, loadPlugin, type ToolCommand, type Workbench } from "./environment.ts";
+export {
+  type AuthorEnvironment,
+  type FileTree,
+  loadPlugin,
+  type ToolCommand,
+} from "./environment.ts";

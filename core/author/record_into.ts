@@ -1,10 +1,10 @@
 import type { Json } from "../base/mod.ts";
 import { parseYaml, positionOf, writeCommented, type YamlMap } from "../yaml/mod.ts";
-import { type Bench, expandCase, nameOf } from "./case_runner.ts";
+import { type CaseRunner, expandCase, nameOf } from "./case_runner.ts";
 import type { CaseFile } from "./cases.ts";
 import { insertPlaceholders } from "./placeholders.ts";
 import { RecordingHost } from "./recording_host.ts";
-import type { Workbench } from "./environment.ts";
+import type { AuthorEnvironment } from "./environment.ts";
 
 /** A text edit that replaces the range between two offsets. */
 interface TextEdit {
@@ -20,8 +20,8 @@ interface TextEdit {
 export async function recordInto(
   text: string,
   file: CaseFile,
-  runner: Bench,
-  machine: Pick<Workbench, "files" | "processes">,
+  runner: CaseRunner,
+  machine: Pick<AuthorEnvironment, "files" | "processes">,
 ): Promise<{ readonly text: string; readonly recorded: number }> {
   const calls = (parseYaml(text, file.path).value as YamlMap).get("calls");
   const changes: TextEdit[] = [];

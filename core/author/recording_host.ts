@@ -2,20 +2,20 @@ import { type Json, shellLine } from "../base/mod.ts";
 import type { HostServices, ObservedFiles, ObservedProcesses } from "../agent/mod.ts";
 import type { ObservedHost } from "./case_runner.ts";
 import { keptPath } from "./placeholders.ts";
-import type { Workbench } from "./environment.ts";
+import type { AuthorEnvironment } from "./environment.ts";
 
 /**
  * Passes a plugin's observations through to this machine and records the results. Observing commands run as the current
  * user. Changing commands become steps, which are not executed.
  */
 export class RecordingHost implements ObservedHost {
-  readonly #machine: Pick<Workbench, "files" | "processes">;
+  readonly #machine: Pick<AuthorEnvironment, "files" | "processes">;
   /** The recorded responses, in the format of a case's `host`. */
   readonly record: Record<string, Json> = {};
   readonly instances = [];
   readonly services: HostServices = { kept: () => keptPath };
 
-  constructor(machine: Pick<Workbench, "files" | "processes">) {
+  constructor(machine: Pick<AuthorEnvironment, "files" | "processes">) {
     this.#machine = machine;
   }
 

@@ -1,5 +1,5 @@
 /** Like `Promise.all(values.map(work))`, but with a concurrency limit. The results keep the order of `values`. */
-export async function mapAtOnce<T, U>(
+export async function mapConcurrently<T, U>(
   values: readonly T[],
   concurrencyMax: number,
   work: (value: T) => Promise<U>,

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { mapAtOnce } from "./concurrency.ts";
+import { mapConcurrently } from "./concurrency.ts";
 
 Deno.test("mapConcurrently() preserves the order of results and respects the concurrency limit", async () => {
   let [now, most] = [0, 0];
-  const results = await mapAtOnce([30, 0, 20, 10, 0], 2, async (value) => {
+  const results = await mapConcurrently([30, 0, 20, 10, 0], 2, async (value) => {
     most = Math.max(most, ++now);
     for (let turn = 0; turn < value; turn++) await Promise.resolve();
     now--;
@@ -15,7 +15,7 @@ Deno.test("mapConcurrently() preserves the order of results and respects the con
 
 Deno.test("mapConcurrently() rejects with the first error", async () => {
   await assert.rejects(
-    mapAtOnce(
+    mapConcurrently(
       [1, 2, 3],
       2,
       (each) => each === 2 ? Promise.reject(new Error("two")) : Promise.resolve(),

@@ -5,7 +5,7 @@
  * This prevents a client from locking others out by holding all slots. `held` lists each slot with its holder's
  * address, oldest first.
  */
-export function whoGivesWay<Slot>(
+export function slotToEvict<Slot>(
   held: Iterable<readonly [place: Slot, address: string]>,
   newcomer: string,
 ): Slot | undefined {

@@ -6,8 +6,8 @@
  */
 export { formatBytes, formatMemory } from "./bytes.ts";
 export { assert, InvariantError, unreachable } from "./assert.ts";
-export { mapAtOnce, waitAtMost } from "./concurrency.ts";
-export { shareLines } from "./nfs_setup.ts";
+export { mapConcurrently, waitAtMost } from "./concurrency.ts";
+export { nfsSetupLines } from "./nfs_setup.ts";
 export { awaitedNames } from "./awaited_names.ts";
 export { type ProblemCode, problemCodes } from "./codes/mod.ts";
 export { formatDurationMs, parseDurationMs } from "./duration.ts";
@@ -40,9 +40,9 @@ export {
   type Severity,
   toProblem,
 } from "./problem.ts";
-export { type LruCacheLimits, RecentlyUsed } from "./recently_used.ts";
+export { LruCache, type LruCacheLimits } from "./recently_used.ts";
 export { shellLine, shellQuote } from "./shell_quote.ts";
 export { visibleLine, visibleText } from "./visible_text.ts";
 export { formatPosition, formatWhere, type SourcePosition, type Where } from "./where.ts";
-export { whoGivesWay } from "./fair_eviction.ts";
+export { slotToEvict } from "./fair_eviction.ts";
 export { type WaitCode, waitCodes, type WaitReason } from "./wait_reason.ts";

@@ -2,7 +2,7 @@
  * Returns instructions for exporting a state directory from `server` over NFS and mounting it at the same path on
  * `client`.
  */
-export function shareLines(
+export function nfsSetupLines(
   { path, server, client, mode }: {
     readonly path: string;
     readonly server: string;

@@ -8,7 +8,7 @@ export interface LruCacheLimits {
  * A cache that evicts the least recently used entries if the entry count or the total weight exceeds its limit. A value
  * heavier than the weight limit is not cached.
  */
-export class RecentlyUsed<Value> {
+export class LruCache<Value> {
   readonly #bounds: Required<LruCacheLimits>;
   /** Ordered from least to most recently used. */
   readonly #entries = new Map<string, { readonly value: Value; readonly weight: number }>();

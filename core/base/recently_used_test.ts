@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { RecentlyUsed } from "./recently_used.ts";
+import { LruCache } from "./recently_used.ts";
 
-function keysIn(kept: RecentlyUsed<number>): string {
+function keysIn(kept: LruCache<number>): string {
   return ["a", "b", "c", "d"].filter((key) => kept.get(key) !== undefined).join("");
 }
 
 Deno.test("LruCache evicts the least recently used entry", () => {
-  const kept = new RecentlyUsed<number>({ entriesMax: 2 });
+  const kept = new LruCache<number>({ entriesMax: 2 });
   kept.set("a", 1);
   kept.set("b", 2);
   kept.get("a");
@@ -17,7 +17,7 @@ Deno.test("LruCache evicts the least recently used entry", () => {
 });
 
 Deno.test("LruCache respects the weight limit and does not store a value heavier than the limit", () => {
-  const kept = new RecentlyUsed<number>({ entriesMax: 10, weightMax: 10 });
+  const kept = new LruCache<number>({ entriesMax: 10, weightMax: 10 });
   kept.set("a", 1, 4);
   kept.set("b", 2, 4);
   kept.set("b", 3, 6); // Replaces the previous value of "b".

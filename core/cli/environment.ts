@@ -1,5 +1,5 @@
 import type { Connection, PlanView, TerminalSize } from "../api/mod.ts";
-import type { Workbench } from "../author/mod.ts";
+import type { AuthorEnvironment } from "../author/mod.ts";
 import type { Problem } from "../base/mod.ts";
 import type { StartThread } from "../lsp/mod.ts";
 
@@ -164,13 +164,13 @@ export interface BuildView {
  * Everything that a command needs from the operating system. `main.ts` provides the real implementation, and tests
  * provide a fake.
  */
-export interface Surroundings {
+export interface CliEnvironment {
   readonly version: string;
   /** The command that runs this program, for hints: `khutulun`, or its path if it is not in PATH. */
   readonly program: string;
   /** The value of `--context`, if given. */
   readonly context?: string;
-  env(name: string): string | undefined;
+  variable(name: string): string | undefined;
   /** Returns the absolute path of the working directory. */
   directory(): string;
   readonly stdout: TextOutput;
@@ -214,7 +214,7 @@ export interface Surroundings {
     options: { readonly isReader: boolean },
   ): Promise<{ readonly request: string; readonly privateKey: string }>;
   /** Reads the expiry time and the role from a PEM certificate. */
-  certificateOf(
+  readCertificate(
     certificate: string,
   ): Promise<{ readonly notAfterMs: number; readonly role?: string }>;
   /**
@@ -236,7 +236,7 @@ export interface Surroundings {
   /** The built-in profiles: name (`org.khutulun:1.0`) → path → bytes. */
   profiles(): Promise<ReadonlyMap<string, ReadonlyMap<string, Uint8Array>>>;
   /** Writes a profile's files to a folder where the user's editor can open them, and returns the folder. */
-  placeProfile(name: string, files: ReadonlyMap<string, Uint8Array>): Promise<string | undefined>;
+  cacheProfile(name: string, files: ReadonlyMap<string, Uint8Array>): Promise<string | undefined>;
   /** Starts the worker thread that validates templates for the language server. */
   readonly startChecker: StartThread;
   /** Installs, upgrades or uninstalls this host's agent. The callback receives a description before each step. */
@@ -270,7 +270,7 @@ export interface Surroundings {
   /** Returns the licence texts of all bundled software, or `undefined` in a checkout that was not built. */
   licences(): Promise<string | undefined>;
   /** Returns the tools for building and testing plugins. */
-  workbench(): Promise<Workbench>;
+  workbench(): Promise<AuthorEnvironment>;
   /** Runs the demo in a temporary directory, and returns its exit code. */
   demo(options: { readonly keep: boolean }): Promise<number>;
 }

@@ -13,6 +13,7 @@ export { exitCodeMeanings, exitCodes } from "./exit_codes.ts";
 export { runCli } from "./run_cli.ts";
 export type {
   BuildView,
+  CliEnvironment,
   ContextFiles,
   DashboardOptions,
   DashboardServer,
@@ -21,7 +22,6 @@ export type {
   SeedOptions,
   SourceInfo,
   SshSession,
-  Surroundings,
   TextOutput,
   UserFiles,
   UserTerminal,

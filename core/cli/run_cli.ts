@@ -16,13 +16,13 @@ import { guardedOutput } from "./render/terminal/guarded_output.ts";
 import { formatProblem } from "./render/problems.ts";
 import { wrapText } from "./render/terminal/wrap.ts";
 import { buildKhutulun } from "./routes.ts";
-import type { Surroundings } from "./environment.ts";
+import type { CliEnvironment } from "./environment.ts";
 
 /** Help is wrapped at this width even on wider terminals, for readability. */
 const helpColumnsMax = 100;
 
 /** Parses the arguments, runs the command and returns its exit code. */
-export async function runCli(words: readonly string[], baseEnv: Surroundings): Promise<number> {
+export async function runCli(words: readonly string[], baseEnv: CliEnvironment): Promise<number> {
   const { args, env: given } = takeContext(words, baseEnv);
   const env = withGuardedOutputs(given);
   const inputs = args.length === 0 ? ["--help"] : args[0] === "--version" ? ["version"] : args;
@@ -45,7 +45,7 @@ export async function runCli(words: readonly string[], baseEnv: Surroundings): P
 }
 
 /** Escapes control sequences in stdout and stderr. Uses a prototype instead of a copy, so that getters stay lazy. */
-function withGuardedOutputs(env: Surroundings): Surroundings {
+function withGuardedOutputs(env: CliEnvironment): CliEnvironment {
   return Object.create(env, {
     stdout: { value: guardedOutput(env.stdout), enumerable: true },
     stderr: { value: guardedOutput(env.stderr), enumerable: true },
@@ -58,8 +58,8 @@ function withGuardedOutputs(env: Surroundings): Surroundings {
  */
 function takeContext(
   words: readonly string[],
-  env: Surroundings,
-): { readonly args: readonly string[]; readonly env: Surroundings } {
+  env: CliEnvironment,
+): { readonly args: readonly string[]; readonly env: CliEnvironment } {
   const [first, second] = words;
   const isJoined = first?.startsWith("--context=");
   if (first !== "--context" && !isJoined) return { args: words, env };
@@ -77,7 +77,7 @@ function isUsage(code: number): boolean {
 }
 
 /** Replaces the argument parser's messages, so that usage errors are formatted like all other problems. */
-function parserMessages(env: Surroundings, args: readonly string[]): ApplicationText {
+function parserMessages(env: CliEnvironment, args: readonly string[]): ApplicationText {
   const paint = painter(env, env.stderr);
   const usage = (what: string, fix: string) =>
     formatProblem(problem("CLI_USAGE", { what, fix }), paint).trimEnd();

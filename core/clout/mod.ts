@@ -39,7 +39,7 @@ export {
   ownNames,
   separateFirstReleaseValues,
   separateOwnValues,
-  whole,
+  withAllValues,
 } from "./own.ts";
 export { jsonToClout, jsonToValue, jsonToVertex, readClout } from "./read.ts";
 export {

@@ -29,7 +29,7 @@ export function separateOwnValues<T extends Holder>(element: T, names: readonly 
 }
 
 /** Merges `own` back into the properties and attributes, for callers that look up values by the template's names. */
-export function whole<T extends Holder>(element: T): T {
+export function withAllValues<T extends Holder>(element: T): T {
   const { own } = element;
   if (own === undefined) return element;
   return {

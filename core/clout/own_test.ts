@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { JsonObject } from "../base/mod.ts";
-import { ownNames, whole } from "./own.ts";
+import { ownNames, withAllValues } from "./own.ts";
 import { jsonToClout } from "./read.ts";
 import { cloutToJson } from "./write.ts";
 
@@ -43,7 +43,7 @@ Deno.test("jsonToClout() separates user-defined values in a first-release Clout 
   ]);
   const clout = jsonToClout(graph([type("Process")]));
   assert.deepEqual(jsonToClout(cloutToJson(clout)), clout);
-  assert.deepEqual(whole(clout.vertexes.get("web")!).properties.get("cpu_limit"), 2n);
+  assert.deepEqual(withAllValues(clout.vertexes.get("web")!).properties.get("cpu_limit"), 2n);
 });
 
 Deno.test("jsonToClout() separates only the values listed under `own` in a Clout of the current profile", () => {

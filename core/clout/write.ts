@@ -13,7 +13,7 @@ import type {
   Vertex,
   Workflow,
 } from "./model.ts";
-import { ownNames, whole } from "./own.ts";
+import { ownNames, withAllValues } from "./own.ts";
 import { Call, Scalar, type Value, type ValueMap } from "./value.ts";
 
 /** The version number of the serialised Clout format. */
@@ -82,7 +82,7 @@ export function valueMapToJson(map: ValueMap): JsonObject {
 
 /** Serialises a vertex and its edges. */
 export function vertexToJson(element: Vertex, options: CloutWriteOptions = {}): JsonObject {
-  const vertex = whole(element);
+  const vertex = withAllValues(element);
   return compact({
     id: vertex.id,
     name: vertex.name,
@@ -114,7 +114,7 @@ function substitutionToJson(element: Substitution, options: CloutWriteOptions): 
 }
 
 function edgeToJson(element: Edge, options: CloutWriteOptions): JsonObject {
-  const edge = whole(element);
+  const edge = withAllValues(element);
   return compact({
     name: edge.name,
     index: edge.index,
@@ -175,7 +175,7 @@ function groupToJson(group: Group): JsonObject {
 }
 
 function policyToJson(policy: Policy, options: CloutWriteOptions): JsonObject {
-  const { name, types, properties, targets, triggers } = whole(policy);
+  const { name, types, properties, targets, triggers } = withAllValues(policy);
   return compact({
     name,
     types,

@@ -19,7 +19,7 @@ export interface DiffRules {
   readonly syncedMs: number;
   readonly owners: OwnerMap;
   /** Whether this process can chown the copied files to their owners at the source. */
-  readonly canGive: boolean;
+  readonly canChown: boolean;
 }
 
 /** The action that brings one directory entry up to date. */
@@ -107,13 +107,13 @@ export function isHardLinked({ kind, links }: Entry): boolean {
 export function hasSameMetadata(
   dest: Entry,
   source: Entry,
-  { owners, canGive }: DiffRules,
+  { owners, canChown }: DiffRules,
 ): boolean {
   return dest.kind === source.kind && dest.mode === source.mode &&
     isSameTime(dest.modified, source.modified) && dest.target === source.target &&
     (source.kind !== "f" || dest.sizeBytes === source.sizeBytes) &&
     (isHardLinked(source) || !isHardLinked(dest)) &&
-    (!canGive ||
+    (!canChown ||
       (dest.uid === mapId(source.uid, owners.users) &&
         dest.gid === mapId(source.gid, owners.groups)));
 }

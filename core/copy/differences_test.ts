@@ -5,7 +5,7 @@ import { encodeLatin1, type Entry, formatEntry, parseEntry, readLines } from "./
 const rules: DiffRules = {
   syncedMs: 100_000,
   owners: { users: [[105, 110]], groups: [] },
-  canGive: true,
+  canChown: true,
 };
 
 /** Returns a listing entry for a file that was last changed long before the last flush. */

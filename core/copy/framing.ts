@@ -80,7 +80,7 @@ export function sendResponse<End>(
  * Decodes a framed response: yields the data and returns the result. Throws the sender's problem, or
  * `COPY_INTERRUPTED`.
  */
-export async function* receiveAnswer<End>(
+export async function* receiveResponse<End>(
   clock: Clock,
   stream: ReadableStream<Uint8Array>,
 ): AsyncGenerator<Uint8Array, End> {

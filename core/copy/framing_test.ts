@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { fail, ProblemError } from "../base/mod.ts";
 import { VirtualClock } from "../sim/mod.ts";
-import { receiveAnswer, sendResponse } from "./framing.ts";
+import { receiveResponse, sendResponse } from "./framing.ts";
 
 const encode = (text: string) => new TextEncoder().encode(text);
 
@@ -41,7 +41,7 @@ Deno.test("receiveResponse() yields the sent data and returns the result value",
       yield encode("two");
       return { complaints: ["none"] };
     });
-    const answer = textOf(receiveAnswer(clock, cut(stream, size)));
+    const answer = textOf(receiveResponse(clock, cut(stream, size)));
     assert.deepEqual(await clock.run(answer), ["onetwo", { complaints: ["none"] }]);
   }
 });
@@ -53,7 +53,7 @@ Deno.test("receiveResponse() throws the problem that occurred on the sending hos
     await clock.sleep(1);
     fail("COPY_TOOLS", { what: "No tar" });
   });
-  const answer = textOf(receiveAnswer(clock, stream));
+  const answer = textOf(receiveResponse(clock, stream));
   await assert.rejects(clock.run(answer), (error) => codeOf(error) === "COPY_TOOLS");
 });
 
@@ -64,7 +64,7 @@ Deno.test("receiveResponse() throws COPY_INTERRUPTED for a response that is trun
       yield await Promise.resolve(encode("content"));
       return null;
     });
-    const answer = textOf(receiveAnswer(clock, cut(stream, 1, chunks)));
+    const answer = textOf(receiveResponse(clock, cut(stream, 1, chunks)));
     await assert.rejects(clock.run(answer), (error) => codeOf(error) === "COPY_INTERRUPTED");
   }
 });
@@ -73,7 +73,7 @@ Deno.test("receiveResponse() times out if the sending host stops sending", async
   const clock = new VirtualClock();
   let isCancelled = false;
   const silent = new ReadableStream<Uint8Array>({ cancel: () => void (isCancelled = true) });
-  const answer = textOf(receiveAnswer(clock, silent));
+  const answer = textOf(receiveResponse(clock, silent));
   await assert.rejects(clock.run(answer), (error) => codeOf(error) === "COPY_INTERRUPTED");
   assert.ok(isCancelled && clock.monotonicMs() < 90_000);
 });

@@ -16,12 +16,12 @@ import {
   type Chunks,
   type Complaints,
   type Digest,
-  type Facts,
-  type Numbers,
+  type FileMetadata,
   type Output,
+  type OwnerIds,
   type OwnerMap,
   pieceBytes,
-  type Run,
+  type PieceRange,
   type Trees,
 } from "./trees.ts";
 
@@ -69,7 +69,7 @@ export class GnuTrees implements Trees {
     this.#signal = signal;
   }
 
-  async check(): Promise<{ readonly canGive: boolean }> {
+  async check(): Promise<{ readonly canChown: boolean }> {
     for (const [tool, maker] of [["tar", "GNU tar"], ["find", "GNU findutils"]]) {
       const { stdout, stderr, failure } = await this.#run([tool, "--version"]);
       if (stdout.includes(maker)) continue;
@@ -81,10 +81,10 @@ export class GnuTrees implements Trees {
       });
     }
     const { stdout } = await this.#run(["id", "--user"]);
-    return { canGive: stdout.trim() === "0" };
+    return { canChown: stdout.trim() === "0" };
   }
 
-  async numbersOf(users: readonly string[], groups: readonly string[]): Promise<Numbers> {
+  async lookUpIds(users: readonly string[], groups: readonly string[]): Promise<OwnerIds> {
     const find = async (database: string, names: readonly string[]) => {
       const found: [string, number][] = [];
       for (const name of names) {
@@ -207,7 +207,7 @@ export class GnuTrees implements Trees {
     return exit === 0 ? [] : complaints;
   }
 
-  async renewDirectory(path: string, name: string): Promise<void> {
+  async recreateDirectory(path: string, name: string): Promise<void> {
     // If this is interrupted, the next round removes the temporary directory, because the source does not have it.
     const fresh = "./.khutulun-renewed";
     const children = ["find", "{}", "-mindepth", "1", "-maxdepth", "1", "-print0"];
@@ -238,7 +238,7 @@ export class GnuTrees implements Trees {
     return digestFiles(this.pack(path, names), onRead);
   }
 
-  readPieces(path: string, name: string, { first, count }: Run): Output {
+  readPieces(path: string, name: string, { first, count }: PieceRange): Output {
     const argv = ["dd", `if=${textName(name)}`, ...blocks, `skip=${first}`, `count=${count}`];
     return outputOf(this.#stream(argv, path), 1, `read "${path}"`);
   }
@@ -249,10 +249,10 @@ export class GnuTrees implements Trees {
     if (ended.exit !== 0) failWrite(`write to "${path}"`, path, ended);
   }
 
-  async settle(
+  async setMetadata(
     path: string,
     name: string,
-    { sizeBytes, mode, owner, modified }: Facts,
+    { sizeBytes, mode, owner, modified }: FileMetadata,
   ): Promise<void> {
     const file = textName(name);
     const commands = [
@@ -276,7 +276,7 @@ export class GnuTrees implements Trees {
     return Number.isNaN(size) ? failCommand(`measure "${path}"`, toExitStatus(result)) : size;
   }
 
-  async roomAt(path: string): Promise<{ readonly bytes: number; readonly files: number }> {
+  async freeSpace(path: string): Promise<{ readonly bytes: number; readonly files: number }> {
     const argv = ["df", "--block-size=1", "--output=avail,iavail,itotal", "."];
     const result = await this.#run(argv, path);
     const [bytes, files, filesMax] = result.stdout.trim().split("\n").at(-1)!.trim().split(/\s+/);

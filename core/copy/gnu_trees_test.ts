@@ -22,9 +22,9 @@ const busybox = { stderr: "BusyBox v1.36.1 (2024-01-01) multi-call binary.\n", e
 
 Deno.test("GnuTrees.check() rejects a host without GNU tar or find, and names the packages to install", async () => {
   const root = { stdout: "0\n" };
-  assert.deepEqual(await hostWith({ tar, find, id: root }).check(), { canGive: true });
+  assert.deepEqual(await hostWith({ tar, find, id: root }).check(), { canChown: true });
   const person = { stdout: "1000\n" };
-  assert.deepEqual(await hostWith({ tar, find, id: person }).check(), { canGive: false });
+  assert.deepEqual(await hostWith({ tar, find, id: person }).check(), { canChown: false });
   const others: readonly Parameters<typeof hostWith>[0][] = [
     { tar: busybox, find },
     { tar, find: busybox },

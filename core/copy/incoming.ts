@@ -1,6 +1,6 @@
 import { fail, ProblemError } from "../base/mod.ts";
 import { FileError } from "../ports/mod.ts";
-import { receiveAnswer } from "./framing.ts";
+import { receiveResponse } from "./framing.ts";
 import { compareCopy } from "./compare.ts";
 import { parseEntry, readLines } from "./entry.ts";
 import { type CopyState, CopyStateStore } from "./copy_state.ts";
@@ -18,8 +18,8 @@ import { type ProgressOptions, ProgressTracker } from "./progress.ts";
 import { checkFreeSpace, type RoundParts, runRound } from "./round.ts";
 import type { CopyParts, CopyRequest } from "./source.ts";
 import { diskFull } from "./run_command.ts";
-import type { Chunks, Complaints, Numbers, Trees } from "./trees.ts";
-import { WithEnd } from "./stream_with_result.ts";
+import type { Chunks, Complaints, OwnerIds, Trees } from "./trees.ts";
+import { StreamWithResult } from "./stream_with_result.ts";
 
 export interface IncomingParts extends CopyParts {
   /** Sends a request to the source host; see `CopySource.answer`. */
@@ -73,7 +73,7 @@ export class IncomingCopy {
     await this.#withRound(signal, {}, async (parts) => {
       if (await this.#state.read()) return;
       const root = await chooseRoot(this.#parts, this.#target);
-      const size = new WithEnd<number>(parts.ask({ ask: "size" }));
+      const size = new StreamWithResult<number>(parts.ask({ ask: "size" }));
       for await (const _ of size); // the response has a result but no data
       await checkFreeSpace(
         { trees: parts.trees, root: await nearestExisting(files, root) },
@@ -87,7 +87,7 @@ export class IncomingCopy {
    * Seeds the copy with an outdated version of the directory, such as one that was set aside, so that only the
    * differences are sent. The directory is moved to the staging location.
    */
-  async rejoinWithKeys(directory: string): Promise<void> {
+  async seedFrom(directory: string): Promise<void> {
     const { files } = this.#parts;
     const notes = await this.#read() ??
       { ...await this.#newState(await stagingPath(this.#parts, this.#target)), isTakenUp: true };
@@ -145,7 +145,7 @@ export class IncomingCopy {
   }
 
   /** Undoes `place()`, so that more rounds can run. Does nothing if the copy is not at the destination. */
-  async takeBack(): Promise<void> {
+  async unplace(): Promise<void> {
     const { files } = this.#parts;
     const { path } = this.#target;
     const notes = await this.#read();
@@ -226,17 +226,17 @@ export class IncomingCopy {
     const trees = openTrees(both);
     try {
       return await this.#discardIfDiskFull(async () => {
-        const { canGive } = await trees.check();
+        const { canChown } = await trees.check();
         return await work({
           trees,
-          canGive,
-          numbers: canGive ? await this.#findOwners(trees) : { users: {}, groups: {} },
+          canChown,
+          numbers: canChown ? await this.#findOwners(trees) : { users: {}, groups: {} },
           notes: this.#target.notes,
           flow: new ProgressTracker(clock, options),
           signal: both,
           stop: (why) => aborter.abort(why),
           ask: async function* (request) {
-            return yield* receiveAnswer(clock, await ask(request, both));
+            return yield* receiveResponse(clock, await ask(request, both));
           },
         });
       });
@@ -245,9 +245,9 @@ export class IncomingCopy {
     }
   }
 
-  async #findOwners(trees: Trees): Promise<Numbers> {
+  async #findOwners(trees: Trees): Promise<OwnerIds> {
     const { users = [], groups = [] } = this.#target;
-    const numbers = await trees.numbersOf(users, groups);
+    const numbers = await trees.lookUpIds(users, groups);
     const user = users.find((each) => numbers.users[each] === undefined);
     const group = groups.find((each) => numbers.groups[each] === undefined);
     if (user === undefined && group === undefined) return numbers;

@@ -90,7 +90,7 @@ function withFacts(disk: MemoryDisk, path: string): unknown {
 /** Runs all copy steps of a move, resuming an earlier attempt if one was interrupted. */
 async function move({ clock }: Scene, copy: IncomingCopy): Promise<void> {
   await copy.check(signal);
-  await copy.takeBack();
+  await copy.unplace();
   await copy.round(signal);
   await clock.sleep(10_000); // lets the copied files age, so that they are not sent again
   await copy.round(signal, { isLast: true });

@@ -14,7 +14,7 @@
  *     await copy.compare(signal);
  *     await copy.place();
  */
-export { receiveAnswer } from "./framing.ts";
+export { receiveResponse } from "./framing.ts";
 export {
   type CompareOptions,
   IncomingCopy,
@@ -33,18 +33,18 @@ export {
 } from "./source.ts";
 export { GnuTrees, type GnuTreesParts, preserveOptions as tarKeepsAll } from "./gnu_trees.ts";
 export { diskFull } from "./run_command.ts";
-export { WithEnd } from "./stream_with_result.ts";
+export { StreamWithResult } from "./stream_with_result.ts";
 export { formatEntry } from "./entry.ts";
 export {
   type Chunks,
   type Complaints,
   type Digest,
-  type Facts,
-  type Numbers,
+  type FileMetadata,
   type OpenTrees,
   type Output,
+  type OwnerIds,
   type OwnerMap,
   pieceBytes,
-  type Run,
+  type PieceRange,
   type Trees,
 } from "./trees.ts";

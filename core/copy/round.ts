@@ -6,8 +6,8 @@ import type { BaselineListing } from "./copy_state.ts";
 import type { ListEnd } from "./source.ts";
 import { runTogether } from "./run_together.ts";
 import { contentBytes, Transfer, type TransferParts } from "./transfer.ts";
-import type { Complaints, Numbers, OwnerMap } from "./trees.ts";
-import { WithEnd } from "./stream_with_result.ts";
+import type { Complaints, OwnerIds, OwnerMap } from "./trees.ts";
+import { StreamWithResult } from "./stream_with_result.ts";
 
 /** Safety margin on the required disk space, so that a copy does not fill the disk completely. */
 const spaceMargin = 1.1;
@@ -22,7 +22,7 @@ export interface RoundParts extends Omit<TransferParts, "owners"> {
   /** The directory for listing files. */
   readonly notes: string;
   /** The local ids of the users and groups that are mapped by name. */
-  readonly numbers: Numbers;
+  readonly numbers: OwnerIds;
 }
 
 /** Lists the source and the target. The listings are stored in files, because they can have millions of entries. */
@@ -30,7 +30,7 @@ export async function takeListings(parts: RoundParts, file: string): Promise<Cur
   const { ask, notes, numbers, root, stop, trees } = parts;
   const users = Object.keys(numbers.users);
   const groups = Object.keys(numbers.groups);
-  const answer = new WithEnd<ListEnd>(ask({ ask: "list", users, groups }));
+  const answer = new StreamWithResult<ListEnd>(ask({ ask: "list", users, groups }));
   const dest = `${notes}/here`;
   await runTogether(stop, trees.sort(answer, file), trees.sort(trees.list(root), dest));
   return new CurrentListings(parts, { source: file, dest }, answer.end!);
@@ -59,8 +59,8 @@ export class CurrentListings {
 
   /** Yields the differences. `known` is the source listing with which the target was last in sync. */
   differences(known?: BaselineListing): AsyncIterable<readonly Difference[]> {
-    const { canGive } = this.#parts;
-    const rules: DiffRules = { owners: this.owners, canGive, syncedMs: known?.syncedMs ?? 0 };
+    const { canChown } = this.#parts;
+    const rules: DiffRules = { owners: this.owners, canChown, syncedMs: known?.syncedMs ?? 0 };
     const previous = known && this.#entries(known.file);
     const { source, dest } = this.#files;
     return differences(
@@ -169,7 +169,7 @@ export async function checkFreeSpace(
   diskBytes: number,
   entries: number,
 ): Promise<void> {
-  const room = await trees.roomAt(root);
+  const room = await trees.freeSpace(root);
   if (diskBytes * spaceMargin <= room.bytes && entries <= room.files) return;
   const isNames = entries > room.files;
   fail("COPY_NO_ROOM", {

@@ -2,7 +2,7 @@ import { fail } from "../base/mod.ts";
 import type { Clock, Files } from "../ports/mod.ts";
 import { sendResponse } from "./framing.ts";
 import { encodeLatin1 } from "./entry.ts";
-import type { Complaints, Numbers, OpenTrees, OwnerMap, Run, Trees } from "./trees.ts";
+import type { Complaints, OpenTrees, OwnerIds, OwnerMap, PieceRange, Trees } from "./trees.ts";
 
 /** A request from the target host to the source host. */
 export type CopyRequest =
@@ -13,7 +13,7 @@ export type CopyRequest =
   /** Requests the digests of these entries, each as NUL-terminated JSON. */
   | { readonly ask: "digests"; readonly names: readonly string[] }
   /** Requests a range of pieces of a large file. */
-  | { readonly ask: "pieces"; readonly name: string; readonly run: Run }
+  | { readonly ask: "pieces"; readonly name: string; readonly run: PieceRange }
   /** Requests a tar archive of the whole directory, for export by a user. The result lists the read warnings. */
   | { readonly ask: "archive" }
   /** Requests the directory's size in bytes. The response has a result but no data. */
@@ -27,7 +27,7 @@ export interface ListEnd {
   readonly clockMs: number;
   /** Whether timestamps reliably show changes. On an in-memory file system they may not. */
   readonly tellsChanges: boolean;
-  readonly numbers: Numbers;
+  readonly numbers: OwnerIds;
 }
 
 /** A directory that may be copied. */
@@ -115,7 +115,7 @@ export class CopySource {
   ): AsyncGenerator<Uint8Array, ListEnd> {
     const { clock } = this.#parts;
     const { isInMemory } = await this.#checkCopyable(trees, path);
-    const numbers = await trees.numbersOf(users, groups);
+    const numbers = await trees.lookUpIds(users, groups);
     const syncedMs = clock.nowMs();
     const clockMs = syncedMs - clock.monotonicMs();
     await trees.flush(path);

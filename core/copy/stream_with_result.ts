@@ -1,5 +1,5 @@
 /** Wraps a generator for `for await` consumers, and keeps the generator's return value in `end`. */
-export class WithEnd<End> implements AsyncIterable<Uint8Array> {
+export class StreamWithResult<End> implements AsyncIterable<Uint8Array> {
   end: End | undefined;
   readonly #parts: AsyncGenerator<Uint8Array, unknown>;
 

@@ -10,8 +10,8 @@ import {
 import type { ProgressTracker } from "./progress.ts";
 import type { CopyRequest } from "./source.ts";
 import { runTogether, type Stop } from "./run_together.ts";
-import type { Complaints, Digest, OwnerMap, Run, Trees } from "./trees.ts";
-import { WithEnd } from "./stream_with_result.ts";
+import type { Complaints, Digest, OwnerMap, PieceRange, Trees } from "./trees.ts";
+import { StreamWithResult } from "./stream_with_result.ts";
 
 /** The maximum size of one request. A broken connection loses at most one batch. */
 const batchBytes = 256 * 1024 * 1024;
@@ -34,7 +34,7 @@ export interface TransferParts {
   readonly stop: Stop;
   readonly owners: OwnerMap;
   /** Whether this process can chown files to other users. */
-  readonly canGive: boolean;
+  readonly canChown: boolean;
 }
 
 /** A file whose metadata matches the source, and whose digest is still to be compared. */
@@ -110,7 +110,7 @@ export class Transfer {
     const newDirectories = this.#newDirectories;
     this.#newDirectories = [];
     const request = { ask: "files", names: [...names, ...newDirectories], owners } as const;
-    const answer = new WithEnd<Complaints>(ask(request));
+    const answer = new StreamWithResult<Complaints>(ask(request));
     const complaints = await trees.unpack(root, flow.receive(answer, signal));
     this.#addWarnings([...answer.end ?? [], ...complaints]);
     flow.finish(sent.length, bytes);
@@ -132,7 +132,7 @@ export class Transfer {
     if (suspects.length === 0) return;
     // Innermost first, because recreating a directory moves its children.
     const others = [...await this.differing(suspects)].sort().reverse();
-    for (const name of others) await trees.renewDirectory(root, name);
+    for (const name of others) await trees.recreateDirectory(root, name);
   }
 
   /** Compares the digests of the queued files, and sends the files that differ. */
@@ -169,7 +169,7 @@ export class Transfer {
 
   /** Updates a large file in place, by transferring only the pieces that differ. */
   async #patchInPlace(entry: Entry): Promise<void> {
-    const { ask, canGive, flow, owners, root, signal, stop, trees } = this.#parts;
+    const { ask, canChown, flow, owners, root, signal, stop, trees } = this.#parts;
     const [remote, local] = await runTogether(
       stop,
       firstOf(this.#digests([entry.name])),
@@ -181,14 +181,16 @@ export class Transfer {
     const canPatch = remote.attributes === local?.attributes && !remote.isCapable;
     if (!canPatch) return await this.send([entry.name], contentBytes(entry));
     for (const run of differingRuns(remote, local)) {
-      const answer = new WithEnd<Complaints>(ask({ ask: "pieces", name: entry.name, run }));
+      const answer = new StreamWithResult<Complaints>(
+        ask({ ask: "pieces", name: entry.name, run }),
+      );
       await trees.writePieces(root, entry.name, run.first, flow.receive(answer, signal));
       this.#addWarnings(answer.end ?? []);
     }
-    await trees.settle(root, entry.name, {
+    await trees.setMetadata(root, entry.name, {
       sizeBytes: remote.sizeBytes,
       mode: entry.mode,
-      ...(canGive && {
+      ...(canChown && {
         owner: [mapId(entry.uid, owners.users), mapId(entry.gid, owners.groups)] as const,
       }),
       modified: entry.modified,
@@ -198,7 +200,7 @@ export class Transfer {
 
   async *#digests(names: readonly string[]): AsyncGenerator<Digest> {
     const { ask } = this.#parts;
-    for await (const lines of readLines(new WithEnd(ask({ ask: "digests", names })))) {
+    for await (const lines of readLines(new StreamWithResult(ask({ ask: "digests", names })))) {
       for (const line of lines) yield JSON.parse(line) as Digest;
     }
   }
@@ -233,9 +235,9 @@ function isSameDigest(a: Digest | undefined, b: Digest | undefined): boolean {
 }
 
 /** Returns the ranges of pieces that differ or are missing in the target file. */
-function differingRuns(remote: Digest, local: Digest): Run[] {
+function differingRuns(remote: Digest, local: Digest): PieceRange[] {
   const [wanted, there] = [remote, local].map(({ pieces }) => Uint8Array.fromBase64(pieces));
-  const runs: Run[] = [];
+  const runs: PieceRange[] = [];
   for (let piece = 0; piece * digestBytes < wanted.length; piece++) {
     const at = piece * digestBytes;
     const isSame = at < there.length &&

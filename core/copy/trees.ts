@@ -9,7 +9,7 @@ export type Output = AsyncGenerator<Uint8Array, Complaints>;
 export type Complaints = readonly string[];
 
 /** Uids and gids by name. */
-export interface Numbers {
+export interface OwnerIds {
   readonly users: Readonly<Record<string, number>>;
   readonly groups: Readonly<Record<string, number>>;
 }
@@ -33,7 +33,7 @@ export interface Digest {
 }
 
 /** A range of consecutive pieces of a large file. */
-export interface Run {
+export interface PieceRange {
   readonly first: number;
   readonly count: number;
 }
@@ -42,7 +42,7 @@ export interface Run {
 export const pieceBytes = 4 * 1024 * 1024;
 
 /** The metadata to set on a file. */
-export interface Facts {
+export interface FileMetadata {
   readonly sizeBytes: number;
   readonly mode: string;
   /** Absent if this process cannot chown files. */
@@ -62,9 +62,9 @@ export interface Trees {
    * Throws `COPY_TOOLS` if the required commands are missing. Returns whether this process can chown files to other
    * users.
    */
-  check(): Promise<{ readonly canGive: boolean }>;
+  check(): Promise<{ readonly canChown: boolean }>;
   /** Looks up uids and gids by name, omitting unknown names. */
-  numbersOf(users: readonly string[], groups: readonly string[]): Promise<Numbers>;
+  lookUpIds(users: readonly string[], groups: readonly string[]): Promise<OwnerIds>;
   /** Flushes the file system to disk, so that every later change updates the changed file's timestamps. */
   flush(path: string): Promise<void>;
   /** Lists a directory recursively, including itself, as unsorted NUL-terminated `Entry` lines. */
@@ -87,7 +87,7 @@ export interface Trees {
    * Replaces a directory with a new one that has the same children. This is the only way to drop its extended
    * attributes.
    */
-  renewDirectory(path: string, name: string): Promise<void>;
+  recreateDirectory(path: string, name: string): Promise<void>;
   /** Yields the digests of files in the order of `names`, omitting missing files. `onRead` reports progress. */
   digests(
     path: string,
@@ -95,15 +95,15 @@ export interface Trees {
     onRead?: (bytes: number) => void,
   ): AsyncGenerator<Digest>;
   /** Streams a range of a file's pieces. The stream ends early if the file has shrunk. */
-  readPieces(path: string, name: string, run: Run): Output;
+  readPieces(path: string, name: string, run: PieceRange): Output;
   /** Overwrites pieces of an existing file, starting at piece `first`. */
   writePieces(path: string, name: string, first: number, bytes: Chunks): Promise<void>;
   /** Sets a file's size, owner, mode and mtime. */
-  settle(path: string, name: string, facts: Facts): Promise<void>;
+  setMetadata(path: string, name: string, facts: FileMetadata): Promise<void>;
   /** Returns a directory's disk usage in bytes. */
   sizeOf(path: string): Promise<number>;
   /** Returns the free bytes and inodes of the file system that contains the path. */
-  roomAt(path: string): Promise<{ readonly bytes: number; readonly files: number }>;
+  freeSpace(path: string): Promise<{ readonly bytes: number; readonly files: number }>;
 }
 
 /** Creates a `Trees` whose operations stop when the signal aborts. */

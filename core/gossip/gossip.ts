@@ -1,4 +1,4 @@
-import { type Problem, whoGivesWay } from "../base/mod.ts";
+import { type Problem, slotToEvict } from "../base/mod.ts";
 import type {
   Clock,
   Connection,
@@ -304,7 +304,7 @@ export class Gossip {
   #makeRoom({ host }: Endpoint): boolean {
     if (this.#streams.size < incomingConnectionsMax) return true;
     const held = [...this.#streams].map(([stream, { peer }]) => [stream, peer.host] as const);
-    const stream = whoGivesWay(held, host);
+    const stream = slotToEvict(held, host);
     if (stream === undefined) return false;
     this.#streams.get(stream)?.close();
     return this.#streams.delete(stream);

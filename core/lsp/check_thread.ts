@@ -11,7 +11,7 @@ const cacheBytesMax = 16 << 20;
  * runs in a worker because a long template takes about a second. The worker requests each file from the server, because
  * open files may have unsaved changes.
  */
-export function answerChecks(
+export function createCheckHandler(
   respond: (answer: CheckResponse) => void,
 ): (command: CheckCommand) => void {
   const cache = new ToscaFileCache({ bytesMax: cacheBytesMax });

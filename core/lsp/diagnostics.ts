@@ -4,7 +4,7 @@ import type { CheckCommand, CheckResponse } from "./check_messages.ts";
 import type { ChangedLines, OpenDocument } from "./document.ts";
 import { type OpenFiles, pathFor } from "./open_files.ts";
 import { between, shiftProblems } from "./problem_lines.ts";
-import type { EditorWorld, Thread } from "./environment.ts";
+import type { LspEnvironment, Thread } from "./environment.ts";
 
 /** The result of the last validation of an open file. */
 interface ValidationResult {
@@ -26,7 +26,7 @@ const excerptCheckLengthMin = 50_000;
 
 /** Schedules validation and keeps the diagnostics of all open files and their imports up to date. */
 export class DiagnosticsManager {
-  readonly #env: EditorWorld;
+  readonly #env: LspEnvironment;
   readonly #files: OpenFiles;
   readonly #publish: (path: string) => void;
   readonly #checked = new Map<string, ValidationResult>();
@@ -36,7 +36,7 @@ export class DiagnosticsManager {
   #current: { readonly id: number; readonly path: string; readonly changes: Change[] } | undefined;
   #count = 0;
 
-  constructor(env: EditorWorld, files: OpenFiles, publish: (path: string) => void) {
+  constructor(env: LspEnvironment, files: OpenFiles, publish: (path: string) => void) {
     this.#env = env;
     this.#files = files;
     this.#publish = publish;

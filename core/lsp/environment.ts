@@ -10,7 +10,7 @@ export interface Thread {
 export type StartThread = (onMessage: (message: unknown) => void, onEnd: () => void) => Thread;
 
 /** The I/O that the language server needs from its host process. */
-export interface EditorWorld {
+export interface LspEnvironment {
   readonly version: string;
   /** The byte stream of messages from the editor. */
   readonly input: AsyncIterable<Uint8Array>;

@@ -7,7 +7,7 @@ const headerBytesMax = 8 * 1024;
 /**
  * Thrown if the input violates LSP framing. The error is fatal, because the start of the next message cannot be found.
  */
-export class BrokenStream extends Error {}
+export class FramingError extends Error {}
 
 /**
  * Splits a stream into messages by their `Content-Length` headers. Yields `undefined` for a message that is not a JSON
@@ -37,7 +37,7 @@ export async function* readMessages(
 function lengthIn(header: string): number {
   const length = Number(/^content-length:[ \t]*(\d+)[ \t]*$/im.exec(header)?.[1]);
   if (length <= messageBytesMax) return length;
-  throw new BrokenStream(
+  throw new FramingError(
     Number.isNaN(length)
       ? "A message begins without Content-Length"
       : `A message has ${length} bytes, more than ${messageBytesMax}`,
@@ -87,7 +87,7 @@ class Buffer {
     const end = text.indexOf("\r\n\r\n");
     if (end < 0) {
       if (all.length < headerBytesMax) return undefined;
-      throw new BrokenStream("A message begins without a header");
+      throw new FramingError("A message begins without a header");
     }
     this.#keep(all.subarray(end + 4));
     return text.slice(0, end);

@@ -4,7 +4,7 @@
  * `serveEditor` tracks open documents, handles requests and publishes diagnostics. Whole files are validated in a
  * worker thread, so requests never wait for validation. All I/O goes through `LspEnvironment`.
  */
-export { answerChecks } from "./check_thread.ts";
-export { BrokenStream, encodeMessage, readMessages } from "./framing.ts";
+export { createCheckHandler } from "./check_thread.ts";
+export { encodeMessage, FramingError, readMessages } from "./framing.ts";
 export { serveEditor } from "./server.ts";
-export type { EditorWorld, ProfileFiles, StartThread } from "./environment.ts";
+export type { LspEnvironment, ProfileFiles, StartThread } from "./environment.ts";

@@ -2,17 +2,17 @@ import { type EditedFile, type ProfileSource, ToscaFileCache } from "../tosca/mo
 import { profilesIn } from "./check_thread.ts";
 import type { OpenDocument } from "./document.ts";
 import { pathOf, uriOf } from "./uris.ts";
-import type { EditorWorld, ProfileFiles } from "./environment.ts";
+import type { LspEnvironment, ProfileFiles } from "./environment.ts";
 
 /** The open documents, as an overlay on the file system: unsaved content takes precedence over the file on disk. */
 export class OpenFiles {
   readonly #documents = new Map<string, OpenDocument>();
   readonly #cache = new ToscaFileCache();
-  readonly #env: EditorWorld;
+  readonly #env: LspEnvironment;
   #profileFiles: ProfileFiles = new Map();
   #profiles: readonly ProfileSource[] = [];
 
-  constructor(env: EditorWorld) {
+  constructor(env: LspEnvironment) {
     this.#env = env;
   }
 

@@ -6,10 +6,10 @@ import { type ChangedLines, OpenDocument } from "./document.ts";
 import { encodeMessage, readMessages } from "./framing.ts";
 import { OpenFiles, pathFor } from "./open_files.ts";
 import { type ContentChange, errorCodes, type Message } from "./protocol.ts";
-import type { EditorWorld } from "./environment.ts";
+import type { LspEnvironment } from "./environment.ts";
 
 /** Serves one editor until the editor sends `exit` or closes the stream. Returns the exit code. */
-export async function serveEditor(env: EditorWorld): Promise<number> {
+export async function serveEditor(env: LspEnvironment): Promise<number> {
   const server = new Server(env);
   for await (const message of readMessages(env.input)) {
     if (message === undefined) {
@@ -38,7 +38,7 @@ type Params = any;
 class Server {
   isShutDown = false;
   #isReady = false;
-  readonly #env: EditorWorld;
+  readonly #env: LspEnvironment;
   readonly #files: OpenFiles;
   readonly #diagnostics: DiagnosticsManager;
   readonly #handler: RequestHandler;
@@ -63,7 +63,7 @@ class Server {
         : this.#handler.fixes(each, range, this.#diagnostics.problemsOf(pathFor(each.uri))),
   };
 
-  constructor(env: EditorWorld) {
+  constructor(env: LspEnvironment) {
     this.#env = env;
     this.#files = new OpenFiles(env);
     this.#diagnostics = new DiagnosticsManager(env, this.#files, (path) => this.#publish(path));

@@ -1,7 +1,7 @@
-import type { Copy } from "./view.ts";
+import type { Replica } from "./view.ts";
 
 /** Creates a replica for tests. Each index gets its own host: `web-1` is at 10.0.0.2. */
-export function copy(node: string, index: number, parts: Partial<Copy> = {}): Copy {
+export function copy(node: string, index: number, parts: Partial<Replica> = {}): Replica {
   return {
     instance: `${node}-${index}`,
     index,

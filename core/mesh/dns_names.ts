@@ -1,5 +1,5 @@
 import { isDnsLabel } from "../base/mod.ts";
-import type { Copy, ServiceView } from "./view.ts";
+import type { Replica, ServiceView } from "./view.ts";
 
 /** The DNS names of a service, computed once per view and reused for many queries. */
 export interface NamedService {
@@ -54,7 +54,7 @@ export function nameService({ to, all }: Pick<ServiceView, "to" | "all">): Named
 /** @param working The ids of the serving instances. */
 function namesOf(
   node: string,
-  copies: readonly Copy[],
+  copies: readonly Replica[],
   working: ReadonlySet<string>,
 ): CandidateName[] {
   const label = labelOf(node);

@@ -45,13 +45,16 @@ export function portsOf(service: PlacedService, instance: Instance): readonly Re
 }
 
 /** Returns the port that a relationship uses: the port named by its `port_name` property, or else the first port. */
-export function portMeant<T extends ReservedPort>(edge: Edge, ports: readonly T[]): T | undefined {
+export function portOfRelationship<T extends ReservedPort>(
+  edge: Edge,
+  ports: readonly T[],
+): T | undefined {
   const name = edge.properties.get("port_name");
   return typeof name === "string" ? ports.find((each) => each.name === name) : ports[0];
 }
 
 /** Whether a relationship allows its source to discover the replicas of its target. */
-export function showsCopies(edge: Edge): boolean {
+export function exposesReplicas(edge: Edge): boolean {
   return hasType(edge, connectionType) || hasType(edge, watchType);
 }
 
@@ -61,8 +64,8 @@ const endpointAttributes: ReadonlySet<string> = new Set(["address", "port", "end
  * Whether an attribute of a relationship is a built-in endpoint attribute, rather than an attribute that the template
  * defines.
  */
-export function tellsPlace(edge: Edge, name: string): boolean {
-  return endpointAttributes.has(name) && showsCopies(edge) && !ownNames(edge).has(name);
+export function isEndpointAttribute(edge: Edge, name: string): boolean {
+  return endpointAttributes.has(name) && exposesReplicas(edge) && !ownNames(edge).has(name);
 }
 
 /**
@@ -77,7 +80,7 @@ export function endpointsOf(
 ): readonly string[] | undefined {
   const endpoints: string[] = [];
   for (const { edge, target } of related) {
-    const targetPort = portMeant(edge, portsOf(service, target));
+    const targetPort = portOfRelationship(edge, portsOf(service, target));
     if (targetPort === undefined) continue;
     if (targetPort.port === undefined || targetPort.address === undefined) return undefined;
     endpoints.push(formatEndpoint({ host: targetPort.address, port: targetPort.port }));

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { JsonObject } from "../base/mod.ts";
 import { type Edge, jsonToClout } from "../clout/mod.ts";
 import type { Instance } from "../plan/mod.ts";
-import { endpointsOf, type PlacedService, tellsPlace } from "./endpoints.ts";
+import { endpointsOf, isEndpointAttribute, type PlacedService } from "./endpoints.ts";
 
 const type = (name: string) => `org.khutulun:1.0::${name}`;
 
@@ -67,10 +67,10 @@ Deno.test("endpointsOf() omits targets that have no port", () => {
 });
 
 Deno.test("isEndpointAttribute() matches built-in endpoint attributes unless the template defines the same name", () => {
-  assert.equal(tellsPlace(connection, "endpoints"), true);
-  assert.equal(tellsPlace(admin, "endpoints"), true);
-  assert.equal(tellsPlace(connection, "port_name"), false);
-  assert.equal(tellsPlace(clout.vertexes.get("web")!.edges[0], "endpoints"), false);
+  assert.equal(isEndpointAttribute(connection, "endpoints"), true);
+  assert.equal(isEndpointAttribute(admin, "endpoints"), true);
+  assert.equal(isEndpointAttribute(connection, "port_name"), false);
+  assert.equal(isEndpointAttribute(clout.vertexes.get("web")!.edges[0], "endpoints"), false);
   const own = { properties: new Map([["endpoints", "mine"]]), attributes: new Map() };
-  assert.equal(tellsPlace({ ...connection, own }, "endpoints"), false);
+  assert.equal(isEndpointAttribute({ ...connection, own }, "endpoints"), false);
 });

@@ -1,25 +1,25 @@
 import { formatEndpoint } from "../base/mod.ts";
 import type { Edge } from "../clout/mod.ts";
-import { leadsToAll } from "../plan/mod.ts";
-import type { Copy } from "./view.ts";
+import { targetsAllReplicas } from "../plan/mod.ts";
+import type { Replica } from "./view.ts";
 
 /** The replicas of a node in another service: the serving replicas (`to`) and all desired replicas (`all`). */
-export interface CopiesElsewhere {
-  readonly to: readonly Copy[];
-  readonly all: readonly Copy[];
+export interface ExternalReplicas {
+  readonly to: readonly Replica[];
+  readonly all: readonly Replica[];
 }
 
 /** Selects the external replicas that a relationship targets, each with the port that the relationship names. */
-export function ledElsewhere(edge: Edge, { to, all }: CopiesElsewhere): CopiesElsewhere {
+export function externalTargets(edge: Edge, { to, all }: ExternalReplicas): ExternalReplicas {
   const name = edge.properties.get("port_name");
-  const withNamedPort = (copies: readonly Copy[]) =>
+  const withNamedPort = (copies: readonly Replica[]) =>
     typeof name === "string"
       ? copies.map(({ port: _, ...copy }) => ({
         ...copy,
         ...(copy.ports[name] !== undefined && { port: copy.ports[name] }),
       }))
       : copies;
-  if (leadsToAll(edge)) return { to: withNamedPort(to), all: withNamedPort(all) };
+  if (targetsAllReplicas(edge)) return { to: withNamedPort(to), all: withNamedPort(all) };
   // The other service controls scaling, so choose the first replica, which is removed last.
   const first = all.slice(0, 1);
   const serving = to.filter(({ instance }) => instance === first[0]?.instance);
@@ -32,12 +32,12 @@ export function ledElsewhere(edge: Edge, { to, all }: CopiesElsewhere): CopiesEl
 }
 
 /** Returns an attribute of a relationship to another service, or `undefined` while a replica has no port yet. */
-export function readElsewhere(
+export function readExternalAttribute(
   edge: Edge,
   name: string,
-  copies: CopiesElsewhere,
+  copies: ExternalReplicas,
 ): string | number | readonly string[] | undefined {
-  const { to, all: wanted } = ledElsewhere(edge, copies);
+  const { to, all: wanted } = externalTargets(edge, copies);
   // While a replica moves, `to` has its previous address until it is ready at the new one.
   const all = wanted.map((each) => to.find(({ instance }) => instance === each.instance) ?? each);
   if (name === "address") return all[0]?.address;

@@ -48,7 +48,9 @@ export function minimumIntervalMs(everyMs: number, changes: readonly PastChange[
  * Detects writers that keep reverting each other's changes to an input. Returns each writer's latest change, newest
  * first, or an empty list if the latest change is not a repeated revert.
  */
-export function rivalsOf<T extends Omit<PastChange, "ageMs">>(changes: readonly T[]): readonly T[] {
+export function competingWriters<T extends Omit<PastChange, "ageMs">>(
+  changes: readonly T[],
+): readonly T[] {
   const undone = changes.filter((_, at) => isRevert(changes, at));
   if (undone.length < 2 || undone.at(-1) !== changes.at(-1)) return [];
   const last = new Map(changes.map((each) => [each.by, each]));
@@ -59,7 +61,7 @@ export function rivalsOf<T extends Omit<PastChange, "ageMs">>(changes: readonly 
 function isRevert(changes: readonly Omit<PastChange, "ageMs">[], at: number): boolean {
   const { by, to } = changes[at];
   return changes.slice(0, at).some((earlier) =>
-    earlier.by !== by && sameJson(shortOf(earlier.from), shortOf(to))
+    earlier.by !== by && sameJson(abbreviateValue(earlier.from), abbreviateValue(to))
   );
 }
 
@@ -67,7 +69,7 @@ function isRevert(changes: readonly Omit<PastChange, "ageMs">[], at: number): bo
 const storedCharactersMax = 100;
 
 /** Returns a value in the form stored in the change history: a long value is replaced by its length and hash. */
-export function shortOf(value: Json): Json {
+export function abbreviateValue(value: Json): Json {
   const text = stableJson(value);
   if (text.length <= storedCharactersMax) return value;
   return `${text.length} characters, ${hashText(text).toString(16)}`;

@@ -1,15 +1,21 @@
 import type { JsonObject, ServiceRef } from "../base/mod.ts";
 import {
+  externalNodeOf,
   followsOf,
   type Instance,
   isCertificate,
   partsOfInstanceId,
-  standsFor,
 } from "../plan/mod.ts";
-import { type CopiesElsewhere, ledElsewhere } from "./external_replicas.ts";
-import { type PlacedService, portMeant, portsOf, type Related, showsCopies } from "./endpoints.ts";
-import type { Steadiness } from "./steadiness.ts";
-import type { Copy, ServiceView, View } from "./view.ts";
+import { type ExternalReplicas, externalTargets } from "./external_replicas.ts";
+import {
+  exposesReplicas,
+  type PlacedService,
+  portOfRelationship,
+  portsOf,
+  type Related,
+} from "./endpoints.ts";
+import type { FlapDamper } from "./steadiness.ts";
+import type { Replica, ServiceView, View } from "./view.ts";
 
 /** A placed service together with the status that its hosts report. */
 export interface ObservedService extends PlacedService {
@@ -19,11 +25,11 @@ export interface ObservedService extends PlacedService {
   /**
    * The phase that the instance's host reports. It is `pending` until the host has seen the instance's current epoch.
    */
-  readonly phaseOf: (instance: Instance) => Copy["phase"];
+  readonly phaseOf: (instance: Instance) => Replica["phase"];
   /** Whether the instance is draining before a stop or restart, and must get no new traffic. */
   readonly isEnding?: (instance: Instance) => boolean;
   /** Flap damping. If absent, the reported phases take effect immediately. */
-  readonly steadiness?: Pick<Steadiness, "isServing">;
+  readonly steadiness?: Pick<FlapDamper, "isServing">;
   /** Returns the attributes that one host has reported. For a replica that moves, `attributes` has only those of the new host. */
   readonly attributesOn?: (host: string) => ReadonlyMap<string, JsonObject>;
 }
@@ -37,7 +43,7 @@ export interface KnownService extends ObservedService {
   readonly inputs: JsonObject;
   readonly propertiesOf: (instance: Instance) => JsonObject;
   /** The replicas of nodes in other services, by the id of the vertex that represents the node. */
-  readonly elsewhere?: ReadonlyMap<string, CopiesElsewhere>;
+  readonly elsewhere?: ReadonlyMap<string, ExternalReplicas>;
 }
 
 /**
@@ -57,8 +63,8 @@ function isServing(service: ObservedService, instance: Instance): boolean {
 /** Returns an instance's view, which includes only the targets of the instance's own relationships. */
 export function viewFrom(service: KnownService, instance: Instance): View {
   const { generation, asOf, inputs, addresses, attributes, clout, elsewhere, ref } = service;
-  const ends = service.relatedTo(instance).filter(({ edge }) => showsCopies(edge));
-  const edges = clout.vertexes.get(instance.vertex)?.edges.filter(showsCopies) ?? [];
+  const ends = service.relatedTo(instance).filter(({ edge }) => exposesReplicas(edge));
+  const edges = clout.vertexes.get(instance.vertex)?.edges.filter(exposesReplicas) ?? [];
   const { to, all } = groupReplicas(
     service,
     edges.map(({ target }) => nameOf(service, target)),
@@ -67,7 +73,7 @@ export function viewFrom(service: KnownService, instance: Instance): View {
   for (const edge of edges) {
     const copies = elsewhere?.get(edge.target);
     if (copies === undefined) continue;
-    const led = ledElsewhere(edge, copies);
+    const led = externalTargets(edge, copies);
     to[nameOf(service, edge.target)] = led.to;
     all[nameOf(service, edge.target)] = led.all;
   }
@@ -93,14 +99,15 @@ function nameOf({ clout }: KnownService, vertex: string): string {
 /** Returns the view of a whole service, for DNS, which cannot identify the client. */
 export function viewOfAll(service: KnownService): ServiceView {
   const { ref, generation, asOf } = service;
-  return { ...ref, generation, asOf, ...copiesOfAll(service) };
+  return { ...ref, generation, asOf, ...replicasOfService(service) };
 }
 
 /** Returns the replicas of each node of a service, excluding ports and directories. */
-export function copiesOfAll(service: ObservedService): Pick<ServiceView, "to" | "all"> {
+export function replicasOfService(service: ObservedService): Pick<ServiceView, "to" | "all"> {
   const { clout, instances } = service;
   const nodes = [...clout.vertexes.values()].filter((each) =>
-    followsOf(each) === undefined && !each.substitution && !standsFor(each) && !isCertificate(each)
+    followsOf(each) === undefined && !each.substitution && !externalNodeOf(each) &&
+    !isCertificate(each)
   );
   const names = new Set(nodes.map(({ name }) => name));
   const ends = instances.filter((each) => names.has(nodeOf(each))).map((target) => ({ target }));
@@ -118,14 +125,14 @@ function groupReplicas(
   service: ObservedService,
   nodes: Iterable<string>,
   ends: readonly End[],
-): Record<"to" | "all", Record<string, readonly Copy[]>> {
+): Record<"to" | "all", Record<string, readonly Replica[]>> {
   const wanted = new Map<string, End>();
   for (const end of ends) {
     const { id, want } = end.target;
     if (want !== "absent" && !wanted.has(id)) wanted.set(id, end);
   }
-  const all: Record<string, readonly Copy[]> = {};
-  const to: Record<string, readonly Copy[]> = {};
+  const all: Record<string, readonly Replica[]> = {};
+  const to: Record<string, readonly Replica[]> = {};
   const byNode = Map.groupBy(wanted.values(), ({ target }) => nodeOf(target));
   const moving = service.instances.filter(({ handsOver }) => handsOver);
   for (const node of nodes) {
@@ -148,7 +155,7 @@ function predecessorAt(
   service: ObservedService,
   { target, edge }: End,
   moving: readonly Instance[],
-): Copy | undefined {
+): Replica | undefined {
   const previous = moving.find((each) => each.id === target.id && isServing(service, each));
   if (previous === undefined || target.want !== "running" || !service.attributesOn) {
     return undefined;
@@ -162,9 +169,9 @@ function nodeOf({ id }: Instance): string {
   return partsOfInstanceId(id).node;
 }
 
-function replicaAt(service: ObservedService, { target, edge }: End): Copy {
+function replicaAt(service: ObservedService, { target, edge }: End): Replica {
   const ports = portsOf(service, target);
-  const targetPort = edge ? portMeant(edge, ports) : ports[0];
+  const targetPort = edge ? portOfRelationship(edge, ports) : ports[0];
   return {
     instance: target.id,
     index: target.index,

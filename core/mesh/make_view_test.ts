@@ -3,7 +3,7 @@ import type { JsonObject } from "../base/mod.ts";
 import { jsonToClout } from "../clout/mod.ts";
 import { type Instance, Targets } from "../plan/mod.ts";
 import { type KnownService, viewFrom, viewOfAll } from "./make_view.ts";
-import type { Copy, ReplicasByNode } from "./view.ts";
+import type { Replica, ReplicasByNode } from "./view.ts";
 
 const type = (name: string) => `org.khutulun:1.0::${name}`;
 
@@ -38,7 +38,7 @@ function instance(id: string, parts: Partial<Instance> = {}): Instance {
 
 /** A service with three replicas of `web` and their ports. The last replica is on another host. */
 function shop(
-  phases: Record<string, Copy["phase"]>,
+  phases: Record<string, Replica["phase"]>,
   changes: Record<string, Partial<Instance>> = {},
 ) {
   const instances = ["front-0", "db-0", "web-2", "web-0", "web-1", "http-0", "http-1", "http-2"]

@@ -18,33 +18,37 @@ export {
   selectInstances,
   type Viewer,
 } from "./lookup.ts";
-export { type CopiesElsewhere, ledElsewhere, readElsewhere } from "./external_replicas.ts";
+export {
+  type ExternalReplicas,
+  externalTargets,
+  readExternalAttribute,
+} from "./external_replicas.ts";
 export {
   endpointsOf,
+  exposesReplicas,
+  isEndpointAttribute,
   type PlacedService,
-  portMeant,
+  portOfRelationship,
   type Related,
-  showsCopies,
-  tellsPlace,
 } from "./endpoints.ts";
 export {
   acceptsTraffic,
-  copiesOfAll,
   type KnownService,
   type ObservedService,
+  replicasOfService,
   viewFrom,
   viewOfAll,
 } from "./make_view.ts";
-export { Steadiness } from "./steadiness.ts";
-export { type PastChange, rivalsOf, shortOf } from "./input_rate_limit.ts";
+export { FlapDamper } from "./steadiness.ts";
+export { abbreviateValue, competingWriters, type PastChange } from "./input_rate_limit.ts";
 export {
+  checkRateLimit,
   decide,
   type Decision,
   type Proposal,
   type ProposedService,
   type Proposer,
   type Refusal,
-  tooSoon,
 } from "./propose.ts";
 export {
   type ChildRequest,
@@ -65,4 +69,4 @@ export {
   nameService,
 } from "./dns_names.ts";
 export { type KnownNames, type NameSubject, Zone } from "./dns_zone.ts";
-export type { Copy, ReplicasByNode, ServiceView, View, ViewedSelf } from "./view.ts";
+export type { Replica, ReplicasByNode, ServiceView, View, ViewedSelf } from "./view.ts";

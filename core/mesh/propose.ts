@@ -90,7 +90,7 @@ export function decide(
     const rules = controls.filter(({ inputs }) => inputs.includes(name));
     const everyMs = Math.max(...rules.map((each) => each.everyMs));
     const before = service.changes.get(name) ?? [];
-    const early = tooSoon(`input "${name}"`, wanted, { before, everyMs });
+    const early = checkRateLimit(`input "${name}"`, wanted, { before, everyMs });
     if (early) return early;
   }
   return { change: pick(proposal.inputs, changed) };
@@ -164,7 +164,7 @@ function otherGeneration(seen: number, now: number): Problem {
  * Rate limit: refuses a change that follows too soon after a program's previous change of the same input or child
  * service.
  */
-export function tooSoon(
+export function checkRateLimit(
   what: string,
   wanted: PastChange,
   { before: all, everyMs }: { readonly before: readonly PastChange[]; readonly everyMs: number },

@@ -26,14 +26,14 @@ type Placed = Pick<Instance, "id" | "epoch">;
  * Flap damping: delays the effect of readiness changes on traffic. Without damping, a crash-looping replica would make
  * all load balancers reload on every crash.
  */
-export class Steadiness {
+export class FlapDamper {
   readonly #known = new Map<string, ReplicaState>();
 
   /**
    * Records the current readiness of a service's instances and forgets all other instances. Returns the delay until the
    * next pending transition, or `undefined` if no transition is pending.
    */
-  note<T extends Placed>(
+  record<T extends Placed>(
     instances: readonly T[],
     isReady: (instance: T) => boolean,
     nowMs: number,

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
-import { Steadiness } from "./steadiness.ts";
+import { FlapDamper } from "./steadiness.ts";
 
 const copy = (id: string, epoch = 1) => ({ id, epoch });
 
 /** Records one replica's readiness at each moment, and returns whether the replica gets traffic at each moment. */
 function served(moments: readonly (readonly [second: number, isReady: boolean])[]): boolean[] {
-  const steadiness = new Steadiness();
+  const steadiness = new FlapDamper();
   return moments.map(([second, isReady]) => {
-    steadiness.note([copy("web-0")], () => isReady, second * 1_000);
+    steadiness.record([copy("web-0")], () => isReady, second * 1_000);
     return steadiness.isServing(copy("web-0"));
   });
 }
@@ -39,18 +39,18 @@ Deno.test("a flapping replica must be healthy for a minute before it gets traffi
 });
 
 Deno.test("record() returns the delay until the next transition, and forgets removed replicas", () => {
-  const steadiness = new Steadiness();
+  const steadiness = new FlapDamper();
   const [a, b] = [copy("a"), copy("b")];
-  assert.equal(steadiness.note([a, b], () => true, 0), undefined);
-  assert.equal(steadiness.note([a, b], (each) => each === b, 100), 1_000);
-  assert.equal(steadiness.note([a, b], () => false, 400), 700);
-  assert.equal(steadiness.note([b], () => true, 500), undefined);
+  assert.equal(steadiness.record([a, b], () => true, 0), undefined);
+  assert.equal(steadiness.record([a, b], (each) => each === b, 100), 1_000);
+  assert.equal(steadiness.record([a, b], () => false, 400), 700);
+  assert.equal(steadiness.record([b], () => true, 500), undefined);
   assert.equal(steadiness.isServing(a), false);
 });
 
 Deno.test("a replica that moved gets no traffic until it is ready on the new host", () => {
-  const steadiness = new Steadiness();
-  steadiness.note([copy("web-0")], () => true, 0);
-  steadiness.note([copy("web-0", 2)], () => false, 100);
+  const steadiness = new FlapDamper();
+  steadiness.record([copy("web-0")], () => true, 0);
+  steadiness.record([copy("web-0", 2)], () => false, 100);
   assert.equal(steadiness.isServing(copy("web-0", 2)), false);
 });

@@ -35,10 +35,10 @@ export interface ViewedSelf {
 }
 
 /** Replicas by node template name. Each list is sorted by `index`. */
-export type ReplicasByNode = Readonly<Record<string, readonly Copy[]>>;
+export type ReplicasByNode = Readonly<Record<string, readonly Replica[]>>;
 
 /** A replica of a node, as it appears in the views of other instances. */
-export interface Copy {
+export interface Replica {
   /** For example `web-0`. */
   readonly instance: string;
   /** Set if the replica belongs to another service. */

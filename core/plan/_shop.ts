@@ -129,7 +129,7 @@ export function plan(
     baseGeneration: parts.before ? 1 : 0,
     ...(clout && { clout, needs: portNeeds(clout) }),
     hosts,
-    realise,
+    resolvePlugin: realise,
     ...parts,
   });
 }

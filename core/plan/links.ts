@@ -10,7 +10,7 @@ export interface PlacedGraph {
 }
 
 /** Whether a relationship targets all replicas of a node. Its type then has the metadata `khutulun.leads_to: all`. */
-export function leadsToAll({ metadata }: Pick<Edge, "metadata">): boolean {
+export function targetsAllReplicas({ metadata }: Pick<Edge, "metadata">): boolean {
   return metadata.get("khutulun.leads_to") === "all";
 }
 
@@ -73,7 +73,7 @@ export function keepLinks(
     const old = known.get(instance.id);
     const links: Record<string, string> = {};
     for (const edge of after.clout.vertexes.get(instance.vertex)?.edges ?? []) {
-      if (leadsToAll(edge)) continue; // The relationship targets all replicas.
+      if (targetsAllReplicas(edge)) continue; // The relationship targets all replicas.
       const vertex = after.clout.vertexes.get(edge.target);
       // Followers and enclosing instances are fixed targets.
       if (vertex === undefined || followsOf(vertex) !== undefined || isInside(edge)) {

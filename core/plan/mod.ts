@@ -10,13 +10,13 @@
  * - `schedules/`: systemd calendar expressions for jobs and backups.
  * - `runtime/`: decisions for running services, such as failover, rolling updates and workflow progress.
  */
-export { markAway } from "./service/downtime.ts";
+export { markDowntime } from "./service/downtime.ts";
 export { type BackupRule, type BackupTool, hasBackups, readBackups } from "./policies/backups.ts";
 export { withCertificateChanges } from "./service/certificate_changes.ts";
 export {
+  type CertificateSettings,
+  certificateSettingsOf,
   certificatesIn,
-  type CertificateWish,
-  certificateWishOf,
   isCertificate,
   type NamedCertificate,
 } from "./graph/certificates.ts";
@@ -30,16 +30,16 @@ export type { Claim, ClaimWanted, Instance, Move, Stopped, Want } from "./instan
 export { durationMs } from "./graph/values.ts";
 export { exclusiveWaitMs, fenceMs, isExclusive, whyNotExclusive } from "./runtime/exclusive.ts";
 export {
-  type CopyHost,
-  isCopyDue,
-  mayBeTakenOver,
+  type EachHostCandidate,
+  failoverCandidates,
+  needsEachHostReplan,
   nodesOnEachHost,
 } from "./instances/each_host.ts";
 export {
+  type ExternalNode,
+  externalNodeOf,
+  externalNodesIn,
   isOpenToServices,
-  type OtherNode,
-  otherNodesIn,
-  standsFor,
 } from "./graph/external_nodes.ts";
 export {
   type FailoverDuty,
@@ -66,7 +66,7 @@ export {
   type HeldClaim,
   type HostInventory,
   hostName,
-  isAway,
+  isDownOrLeft,
   type Machine,
   type Resources,
 } from "./placement/inventory.ts";
@@ -78,9 +78,9 @@ export {
   partsOfInstanceId,
   resourceName,
 } from "./instances/names.ts";
-export { type DirectoryEnd, keepData, removedDirectories } from "./steps/keep_data.ts";
-export { leadsToAll, targetOf } from "./links.ts";
-export { endOf, hasOperations, isRun } from "./graph/operations.ts";
+export { type DirectoryDisposal, keepData, removedDirectories } from "./steps/keep_data.ts";
+export { targetOf, targetsAllReplicas } from "./links.ts";
+export { hasOperations, operationSide, runsAtDeploy } from "./graph/operations.ts";
 export { dependencyType, type Ordered, topologicalOrder } from "./graph/dependency_order.ts";
 export {
   type IsolationRule,
@@ -90,7 +90,7 @@ export {
   stoppedByPolicy,
 } from "./running.ts";
 export { planService } from "./service/plan_service.ts";
-export { type HostShare, sharesOf, sumOfShares } from "./placement/host_usage.ts";
+export { type ServiceHostUsage, sumUsage, usageByHost } from "./placement/host_usage.ts";
 export type { Released, Replaced } from "./steps/removal_order.ts";
 export type {
   HostPlan,
@@ -107,8 +107,8 @@ export {
   type Effect,
   type EndEffect,
   type ExecEffect,
-  isBringing,
-  isLasting,
+  isLongDownload,
+  isLongRunning,
   type RemoveEffect,
   type ResourceId,
   type SecretSource,
@@ -131,12 +131,12 @@ export {
   type TaskState,
   triggerEventOf,
 } from "./runtime/workflow_progress.ts";
-export { askedBy, stoppedBy, type StopRequests } from "./instances/stopped.ts";
+export { formatRequester, stoppedBy, type StopRequests } from "./instances/stopped.ts";
 export { Targets } from "./instances/targets.ts";
-export { changesToldBySteps } from "./service/implied_changes.ts";
-export { commonCommand, joinSteps, splitTogether } from "./steps/batching.ts";
-export { readUpdateRules, type UpdatePeer, type UpdateRule, whyNotYet } from "./turns.ts";
-export { isAbout, isRefusal } from "./placement/placement_problems.ts";
+export { withImpliedChanges } from "./service/implied_changes.ts";
+export { batchKey, joinSteps, splitIntoBatches } from "./steps/batching.ts";
+export { readUpdateRules, rollingUpdateWait, type UpdatePeer, type UpdateRule } from "./turns.ts";
+export { isAbout, isPlacementFailure } from "./placement/placement_problems.ts";
 export type { PlacementNeeds } from "./placement/make_units.ts";
 export { hostZone, toLocal } from "./schedules/time_zone.ts";
 export { withStorage } from "./graph/storage.ts";

@@ -1,6 +1,6 @@
 import type { HostState } from "./placement/host_state.ts";
 import type { Claim } from "./instances/instance.ts";
-import { isAway } from "./placement/inventory.ts";
+import { isDownOrLeft } from "./placement/inventory.ts";
 import { compareInstanceIds } from "./instances/names.ts";
 import type { Reason } from "./placement/reason.ts";
 import type {
@@ -348,12 +348,13 @@ function mayStayUnplaced(unit: PlacementUnit, isAsBefore: boolean): boolean {
   const { isDraining = false, isLost = false } = current.host;
   if (isBound) {
     return isAsBefore ||
-      ((isAway(current.host) || isDraining) && eligible.fitsIfAvailable(current));
+      ((isDownOrLeft(current.host) || isDraining) && eligible.fitsIfAvailable(current));
   }
   if (!isWhole) return false;
   // An optional unit must not block a drain, and does not wait for a lost host.
   if (isAsBefore) return !isOptional || !(isDraining || isLost);
-  return !isOptional && (isAway(current.host) || isDraining) && eligible.fitsIfAvailable(current);
+  return !isOptional && (isDownOrLeft(current.host) || isDraining) &&
+    eligible.fitsIfAvailable(current);
 }
 
 function heldBy({ members }: PlacementUnit): ReadonlyMap<string, readonly Claim[]> {

@@ -169,7 +169,7 @@ Deno.test("Delegation: the named plugin implements only the policy's targets, an
     by: { type: "Delegation", targets: ["web"], properties: { plugin: "special" } },
   });
   const service = plan(clout, three, {
-    realise: (vertex, delegate) =>
+    resolvePlugin: (vertex, delegate) =>
       delegate === undefined ? realise(vertex) : { plugin: delegate, digest: "sha256:x" },
   });
   assert.deepEqual(
@@ -180,7 +180,7 @@ Deno.test("Delegation: the named plugin implements only the policy's targets, an
     ],
   );
   const missing = plan(clout, three, {
-    realise: (vertex, delegate) => delegate === undefined ? realise(vertex) : undefined,
+    resolvePlugin: (vertex, delegate) => delegate === undefined ? realise(vertex) : undefined,
   });
   assert.deepEqual(missing.problems.map(({ code, why }) => `${code}: ${why}`), [
     `PLAN_NO_PLUGIN: Its policy names plugin "special", which is not registered`,

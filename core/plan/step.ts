@@ -54,7 +54,7 @@ export function stepText({ why, sole }: Pick<Step, "why" | "sole">): string {
 }
 
 /** Whether a step's command may take minutes or hours. */
-export function isLasting({ do: effect }: Pick<Step, "do">): boolean {
+export function isLongRunning({ do: effect }: Pick<Step, "do">): boolean {
   return "exec" in effect && effect.exec.lasting === true;
 }
 
@@ -62,8 +62,8 @@ export function isLasting({ do: effect }: Pick<Step, "do">): boolean {
  * Whether a step is a long download that does not affect running programs, such as an image pull. Long-running scripts
  * are excluded by their gate.
  */
-export function isBringing(step: Pick<Step, "do" | "gate">): boolean {
-  return isLasting(step) && step.gate === undefined;
+export function isLongDownload(step: Pick<Step, "do" | "gate">): boolean {
+  return isLongRunning(step) && step.gate === undefined;
 }
 
 /** The complete list of step effects. */

@@ -89,7 +89,7 @@ export interface UpdatePeer {
  * Each host computes the same answer independently. Instances are updated in index order, limited by `parallel` and
  * `min`. Unfinished instances with a lower index, and unfinished instances that are not ready, count as unavailable.
  */
-export function whyNotYet(
+export function rollingUpdateWait(
   id: string,
   peers: readonly UpdatePeer[],
   rule: Pick<UpdateRule, "parallel" | "min">,

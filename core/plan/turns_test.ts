@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { graph } from "./_shop.ts";
-import { readUpdateRules, type UpdatePeer, whyNotYet } from "./turns.ts";
+import { readUpdateRules, rollingUpdateWait, type UpdatePeer } from "./turns.ts";
 
 /**
  * Parses replica states such as `web-0 web-1! web-2-`: `!` is updated, `-` is not ready, and no suffix is ready but
@@ -18,7 +18,7 @@ function peers(text: string): UpdatePeer[] {
 function check(text: string, rule: { parallel?: number; min?: number }, expected: string[]): void {
   const all = peers(text);
   const may = all.filter(({ id, isDone, isReady }) =>
-    !isDone && isReady && whyNotYet(id, all, { parallel: 1, min: 0, ...rule }) === undefined
+    !isDone && isReady && rollingUpdateWait(id, all, { parallel: 1, min: 0, ...rule }) === undefined
   );
   assert.deepEqual(may.map(({ id }) => id), expected, text);
 }
@@ -36,7 +36,7 @@ Deno.test("rollingUpdateWait() updates instances in index order, limited by para
 });
 
 Deno.test("rollingUpdateWait() names the instances that it waits for", () => {
-  const why = whyNotYet("web-1", peers("web-0 web-1"), { parallel: 1, min: 0 });
+  const why = rollingUpdateWait("web-1", peers("web-0 web-1"), { parallel: 1, min: 0 });
   assert.deepEqual(why, {
     code: "WAIT_TURN",
     why: "it waits for its turn: web-0 is not ready after the change yet",
@@ -58,7 +58,7 @@ Deno.test("rollingUpdateWait() never goes below the minimum, and the update alwa
     for (let step = 0; states.some((each) => each !== "new"); step++) {
       assert(step < 1_000, "it ends");
       const may = states.flatMap((state, index) =>
-        state === "old" && !whyNotYet(`web-${index}`, view(), rule) ? [index] : []
+        state === "old" && !rollingUpdateWait(`web-${index}`, view(), rule) ? [index] : []
       );
       const away = states.flatMap((state, index) => state === "away" ? [index] : []);
       // Hosts act in any order, so randomly either start or finish an update.
@@ -99,7 +99,7 @@ Deno.test("readUpdateRules() updates all instances of a host-spanning node at on
   const shop = graph({ back: { type: "Network", properties: { across_hosts: true } } });
   const rule = readUpdateRules(shop, { parallel: 1 }).get("back")!;
   const parts = peers("back-0 back-1- back-2");
-  assert.deepEqual(["back-0", "back-2"].map((id) => whyNotYet(id, parts, rule)), [
+  assert.deepEqual(["back-0", "back-2"].map((id) => rollingUpdateWait(id, parts, rule)), [
     undefined,
     undefined,
   ]);

@@ -1,5 +1,5 @@
 import { ProblemError } from "../base/mod.ts";
-import type { AttachCommand, AttachedProcess, TerminalWish } from "../ports/mod.ts";
+import type { AttachCommand, AttachedProcess, TerminalOptions } from "../ports/mod.ts";
 import { commandEnvironment, environmentThroughShell } from "./_environment.ts";
 import { findCommand } from "./_find_command.ts";
 import { killGroup } from "./_run_command.ts";
@@ -52,7 +52,7 @@ function attachAtTerminal(
   argv: readonly string[],
   env: Record<string, string>,
   cwd: string | undefined,
-  options: TerminalWish,
+  options: TerminalOptions,
 ): AttachedProcess {
   const terminal = new PseudoTerminal(options);
   const { outer, argv: envCommand } = environmentThroughShell({ ...env, TERM: options.type });

@@ -1,6 +1,6 @@
 import fs from "node:fs/promises";
 import process from "node:process";
-import type { Gauges, Use } from "../ports/mod.ts";
+import type { Gauges, Usage } from "../ports/mod.ts";
 
 /**
  * Reads the kernel's resource counters. Files in `/proc` are generated in memory, so a synchronous read is cheaper than
@@ -32,7 +32,7 @@ export const systemGauges: Gauges = {
  * Parses the first line of `/proc/stat` (proc_stat(5)): user, nice, system, idle, iowait, irq, softirq, steal. Guest
  * time is included in `user`.
  */
-export function processorTime(text: string): Use {
+export function processorTime(text: string): Usage {
   const ticks = text.slice(0, text.indexOf("\n")).split(/ +/).slice(1, 9).map(Number);
   const total = ticks.reduce((sum, each) => sum + each, 0);
   const [, , , idle = 0, waiting = 0] = ticks;

@@ -1,5 +1,5 @@
 /** The used and total amount of a resource, in the same unit. */
-export interface Use {
+export interface Usage {
   readonly used: number;
   readonly total: number;
 }
@@ -7,11 +7,11 @@ export interface Use {
 /** The machine's resource usage. Each reading takes well under a millisecond, and never waits for the network. */
 export interface Gauges {
   /** The time of all CPUs since boot. I/O wait counts as idle. */
-  processors(): Use;
+  processors(): Usage;
   /** Memory usage. Reclaimable caches count as free. */
-  memory(): Use;
+  memory(): Usage;
   /** The usage of the file system at a mount point, calculated like df(1). */
-  disk(mountPoint: string): Promise<Use>;
+  disk(mountPoint: string): Promise<Usage>;
   /** The resource usage of this process. */
   self(): {
     readonly cpuSeconds: number;

@@ -19,7 +19,7 @@ export {
   isSameFile,
   type ReplaceOptions,
 } from "./files.ts";
-export type { Gauges, Use } from "./gauges.ts";
+export type { Gauges, Usage } from "./gauges.ts";
 export type {
   Download,
   DownloadLimits,
@@ -44,8 +44,8 @@ export type {
   DetachedCommand,
   Processes,
   ProcessIdentity,
+  TerminalOptions,
   TerminalSize,
-  TerminalWish,
 } from "./processes.ts";
 export type { ProbeResult, Probes } from "./probes.ts";
 export type { Random } from "./random.ts";

@@ -52,7 +52,7 @@ export interface TerminalSize {
 }
 
 /** The pseudo-terminal to allocate for a process. */
-export interface TerminalWish extends TerminalSize {
+export interface TerminalOptions extends TerminalSize {
   /** The value of `TERM`. */
   readonly type: string;
 }
@@ -60,7 +60,7 @@ export interface TerminalWish extends TerminalSize {
 /** A command whose standard streams are connected to the caller. */
 export interface AttachCommand extends Omit<Command, "stdin" | "timeoutMs" | "outputBytesMax"> {
   /** Runs the command in a pseudo-terminal, which merges its stderr into its stdout. */
-  readonly terminal?: TerminalWish;
+  readonly terminal?: TerminalOptions;
 }
 
 /** The streams and controls of an attached process, as used by `exec` and `logs -f`. */

@@ -1,5 +1,5 @@
 import { type Clout, hasType } from "../clout/mod.ts";
-import { isCertificate, isProgram, type OtherNode, standsFor } from "../plan/mod.ts";
+import { type ExternalNode, externalNodeOf, isCertificate, isProgram } from "../plan/mod.ts";
 
 const reservesType = "org.khutulun:1.0::Reserves";
 
@@ -7,19 +7,19 @@ const reservesType = "org.khutulun:1.0::Reserves";
 export class DependencyGraph {
   /** For each node, the nodes that are affected directly if it is down. */
   readonly #affected = new Map<string, string[]>();
-  readonly #programs = new Map<string, OtherNode>();
+  readonly #programs = new Map<string, ExternalNode>();
 
   /** @param graphs By service name. */
   constructor(graphs: Iterable<readonly [string, Clout]>) {
     for (const [service, { vertexes }] of graphs) {
       for (const vertex of vertexes.values()) {
-        if (standsFor(vertex) || isCertificate(vertex)) continue;
+        if (externalNodeOf(vertex) || isCertificate(vertex)) continue;
         const source = { service, node: vertex.name };
         if (isProgram(vertex)) this.#programs.set(keyOf(source), source);
         for (const edge of vertex.edges) {
           const target = vertexes.get(edge.target);
           if (target === undefined) continue;
-          const used = standsFor(target) ?? { service, node: target.name };
+          const used = externalNodeOf(target) ?? { service, node: target.name };
           this.#add(used, source);
           // A port is down together with the program that listens on it.
           if (hasType(edge, reservesType)) this.#add(source, used);
@@ -29,19 +29,19 @@ export class DependencyGraph {
   }
 
   /** Returns the programs that depend on a node, directly or indirectly, nearest first. */
-  dependentsOf(node: OtherNode): OtherNode[] {
+  dependentsOf(node: ExternalNode): ExternalNode[] {
     const reached = new Set([keyOf(node)]);
     for (const key of reached) for (const next of this.#affected.get(key) ?? []) reached.add(next);
     return [...reached].slice(1).flatMap((key) => this.#programs.get(key) ?? []);
   }
 
-  #add(down: OtherNode, affected: OtherNode): void {
+  #add(down: ExternalNode, affected: ExternalNode): void {
     const known = this.#affected.get(keyOf(down)) ?? [];
     known.push(keyOf(affected));
     this.#affected.set(keyOf(down), known);
   }
 }
 
-function keyOf({ service, node }: OtherNode): string {
+function keyOf({ service, node }: ExternalNode): string {
   return `${service}/${node}`;
 }

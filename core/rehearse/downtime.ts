@@ -26,7 +26,7 @@ export interface DowntimeEstimateInput {
 }
 
 /** The estimated downtime of an instance, and its components. */
-export interface Absence {
+export interface DowntimeEstimate {
   /** The total downtime. Absent if the downtime lasts until the host returns. */
   readonly awayMs?: number;
   readonly reason:
@@ -51,7 +51,7 @@ export interface Absence {
   readonly startMs?: number;
 }
 
-export function absenceOf(input: DowntimeEstimateInput): Absence {
+export function estimateDowntime(input: DowntimeEstimateInput): DowntimeEstimate {
   const { outcome, clout, isLost, isRebooted, movesData, others, startMs, knownMs } = input;
   const { from, to, left, instance } = outcome;
   if (from === undefined) return { awayMs: 0, reason: "new" };

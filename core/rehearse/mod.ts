@@ -6,7 +6,7 @@
  * hosts replan concurrently in no fixed order, so `play` simulates one order and `outcomesOf` combines the results of
  * several orders.
  */
-export { type Absence, absenceOf, type DowntimeEstimateInput } from "./downtime.ts";
+export { type DowntimeEstimate, type DowntimeEstimateInput, estimateDowntime } from "./downtime.ts";
 export { DependencyGraph } from "./dependents.ts";
 export { type HostChanges, hostsAfter } from "./hosts_after.ts";
 export { type Outcome, outcomesOf } from "./outcomes.ts";

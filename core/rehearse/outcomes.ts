@@ -4,9 +4,9 @@ import {
   type HostInventory,
   type Instance,
   isAbout,
-  isAway,
+  isDownOrLeft,
+  isPlacementFailure,
   isProgram,
-  isRefusal,
   minimumReplicas,
   nodesOnEachHost,
   outermost,
@@ -38,7 +38,7 @@ export function outcomesOf(
   changes: HostChanges,
 ): readonly Outcome[] {
   const left = new Set(
-    hostsAfter(hosts, changes).filter((each) => isAway(each) || each.isDraining)
+    hostsAfter(hosts, changes).filter((each) => isDownOrLeft(each) || each.isDraining)
       .map(({ id }) => id),
   );
   const changed = new Set([...changes.lose ?? [], ...changes.drain ?? []]);
@@ -100,8 +100,8 @@ function resultsOf(
     const there = before.get(id);
     const to = after.get(id)?.host;
     const isPlaced = to !== undefined && !left.has(to);
-    const problem = problems.find((each) => isRefusal(each) && isAbout(each, id)) ??
-      problems.find((each) => isRefusal(each) && each.where?.host === to);
+    const problem = problems.find((each) => isPlacementFailure(each) && isAbout(each, id)) ??
+      problems.find((each) => isPlacementFailure(each) && each.where?.host === to);
     ends.set(id, {
       instance: there ?? instance,
       ...(there && { from: there.host }),

@@ -3,11 +3,11 @@ import {
   hashText,
   type HeldData,
   type HostInventory,
-  type HostShare,
   type Instance,
-  isAway,
+  isDownOrLeft,
   mayHoldData,
   planService,
+  type ServiceHostUsage,
   type ServicePlanInput,
   takeoverOrder,
 } from "../plan/mod.ts";
@@ -30,7 +30,7 @@ export interface RehearsalInput {
   /** The services that the changes may affect, in the order in which the store lists them. */
   readonly services: readonly RehearsedService[];
   /** The host usage of every service, by service name. */
-  readonly shares: ReadonlyMap<string, readonly HostShare[]>;
+  readonly shares: ReadonlyMap<string, readonly ServiceHostUsage[]>;
 }
 
 /** The result for one service in one simulated order. */
@@ -154,7 +154,7 @@ function actionsOf(
  */
 function placerOf({ placing, hosts }: RehearsedService, changes: HostChanges): string {
   const after = hostsAfter(hosts, changes);
-  const gone = new Set(after.filter(isAway).map(({ id }) => id));
+  const gone = new Set(after.filter(isDownOrLeft).map(({ id }) => id));
   const isLost = placing.before?.instances.some(({ host, want }) =>
     want !== "absent" && gone.has(host)
   );
@@ -194,7 +194,7 @@ function isStuck(
   { instances }: PlayedService,
 ): boolean {
   const left = new Set(
-    hostsAfter(hosts, changes).filter((each) => isAway(each) || each.isDraining)
+    hostsAfter(hosts, changes).filter((each) => isDownOrLeft(each) || each.isDraining)
       .map(({ id }) => id),
   );
   return instances.some(({ host, want }) => want !== "absent" && left.has(host));
@@ -212,7 +212,9 @@ function forgetRemoved(
 ): boolean {
   let hasMoved = false;
   for (const service of services) {
-    const away = new Set(hostsAfter(service.hosts, changes).filter(isAway).map(({ id }) => id));
+    const away = new Set(
+      hostsAfter(service.hosts, changes).filter(isDownOrLeft).map(({ id }) => id),
+    );
     const played = found.get(service)!;
     const instances = played.instances.filter(({ host, want }) =>
       want !== "absent" || away.has(host)

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import type { Clout } from "../clout/mod.ts";
 import { graph, host, plan, realise } from "../plan/_shop.ts";
-import { type HostInventory, type Instance, sharesOf } from "../plan/mod.ts";
+import { type HostInventory, type Instance, usageByHost } from "../plan/mod.ts";
 import {
-  absenceOf,
+  estimateDowntime,
   type HostChanges,
   outcomesOf,
   play,
@@ -17,7 +17,7 @@ type Hosts = readonly HostInventory[];
 
 /** Places the given services one after another on the current hosts. */
 function cluster(hosts: Hosts, clouts: Readonly<Record<string, Clout>>, changes: HostChanges) {
-  const shares = new Map<string, ReturnType<typeof sharesOf>>();
+  const shares = new Map<string, ReturnType<typeof usageByHost>>();
   const services = Object.entries(clouts).map(([service, clout]) => {
     const ref = { namespace: "default", service };
     const used = new Map<string, { cpus: number; memoryBytes: number }>();
@@ -30,9 +30,16 @@ function cluster(hosts: Hosts, clouts: Readonly<Record<string, Clout>>, changes:
     }
     const there = hosts.map((each) => ({ ...each, used: used.get(each.id) }));
     const { instances } = plan(clout, there, { ref });
-    shares.set(service, sharesOf(clout, instances));
+    shares.set(service, usageByHost(clout, instances));
     const before = { clout, instances };
-    const placing = { ref, baseGeneration: 1, clout, before, realise, isAsBefore: true };
+    const placing = {
+      ref,
+      baseGeneration: 1,
+      clout,
+      before,
+      resolvePlugin: realise,
+      isAsBefore: true,
+    };
     return { placing, hosts, countsRequests: true };
   });
   return { input: { changes, services, shares } satisfies RehearsalInput, hosts };
@@ -109,7 +116,7 @@ Deno.test("play() deploys a new service before applying the host changes", () =>
   const hosts = [host("a"), host("b")];
   const ref = { namespace: "default", service: "new" };
   const clout = graph({ web: { to: { directory: "data" } }, data: { type: "Directory" } });
-  const placing = { ref, baseGeneration: 0, clout, realise };
+  const placing = { ref, baseGeneration: 0, clout, resolvePlugin: realise };
   const service = { placing, hosts, countsRequests: false, isDeployed: true };
   const [{ instances }] = played({ changes: {}, services: [service], shares: new Map() }).services;
   const [{ host: place }] = instances;
@@ -140,7 +147,7 @@ Deno.test("withMemory() uses the measured memory for programs without a memory r
   const clout = graph({ web: {}, db: { properties: { memory: 5 } }, data: { type: "Directory" } });
   const used = new Map([["web", 100], ["db", 100], ["data", 100]]);
   const instances = plan(clout, [host("a")]).instances;
-  const [{ requests }] = sharesOf(withMemory(clout, used), instances);
+  const [{ requests }] = usageByHost(withMemory(clout, used), instances);
   assert.equal(requests.memoryBytes, 105);
 });
 
@@ -160,16 +167,16 @@ Deno.test("estimateDowntime() adds up the wait and start times of an instance", 
     startMs: 2_000,
     knownMs: 10_000,
   };
-  assert.equal(absenceOf({ ...known, outcome }).awayMs, 12_000);
-  assert.equal(absenceOf({ ...known, outcome, others: 1 }).awayMs, 0);
-  assert.equal(absenceOf({ ...known, outcome, isLost: false }).awayMs, 0);
+  assert.equal(estimateDowntime({ ...known, outcome }).awayMs, 12_000);
+  assert.equal(estimateDowntime({ ...known, outcome, others: 1 }).awayMs, 0);
+  assert.equal(estimateDowntime({ ...known, outcome, isLost: false }).awayMs, 0);
   assert.equal(
-    absenceOf({ ...known, outcome: { ...outcome, to: [], left: "waits" } }).awayMs,
+    estimateDowntime({ ...known, outcome: { ...outcome, to: [], left: "waits" } }).awayMs,
     undefined,
   );
   const nightly = { ...outcome, instance: { ...instance, vertex: "nightly" } };
-  assert.deepEqual(absenceOf({ ...known, outcome: nightly }), { awayMs: 0, reason: "job" });
+  assert.deepEqual(estimateDowntime({ ...known, outcome: nightly }), { awayMs: 0, reason: "job" });
   const only = { ...outcome, instance: { ...instance, vertex: "only" } };
-  assert.equal(absenceOf({ ...known, outcome: only }).awayMs, 92_000);
-  assert.equal(absenceOf({ ...known, outcome: only, isLost: false }).awayMs, 2_000);
+  assert.equal(estimateDowntime({ ...known, outcome: only }).awayMs, 92_000);
+  assert.equal(estimateDowntime({ ...known, outcome: only, isLost: false }).awayMs, 2_000);
 });

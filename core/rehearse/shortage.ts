@@ -2,7 +2,7 @@ import { hasErrors } from "../base/mod.ts";
 import {
   type HostInventory,
   type Instance,
-  isAway,
+  isDownOrLeft,
   planService,
   requestsOf,
   type Resources,
@@ -29,7 +29,9 @@ export function shortageOf(
   changes: HostChanges,
 ): Shortage | undefined {
   const there = world.hostsFor(ref, hostsAfter(hosts, changes), countsRequests);
-  const left = new Set(there.filter((each) => isAway(each) || each.isDraining).map(({ id }) => id));
+  const left = new Set(
+    there.filter((each) => isDownOrLeft(each) || each.isDraining).map(({ id }) => id),
+  );
   const isLeft = ({ host, want }: Instance) => want !== "absent" && left.has(host);
   const wanted = sum(instances.filter(isLeft), clout);
   const used = world.used();

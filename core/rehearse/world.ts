@@ -3,10 +3,10 @@ import type { Clout } from "../clout/mod.ts";
 import {
   type HeldClaim,
   type HostInventory,
-  type HostShare,
   type Instance,
-  sharesOf,
-  sumOfShares,
+  type ServiceHostUsage,
+  sumUsage,
+  usageByHost,
 } from "../plan/mod.ts";
 
 /** A service with its simulated placement. */
@@ -18,11 +18,11 @@ export interface Placed {
 
 /** Tracks the resources and claims that services hold during a rehearsal. */
 export class World {
-  readonly #shares: Map<string, readonly HostShare[]>;
+  readonly #shares: Map<string, readonly ServiceHostUsage[]>;
   readonly #placed = new Map<string, Placed>();
 
   /** `shares` contains the host usage of every service, by service name. */
-  constructor(shares: ReadonlyMap<string, readonly HostShare[]>) {
+  constructor(shares: ReadonlyMap<string, readonly ServiceHostUsage[]>) {
     this.#shares = new Map(shares);
   }
 
@@ -33,12 +33,12 @@ export class World {
   put(placed: Placed): void {
     const name = formatServiceRef(placed.ref);
     this.#placed.set(name, placed);
-    this.#shares.set(name, sharesOf(placed.clout, placed.instances));
+    this.#shares.set(name, usageByHost(placed.clout, placed.instances));
   }
 
   /** Returns the resources that all services reserve, by host. */
-  used(): ReturnType<typeof sumOfShares> {
-    return sumOfShares(this.#shares.values());
+  used(): ReturnType<typeof sumUsage> {
+    return sumUsage(this.#shares.values());
   }
 
   /**
@@ -52,7 +52,7 @@ export class World {
   ): readonly HostInventory[] {
     const name = formatServiceRef(ref);
     const others = [...this.#shares].filter(([each]) => each !== name).map(([, shares]) => shares);
-    const used = countsRequests ? sumOfShares(others) : new Map();
+    const used = countsRequests ? sumUsage(others) : new Map();
     const taken = Map.groupBy(this.#claims(), ({ host }) => host);
     return hosts.map(({ used: _, ...host }) => ({
       ...host,

@@ -4,13 +4,13 @@ import {
   type Complaints,
   type Digest,
   diskFull,
-  type Facts,
+  type FileMetadata,
   formatEntry,
-  type Numbers,
   type Output,
+  type OwnerIds,
   type OwnerMap,
   pieceBytes,
-  type Run,
+  type PieceRange,
   type Trees,
 } from "../copy/mod.ts";
 import { ProblemError } from "../base/mod.ts";
@@ -37,12 +37,12 @@ export class MemoryTrees implements Trees {
     this.#signal = signal;
   }
 
-  check(): Promise<{ readonly canGive: boolean }> {
-    return Promise.resolve({ canGive: true });
+  check(): Promise<{ readonly canChown: boolean }> {
+    return Promise.resolve({ canChown: true });
   }
 
   /** Every simulated host has the same users: root. */
-  numbersOf(users: readonly string[], groups: readonly string[]): Promise<Numbers> {
+  lookUpIds(users: readonly string[], groups: readonly string[]): Promise<OwnerIds> {
     const root = (names: readonly string[]) =>
       Object.fromEntries(names.filter((each) => each === "root").map((each) => [each, 0]));
     return Promise.resolve({ users: root(users), groups: root(groups) });
@@ -140,7 +140,7 @@ export class MemoryTrees implements Trees {
   }
 
   /** There are no attributes here. */
-  renewDirectory(): Promise<void> {
+  recreateDirectory(): Promise<void> {
     return Promise.resolve();
   }
 
@@ -156,7 +156,7 @@ export class MemoryTrees implements Trees {
     }
   }
 
-  async *readPieces(path: string, name: string, { first, count }: Run): Output {
+  async *readPieces(path: string, name: string, { first, count }: PieceRange): Output {
     yield await this.#look(
       "readPieces",
       `${path}/${name}`,
@@ -179,7 +179,7 @@ export class MemoryTrees implements Trees {
     });
   }
 
-  settle(path: string, name: string, facts: Facts): Promise<void> {
+  setMetadata(path: string, name: string, facts: FileMetadata): Promise<void> {
     return this.#do("settle", `${path}/${name}`, ({ disk, at }) => {
       const file = disk.find(at);
       if (file?.kind !== "file") throw new FileError("ENOENT", "settle", at);
@@ -197,7 +197,7 @@ export class MemoryTrees implements Trees {
     });
   }
 
-  roomAt(path: string): Promise<{ readonly bytes: number; readonly files: number }> {
+  freeSpace(path: string): Promise<{ readonly bytes: number; readonly files: number }> {
     return this.#look("roomAt", path, () => ({ bytes: Infinity, files: Infinity }));
   }
 

@@ -1,4 +1,4 @@
-import { RecentlyUsed } from "../base/mod.ts";
+import { LruCache } from "../base/mod.ts";
 import type { FileInfo } from "../ports/mod.ts";
 
 interface Entry {
@@ -17,11 +17,11 @@ const bounds = { entriesMax: 8_000, weightMax: 4 * 1024 * 1024 };
  * holds thousands of small documents.
  */
 export class DocumentCache {
-  readonly #entries: RecentlyUsed<Entry>;
+  readonly #entries: LruCache<Entry>;
 
   /** @param textBytesMax The maximum total text size of the cached documents. */
   constructor(textBytesMax = bounds.weightMax) {
-    this.#entries = new RecentlyUsed({ ...bounds, weightMax: textBytesMax });
+    this.#entries = new LruCache({ ...bounds, weightMax: textBytesMax });
   }
 
   get(path: string, info: FileInfo): unknown {

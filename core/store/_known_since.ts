@@ -1,4 +1,4 @@
-import { RecentlyUsed } from "../base/mod.ts";
+import { LruCache } from "../base/mod.ts";
 import type { Clock, FileInfo } from "../ports/mod.ts";
 
 /** The maximum number of files and documents tracked. An evicted entry counts as new again. */
@@ -10,10 +10,10 @@ const knownMax = 10_000;
  */
 export class ObservedAge {
   readonly #clock: Pick<Clock, "monotonicMs">;
-  readonly #files = new RecentlyUsed<{ readonly state: string; readonly sinceMs: number }>({
+  readonly #files = new LruCache<{ readonly state: string; readonly sinceMs: number }>({
     entriesMax: knownMax,
   });
-  readonly #documents = new RecentlyUsed<KnownDocument>({ entriesMax: knownMax });
+  readonly #documents = new LruCache<KnownDocument>({ entriesMax: knownMax });
 
   constructor(clock: Pick<Clock, "monotonicMs">) {
     this.#clock = clock;

@@ -5,7 +5,7 @@
  * 2. A change to a file waits until other clients have returned their delegations, and a dead client never does. The kernel locks the
  *    directory during that wait, so the delegations are recalled by a separate call first.
  */
-import { RecentlyUsed } from "../base/mod.ts";
+import { LruCache } from "../base/mod.ts";
 import type { Files } from "../ports/mod.ts";
 import type { StoreContext } from "./_context.ts";
 import { parentOf } from "./files/directories.ts";
@@ -21,7 +21,7 @@ const directoriesMax = 4_096;
 export function filesOnNfs(
   { clock, files, isOnNfs, root }: Pick<StoreContext, "clock" | "files" | "isOnNfs" | "root">,
 ): Files {
-  const openedMs = new RecentlyUsed<number>({ entriesMax: directoriesMax });
+  const openedMs = new LruCache<number>({ entriesMax: directoriesMax });
 
   /** Opens a directory. If the directory itself is missing, that answer may come from the cache of its parent. */
   const revalidate = async (directory: string): Promise<void> => {

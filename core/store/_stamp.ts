@@ -46,6 +46,6 @@ export async function stampsOf(
 }
 
 /** Whether a stamp was taken when listings could no longer be stale, so that later reads include all earlier writes. */
-export function isSure(stamp: string): boolean {
+export function isSettled(stamp: string): boolean {
   return !stamp.endsWith(unsettledSuffix);
 }

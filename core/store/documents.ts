@@ -87,13 +87,13 @@ export interface ParentSpec {
   /** The instance that first deployed the child: `shop/operator-0`. */
   readonly by: string;
   /** The latest request from the parent's programs. A user may have changed the child since. */
-  readonly wish: ChildWish;
+  readonly wish: ChildRequestSpec;
   /** The latest changes by programs of the parent, oldest first. */
   readonly changes: readonly InputChange[];
 }
 
 /** The template and inputs that a parent requests for a child service. */
-export interface ChildWish {
+export interface ChildRequestSpec {
   /** The registered name of the template. `digest` is the version that the name referred to at the time. */
   readonly template: string;
   readonly digest: string;
@@ -158,7 +158,7 @@ export interface ObservedSpec {
    * The directories on this host that may hold the service's data. Each directory is recorded before a program that
    * writes to it starts.
    */
-  readonly holds?: readonly HoldSpec[];
+  readonly holds?: readonly HeldDirectorySpec[];
   /**
    * The replicas on this host that are draining before a stop or restart, each with a number that identifies the drain:
    * `web-2@81234`. Clients stop sending traffic to these replicas and acknowledge in `letGo`.
@@ -257,7 +257,7 @@ export interface JobRequestSpec {
 }
 
 /** A directory on a host that may hold a service's data. */
-export interface HoldSpec {
+export interface HeldDirectorySpec {
   /** The directory's instance, as recorded in the graph. */
   readonly directory: {
     readonly id: string;
@@ -278,7 +278,7 @@ export interface HoldSpec {
 /**
  * A host's local record of a data directory, used to verify that the directory is still the one that holds the data.
  */
-export interface MarkSpec extends HoldSpec {
+export interface DataDirectorySpec extends HeldDirectorySpec {
   /** The mount point of the directory's file system. */
   readonly mount?: string;
   /** The inode of the directory when it was last used. */
@@ -588,7 +588,7 @@ export interface AuditEntry {
 }
 
 /** Whether a user made the request, rather than a program or an automatic rollback. Deletions are excluded. */
-export function isAskedByPerson({ asked, rolledBack, deleting }: ServiceSpec): boolean {
+export function isUserRequest({ asked, rolledBack, deleting }: ServiceSpec): boolean {
   // Versions without `isProposed` recorded a reason only for requests from programs.
   const isProposed = asked.isProposed ?? asked.why !== undefined;
   return !isProposed && !rolledBack && !deleting;

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { RecentlyUsed } from "../base/mod.ts";
+import { LruCache } from "../base/mod.ts";
 import type { FileInfo, Files } from "../ports/mod.ts";
 
 /** The chunk size for reading large files. */
@@ -31,7 +31,7 @@ export async function* readPieces(
 export class FileDigests {
   readonly #files: Pick<Files, "readPart">;
   readonly #nowMs: (path: string) => Promise<number | undefined>;
-  readonly #known = new RecentlyUsed<string>({ entriesMax: knownMax });
+  readonly #known = new LruCache<string>({ entriesMax: knownMax });
 
   /**
    * `nowMs` returns the time on the file system's clock (see `fileClock`). If it returns `undefined`, the digest is not

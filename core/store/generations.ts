@@ -1,4 +1,4 @@
-import { compareStrings, fail, RecentlyUsed, waitAtMost } from "../base/mod.ts";
+import { compareStrings, fail, LruCache, waitAtMost } from "../base/mod.ts";
 import type { StoreContext } from "./_context.ts";
 import {
   listNames,
@@ -42,7 +42,7 @@ const behindMax = 1_000;
  * The highest generation that this process has seen of each document, keyed by path. The epoch is included if the
  * content was read.
  */
-export type SeenGenerations = RecentlyUsed<
+export type SeenGenerations = LruCache<
   { readonly generation: number; readonly epoch?: number }
 >;
 
@@ -84,7 +84,7 @@ export class LinkedGenerations<Spec> implements Generations<Spec> {
     this.#directory = directory;
     this.#name = name;
     this.#codec = codec;
-    this.#seen = options.seen ?? new RecentlyUsed({ entriesMax: 1 });
+    this.#seen = options.seen ?? new LruCache({ entriesMax: 1 });
     this.#cache = options.cache;
     this.#historyMs = options.historyMs ?? historyMsDefault;
     this.#isKept = options.isKept;

@@ -20,25 +20,25 @@ export {
   type AskedSpec,
   type AuditEntry,
   type BeginningRun,
-  type ChildWish,
+  type ChildRequestSpec,
   type ClaimHolder,
   type ClusterSpec,
+  type DataDirectorySpec,
   type DiskSpec,
   type EndSpec,
   type GraphSpec,
-  type HoldSpec,
+  type HeldDirectorySpec,
   type HostDataSpec,
   type HostSpec,
   type HostWantedSpec,
   type InputChange,
-  isAskedByPerson,
   type IssuedSpec,
+  isUserRequest,
   type JobRequestSpec,
   type JobRequestsSpec,
   type JobRunSpec,
   type JobSpec,
   type JobsSpec,
-  type MarkSpec,
   type ObservedItem,
   type ObservedSpec,
   type PackageRef,
@@ -72,7 +72,7 @@ export {
 } from "./mount/mount_table.ts";
 export { type MountFinding, probeMount, type ProbeOptions } from "./probe_mount.ts";
 export { openHeartbeats, openStore } from "./shared/open_store.ts";
-export { type LocalStoreOptions, openOwnStore } from "./local/local_store.ts";
+export { type LocalStoreOptions, openLocalStore } from "./local/local_store.ts";
 export { fileClock } from "./_file_time.ts";
 export { FileDigests, partBytes, readPieces } from "./file_digests.ts";
 export { sha256 } from "./sha256.ts";
@@ -86,7 +86,13 @@ export {
   packageLimits,
   sizeOfFile,
 } from "./packages/package_digest.ts";
-export type { LeftOfInstance, LeftSpec, ResultsSpec, RunSpec, TaskResult } from "./schemas/runs.ts";
+export type {
+  InstanceRunStateSpec,
+  PersistedRunStateSpec,
+  ResultsSpec,
+  RunSpec,
+  TaskResult,
+} from "./schemas/runs.ts";
 export type { FilePart } from "./packages/uploaded_files.ts";
 export { isDamaged, skipDamaged } from "./_document_text.ts";
 export { changeDocument, isConflict } from "./documents/change_document.ts";
@@ -98,15 +104,15 @@ export type {
   EventLog,
   EventTail,
   Ledger,
+  LocalStore,
   Owned,
-  OwnStore,
   Packages,
   PlacementsSpec,
   RunStore,
   SetAside,
   Store,
 } from "./store.ts";
-export type { Generations, OwnDocument } from "./documents/types.ts";
-export { isSure } from "./_stamp.ts";
+export type { Generations, SingleWriterDocument } from "./documents/types.ts";
+export { isSettled } from "./_stamp.ts";
 export type * from "./schemas/mirror.ts";
 export type * from "./schemas/maintenance.ts";

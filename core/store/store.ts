@@ -1,5 +1,5 @@
 import type { JsonObject, ServiceRef } from "../base/mod.ts";
-import type { Generations, OwnDocument } from "./documents/types.ts";
+import type { Generations, SingleWriterDocument } from "./documents/types.ts";
 import type {
   AbsenceSpec,
   AsideSpec,
@@ -7,6 +7,7 @@ import type {
   ClaimHolder,
   ClaimOwner,
   ClusterSpec,
+  DataDirectorySpec,
   DiskSpec,
   GraphSpec,
   HostDataSpec,
@@ -14,7 +15,6 @@ import type {
   HostWantedSpec,
   JobRequestsSpec,
   JobsSpec,
-  MarkSpec,
   ObservedSpec,
   PackageRef,
   RelocationSpec,
@@ -33,7 +33,7 @@ import type { HandEdit } from "./documents/hand_edits.ts";
 import type { LocalMirror } from "./local/local_mirror.ts";
 import type { MirrorFiles } from "./shared/mirror_files.ts";
 import type { PackageFile } from "./packages/package_digest.ts";
-import type { LeftSpec, ResultsSpec, RunSpec } from "./schemas/runs.ts";
+import type { PersistedRunStateSpec, ResultsSpec, RunSpec } from "./schemas/runs.ts";
 import type { FilePart } from "./packages/uploaded_files.ts";
 import type { MaintenanceFiles } from "./shared/maintenance_files.ts";
 
@@ -58,10 +58,10 @@ export interface Store {
   asked(ref: ServiceRef): Generations<ServiceSpec>;
   graph(ref: ServiceRef): Generations<GraphSpec>;
   relocation(ref: ServiceRef): Generations<RelocationSpec>;
-  observed(ref: ServiceRef, host: string): OwnDocument<ObservedSpec>;
-  reported(ref: ServiceRef, host: string): OwnDocument<ReportedSpec>;
+  observed(ref: ServiceRef, host: string): SingleWriterDocument<ObservedSpec>;
+  reported(ref: ServiceRef, host: string): SingleWriterDocument<ReportedSpec>;
   /** The history of the service's jobs on a host. */
-  jobs(ref: ServiceRef, host: string): OwnDocument<JobsSpec>;
+  jobs(ref: ServiceRef, host: string): SingleWriterDocument<JobsSpec>;
   /** Hosts that have run jobs of the service. */
   jobHosts(ref: ServiceRef): Promise<string[]>;
   jobRequests(ref: ServiceRef): Generations<JobRequestsSpec>;
@@ -89,11 +89,11 @@ export interface Store {
   readonly events: EventLog;
   readonly packages: Packages;
   readonly runs: RunStore;
-  readonly upkeep: MaintenanceFiles;
+  readonly maintenance: MaintenanceFiles;
   readonly mirror: MirrorFiles;
 
   hosts(): Promise<string[]>;
-  host(host: string): OwnDocument<HostSpec>;
+  host(host: string): SingleWriterDocument<HostSpec>;
   /** Removes all files of a host. A missing host is not an error. */
   removeHost(host: string): Promise<void>;
   /** The desired state of a host, as set by an administrator. */
@@ -107,7 +107,9 @@ export interface Store {
   /** The listening sockets of unmanaged programs on a host, each with a key such as `tcp/22` and its program. */
   listeners(
     host: string,
-  ): OwnDocument<{ readonly listeners: readonly { key: string; holder: string; unit?: string }[] }>;
+  ): SingleWriterDocument<
+    { readonly listeners: readonly { key: string; holder: string; unit?: string }[] }
+  >;
 
   /** Lists the ids of the join tokens. */
   tokens(): Promise<string[]>;
@@ -126,10 +128,10 @@ export interface Store {
   /** Removes the certificate authorities of a deleted service. Missing authorities are not an error. */
   removeTrusted(ref: ServiceRef): Promise<void>;
   /** The certificate used to encrypt secrets for a host. */
-  sealOf(host: string): OwnDocument<SealSpec>;
+  sealOf(host: string): SingleWriterDocument<SealSpec>;
   readonly audit: AuditLog;
   /** The list of set-aside directories that a host publishes. */
-  data(host: string): OwnDocument<HostDataSpec>;
+  data(host: string): SingleWriterDocument<HostDataSpec>;
 }
 
 /** Stores the runs of operations and workflows. Runs are removed with their service. */
@@ -138,7 +140,7 @@ export interface RunStore {
   list(ref: ServiceRef): Promise<string[]>;
   /** Writing the first generation is a conflict if the run already exists or the service was removed. */
   of(ref: ServiceRef, id: string): Generations<RunSpec>;
-  results(ref: ServiceRef, id: string, host: string): OwnDocument<ResultsSpec>;
+  results(ref: ServiceRef, id: string, host: string): SingleWriterDocument<ResultsSpec>;
   /**
    * Creates empty results for the hosts before the run is written, because a network file system caches the absence of
    * a file.
@@ -153,7 +155,7 @@ export interface RunStore {
   /** Removes a run with its results. A missing run is not an error. */
   remove(ref: ServiceRef, id: string): Promise<void>;
   /** The state that persists on a host after runs have finished. */
-  left(ref: ServiceRef, host: string): OwnDocument<LeftSpec>;
+  left(ref: ServiceRef, host: string): SingleWriterDocument<PersistedRunStateSpec>;
 }
 
 /** The append-only audit log. Each host writes and rotates its own file. */
@@ -285,22 +287,22 @@ export interface CurrentPackage extends PackageRef {
 }
 
 /** The host's local storage, outside the shared state. */
-export interface OwnStore {
-  readonly agent: OwnDocument<AgentSpec>;
+export interface LocalStore {
+  readonly agent: SingleWriterDocument<AgentSpec>;
   readonly ledger: Ledger;
   readonly aside: SetAside;
   readonly mirror: LocalMirror;
   /** The disks that this host has used for data. */
-  readonly disks: OwnDocument<{ readonly disks: readonly DiskSpec[] }>;
+  readonly disks: SingleWriterDocument<{ readonly disks: readonly DiskSpec[] }>;
   /** The script folders to clean up when their disks are mounted again. */
-  readonly staleFolders: OwnDocument<{ readonly folders: readonly StaleFolderSpec[] }>;
+  readonly staleFolders: SingleWriterDocument<{ readonly folders: readonly StaleFolderSpec[] }>;
   /**
    * The last desired state of a service on this host, which is enough to remove the service if it disappears from
    * shared storage.
    */
-  placements(ref: ServiceRef): OwnDocument<PlacementsSpec>;
+  placements(ref: ServiceRef): SingleWriterDocument<PlacementsSpec>;
   /** The records of a service's data directories on this host. */
-  marks(ref: ServiceRef): OwnDocument<{ readonly marks: readonly MarkSpec[] }>;
+  marks(ref: ServiceRef): SingleWriterDocument<{ readonly marks: readonly DataDirectorySpec[] }>;
   /** Lists the services that have data directory records. */
   marked(): Promise<ServiceRef[]>;
   /**
@@ -327,7 +329,7 @@ export interface SetAside {
    * The hours that the agent has run while any data was set aside. Set-aside data expires by this counter instead of
    * the wall clock.
    */
-  readonly hours: OwnDocument<{ readonly hours: number }>;
+  readonly hours: SingleWriterDocument<{ readonly hours: number }>;
 }
 
 /** The items of a service that are placed on this host. */
@@ -371,14 +373,14 @@ export interface Ledger {
   /** Replaces the resources of items in one write, after a plugin has observed them. */
   set(ref: ServiceRef, changed: readonly Owned[]): Promise<void>;
   /** Removes resources from items in one write. */
-  strike(ref: ServiceRef, struck: readonly Owned[]): Promise<void>;
+  removeResources(ref: ServiceRef, struck: readonly Owned[]): Promise<void>;
   /**
    * Releases a shared resource. If no other item of any service owns the resource, first calls `remove`, and blocks new
    * owners meanwhile. Returns whether the resource was removed. If `remove` fails, the items keep the resource.
    *
    * Removals of one kind (`other:image:…`) are serialised, because two resources may be names of the same object.
    */
-  giveUp(ref: ServiceRef, given: ReleasedResource, remove: () => Promise<void>): Promise<boolean>;
+  release(ref: ServiceRef, given: ReleasedResource, remove: () => Promise<void>): Promise<boolean>;
   /** Returns the resources of each item of a service. */
   of(ref: ServiceRef): Promise<ReadonlyMap<string, readonly string[]>>;
   services(): Promise<ServiceRef[]>;

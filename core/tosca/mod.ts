@@ -56,7 +56,7 @@ export {
   outlineOf,
   usesOf,
 } from "./editor/mod.ts";
-export { bindWritten, type WrittenPlace } from "./functions/bind_calls.ts";
+export { bindCalls, type BindingContext } from "./functions/bind_calls.ts";
 export { type AttributeSource, evaluateValue, type Evaluation } from "./functions/runtime.ts";
 export {
   findProfiles,

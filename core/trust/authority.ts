@@ -10,7 +10,7 @@ const dayMs = 24 * 60 * 60 * 1_000;
 /** The validity period of a CA. Rotation is manual, so `doctor` warns a year before the CA expires. */
 export const authorityValidityMs = 10 * 365 * dayMs;
 /** The validity period of host and administrator certificates. They are renewed after two thirds of it. */
-export const certificateLifeMs = 90 * dayMs;
+export const certificateValidityMs = 90 * dayMs;
 /** New certificates are backdated by this much, because other hosts' clocks may be behind. */
 export const backdatedMs = 10 * 60 * 1_000;
 
@@ -101,7 +101,7 @@ class X509Authority implements Authority {
   async issueFor(
     publicKey: CryptoKey,
     subject: Subject,
-    { nowMs, names = [], lifeMs = certificateLifeMs }: IssueOptions,
+    { nowMs, names = [], lifeMs = certificateValidityMs }: IssueOptions,
   ): Promise<string> {
     const x = await x509();
     const notAfterMs = Math.min(nowMs + lifeMs, this.facts.notAfterMs);

@@ -3,7 +3,7 @@ import { ProblemError } from "../base/mod.ts";
 import {
   type Authority,
   authorityValidityMs,
-  certificateLifeMs,
+  certificateValidityMs,
   createAuthority,
   createKeyPair,
   createRequest,
@@ -24,7 +24,7 @@ Deno.test("a CA issues certificates with the requested subject and names, and ve
   assert.equal(facts.role, "host");
   assert.equal(facts.name, "alpha");
   assert.deepEqual(facts.names, ["alpha.example", "10.0.0.7", "fd00::7"]);
-  assert.equal(facts.notAfterMs, nowMs + certificateLifeMs);
+  assert.equal(facts.notAfterMs, nowMs + certificateValidityMs);
   assert.equal(facts.fingerprint, await fingerprintOf(certificate));
   assert.equal(authority.facts.notAfterMs, nowMs + authorityValidityMs);
 });

@@ -63,7 +63,7 @@ export async function issueForEdge(
  * The CRL has the same validity period as the CA, because OpenSSL rejects all certificates if the CRL has expired or is
  * not valid yet. Callers rewrite the CRL whenever it changes.
  */
-export async function listRevoked(
+export async function createRevocationList(
   authority: Authority,
   serials: readonly string[],
 ): Promise<string> {

@@ -1,7 +1,7 @@
 import { deepEqual, equal, ok } from "node:assert/strict";
 import { createAuthority } from "./authority.ts";
 import { readCertificate } from "./certificate.ts";
-import { issueForEdge, listRevoked } from "./edge_certificate.ts";
+import { createRevocationList, issueForEdge } from "./edge_certificate.ts";
 import { createKeyPair } from "./keys.ts";
 import { x509 } from "./_x509.ts";
 
@@ -47,12 +47,12 @@ Deno.test("long subject names are truncated to the X.509 limit of 64 characters"
 Deno.test("a certificate revocation list is signed by the CA, and is valid until the CA expires", async () => {
   const authority = await createAuthority({ cluster: "db.shop", nowMs });
   const x = await x509();
-  const list = new x.X509Crl(await listRevoked(authority, ["4badc0de"]));
+  const list = new x.X509Crl(await createRevocationList(authority, ["4badc0de"]));
   const issuer = new x.X509Certificate(authority.certificate);
   ok(await list.verify({ publicKey: issuer.publicKey }));
   equal(list.nextUpdate?.getTime(), authority.facts.notAfterMs);
   equal(list.findRevoked("4badc0de")?.serialNumber, "4badc0de");
   equal(list.findRevoked("4badc0df"), null);
-  const empty = new x.X509Crl(await listRevoked(authority, []));
+  const empty = new x.X509Crl(await createRevocationList(authority, []));
   equal(empty.entries.length, 0);
 });

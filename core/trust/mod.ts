@@ -23,7 +23,7 @@ export {
 export {
   type Authority,
   authorityValidityMs,
-  certificateLifeMs,
+  certificateValidityMs,
   createAuthority,
   openAuthority,
 } from "./authority.ts";
@@ -36,7 +36,7 @@ export {
 } from "./certificate.ts";
 export { createRequest, openRequest, type Subject } from "./certificate_request.ts";
 export { checkClock, clockSkewMsMax } from "./clock_skew.ts";
-export { type EdgeCertificate, issueForEdge, listRevoked } from "./edge_certificate.ts";
+export { createRevocationList, type EdgeCertificate, issueForEdge } from "./edge_certificate.ts";
 export { identityOf, type PeerCertificate, type PeerIdentity } from "./identity.ts";
 export { createKeyPair, exportKey, importKey, publicKeyOf } from "./keys.ts";
 export {
@@ -67,5 +67,5 @@ export {
   type SealKey,
   secretBytesMax,
 } from "./sealed.ts";
-export { checkTokenUse, isLongUseless, type TokenRecord } from "./token_record.ts";
+export { checkTokenUse, isPastRetention, type TokenRecord } from "./token_record.ts";
 export { clusterServerName, hostServerName } from "./server_names.ts";

@@ -22,7 +22,7 @@ export interface TokenRecord {
 const retentionMs = 30 * 24 * 60 * 60 * 1_000;
 
 /** Whether a token has been expired, revoked or used up for longer than the retention period. */
-export function isLongUseless(record: TokenRecord, nowMs: number): boolean {
+export function isPastRetention(record: TokenRecord, nowMs: number): boolean {
   const { expiresMs, revokedMs = Infinity, isSingleUse, uses } = record;
   const usedMs = isSingleUse ? uses.at(0)?.atMs ?? Infinity : Infinity;
   return nowMs - Math.min(expiresMs, revokedMs, usedMs) > retentionMs;

@@ -1,6 +1,6 @@
 import type { AgentOptions } from "../agent/mod.ts";
 import type { AgentPaths } from "../api/mod.ts";
-import type { HostWorld } from "../platform/world/mod.ts";
+import type { HostPlatform } from "../platform/world/mod.ts";
 import { version } from "./version.ts";
 
 /** The default ports for communication between hosts. */
@@ -15,7 +15,7 @@ const names = { host: "127.0.0.1", port: 7953 };
  * directory uses free ports, so that several agents can run on one machine.
  */
 export function agentOptions(
-  world: HostWorld,
+  world: HostPlatform,
   mode: "system" | "user",
   paths: AgentPaths,
   isRelocated: boolean,

@@ -27,9 +27,13 @@ import {
   SystemProcesses,
   systemRandom,
 } from "../platform/mod.ts";
-import { chooseManager, readSystemdFacts, systemdPlaces } from "../platform/systemd/mod.ts";
+import {
+  chooseManager,
+  readSystemdFacts,
+  systemdDetectionOptions,
+} from "../platform/systemd/mod.ts";
 import { connectToSocket } from "../platform/http/mod.ts";
-import { isShared, mountOf, openOwnStore, parseMounts } from "../store/mod.ts";
+import { isShared, mountOf, openLocalStore, parseMounts } from "../store/mod.ts";
 import { defaultMode, exists, programName, resolvePaths, startCommand } from "./paths.ts";
 
 type Kind = "install" | "upgrade" | "uninstall";
@@ -133,11 +137,11 @@ async function planSteps(
 
 async function readInstallFacts(source: URL, mode: "system" | "user"): Promise<InstallFacts> {
   const env = Deno.env.toObject();
-  const facts = await readSystemdFacts(systemdPlaces(env));
+  const facts = await readSystemdFacts(systemdDetectionOptions(env));
   const { executable } = await readBuildFacts(source, env);
   const home = homedir();
   const paths = resolvePaths(undefined, mode);
-  const known = await openOwnStore({
+  const known = await openLocalStore({
     clock: systemClock,
     random: systemRandom,
     files: new LocalFiles(),
@@ -220,7 +224,10 @@ export async function installedAgent(
 }
 
 async function unitWatchOptions(mode: "system" | "user"): Promise<UnitWatchOptions> {
-  const manager = chooseManager(mode, await readSystemdFacts(systemdPlaces(Deno.env.toObject())));
+  const manager = chooseManager(
+    mode,
+    await readSystemdFacts(systemdDetectionOptions(Deno.env.toObject())),
+  );
   return {
     processes: new SystemProcesses(systemClock, {}),
     host: Deno.hostname(),

@@ -2,7 +2,7 @@ import { resolve } from "node:path";
 import { checkShare, joinByToken } from "../agent/mod.ts";
 import type { JoinOptions } from "../cli/mod.ts";
 import { lineLogger } from "../platform/mod.ts";
-import { defaultAddress, openWorld } from "../platform/world/mod.ts";
+import { defaultAddress, openHostPlatform } from "../platform/world/mod.ts";
 import { parseToken } from "../trust/mod.ts";
 import { agentOptions } from "./agent_options.ts";
 import { defaultMode, resolvePaths, resolveRoot } from "./paths.ts";
@@ -16,7 +16,7 @@ export async function join(
   const mode = given.mode ?? defaultMode();
   const paths = resolvePaths(given.root, mode);
   const logger = lineLogger({ form: "text" });
-  const world = await openWorld({ mode, runtime: paths.runtime, logger });
+  const world = await openHostPlatform({ mode, runtime: paths.runtime, logger });
   try {
     const options = agentOptions(world, mode, paths, resolveRoot(given.root) !== undefined);
     const state = resolve(given.state ?? parseToken(token, Date.now()).state);

@@ -2,7 +2,7 @@ import { resolve } from "node:path";
 import { checkShare, type RestoredState, restoreState } from "../agent/mod.ts";
 import type { SeedOptions } from "../cli/mod.ts";
 import { lineLogger } from "../platform/mod.ts";
-import { openWorld } from "../platform/world/mod.ts";
+import { openHostPlatform } from "../platform/world/mod.ts";
 import { agentOptions } from "./agent_options.ts";
 import { localStore } from "./seed.ts";
 import { defaultMode, resolvePaths, resolveRoot } from "./paths.ts";
@@ -16,7 +16,7 @@ export async function restoreHostState(
   const mode = asked.mode ?? defaultMode();
   const paths = resolvePaths(asked.root, mode);
   const logger = lineLogger({ form: "text" });
-  const world = await openWorld({ mode, runtime: paths.runtime, logger });
+  const world = await openHostPlatform({ mode, runtime: paths.runtime, logger });
   try {
     const options = agentOptions(world, mode, paths, resolveRoot(asked.root) !== undefined);
     const known = await localStore(world.ports, options).agent.read();

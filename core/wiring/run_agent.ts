@@ -10,10 +10,10 @@ import {
 import { ApiServer, callerOnHost, MeshApp, type ReadPage } from "../api/server/mod.ts";
 import type { SeedOptions } from "../cli/mod.ts";
 import { readDashboardFile, readEmbedded } from "../platform/embedded/mod.ts";
-import { serveOnSocket, SocketDoors, upgradeToWebSocket } from "../platform/http/mod.ts";
+import { InstanceSockets, serveOnSocket, upgradeToWebSocket } from "../platform/http/mod.ts";
 import { lineLogger } from "../platform/mod.ts";
 import { upgradeTlsRequest } from "../platform/tls/mod.ts";
-import { type HostWorld, openWorld } from "../platform/world/mod.ts";
+import { type HostPlatform, openHostPlatform } from "../platform/world/mod.ts";
 import type { Endpoint } from "../ports/mod.ts";
 import { agentOptions } from "./agent_options.ts";
 import { lockIfMember, seedIfNew, trustOwner } from "./seed.ts";
@@ -36,7 +36,7 @@ export async function runAgent(source: URL, asked: SeedOptions): Promise<number>
   const paths = resolvePaths(asked.root, mode);
   const logger = lineLogger({ form: Deno.env.has("JOURNAL_STREAM") ? "journal" : "text" });
   const embedded = await readEmbedded(source);
-  const world = await openWorld({ mode, runtime: paths.runtime, logger });
+  const world = await openHostPlatform({ mode, runtime: paths.runtime, logger });
   try {
     const isRelocated = resolveRoot(asked.root) !== undefined;
     const baseOptions = agentOptions(world, mode, paths, isRelocated);
@@ -46,7 +46,7 @@ export async function runAgent(source: URL, asked: SeedOptions): Promise<number>
     const trust = await openTrust(world.ports, owner);
     const ports = { ...world.ports, peers: tlsPeers(trust, owner.cluster) };
     const builtIn = { digest: builtInDigest(embedded), read: () => readEmbedded(source) };
-    const sockets = new SocketDoors();
+    const sockets = new InstanceSockets();
     const fullOptions = { ...options, trust, builtIn, doors: meshSockets(sockets) };
     const agent = await createAgent(ports, fullOptions, toscaLanguage(), lock);
     try {
@@ -65,7 +65,7 @@ export async function runAgent(source: URL, asked: SeedOptions): Promise<number>
 }
 
 /** Serves the mesh API to this host's instances, with one Unix socket per instance. */
-function meshSockets(sockets: SocketDoors): MakeDoors {
+function meshSockets(sockets: InstanceSockets): MakeDoors {
   return (mesh) => {
     const app = new MeshApp(mesh);
     return {
@@ -82,7 +82,7 @@ function meshSockets(sockets: SocketDoors): MakeDoors {
 async function serve(
   agent: Agent,
   { world, trust, socket, at, hostName, readPage }: {
-    readonly world: HostWorld;
+    readonly world: HostPlatform;
     readonly trust: HostTrust;
     readonly socket: string;
     readonly at: Endpoint;

@@ -14,11 +14,11 @@ import {
   type SeedOptions,
   type TrustOwner,
 } from "../agent/mod.ts";
-import { ProblemError, shareLines } from "../base/mod.ts";
+import { nfsSetupLines, ProblemError } from "../base/mod.ts";
 import type { SeedOptions as Asked } from "../cli/mod.ts";
 import type { HeldLock } from "../ports/mod.ts";
-import { defaultAddress, type HostWorld, localAddresses } from "../platform/world/mod.ts";
-import { openOwnStore, type OwnStore } from "../store/mod.ts";
+import { defaultAddress, type HostPlatform, localAddresses } from "../platform/world/mod.ts";
+import { type LocalStore, openLocalStore } from "../store/mod.ts";
 import { resolveRoot } from "./paths.ts";
 
 /**
@@ -30,7 +30,7 @@ import { resolveRoot } from "./paths.ts";
  */
 export async function seedIfNew(
   asked: Asked,
-  { ports }: HostWorld,
+  { ports }: HostPlatform,
   options: AgentOptions,
   embedded: Embedded,
   signal: AbortSignal,
@@ -71,7 +71,7 @@ export async function seedIfNew(
   if (!isShared && resolveRoot(asked.root) === undefined) {
     const hosts = { server: seed.address, client: "NEW_HOST", mode: options.mode };
     logger.log("info", "The state is on this host's disk. Share it before you add a host");
-    for (const line of shareLines({ ...hosts, path: state })) logger.log("info", line);
+    for (const line of nfsSetupLines({ ...hosts, path: state })) logger.log("info", line);
   }
   return listeningAt(seed.address, { ...options, state });
 }
@@ -81,7 +81,7 @@ export async function seedIfNew(
  * another machine that shares the files. Returns `undefined` for a new host.
  */
 export async function lockIfMember(
-  { ports }: HostWorld,
+  { ports }: HostPlatform,
   options: AgentOptions,
 ): Promise<HeldLock | undefined> {
   const known = await localStore(ports, options).agent.read();
@@ -93,7 +93,7 @@ export async function lockIfMember(
 /** If the host still has its keys, rejoins the cluster under their identity. Returns whether the host rejoined. */
 async function rejoinIfKeysExist(
   { address }: Asked,
-  ports: HostWorld["ports"],
+  ports: HostPlatform["ports"],
   options: AgentOptions,
 ): Promise<boolean> {
   const taken = await rejoinWithKeys(ports, options, {
@@ -120,7 +120,7 @@ const pollsPerLogMessage = 15;
 
 /** Returns the options with the host's current IP address, and persists the address if it has changed. */
 async function withCurrentAddress(
-  ports: HostWorld["ports"],
+  ports: HostPlatform["ports"],
   options: AgentOptions,
   signal: AbortSignal,
 ): Promise<AgentOptions> {
@@ -148,8 +148,8 @@ async function withCurrentAddress(
   }
 }
 
-export function localStore(ports: HostWorld["ports"], options: AgentOptions): OwnStore {
-  return openOwnStore({
+export function localStore(ports: HostPlatform["ports"], options: AgentOptions): LocalStore {
+  return openLocalStore({
     ...ports,
     configDirectory: options.config,
     directory: options.own,
@@ -158,7 +158,10 @@ export function localStore(ports: HostWorld["ports"], options: AgentOptions): Ow
 }
 
 /** Returns the cluster and host identity that the host's local keys belong to. */
-export async function trustOwner({ ports }: HostWorld, options: AgentOptions): Promise<TrustOwner> {
+export async function trustOwner(
+  { ports }: HostPlatform,
+  options: AgentOptions,
+): Promise<TrustOwner> {
   const known = await localStore(ports, options).agent.read();
   const { cluster = "", host = options.hostName, address = "" } = known ?? {};
   return { own: options.own, cluster, host, address };

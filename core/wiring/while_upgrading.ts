@@ -7,7 +7,7 @@ import {
   systemClock,
   systemRandom,
 } from "../platform/mod.ts";
-import { openHeartbeats, openOwnStore } from "../store/mod.ts";
+import { openHeartbeats, openLocalStore } from "../store/mod.ts";
 import { defaultMode, resolvePaths } from "./paths.ts";
 
 /**
@@ -39,7 +39,7 @@ async function writeHeartbeats(
   const { config, own } = resolvePaths(undefined, mode);
   const id = (await Deno.readTextFile("/proc/sys/kernel/random/boot_id")).slice(0, bootCharacters);
   const [clock, random, boot] = [systemClock, systemRandom, `${id}.upgrade`];
-  const agent = await openOwnStore({
+  const agent = await openLocalStore({
     ...{ clock, random, files: new LocalFiles(), locks: new LocalLocks() },
     ...{ configDirectory: config, directory: own, writer: { host: Deno.hostname(), boot } },
   }).agent.read();

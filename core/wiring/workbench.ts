@@ -1,11 +1,11 @@
 import { PluginInvoker } from "../agent/services/plugins/mod.ts";
-import type { ToolCommand, Workbench } from "../author/mod.ts";
+import type { AuthorEnvironment, ToolCommand } from "../author/mod.ts";
 import { ExtismRuntime, fillEngine } from "../platform/extism/mod.ts";
 import { LocalFiles, systemClock, SystemProcesses } from "../platform/mod.ts";
 import { readEmbedded, readKits } from "../platform/embedded/mod.ts";
 
 /** Returns the tools for building and testing plugins. `root` is the folder of `main.ts` or `main.js`. */
-export async function workbench(root: URL): Promise<Workbench> {
+export async function workbench(root: URL): Promise<AuthorEnvironment> {
   return {
     runtime: new ExtismRuntime(),
     Invoker: PluginInvoker,

@@ -2,19 +2,19 @@ import * as fs from "node:fs";
 import { IsolatedFiles, systemClock, systemRandom } from "../../core/platform/mod.ts";
 import { createCluster } from "../../core/store/mod.ts";
 import { openLargeBoard } from "../../tests/support/large_board.ts";
-import { type BenchRow, timeMs } from "../bench_row.ts";
+import { type Benchmark, timeMs } from "../bench_row.ts";
 import { temporaryDirectory } from "../bench_undos.ts";
 
 const size = { hosts: 300, services: 1_000, processes: 7_000 };
 const sizeShort = { hosts: 30, services: 100, processes: 700 };
 
 /** Benchmarks the overview request that the dashboard's home page repeats, with the services already cached. */
-export const rows: readonly BenchRow[] = [
+export const rows: readonly Benchmark[] = [
   row("board: answer for 300 hosts and 1,000 services, with one change", true),
   { ...row("board: the same, unchanged", false), target: { overFloorAtMost: 50 } },
 ];
 
-function row(name: string, isChanged: boolean): BenchRow {
+function row(name: string, isChanged: boolean): Benchmark {
   return {
     name,
     unit: "ms",

@@ -1,6 +1,6 @@
 import { BenchAgent } from "./support/agent.ts";
 import { executable, isFile, whyNoExecutable } from "./support/executable.ts";
-import { type BenchRow, type PreparedBench, timeMs } from "../bench_row.ts";
+import { type Benchmark, type PreparedBench, timeMs } from "../bench_row.ts";
 import { temporaryDirectory } from "../bench_undos.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
@@ -18,14 +18,14 @@ const launchers = {
     skipReason: whyNoExecutable,
     target: { overFloorAtMost: 40 },
   },
-} satisfies Record<string, Pick<BenchRow, "skipReason" | "target"> & { argv: readonly string[] }>;
+} satisfies Record<string, Pick<Benchmark, "skipReason" | "target"> & { argv: readonly string[] }>;
 
 /**
  * Benchmarks the latency of `khutulun version` and `khutulun service list`, compared with Deno running an empty script.
  */
 const startRows = Object.entries(launchers).flatMap((
   [name, { argv, ...rest }],
-): BenchRow[] => [
+): Benchmark[] => [
   { ...rest, ...startRow(`cli: version, from the ${name}`, [...argv, "version"]) },
   {
     ...rest,
@@ -33,7 +33,7 @@ const startRows = Object.entries(launchers).flatMap((
   },
 ]);
 
-export const rows: readonly BenchRow[] = [...startRows, {
+export const rows: readonly Benchmark[] = [...startRows, {
   name: "cli: version, first start of the executable",
   unit: "ms",
   rounds: 5,
@@ -61,7 +61,7 @@ async function firstStart(): Promise<PreparedBench> {
 }
 
 /** If `needsAgent` is set, the command runs against an agent that has no services. */
-function startRow(name: string, argv: readonly string[], needsAgent = false): BenchRow {
+function startRow(name: string, argv: readonly string[], needsAgent = false): Benchmark {
   return {
     name,
     unit: "ms",

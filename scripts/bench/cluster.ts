@@ -4,7 +4,7 @@ import {
   embedded,
   wholeRequest,
 } from "../../tests/support/cluster/cluster_service.ts";
-import { type BenchRow, replaySamples } from "../bench_row.ts";
+import { type Benchmark, replaySamples } from "../bench_row.ts";
 
 const instances = 20;
 const roundsShort = 3;
@@ -37,17 +37,17 @@ interface Failover {
   readonly startedMs: number;
 }
 
-export const rows: readonly BenchRow[] = sizes.flatMap(rowsOf);
+export const rows: readonly Benchmark[] = sizes.flatMap(rowsOf);
 
-function rowsOf({ hosts, rounds, optInFilter }: (typeof sizes)[number]): BenchRow[] {
+function rowsOf({ hosts, rounds, optInFilter }: (typeof sizes)[number]): Benchmark[] {
   let measurements: Promise<Measured> | undefined;
   const of = `${hosts} simulated hosts`;
   // The runner takes one extra warm-up sample, so the recorded samples are replayed cyclically.
   const row = (
     name: string,
-    rest: Partial<BenchRow>,
+    rest: Partial<Benchmark>,
     all: (of: Measured) => number[],
-  ): BenchRow => ({
+  ): Benchmark => ({
     name: `cluster: ${name}, ${of}`,
     unit: "ms",
     rounds,

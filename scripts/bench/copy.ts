@@ -4,7 +4,7 @@ import { connectByTls } from "../../core/platform/tls/mod.ts";
 import { hostServerName } from "../../core/trust/mod.ts";
 import { localParts } from "../../tests/support/copied_directory.ts";
 import { cluster } from "../../tests/support/trust_material.ts";
-import { type BenchRow, type PreparedBench, timeMs } from "../bench_row.ts";
+import { type Benchmark, type PreparedBench, timeMs } from "../bench_row.ts";
 
 const floor = "tar | tar";
 const signal = new AbortController().signal;
@@ -13,7 +13,7 @@ const signal = new AbortController().signal;
  * Benchmarks copying a directory between two processes over TLS on loopback, compared with `tar | tar`. Uses `/dev/shm`
  * if available, to exclude disk speed.
  */
-export const rows: readonly BenchRow[] = [
+export const rows: readonly Benchmark[] = [
   {
     name: "copy: 500 MB in 10 files, first round",
     unit: "ms",

@@ -1,5 +1,5 @@
 import { chromiumPath, lacking } from "../../tests/support/needs.ts";
-import { type BenchRow, timeMs } from "../bench_row.ts";
+import { type Benchmark, timeMs } from "../bench_row.ts";
 
 /** The scroll distance per frame, and the number of frames. */
 const stepPx = 120;
@@ -22,7 +22,7 @@ const scroll = `(async () => {
  * Benchmarks the home page in a real browser, with 300 hosts, 1,000 services and 7,000 processes. `board.ts` measures
  * the agent's side.
  */
-export const rows: readonly BenchRow[] = [{
+export const rows: readonly Benchmark[] = [{
   name: "dashboard: first view of 300 hosts and 1,000 services",
   unit: "ms",
   rounds: 9,

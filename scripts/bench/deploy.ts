@@ -1,7 +1,7 @@
 import { BenchAgent, replaceableTemplate } from "./support/agent.ts";
 import { AgentWorkload, manualWorkload, type Systemd } from "./support/workloads.ts";
 import { type LifecycleStep, timeLifecycle } from "./support/lifecycle.ts";
-import { type BenchRow, type BenchTarget, replaySamples } from "../bench_row.ts";
+import { type Benchmark, type BenchTarget, replaySamples } from "../bench_row.ts";
 
 const many = 100;
 const rounds = { [1]: 15, [many]: 3 };
@@ -21,7 +21,7 @@ interface Measured {
 const measured = new Map<number, Promise<Measured>>();
 
 /** Benchmarks the agent's overhead on a deploy, compared with starting the same processes by plain commands. */
-export const rows: readonly BenchRow[] = [
+export const rows: readonly Benchmark[] = [
   {
     ...deployRow("one bare process, until it runs", 1, "run"),
     target: { overFloorAtMost: 50 },
@@ -44,7 +44,7 @@ function deployRow(
   count: 1 | typeof many,
   change: LifecycleStep,
   underSystemd?: BenchTarget,
-): BenchRow {
+): Benchmark {
   return {
     name: `deploy: ${name}`,
     unit: "ms",

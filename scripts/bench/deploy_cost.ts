@@ -1,6 +1,6 @@
 import { BenchAgent, inParallel, sleepersTemplate } from "./support/agent.ts";
 import { cpuMsOf, untilQuiet } from "./support/process_stats.ts";
-import { type BenchRow, type PreparedBench, replaySamples } from "../bench_row.ts";
+import { type Benchmark, type PreparedBench, replaySamples } from "../bench_row.ts";
 
 const many = 100;
 const manyShort = 20;
@@ -10,7 +10,7 @@ const rounds = 3;
  * Benchmarks the agent's CPU time per deploy with many services, compared with the same agent without services.
  * Includes work after the deploy, because systemd signals every unit after a reload.
  */
-export const rows: readonly BenchRow[] = [{
+export const rows: readonly Benchmark[] = [{
   name: `deploy: processor time of the agent with ${many} services`,
   unit: "ms",
   rounds,

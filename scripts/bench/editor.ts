@@ -1,9 +1,9 @@
 import { MemoryEditor } from "../../tests/support/memory_editor.ts";
-import { type BenchRow, timeMs } from "../bench_row.ts";
+import { type Benchmark, timeMs } from "../bench_row.ts";
 import { writtenService } from "./tosca_reading.ts";
 
 /** Benchmarks the language server's latency after a keystroke, while a worker thread checks the whole file. */
-export const rows: readonly BenchRow[] = [
+export const rows: readonly Benchmark[] = [
   {
     name: "lsp: complete after a key in a template of 10,000 nodes",
     unit: "ms",

@@ -1,8 +1,8 @@
 import { gossipProfiles } from "../../core/gossip/mod.ts";
 import { disagreement, GossipSimulator, partition, toldAtMs } from "../../core/sim/gossip/mod.ts";
-import { lackingPeer } from "../../tests/release/interop/memberlist_peer.ts";
-import { type BenchRow, type PreparedBench, replaySamples } from "../bench_row.ts";
-import { undoable } from "../bench_undos.ts";
+import { whyNoPeer } from "../../tests/release/interop/memberlist_peer.ts";
+import { type Benchmark, type PreparedBench, replaySamples } from "../bench_row.ts";
+import { registerCleanup } from "../bench_undos.ts";
 import {
   type GossipCluster,
   MemberlistCluster,
@@ -26,7 +26,7 @@ const lossy = "while 20 % of packets are lost";
 /**
  * Benchmarks gossip over loopback sockets against real memberlist nodes, and simulates partitions and large clusters.
  */
-export const rows: readonly BenchRow[] = [
+export const rows: readonly Benchmark[] = [
   ...[16, 64].flatMap((members) => [
     versusMemberlist(`gossip: idle packets of a member of ${members}`, "packets/s", members, {
       samples: async (pair) => (await pair.idle()).packets,
@@ -69,7 +69,7 @@ export const rows: readonly BenchRow[] = [
     rounds: 1,
     floor: "memberlist, worst of 3, given up after 10 s",
     target: { atMost: 5_000 },
-    skipReason: lackingPeer,
+    skipReason: whyNoPeer,
     prepare: () =>
       Promise.resolve({
         sample: () => worstJoin(() => Promise.resolve(new OurCluster()), 20, 120_000),
@@ -123,17 +123,17 @@ export async function close(): Promise<void> {
  */
 function versusMemberlist(
   name: string,
-  unit: BenchRow["unit"],
+  unit: Benchmark["unit"],
   members: number,
   options: { readonly rounds?: number; readonly samples: (pair: SideBySide) => Promise<Samples> },
-): BenchRow {
+): Benchmark {
   return {
     name,
     unit,
     rounds: options.rounds ?? 1,
     floor: memberlist,
     target: noWorse,
-    skipReason: lackingPeer,
+    skipReason: whyNoPeer,
     prepare: async (isShort): Promise<PreparedBench> => {
       const { ours, theirs } = await options.samples(await shared(members, isShort));
       return { sample: replaySamples(ours), floor: replaySamples(theirs) };
@@ -149,7 +149,7 @@ async function worstJoin(
   let worst = 0;
   for (let run = 0; run < runs; run++) {
     const cluster = await make();
-    const stop = undoable(() => cluster.stop());
+    const stop = registerCleanup(() => cluster.stop());
     try {
       worst = Math.max(worst, await startCluster(cluster, 64, { limitMs }));
     } finally {
@@ -164,10 +164,10 @@ function simulated(
   name: string,
   options: {
     readonly rounds?: number;
-    readonly target?: BenchRow["target"];
+    readonly target?: Benchmark["target"];
     readonly sample: (round: number) => number;
   },
-): BenchRow {
+): Benchmark {
   const { rounds = 3, target, sample } = options;
   let round = 0;
   return {

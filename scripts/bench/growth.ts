@@ -1,4 +1,4 @@
-import { type BenchRow, timeMs } from "../bench_row.ts";
+import { type Benchmark, timeMs } from "../bench_row.ts";
 import { BenchAgent } from "./support/agent.ts";
 import { untilQuiet } from "./support/process_stats.ts";
 import { copyService } from "./support/copy_service.ts";
@@ -20,7 +20,7 @@ service_template:
 `;
 
 /** Benchmarks how operations scale: compares an agent with many services to an agent with few, running side by side. */
-export const rows: readonly BenchRow[] = [
+export const rows: readonly Benchmark[] = [
   growthRow("service list with 10,000 services", list),
   {
     ...growthRow("why, with 10,000 services present", async (agent) => {
@@ -75,7 +75,7 @@ function growthRow(
     readonly before?: (agent: BenchAgent) => Promise<void>;
     readonly after?: (agent: BenchAgent) => Promise<void>;
   } = {},
-): BenchRow {
+): Benchmark {
   const once = async (agent: BenchAgent) => {
     await before?.(agent);
     const ms = await timeMs(() => work(agent));

@@ -1,6 +1,6 @@
 import { whyNoExecutable } from "./support/executable.ts";
 import { type IdleUsage, measureIdle, measureIdleExecutable } from "./support/idle_usage.ts";
-import type { BenchRow } from "../bench_row.ts";
+import type { Benchmark } from "../bench_row.ts";
 
 /** Returns the measurements of one idle agent, which several benchmarks share. */
 type Measure = (isShort: boolean) => Promise<IdleUsage>;
@@ -13,7 +13,7 @@ const installed = once(() => measureIdleExecutable(["version"]));
 const seeded = once(() => measureIdleExecutable());
 
 /** Benchmarks the resource usage of an idle agent with 100 single-process services. */
-export const rows: readonly BenchRow[] = [
+export const rows: readonly Benchmark[] = [
   {
     ...idleRow("processor, of one core", checkout, ({ cpuPercent }) => cpuPercent),
     unit: "%",
@@ -36,8 +36,8 @@ export const rows: readonly BenchRow[] = [
 function memoryRows(
   prefix: string,
   measure: Measure,
-  skipReason?: BenchRow["skipReason"],
-): BenchRow[] {
+  skipReason?: Benchmark["skipReason"],
+): Benchmark[] {
   const resident = idleRow(
     `${prefix}resident memory`,
     measure,
@@ -55,7 +55,7 @@ function memoryRows(
   ];
 }
 
-function idleRow(name: string, measure: Measure, pick: Figure, pickFloor?: Figure): BenchRow {
+function idleRow(name: string, measure: Measure, pick: Figure, pickFloor?: Figure): Benchmark {
   return {
     name: `idle agent: ${name}`,
     unit: "MB",

@@ -1,10 +1,10 @@
 import { assemblyscriptModule, javascriptModule } from "../../tests/plugin/golden.ts";
-import { kitExample, lackingKit } from "../../tests/release/plugin/kit_examples.ts";
+import { kitExample, whyNoKit } from "../../tests/release/plugin/kit_examples.ts";
 import { type CompiledLanguage, toolchains } from "../../tests/release/plugin/toolchains.ts";
 import { lacking } from "../../tests/support/needs.ts";
 import { item, request } from "../../tests/support/plugin_requests.ts";
 import { moduleOf, PluginBench } from "./support/plugin_runtime.ts";
-import type { BenchRow, BenchTarget } from "../bench_row.ts";
+import type { Benchmark, BenchTarget } from "../bench_row.ts";
 
 interface Example {
   readonly language: string;
@@ -18,7 +18,7 @@ const examples: readonly Example[] = [
   ...(Object.keys(toolchains) as CompiledLanguage[]).map((language) => ({
     language,
     code: () => kitExample(language),
-    lacking: () => lackingKit(language),
+    lacking: () => whyNoKit(language),
   })),
 ];
 
@@ -26,12 +26,12 @@ const examples: readonly Example[] = [
  * Benchmarks each language's example plugin. Per item, the plugin makes two host calls, finds no directory and returns
  * one step.
  */
-export const rows: readonly BenchRow[] = examples.flatMap((example) => [
+export const rows: readonly Benchmark[] = examples.flatMap((example) => [
   row(example, 1, example.language === "javascript" ? undefined : { atMost: 5 }),
   row(example, 100, { overFloorAtMost: 100 }),
 ]);
 
-function row({ language, lacking, code }: Example, count: number, target?: BenchTarget): BenchRow {
+function row({ language, lacking, code }: Example, count: number, target?: BenchTarget): Benchmark {
   const items = Array.from(
     { length: count },
     (_, at) => item({ id: `box-${at}`, properties: { mode: "750" } }),

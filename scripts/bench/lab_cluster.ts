@@ -2,7 +2,7 @@ import { whyNoLab } from "../../tests/lab/machine.ts";
 import { inParallel, sleepersTemplate, until } from "./support/agent.ts";
 import { LabCluster, type UnitUsage } from "./support/lab_hosts.ts";
 import { sleep } from "./support/process_stats.ts";
-import { type BenchRow, replaySamples, timeMs } from "../bench_row.ts";
+import { type Benchmark, replaySamples, timeMs } from "../bench_row.ts";
 
 const starts = 5;
 const failovers = 5;
@@ -39,7 +39,7 @@ interface Idle extends UnitUsage {
  * Benchmarks joins, failover and idle cost on three lab hosts with real systemd. `cluster.ts` is the simulated
  * counterpart.
  */
-export const rows: readonly BenchRow[] = [
+export const rows: readonly Benchmark[] = [
   row(
     "from a join until membership converges",
     { rounds: hosts - 1 },
@@ -81,9 +81,9 @@ export async function close(): Promise<void> {
 
 function row(
   name: string,
-  rest: Partial<BenchRow>,
+  rest: Partial<Benchmark>,
   take: (measures: Measurements) => readonly number[] | Promise<readonly number[]>,
-): BenchRow {
+): Benchmark {
   return {
     unit: "ms",
     ...rest,
@@ -100,7 +100,7 @@ function row(
   };
 }
 
-function failoverRow(name: string, pick: (failover: Failover) => number): BenchRow {
+function failoverRow(name: string, pick: (failover: Failover) => number): Benchmark {
   return row(
     name,
     { rounds: failovers },
@@ -109,7 +109,7 @@ function failoverRow(name: string, pick: (failover: Failover) => number): BenchR
 }
 
 /** Defines a benchmark of idle cost, with one sample per host. */
-function idleRow(name: string, pick: (idle: Idle) => number, rest: Partial<BenchRow>): BenchRow {
+function idleRow(name: string, pick: (idle: Idle) => number, rest: Partial<Benchmark>): Benchmark {
   return row(
     `${name} with ${services} services`,
     { rounds: hosts, ...rest },

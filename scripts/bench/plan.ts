@@ -5,7 +5,7 @@ import {
   type ServicePlan,
   type ServicePlanInput,
 } from "../../core/plan/mod.ts";
-import { type BenchRow, timeMs } from "../bench_row.ts";
+import { type Benchmark, timeMs } from "../bench_row.ts";
 
 const hostCount = 5_000;
 const templateCount = 100;
@@ -13,7 +13,7 @@ const copiesEach = 500;
 const target = { atLeast: 10_000 } as const;
 
 /** Benchmarks placement speed. 50,000 processes with one reserved port each make 100,000 instances. */
-export const rows: readonly BenchRow[] = [
+export const rows: readonly Benchmark[] = [
   {
     name: "plan: place 100,000 instances on 5,000 hosts",
     unit: "/s",
@@ -68,7 +68,7 @@ function inputFor(templates: number, copies: number): ServicePlanInput {
     baseGeneration: 0,
     clout,
     hosts: hosts(),
-    realise: () => ({ plugin: "process", digest: "sha256:0" }),
+    resolvePlugin: () => ({ plugin: "process", digest: "sha256:0" }),
     needs,
   };
 }

@@ -1,13 +1,13 @@
 import type { PluginModule } from "../../core/ports/mod.ts";
 import { item, request } from "../../tests/support/plugin_requests.ts";
 import { callsPerSample, moduleOf, PluginBench } from "./support/plugin_runtime.ts";
-import type { BenchRow } from "../bench_row.ts";
+import type { Benchmark } from "../bench_row.ts";
 import { buildPlugins, compilePlugin, kitSources } from "../build_plugins.ts";
 
 const floor = "message to a thread and back";
 
 /** Benchmarks the overhead of plugin calls. Each call creates a new instance of the cached WebAssembly module. */
-export const rows: readonly BenchRow[] = [
+export const rows: readonly Benchmark[] = [
   {
     name: "plugin: warm call",
     unit: "ms",

@@ -1,4 +1,4 @@
-import type { BenchRow } from "../bench_row.ts";
+import type { Benchmark } from "../bench_row.ts";
 import { stateReadsPerSecond } from "../../tests/support/state_reads.ts";
 
 const services = 100;
@@ -7,7 +7,7 @@ const services = 100;
  * Counts how often an idle agent reads shared storage. The count does not depend on speed, so the agent runs in virtual
  * time.
  */
-export const rows: readonly BenchRow[] = [{
+export const rows: readonly Benchmark[] = [{
   name: `idle agent: looks into the state with ${services} services (simulated)`,
   unit: "/s",
   rounds: 1,

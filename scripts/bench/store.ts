@@ -8,7 +8,7 @@ import {
 } from "../../core/platform/mod.ts";
 import type { Files, Locks } from "../../core/ports/mod.ts";
 import { createCluster, type ServiceSpec, type Store } from "../../core/store/mod.ts";
-import { type BenchRow, timeMs } from "../bench_row.ts";
+import { type Benchmark, timeMs } from "../bench_row.ts";
 import { temporaryDirectory } from "../bench_undos.ts";
 
 const ref = { namespace: "default", service: "shop" };
@@ -31,7 +31,7 @@ const local = (): Ports => ({ files: new LocalFiles(), locks: new LocalLocks() }
 const isolated = (): Ports => new IsolatedFiles();
 
 /** Benchmarks the store's overhead over the system calls that a durable write needs. */
-export const rows: readonly BenchRow[] = [
+export const rows: readonly Benchmark[] = [
   writeRow("store: write a document", local),
   writeRow("store: write a document, through the worker", isolated),
   {
@@ -85,7 +85,7 @@ export const rows: readonly BenchRow[] = [
   },
 ];
 
-function writeRow(name: string, open: () => Ports): BenchRow {
+function writeRow(name: string, open: () => Ports): Benchmark {
   return {
     name,
     unit: "ms",

@@ -2,8 +2,8 @@ import { BenchAgent, replaceableTemplate } from "./support/agent.ts";
 import { AgentWorkload } from "./support/workloads.ts";
 import { type LifecycleStep, timeLifecycle, type Workload } from "./support/lifecycle.ts";
 import { cpuMsOf, residentMBOf, sleep } from "./support/process_stats.ts";
-import { lineOf } from "../bench_result.ts";
-import { type BenchRow, replaySamples } from "../bench_row.ts";
+import { firstLineOf } from "../bench_result.ts";
+import { type Benchmark, replaySamples } from "../bench_row.ts";
 import { Swarm, whyNoSwarm } from "./support/docker_swarm.ts";
 
 const peer = "Docker Swarm";
@@ -36,7 +36,7 @@ const changes = {
  * Benchmarks an agent against Docker Swarm. Both run the same workload alternately on this machine, each as a single
  * node.
  */
-export const rows: readonly BenchRow[] = [
+export const rows: readonly Benchmark[] = [
   ...changeRows(1),
   ...changeRows(many),
   { ...versusSwarm(`idle with ${many} processes, processor`, many, "idlePercent"), unit: "%" },
@@ -53,14 +53,14 @@ export async function close(): Promise<void> {
   await (await ending?.catch(() => undefined))?.close();
 }
 
-function changeRows(count: number): BenchRow[] {
+function changeRows(count: number): Benchmark[] {
   const processes = count === 1 ? "one process" : `${count} processes`;
   return Object.entries(changes).map(([change, verb]) =>
     versusSwarm(`${verb} ${processes}`, count, change as LifecycleStep)
   );
 }
 
-function versusSwarm(words: string, count: number, what: keyof Measurement): BenchRow {
+function versusSwarm(words: string, count: number, what: keyof Measurement): Benchmark {
   return {
     name: `swarm: ${words}`,
     unit: "ms",
@@ -86,7 +86,7 @@ async function whyNotStarted(): Promise<string | undefined> {
   try {
     await (swarm ??= Swarm.start());
   } catch (error) {
-    return `${peer} does not start here: ${lineOf(error)}`;
+    return `${peer} does not start here: ${firstLineOf(error)}`;
   }
 }
 

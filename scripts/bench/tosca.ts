@@ -1,5 +1,5 @@
 import { compile, findProfiles, memoryFiles } from "../../core/tosca/mod.ts";
-import { type BenchRow, timeMs } from "../bench_row.ts";
+import { type Benchmark, timeMs } from "../bench_row.ts";
 import { walkFiles } from "../walk.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
@@ -8,12 +8,12 @@ const root = new URL("../..", import.meta.url).pathname;
  * Benchmarks compiling a template to its graph. The template is a chain of processes with one port each, so the nodes
  * have requirements to resolve.
  */
-export const rows: readonly BenchRow[] = [
+export const rows: readonly Benchmark[] = [
   compileRow("tosca: compile a template of 1,000 nodes", 1_000),
   { ...compileRow("tosca: compile a template of 10,000 nodes", 10_000), target: { atMost: 1_000 } },
 ];
 
-function compileRow(name: string, nodes: number): BenchRow {
+function compileRow(name: string, nodes: number): Benchmark {
   return {
     name,
     unit: "ms",

@@ -7,14 +7,14 @@ import {
 } from "../../core/tosca/mod.ts";
 import { corpusPath } from "../../tests/support/needs.ts";
 import { readTree } from "../../tests/tosca/files.ts";
-import { type BenchRow, type PreparedBench, timeMs } from "../bench_row.ts";
+import { type Benchmark, type PreparedBench, timeMs } from "../bench_row.ts";
 import { allocationProblem } from "./support/allocation_problems.ts";
 
 const closure = `${corpusPath()}/tc-scale-redfish`;
 const closureEntry = "ServiceRoot.yaml";
 
 /** Benchmarks the speed and memory use of TOSCA validation and compilation, and how both scale. */
-export const rows: readonly BenchRow[] = [
+export const rows: readonly Benchmark[] = [
   {
     name: "tosca: validate a closure of 533 files",
     unit: "ms",
@@ -139,7 +139,7 @@ export const rows: readonly BenchRow[] = [
  * Benchmarks revalidation after an edit. Each sample adds a property at a different position, which changes a type and
  * shifts the following lines.
  */
-function editRow(which: string, path: string, atMost?: number): BenchRow {
+function editRow(which: string, path: string, atMost?: number): Benchmark {
   return {
     name: `tosca: validate it again, having changed ${which}`,
     unit: "ms",

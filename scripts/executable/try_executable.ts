@@ -6,7 +6,7 @@ const root = new URL("../..", import.meta.url).pathname;
  * Smoke-tests an executable: runs `version`, starts an agent in a temporary directory, and plans a service. Returns a
  * one-line error, or `undefined` on success.
  */
-export async function whyNotWorking(argv: readonly string[]): Promise<string | undefined> {
+export async function smokeTestError(argv: readonly string[]): Promise<string | undefined> {
   const session = await Session.open("trial", { argv, folder: root }, undefined, false);
   try {
     await session.read("version");

@@ -8,7 +8,7 @@ import { allScenarios, idOf, runScenarios, type Scenario } from "../../tests/lab
 import { fullSizeVariable } from "../../tests/support/test_size.ts";
 import { ensureBuilt } from "../build.ts";
 import { tryEngine } from "../build/engine.ts";
-import { readArguments, refuse } from "../read_arguments.ts";
+import { exitWithUsageError, readArguments } from "../read_arguments.ts";
 import { Ledger, type PartStatus } from "./release_ledger.ts";
 import { formatTable } from "../table.ts";
 import { singleBatch } from "./batches.ts";
@@ -31,7 +31,7 @@ const files = [...testFilesOf("release"), ...scalableTestFiles()];
 const scenarios = await allScenarios();
 const parts = [...files, ...scenarios.map(partOf)];
 const unknown = filters.find((filter) => !parts.some((part) => part.includes(filter)));
-if (unknown !== undefined) refuse({ task }, `no part has "${unknown}" in its name`);
+if (unknown !== undefined) exitWithUsageError({ task }, `no part has "${unknown}" in its name`);
 
 const commit = await git("rev-parse", "HEAD");
 const ledger = new Ledger(`${root}build/release/${commit}.jsonl`);
@@ -45,7 +45,10 @@ Deno.exit(isComplete && leftovers.length === 0 ? 0 : 1);
 /** Returns the resources that the lab could not remove. */
 async function runPendingParts(): Promise<readonly string[]> {
   if (await git("status", "--porcelain") !== "") {
-    refuse({ task }, "results are recorded per commit, so commit or stash your changes first");
+    exitWithUsageError(
+      { task },
+      "results are recorded per commit, so commit or stash your changes first",
+    );
   }
   const pending = new Set(
     ledger.statusOf(parts).filter(({ state }) => state !== "passed").map(({ part }) => part)

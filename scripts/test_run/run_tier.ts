@@ -1,7 +1,7 @@
 /** The command line that `task test` and `task test:system` share. */
 import { relative, resolve } from "node:path";
 import { ensureBuilt } from "../build.ts";
-import { readArguments, refuse } from "../read_arguments.ts";
+import { exitWithUsageError, readArguments } from "../read_arguments.ts";
 import { batchesOf, singleBatch } from "./batches.ts";
 import { formatSummary, hasPassed } from "./report.ts";
 import { runBatches } from "./run_batches.ts";
@@ -39,6 +39,6 @@ export async function runTier({ tier, task, about, concurrency }: TierCommand): 
 function filesAt(paths: readonly string[], task: string): string[] {
   const starts = paths.map((path) => relative(root, resolve(root, path)));
   const empty = starts.findIndex((start) => testFilesIn([start]).length === 0);
-  if (empty >= 0) refuse({ task }, `there is no test file at "${paths[empty]}"`);
+  if (empty >= 0) exitWithUsageError({ task }, `there is no test file at "${paths[empty]}"`);
   return testFilesIn(starts);
 }

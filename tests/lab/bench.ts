@@ -1,8 +1,13 @@
 import { close, rows } from "../../scripts/bench/lab_cluster.ts";
-import type { BenchRow } from "../../scripts/bench_row.ts";
-import { type BenchResult, lineOf } from "../../scripts/bench_result.ts";
-import { BenchRun, type BenchWishes, isNamed, readWishes } from "../../scripts/bench_run.ts";
-import { undoable } from "../../scripts/bench_undos.ts";
+import type { Benchmark } from "../../scripts/bench_row.ts";
+import { type BenchResult, firstLineOf } from "../../scripts/bench_result.ts";
+import {
+  type BenchOptions,
+  BenchRun,
+  loadBenchRun,
+  matchesFilters,
+} from "../../scripts/bench_run.ts";
+import { registerCleanup } from "../../scripts/bench_undos.ts";
 import { bootHosts } from "./host.ts";
 import { closeLaboratory, labCache, openLaboratory } from "./laboratory.ts";
 import { whyNoLab } from "./machine.ts";
@@ -21,12 +26,12 @@ Without a FILTER, the single-host benchmarks are those that depend on systemd ru
  * table and exits the process.
  */
 export async function benchInLab(args: readonly string[]): Promise<never> {
-  const { wishes, modules } = await readWishes({ task: "deno task lab --bench", about }, args);
+  const { wishes, modules } = await loadBenchRun({ task: "deno task lab --bench", about }, args);
   const filters = wishes.filters.length > 0 ? wishes.filters : defaultFilters;
   const singleHostRows = modules.flatMap((each) => each.rows)
-    .filter((row) => isNamed(row, filters) && !rows.includes(row));
+    .filter((row) => matchesFilters(row, filters) && !rows.includes(row));
   const run = new BenchRun(wishes);
-  run.watch();
+  run.installHandlers();
   if (singleHostRows.length > 0) {
     run.add(await measureOnHost(singleHostRows, { ...wishes, filters }));
   }
@@ -37,8 +42,8 @@ export async function benchInLab(args: readonly string[]): Promise<never> {
 
 /** If the benchmarks cannot run on a host, each result carries the reason. */
 async function measureOnHost(
-  wanted: readonly BenchRow[],
-  wishes: BenchWishes,
+  wanted: readonly Benchmark[],
+  wishes: BenchOptions,
 ): Promise<readonly BenchResult[]> {
   const all = (verdict: BenchResult["verdict"], reason: string) =>
     wanted.map(({ name, unit }) => ({ name, unit, verdict, reason }));
@@ -48,15 +53,15 @@ async function measureOnHost(
     const names = new Set(wanted.map(({ name }) => name));
     return (await benchOnHost(wishes)).filter(({ name }) => names.has(name));
   } catch (error) {
-    console.error(`  failed: ${lineOf(error)}`);
-    return all("failed", lineOf(error));
+    console.error(`  failed: ${firstLineOf(error)}`);
+    return all("failed", firstLineOf(error));
   }
 }
 
-async function benchOnHost({ filters, isShort }: BenchWishes): Promise<BenchResult[]> {
+async function benchOnHost({ filters, isShort }: BenchOptions): Promise<BenchResult[]> {
   const root = await ensureRoot(labCache, (line) => console.error(line));
   const laboratory = await openLaboratory(labCache);
-  const close = undoable(async () => void await closeLaboratory(laboratory));
+  const close = registerCleanup(async () => void await closeLaboratory(laboratory));
   try {
     console.error(`one host in "${laboratory.folder}"`);
     const command = await stageCheckout(laboratory.shared);

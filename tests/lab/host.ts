@@ -134,7 +134,7 @@ export class Host extends LabHost {
   }
 
   /** Returns the machine's path to a file in the running host, including files on the host's in-memory file systems. */
-  async seen(path: string): Promise<string> {
+  async pathOnMachine(path: string): Promise<string> {
     const init = await this.#systemdPid();
     if (!init) throw new Error(`Host ${this.name} is not running`);
     return `/proc/${init}/root${path}`;
@@ -149,7 +149,7 @@ export class Host extends LabHost {
    * Returns the system services that start with `prefix` and have a process. Reads only control groups, so that no
    * command runs in the host.
    */
-  async unitsAtWork(prefix: string): Promise<string[]> {
+  async runningUnits(prefix: string): Promise<string[]> {
     const units: string[] = [];
     for (const unit of await namesIn(this.unitGroup(""))) {
       if (!unit.startsWith(prefix) || !unit.endsWith(".service")) continue;

@@ -1,5 +1,5 @@
 /** The forms of `deno task lab` that manage hosts without playing scenarios. */
-import { readArguments, refuse } from "../../scripts/read_arguments.ts";
+import { exitWithUsageError, readArguments } from "../../scripts/read_arguments.ts";
 import { cloudImageNeed } from "./cloud_image.ts";
 import { isFetched } from "./fetched.ts";
 import { bootHosts, Host } from "./host.ts";
@@ -48,7 +48,7 @@ export async function bootCommand(args: readonly string[]): Promise<void> {
   const { values, words: [wanted = "1"] } = readArguments(usage, args);
   const count = Number(wanted);
   if (!(Number.isInteger(count) && count >= 1 && count <= hostsMax)) {
-    refuse(usage, `1 to ${hostsMax} hosts can be booted, not "${wanted}"`);
+    exitWithUsageError(usage, `1 to ${hostsMax} hosts can be booted, not "${wanted}"`);
   }
   await exitIfNoLab();
   const laboratory = await openLaboratory(labCache);
@@ -75,13 +75,13 @@ export async function enterCommand(args: readonly string[]): Promise<void> {
   const argv = args.slice(1);
   const { words: [where] } = readArguments(usage, args.slice(0, 1));
   const [, number, host] = where?.match(/^(\d+)\/h([1-5])$/) ?? [];
-  if (!host) refuse(usage, 'which host? RUN/HOST, as in "0/h1"');
+  if (!host) exitWithUsageError(usage, 'which host? RUN/HOST, as in "0/h1"');
   const folder = `${labCache}/runs/${number}`;
   const prefix = prefixOf(Number(number));
   const context = { number: Number(number), folder, prefix, shared: "", root: "" };
   const hasOwnKernel = await UmlHost.isAt(`${folder}/h${host}`);
   if (hasOwnKernel && argv.length === 0) {
-    refuse(usage, "a host with its own kernel needs a COMMAND");
+    exitWithUsageError(usage, "a host with its own kernel needs a COMMAND");
   }
   const existing = hasOwnKernel
     ? new UmlHost(context, Number(host), "")
@@ -99,7 +99,7 @@ export async function removeCommand(args: readonly string[]): Promise<void> {
   };
   const { words: runs } = readArguments(usage, args);
   const wrong = runs.find((run) => !/^\d+$/.test(run));
-  if (wrong !== undefined) refuse(usage, `a run has a number, not "${wrong}"`);
+  if (wrong !== undefined) exitWithUsageError(usage, `a run has a number, not "${wrong}"`);
   const numbers = await removeKept(labCache, runs.map(Number));
   console.log(numbers.length > 0 ? `Removed: ${numbers.join(", ")}` : "Nothing to remove");
 }

@@ -1,6 +1,6 @@
 /** `deno task lab [FILTER…]`: selects scenarios by the command line, runs them and prints the report. */
 import { nearest } from "../../core/base/mod.ts";
-import { readArguments, refuse } from "../../scripts/read_arguments.ts";
+import { exitWithUsageError, readArguments } from "../../scripts/read_arguments.ts";
 import { coreScenarios } from "./core_list.ts";
 import { debians, defaultDebian } from "./machine.ts";
 import { formatReport, printIndented, printResult } from "./report.ts";
@@ -46,7 +46,10 @@ export async function playCommand(args: readonly string[]): Promise<void> {
     .filter((each) => all || filters.length > 0 || isPlain(each));
   const scenarios = applyFilters(candidates, filters, core ? "core list" : `Debian ${debian} set`);
   if (keep && scenarios.length > lanesMax) {
-    refuse(usage, `--keep works with at most ${lanesMax} scenarios, not ${scenarios.length}`);
+    exitWithUsageError(
+      usage,
+      `--keep works with at most ${lanesMax} scenarios, not ${scenarios.length}`,
+    );
   }
   const { results, leftovers } = await runScenarios(scenarios, {
     onResult: printResult,
@@ -74,11 +77,14 @@ function applyFilters(
   for (const filter of filters) {
     if (scenarios.some(({ name }) => name.includes(filter))) continue;
     if (names.some((name) => name.includes(filter))) {
-      refuse(usage, `no scenario with "${filter}" in its name is part of the ${setName}`);
+      exitWithUsageError(
+        usage,
+        `no scenario with "${filter}" in its name is part of the ${setName}`,
+      );
     }
     const near = nearest(filter, names);
     const hint = near ? `did you mean "${near}"?` : `the scenarios are ${names.join(", ")}`;
-    refuse(usage, `no scenario has "${filter}" in its name (${hint})`);
+    exitWithUsageError(usage, `no scenario has "${filter}" in its name (${hint})`);
   }
   return scenarios.filter(({ name }) => filters.some((filter) => name.includes(filter)));
 }

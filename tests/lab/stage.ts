@@ -1,7 +1,7 @@
 import { fileURLToPath } from "node:url";
 import { checkoutParts } from "../../scripts/build.ts";
 import { buildPlugins } from "../../scripts/build_plugins.ts";
-import { compile, compileAnother } from "../../scripts/compile.ts";
+import { compile, compileVariant } from "../../scripts/compile.ts";
 import { makeDeb } from "../../scripts/package/deb.ts";
 import { addToRepository } from "../../scripts/package/repository.ts";
 import { cloudImageNeed, stageCloudImage } from "./cloud_image.ts";
@@ -66,7 +66,7 @@ async function stageExecutable(shared: string): Promise<void> {
 
 async function stageNext(shared: string): Promise<void> {
   const extra = { path: "next", bytes: new TextEncoder().encode("another build\n") };
-  const bytes = await compileAnother(Deno.build.arch, extra);
+  const bytes = await compileVariant(Deno.build.arch, extra);
   await Deno.writeFile(`${shared}/khutulun-next`, bytes, { mode: 0o755 });
 }
 

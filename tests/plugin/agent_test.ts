@@ -4,7 +4,7 @@ import type { Agent } from "../../core/agent/mod.ts";
 import { createAgent, seedCluster, unreachablePeers } from "../../core/agent/mod.ts";
 import type { JsonObject } from "../../core/base/mod.ts";
 import { lineLogger } from "../../core/platform/mod.ts";
-import { openWorld } from "../../core/platform/world/mod.ts";
+import { openHostPlatform } from "../../core/platform/world/mod.ts";
 import { buildPlugins } from "../../scripts/build_plugins.ts";
 import { helloGraph } from "../support/hello_graph.ts";
 import { modelLanguage, uploadOf } from "../support/simulated_host.ts";
@@ -17,7 +17,7 @@ Deno.test("the built-in plugins run a service from deploy to delete without syst
   const root = await Deno.makeTempDir({ prefix: "khutulun-plugins-" });
   const lines: string[] = [];
   const logger = lineLogger({ write: (line) => void lines.push(line) });
-  const world = await openWorld({ mode: "user", runtime: `${root}/run`, logger });
+  const world = await openHostPlatform({ mode: "user", runtime: `${root}/run`, logger });
   const ended = new AbortController();
   let agent: Agent | undefined;
   try {

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { parse, stringify } from "yaml";
-import { Bench, loadPlugin, readCases } from "../../core/author/mod.ts";
+import { CaseRunner, loadPlugin, readCases } from "../../core/author/mod.ts";
 import { fillEngine } from "../../core/platform/extism/mod.ts";
 import { workbench } from "../../core/wiring/workbench.ts";
 import { compileGuest } from "../support/plugins.ts";
@@ -12,18 +12,18 @@ import { compileGuest } from "../support/plugins.ts";
 const root = new URL("../..", import.meta.url);
 const golden = new URL("plugin-pdk/contract/golden/", root);
 
-export const readOfKits = (path: string) =>
+export const readKitFile = (path: string) =>
   Deno.readTextFileSync(new URL(`plugin-pdk/${path}`, root));
 
 /** Builds a JavaScript plugin module. The source defaults to the kit's example. */
-export function javascriptModule(source = readOfKits("javascript/example/plugin.js")): Uint8Array {
+export function javascriptModule(source = readKitFile("javascript/example/plugin.js")): Uint8Array {
   const engine = Deno.readFileSync(new URL("build/engine/quickjs.wasm", root));
-  return fillEngine(engine, [readOfKits("javascript/kit.js"), source]);
+  return fillEngine(engine, [readKitFile("javascript/kit.js"), source]);
 }
 
 /** Builds an AssemblyScript plugin module. The source defaults to the kit's example. */
 export function assemblyscriptModule(
-  source = readOfKits("assemblyscript/example/plugin.ts"),
+  source = readKitFile("assemblyscript/example/plugin.ts"),
 ): Promise<Uint8Array> {
   return compileGuest(source.replace("./pdk/", "../kit/"));
 }
@@ -32,23 +32,23 @@ export function assemblyscriptModule(
  * Loads a module with the manifest that `plugin new` generates. The deadline is a minute, so that a busy machine does
  * not fail tests.
  */
-export function asFolder(code: Uint8Array, memory = "64 MiB") {
-  const manifest = parse(readOfKits("contract/project/plugin.yaml"));
+export function loadExamplePlugin(code: Uint8Array, memory = "64 MiB") {
+  const manifest = parse(readKitFile("contract/project/plugin.yaml"));
   const text = stringify({ ...manifest, limits: { deadline: "60 s", memory } });
   const files = new Map([["plugin.yaml", new TextEncoder().encode(text)], ["plugin.wasm", code]]);
   return loadPlugin(files, "folder");
 }
 
 /** Runs the test cases in these YAML texts, and returns the number of cases and conformance checks. */
-export async function playCases(
-  plugin: ReturnType<typeof asFolder>,
+export async function runCases(
+  plugin: ReturnType<typeof loadExamplePlugin>,
   texts: readonly string[],
 ): Promise<number> {
   const bench = await workbench(root);
   let played = 0;
   try {
     for (const text of texts) {
-      const results = await new Bench(plugin, bench).play(readCases(text, "cases"));
+      const results = await new CaseRunner(plugin, bench).run(readCases(text, "cases"));
       for (const { name, differences, problem } of results) {
         assert.deepEqual({ name, differences, problem }, {
           name,
@@ -65,12 +65,12 @@ export async function playCases(
 }
 
 /** Runs all golden cases, with the memory limit that the documentation's table lists for the language. */
-export async function playGolden(page: string, row: string, code: Uint8Array): Promise<void> {
-  const line = readOfKits(page).split("\n").find((each) => each.startsWith(`| ${row} `));
+export async function runGoldenCases(page: string, row: string, code: Uint8Array): Promise<void> {
+  const line = readKitFile(page).split("\n").find((each) => each.startsWith(`| ${row} `));
   const memory = line?.match(/\d+ MiB/)?.[0];
   assert.ok(memory, `${page} says how much memory ${row} needs`);
   const names = [...Deno.readDirSync(golden)].map(({ name }) => name).sort();
   assert.deepEqual(names, ["folder-1.test.yaml", "folder-2.test.yaml"]);
-  const texts = names.map((name) => readOfKits(`contract/golden/${name}`));
-  assert.ok(await playCases(asFolder(code, memory), texts) > 10);
+  const texts = names.map((name) => readKitFile(`contract/golden/${name}`));
+  assert.ok(await runCases(loadExamplePlugin(code, memory), texts) > 10);
 }

@@ -351,7 +351,11 @@ Deno.test("a call that shares a thread with a terminated plugin fails with a cle
 });
 
 const codeAttacks: readonly [string, Uint8Array, RegExp][] = [
-  ["is not WebAssembly", new TextEncoder().encode("#!/bin/sh"), /does not begin/],
+  [
+    "is not WebAssembly",
+    new TextEncoder().encode("#!/bin/sh"),
+    /has no WebAssembly version 1 header/,
+  ],
   ["is truncated", hostileWasm.slice(0, 1000), /not a WebAssembly binary/],
   [
     "imports an unknown function",
@@ -378,7 +382,7 @@ const codeAttacks: readonly [string, Uint8Array, RegExp][] = [
       parts.exports,
       parts.code,
     ),
-    /1073741824 bytes of memory at once/,
+    /1073741824 bytes of initial memory/,
   ],
   [
     "uses the garbage-collected heap",
@@ -419,7 +423,8 @@ Deno.test("an invalid plugin module is rejected before it runs", async (context)
     }
     await context.step(
       "a module that does not match the pinned digest",
-      () => assert.rejects(call(rawWasm, "sha256:00"), check("PLUGIN_DIGEST", /wanted sha256:00/)),
+      () =>
+        assert.rejects(call(rawWasm, "sha256:00"), check("PLUGIN_DIGEST", /expected sha256:00/)),
     );
   } finally {
     await runtime.close();

@@ -94,7 +94,7 @@ export const rehearsal: RehearsalView = {
       from: "alpha",
       to: [],
       fate: "waits",
-      why: "It has 1.5 of the 2 processors that it needs",
+      why: "It has 1.5 of the 2 required processors",
     },
   ],
   hosts: [
@@ -394,7 +394,7 @@ export function fakeAgent(
             { name: "owner", type: "string", required: true, constraints: [], value: "jane" },
           ],
           scalable: [
-            { node: "client", count: 1, why: 'Policy "all" wants one instance on each host' },
+            { node: "client", count: 1, why: 'Policy "all" requires one instance on each host' },
             { node: "web", count: 3, min: 2 },
           ],
         }),

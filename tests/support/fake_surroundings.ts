@@ -1,9 +1,9 @@
 /** Surroundings in memory, for the tests of `cli/`: files are a map, the agent is a fake, output is kept. */
 import {
+  type CliEnvironment,
   type ContextFiles,
   runCli,
   type SshSession,
-  type Surroundings,
   type TextOutput,
 } from "../../core/cli/mod.ts";
 import type { Connection } from "../../core/api/mod.ts";
@@ -36,9 +36,9 @@ export interface CliWorld {
   readonly interrupt?: (press: () => void) => void;
   /** Called after each write to stdout, with all output so far. */
   readonly onStdout?: (text: string) => void;
-  readonly seed?: Surroundings["seed"];
-  readonly install?: Surroundings["install"];
-  readonly installNames?: Surroundings["installNames"];
+  readonly seed?: CliEnvironment["seed"];
+  readonly install?: CliEnvironment["install"];
+  readonly installNames?: CliEnvironment["installNames"];
   readonly whyNotInstalled?: Problem;
   /** The file system of the state, where other machines have it too. */
   readonly sharedFrom?: string;
@@ -48,15 +48,15 @@ export interface CliWorld {
   readonly isPackaged?: boolean;
   /** Why the installed agent does not come up. */
   readonly trouble?: () => Problem | undefined;
-  readonly join?: Surroundings["join"];
+  readonly join?: CliEnvironment["join"];
   /** Whether the agent is being started, each time that somebody asks. */
   readonly isAgentStarting?: () => boolean;
-  readonly serveDashboard?: Surroundings["serveDashboard"];
+  readonly serveDashboard?: CliEnvironment["serveDashboard"];
   readonly sshSession?: SshSession;
-  readonly openBrowser?: Surroundings["openBrowser"];
+  readonly openBrowser?: CliEnvironment["openBrowser"];
   /** By name. */
   readonly contexts?: Readonly<Record<string, Connection>>;
-  readonly workbench?: ReturnType<Surroundings["workbench"]>;
+  readonly workbench?: ReturnType<CliEnvironment["workbench"]>;
   readonly stdin?: string;
   readonly nowMs?: () => number;
 }
@@ -70,7 +70,7 @@ export async function runInMemory(args: readonly string[], world: CliWorld = {})
   const code = await runCli(args, {
     version: "0.1.0",
     program: world.program ?? "khutulun",
-    env: (name) => world.env?.[name],
+    variable: (name) => world.env?.[name],
     directory: () => world.directory ?? "/home/ann",
     stdout,
     stderr,
@@ -164,7 +164,7 @@ export async function runInMemory(args: readonly string[], world: CliWorld = {})
     sshSession: () => Promise.resolve(world.sshSession),
     openBrowser: (url) => world.openBrowser?.(url) ?? false,
     makeContextKey: (name) => Promise.resolve({ request: `request of ${name}`, privateKey: "key" }),
-    certificateOf: () => Promise.resolve({ notAfterMs: Date.parse("2026-02-02T03:05:05.000Z") }),
+    readCertificate: () => Promise.resolve({ notAfterMs: Date.parse("2026-02-02T03:05:05.000Z") }),
     restoreState: () => Promise.reject(new Error("The test has no state to restore")),
     join: world.join ??
       (() => Promise.resolve({ host: "beta", cluster: "home", by: "alpha" })),
@@ -193,9 +193,11 @@ export async function runInMemory(args: readonly string[], world: CliWorld = {})
       }),
     licences: () => Promise.resolve(world.licences),
     profiles: () => Promise.resolve(new Map()),
-    placeProfile: () => Promise.resolve(undefined),
+    cacheProfile: () => Promise.resolve(undefined),
     startChecker(hear) {
-      const answering = import("../../core/lsp/mod.ts").then((each) => each.answerChecks(hear));
+      const answering = import("../../core/lsp/mod.ts").then((each) =>
+        each.createCheckHandler(hear)
+      );
       return { send: (message) => void answering.then((answer) => answer(message as never)) };
     },
   });

@@ -1,8 +1,8 @@
 /** An editor that speaks with the language server in memory, for tests and benchmarks. */
 import {
-  answerChecks,
-  type EditorWorld,
+  createCheckHandler,
   encodeMessage,
+  type LspEnvironment,
   readMessages,
   serveEditor,
 } from "../../core/lsp/mod.ts";
@@ -13,8 +13,8 @@ export const editedUri = "file:///home/me/My%20shop/shop.yaml";
 // deno-lint-ignore no-explicit-any -- as the protocol says
 export type Answer = any;
 
-const startHere: EditorWorld["startThread"] = (hear) => {
-  const answer = answerChecks(hear);
+const startHere: LspEnvironment["startThread"] = (hear) => {
+  const answer = createCheckHandler(hear);
   return { send: (message) => answer(message as never) };
 };
 
@@ -29,7 +29,7 @@ export class MemoryEditor {
 
   constructor(
     files: Readonly<Record<string, string>> = {},
-    startThread: EditorWorld["startThread"] = startHere,
+    startThread: LspEnvironment["startThread"] = startHere,
   ) {
     this.over = serveEditor({
       version: "1",

@@ -2,9 +2,9 @@
  * Declares the tools and privileges that a system or release test needs. If a need is not met, the test fails with the reason.
  */
 
-import { lackingPeer } from "../release/interop/memberlist_peer.ts";
+import { whyNoPeer } from "../release/interop/memberlist_peer.ts";
 import { releasedCommits } from "../lab/released.ts";
-import { lackingKit } from "../release/plugin/kit_examples.ts";
+import { whyNoKit } from "../release/plugin/kit_examples.ts";
 
 /** The browser that pages are tested in. */
 export const chromiumPath = "/usr/bin/chromium";
@@ -37,17 +37,17 @@ const needs = {
       ? undefined
       : "needs a default route",
   ipv6: () => hasIpv6() ? undefined : "needs IPv6 on the loopback interface",
-  memberlist: () => lackingPeer(),
-  cKit: () => lackingKit("c"),
-  cppKit: () => lackingKit("cpp"),
-  javaKit: () => lackingKit("java"),
-  zigKit: () => lackingKit("zig"),
-  goKit: () => lackingKit("go"),
+  memberlist: () => whyNoPeer(),
+  cKit: () => whyNoKit("c"),
+  cppKit: () => whyNoKit("cpp"),
+  javaKit: () => whyNoKit("java"),
+  zigKit: () => whyNoKit("zig"),
+  goKit: () => whyNoKit("go"),
   javascriptEngine: () =>
     exists(new URL("../../build/engine/quickjs.wasm", import.meta.url).pathname)
       ? undefined
       : "needs the engine for JavaScript (deno task engine makes it)",
-  rustKit: () => lackingKit("rust"),
+  rustKit: () => whyNoKit("rust"),
   releasedCommit: () =>
     commandExists("git") && releasedCommits.every(hasCommit)
       ? undefined

@@ -36,7 +36,7 @@ import {
   SeededRandom,
   VirtualClock,
 } from "../../core/sim/mod.ts";
-import { bindWritten } from "../../core/tosca/mod.ts";
+import { bindCalls } from "../../core/tosca/mod.ts";
 import { modelPackages, models } from "./model_plugins.ts";
 
 /** Health checks against the machine's own listening sockets. */
@@ -271,7 +271,7 @@ export const modelLanguage: Language = {
   describeInputs: () => Promise.resolve([]),
   listTypes: () => Promise.resolve([]),
   describeTypes: () => Promise.resolve([]),
-  bind: bindWritten,
+  bind: bindCalls,
   evaluate,
 };
 

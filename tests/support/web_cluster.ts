@@ -2,7 +2,7 @@
 import { deepEqual } from "node:assert/strict";
 import { type Progress, toscaLanguage } from "../../core/agent/mod.ts";
 import type { JsonObject } from "../../core/base/mod.ts";
-import type { Copy } from "../../core/mesh/mod.ts";
+import type { Replica } from "../../core/mesh/mod.ts";
 import type { FakeProcess } from "../../core/sim/mod.ts";
 import { readTree } from "../tosca/files.ts";
 import { SimulatedCluster } from "./simulated_cluster.ts";
@@ -196,7 +196,7 @@ export class WebCluster {
 }
 
 function formatBackends(to: unknown): string {
-  const nodes = Object.entries(to as Record<string, readonly Copy[]>).map(([node, replicas]) => [
+  const nodes = Object.entries(to as Record<string, readonly Replica[]>).map(([node, replicas]) => [
     node,
     replicas.map(({ address, port }) => `${address}:${port}`),
   ]);

@@ -7,7 +7,7 @@
  * `released_names_6d3d4ea0.txt` lists the names that the second release added.
  */
 import { deepEqual } from "node:assert/strict";
-import { firstReleaseNames, ownNames, whole } from "../../core/clout/mod.ts";
+import { firstReleaseNames, ownNames, withAllValues } from "../../core/clout/mod.ts";
 import { compile, findProfiles, memoryFiles } from "../../core/tosca/mod.ts";
 import { parseYaml, toJson } from "../../core/yaml/mod.ts";
 import { readTree } from "./files.ts";
@@ -126,7 +126,9 @@ Deno.test("a template whose own types shadow later profile additions compiles as
     profiles: findProfiles(await readTree(`${root}/profiles`), { prefix: "profiles/" }),
   });
   deepEqual(problems, []);
-  const graph = [...clout!.vertexes.values()].map(whole).map(({ id, types, properties, edges }) => [
+  const graph = [...clout!.vertexes.values()].map(withAllValues).map((
+    { id, types, properties, edges },
+  ) => [
     id,
     types.join(" "),
     properties.get("image") ?? properties.get("content") ?? properties.get("fronts"),
@@ -234,7 +236,7 @@ Deno.test("a user-defined property is never mistaken for a later profile propert
       : clout!.service.policies.find((each) => each.name === `own${at}`)!;
     const values = { attributes: undefined, ...it };
     const found = [values.properties.has(name), values.attributes?.has(name) ?? false];
-    const told = whole(values)[keyname as "properties" | "attributes"]?.get(name);
+    const told = withAllValues(values)[keyname as "properties" | "attributes"]?.get(name);
     deepEqual([type, name, ...found, [...ownNames(it)], told], [
       type,
       name,

@@ -7,7 +7,7 @@ import type { JsonObject, Problem, ServiceRef } from "../../base/mod.ts";
 import type { Clout } from "../../clout/mod.ts";
 import type { keepData, RemoveEffect, SecretSource, Step } from "../../plan/mod.ts";
 import type { Item, Phase } from "../../plugin/mod.ts";
-import type { HoldSpec } from "../../store/mod.ts";
+import type { HeldDirectorySpec } from "../../store/mod.ts";
 import type { BuiltItem, ServiceSnapshot } from "../services/items/built_item.ts";
 import type { CheckPorts } from "../services/items/health.ts";
 import type { ServiceState } from "../services/state/service_state.ts";
@@ -144,6 +144,6 @@ export interface PassHooks {
   /** Called immediately before a start step. A problem fails the step. */
   checkStart?(item: string, pathOf: PathOf): Promise<Problem | undefined>;
   /** Returns the data directories for this host's status. */
-  heldData?(): readonly HoldSpec[];
+  heldData?(): readonly HeldDirectorySpec[];
   afterPass?(): Promise<void>;
 }

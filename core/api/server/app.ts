@@ -3,7 +3,7 @@ import type { Context } from "hono";
 import type { z } from "zod";
 import type { PeerUseCases, UseCases } from "../../agent/mod.ts";
 import { fail, hasErrors, type Problem, problem } from "../../base/mod.ts";
-import type { AttachedProcess, Logger, TerminalWish } from "../../ports/mod.ts";
+import type { AttachedProcess, Logger, TerminalOptions } from "../../ports/mod.ts";
 import { type OperationName, operations, type OperationShape } from "../operations.ts";
 import { statusOf } from "../problem_kind.ts";
 import { toProblems } from "../problems_error.ts";
@@ -246,7 +246,9 @@ function isDryRun(input: unknown): boolean {
   return body?.dryRun === true || query?.dryRun === true;
 }
 
-function terminalOf({ rows, columns, term }: InputOf<"exec">["query"]): TerminalWish | undefined {
+function terminalOf(
+  { rows, columns, term }: InputOf<"exec">["query"],
+): TerminalOptions | undefined {
   if (rows === undefined || columns === undefined) return undefined;
   return { rows, columns, type: term ?? "dumb" };
 }

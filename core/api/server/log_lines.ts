@@ -1,5 +1,5 @@
 import type { AttachCommand, LogPlace } from "../../agent/mod.ts";
-import type { AttachedProcess, TerminalWish } from "../../ports/mod.ts";
+import type { AttachedProcess, TerminalOptions } from "../../ports/mod.ts";
 import type { LogLine } from "../views.ts";
 import { type LogReading, LogSieve } from "../log_places.ts";
 import { logFileTexts } from "./log_file_texts.ts";
@@ -14,7 +14,7 @@ const pastPatience: LogPatience = { firstMs: 10_000, nextMs: 10_000 };
 const followPatience: LogPatience = { firstMs: 2_000, nextMs: 500 };
 
 /** Starts a command whose streams are ours, at a terminal of its own where one is wished for. */
-export type Attach = (command: AttachCommand, terminal?: TerminalWish) => AttachedProcess;
+export type Attach = (command: AttachCommand, terminal?: TerminalOptions) => AttachedProcess;
 
 export interface LogLinesOptions {
   readonly follow?: boolean;

@@ -2,7 +2,7 @@ import { fail, type Json, type JsonObject, ProblemError, type ServiceRef } from 
 import type { DeployRequest } from "../../api/mod.ts";
 import type { YamlMap, YamlNode } from "../../yaml/mod.ts";
 import type { InputFlags } from "../parser/flags.ts";
-import type { Surroundings } from "../environment.ts";
+import type { CliEnvironment } from "../environment.ts";
 import { isPath, type SourceUpload, uploadTemplate } from "../files/upload.ts";
 import { readYamlFile } from "../files/user_files.ts";
 
@@ -15,7 +15,7 @@ export interface SourcedRequest {
 
 /** Builds a deploy request from the template argument and the input flags. */
 export async function buildRequest(
-  env: Surroundings,
+  env: CliEnvironment,
   ref: ServiceRef,
   template: string | undefined,
   flags: InputFlags,
@@ -37,13 +37,13 @@ export interface LocatedInputs {
 }
 
 /** Merges the inputs from `--inputs FILE` and `--input`. `--input` takes precedence. */
-export async function readInputs(env: Surroundings, flags: InputFlags): Promise<JsonObject> {
+export async function readInputs(env: CliEnvironment, flags: InputFlags): Promise<JsonObject> {
   return (await readLocatedInputs(env, flags)).inputs;
 }
 
 /** Like `readInputs()`, but also returns source positions for error messages. */
 export async function readLocatedInputs(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: InputFlags,
 ): Promise<LocatedInputs> {
   const inputs: Record<string, Json> = {};
@@ -72,7 +72,7 @@ export async function readLocatedInputs(
 }
 
 /** Reads an inputs file as a YAML map. Returns `undefined` if the file is empty. */
-async function readInputsFile(env: Surroundings, path: string): Promise<YamlMap | undefined> {
+async function readInputsFile(env: CliEnvironment, path: string): Promise<YamlMap | undefined> {
   const value = await readYamlFile(env, path, { what: `Cannot read the inputs file "${path}"` });
   if (value === undefined || value.kind === "map") return value;
   throw new ProblemError({

@@ -13,7 +13,7 @@ import { type Attempt, connectionReporter, withReconnect } from "./reconnect.ts"
 import { printProblems } from "../render/problems.ts";
 import { ProgressView } from "../render/terminal/progress.ts";
 import type { ServiceFlags } from "../parser/service_flags.ts";
-import type { Surroundings } from "../environment.ts";
+import type { CliEnvironment } from "../environment.ts";
 import type { AgentFlags } from "./with_agent.ts";
 
 /**
@@ -21,7 +21,7 @@ import type { AgentFlags } from "./with_agent.ts";
  * Throws on failure or timeout. Prints new data-loss warnings and appends them to `problems`.
  */
 export async function followChange(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: ServiceFlags & WaitFlags,
   ref: ServiceRef,
   { generation, problems }: { readonly generation: number; readonly problems: Problem[] },
@@ -76,7 +76,7 @@ function notReady(ref: ServiceRef, progress: Progress): ProblemError {
  * agent restarts.
  */
 export async function showProgress(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: AgentFlags & WaitFlags,
   follow: (attempt: Attempt, view: ProgressView) => Promise<void>,
 ): Promise<"done" | "interrupted" | "timeout"> {

@@ -1,6 +1,6 @@
 import { type Client, problemKind, toProblems } from "../../api/mod.ts";
 import type { Problem } from "../../base/mod.ts";
-import type { Surroundings } from "../environment.ts";
+import type { CliEnvironment } from "../environment.ts";
 import { type AgentFlags, withAgent, withAgentNow } from "./with_agent.ts";
 
 /** The delay before reconnecting to an unreachable agent. */
@@ -21,7 +21,7 @@ export type ConnectionListener = (why: string | undefined) => void;
  * restart. A failure before the first response is thrown.
  */
 export async function withReconnect(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: AgentFlags,
   signal: AbortSignal,
   action: (action: Attempt) => Promise<void>,
@@ -71,7 +71,7 @@ export async function pause(durationMs: number, signal: AbortSignal): Promise<vo
 }
 
 /** Returns a listener that reports a lost or restored agent connection on stderr. */
-export function connectionReporter(env: Surroundings): ConnectionListener {
+export function connectionReporter(env: CliEnvironment): ConnectionListener {
   return (why) =>
     env.stderr.write(
       why === undefined ? "Reconnected to the agent\n" : `${why}. Waiting for the agent\n`,

@@ -6,7 +6,7 @@ import { lineWidth } from "../render/terminal/style.ts";
 import { LiveText } from "../render/terminal/live_text.ts";
 import { formatListing, type Listing, printRows } from "../render/output.ts";
 import { wrapText } from "../render/terminal/wrap.ts";
-import type { Surroundings } from "../environment.ts";
+import type { CliEnvironment } from "../environment.ts";
 import { type AgentFlags, untilInterrupted, withAgent } from "./with_agent.ts";
 
 /**
@@ -17,7 +17,7 @@ const idleFactor = 9;
 
 /** Fetches rows from the agent and prints them. With `--watch`, keeps printing changes until Ctrl-C. */
 export async function showRows<Row>(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: AgentFlags & OutputFlags & WatchFlags,
   fetch: (client: Client) => Promise<readonly Row[]>,
   listing: Listing<Row>,
@@ -44,9 +44,9 @@ export async function showRows<Row>(
 }
 
 /** Returns the view for `--watch`: a table on a terminal is redrawn in place, and any other output is appended. */
-function watchView<Row>(env: Surroundings, { output }: OutputFlags, listing: Listing<Row>) {
+function watchView<Row>(env: CliEnvironment, { output }: OutputFlags, listing: Listing<Row>) {
   const isTable = output === "table" || output === "wide";
-  if (!isTable || !env.stdout.isTerminal || env.env("TERM") === "dumb") {
+  if (!isTable || !env.stdout.isTerminal || env.variable("TERM") === "dumb") {
     const changes = new ChangedRows(env, output, listing);
     return { show: (rows: readonly Row[]) => changes.show(rows), say: undefined };
   }

@@ -1,6 +1,6 @@
 import { Client, ProblemsError } from "../../api/mod.ts";
 import { fail, formatServiceRef, problem, ProblemError, type ServiceRef } from "../../base/mod.ts";
-import type { Surroundings } from "../environment.ts";
+import type { CliEnvironment } from "../environment.ts";
 
 /** Options that select the agent to connect to. */
 export interface AgentFlags {
@@ -16,7 +16,7 @@ const pollMs = 200;
  * starting.
  */
 export async function withAgent<T>(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: AgentFlags,
   action: (client: Client) => Promise<T>,
 ): Promise<T> {
@@ -26,7 +26,7 @@ export async function withAgent<T>(
 
 /** Like `withAgent()`, but does not wait for an agent that is starting. */
 export async function withAgentNow<T>(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: AgentFlags,
   action: (client: Client) => Promise<T>,
 ): Promise<T> {
@@ -43,7 +43,7 @@ export async function withAgentNow<T>(
  * change.
  */
 export async function awaitResponse<T>(
-  env: Surroundings,
+  env: CliEnvironment,
   ref: ServiceRef,
   answer: Promise<T>,
 ): Promise<T> {
@@ -65,7 +65,7 @@ export async function awaitResponse<T>(
   }
 }
 
-async function waitForStart(env: Surroundings, { root }: AgentFlags): Promise<void> {
+async function waitForStart(env: CliEnvironment, { root }: AgentFlags): Promise<void> {
   if (!await env.isAgentStarting(root)) return;
   env.stderr.write("wait until the agent answers\n");
   const deadline = env.monotonicMs() + startTimeoutMs;
@@ -82,7 +82,7 @@ async function waitForStart(env: Surroundings, { root }: AgentFlags): Promise<vo
 
 /** Runs an action with a signal that Ctrl-C aborts, and returns whether the action finished or was interrupted. */
 export async function untilInterrupted(
-  env: Surroundings,
+  env: CliEnvironment,
   action: (signal: AbortSignal) => Promise<void>,
 ): Promise<"done" | "interrupted"> {
   const interrupted = new AbortController();

@@ -1,7 +1,7 @@
 import { fail, formatBytes } from "../../base/mod.ts";
 import { type Client, ProblemsError, toProblems } from "../../api/mod.ts";
 import { chunkBytes, type PreUpload } from "../files/pack_upload.ts";
-import type { Surroundings } from "../environment.ts";
+import type { CliEnvironment } from "../environment.ts";
 import type { SourceUpload } from "../files/upload.ts";
 import { type AgentFlags, withAgent } from "./with_agent.ts";
 
@@ -10,7 +10,7 @@ import { type AgentFlags, withAgent } from "./with_agent.ts";
  * paths.
  */
 export async function withSources<T>(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: AgentFlags,
   source: SourceUpload | undefined,
   action: (client: Client) => Promise<T>,
@@ -28,7 +28,7 @@ export async function withSources<T>(
 
 /** Sends an upload's large files, which the agent needs before a request can refer to them. */
 export async function sendPreUploads(
-  env: Surroundings,
+  env: CliEnvironment,
   client: Client,
   { ahead }: SourceUpload,
 ): Promise<void> {
@@ -37,7 +37,7 @@ export async function sendPreUploads(
 
 /** Sends a large file in chunks, unless the agent already has the file. */
 async function sendFile(
-  env: Surroundings,
+  env: CliEnvironment,
   client: Client,
   { name, digest, executable, content: { sizeBytes, readPart } }: PreUpload,
 ): Promise<void> {

@@ -2,7 +2,7 @@ import { fail } from "../../base/mod.ts";
 import { exitCodeMeanings } from "../exit_codes.ts";
 import type { OutputFlags } from "../parser/flags.ts";
 import { printData } from "../render/output.ts";
-import type { Surroundings } from "../environment.ts";
+import type { CliEnvironment } from "../environment.ts";
 
 export interface VersionFlags extends OutputFlags {
   readonly licences?: boolean;
@@ -13,7 +13,7 @@ export interface VersionFlags extends OutputFlags {
  * details.
  */
 export async function printVersion(
-  env: Surroundings,
+  env: CliEnvironment,
   { output, licences }: VersionFlags,
 ): Promise<void> {
   if (licences) return await printLicences(env, output);
@@ -31,7 +31,7 @@ export async function printVersion(
   );
 }
 
-async function printLicences(env: Surroundings, output: OutputFlags["output"]): Promise<void> {
+async function printLicences(env: CliEnvironment, output: OutputFlags["output"]): Promise<void> {
   const what = "Cannot print the licences";
   if (output !== "table") {
     fail("CLI_USAGE", {
@@ -51,7 +51,7 @@ async function printLicences(env: Surroundings, output: OutputFlags["output"]): 
   env.stdout.write(text);
 }
 
-export function helpExitCodes(env: Surroundings): Promise<void> {
+export function helpExitCodes(env: CliEnvironment): Promise<void> {
   env.stdout.write(
     exitCodeMeanings.map(([code, meaning]) => `${String(code).padStart(3)}  ${meaning}\n`).join(""),
   );

@@ -4,13 +4,13 @@ import type { OutputFlags } from "../parser/flags.ts";
 import { printData } from "../render/output.ts";
 import { ago } from "../render/times.ts";
 import { showRows } from "../client/show_rows.ts";
-import type { Surroundings } from "../environment.ts";
+import type { CliEnvironment } from "../environment.ts";
 import { type AgentFlags, explainOldAgent, withAgent } from "../client/with_agent.ts";
 
 export type AddAlertFlags = AgentFlags & OutputFlags & Omit<Receiver, "name">;
 
 export async function addReceiver(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: AddAlertFlags,
   name: string,
 ): Promise<void> {
@@ -39,7 +39,7 @@ export async function addReceiver(
 }
 
 export async function listReceivers(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: AgentFlags & OutputFlags,
 ): Promise<void> {
   await showRows(env, flags, (client) => client.call("receivers", {}), {
@@ -57,12 +57,12 @@ export async function listReceivers(
   });
 }
 
-export async function testReceiver(env: Surroundings, flags: AgentFlags, name: string) {
+export async function testReceiver(env: CliEnvironment, flags: AgentFlags, name: string) {
   await withAgent(env, flags, (client) => client.call("testReceiver", { path: { name } }));
   env.stdout.write(`Sent a test message to "${name}"\n`);
 }
 
-export async function removeReceiver(env: Surroundings, flags: AgentFlags, name: string) {
+export async function removeReceiver(env: CliEnvironment, flags: AgentFlags, name: string) {
   await withAgent(env, flags, (client) => client.call("removeReceiver", { path: { name } }));
   env.stdout.write(`Removed receiver "${name}"\n`);
 }

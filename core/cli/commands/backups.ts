@@ -23,7 +23,7 @@ import { ago, soon } from "../render/times.ts";
 import type { ChangeFlags } from "../parser/service_flags.ts";
 import { listScope, parseRef } from "../parser/service_ref.ts";
 import { showRows } from "../client/show_rows.ts";
-import type { Surroundings } from "../environment.ts";
+import type { CliEnvironment } from "../environment.ts";
 import { explainOldAgent, untilInterrupted, withAgent } from "../client/with_agent.ts";
 
 export type RestoreFlags = ChangeFlags & {
@@ -53,7 +53,7 @@ const progressMessages = {
 } as const;
 
 export async function listBackups(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: DataFlags & WatchFlags,
   service?: string,
 ): Promise<void> {
@@ -85,7 +85,7 @@ export async function listBackups(
 }
 
 export async function createDataBackup(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: BackupFlags,
   name: string,
   directory?: string,
@@ -116,7 +116,7 @@ export async function createDataBackup(
 
 /** Restores a backup made by a `Backup` policy. With `--trial`, only tests the restore. */
 export async function restoreBackup(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: RestoreFlags,
   ref: ServiceRef,
   directory: string | undefined,
@@ -157,7 +157,7 @@ export async function restoreBackup(
   });
 }
 
-function checkFlags(env: Surroundings, flags: RestoreFlags, subject: readonly string[]): void {
+function checkFlags(env: CliEnvironment, flags: RestoreFlags, subject: readonly string[]): void {
   const { backup, policy, to, trial, from, copy, empty, confirm } = flags;
   if ((from ?? copy ?? empty) !== undefined || backup === undefined && !trial) {
     fail("CLI_USAGE", {
@@ -177,7 +177,7 @@ function checkFlags(env: Surroundings, flags: RestoreFlags, subject: readonly st
 
 /** Repeats a backup or restore request until the agent reports completion. Returns `undefined` after Ctrl-C. */
 async function pollUntilDone(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: DataFlags,
   operation: keyof typeof progressMessages,
   { ref, ...options }: Omit<BackupOptions, "id"> & { readonly ref: ServiceRef },
@@ -206,7 +206,7 @@ async function pollUntilDone(
 }
 
 async function printResults(
-  env: Surroundings,
+  env: CliEnvironment,
   { output }: DataFlags,
   { results }: BackupOutcome,
   lineOf: (result: BackupResult) => string,

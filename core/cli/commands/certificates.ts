@@ -6,7 +6,7 @@ import { soon } from "../render/times.ts";
 import type { ChangeFlags } from "../parser/service_flags.ts";
 import { listScope, parseRef } from "../parser/service_ref.ts";
 import { showRows } from "../client/show_rows.ts";
-import type { Surroundings } from "../environment.ts";
+import type { CliEnvironment } from "../environment.ts";
 import {
   type AgentFlags,
   explainOldAgent,
@@ -17,7 +17,7 @@ import {
 const pollIntervalMs = 500;
 
 export async function listCertificates(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: AgentFlags & NamespaceFlags & OutputFlags & WatchFlags,
   service?: string,
 ): Promise<void> {
@@ -49,7 +49,7 @@ export async function listCertificates(
 }
 
 export async function renewCertificates(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: ChangeFlags,
   service: string,
   node?: string,
@@ -108,7 +108,7 @@ function issuerOf({ acme }: { readonly acme?: string }): string {
   return URL.parse(acme ?? "")?.host ?? "this cluster";
 }
 
-export async function printAuthority(env: Surroundings, flags: AgentFlags): Promise<void> {
+export async function printAuthority(env: CliEnvironment, flags: AgentFlags): Promise<void> {
   const answer = await withAgent(env, flags, (client) => client.call("certificateAuthority", {}));
   env.stdout.write(answer.certificate);
 }

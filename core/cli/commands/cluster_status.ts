@@ -7,7 +7,7 @@ import { lineWidth, painter, styleOf } from "../render/terminal/style.ts";
 import { type Listing, printData, printRows } from "../render/output.ts";
 import { ago } from "../render/times.ts";
 import { wrapText } from "../render/terminal/wrap.ts";
-import type { Surroundings } from "../environment.ts";
+import type { CliEnvironment } from "../environment.ts";
 import { withAgent } from "../client/with_agent.ts";
 
 /** Limits for the default output; `-o wide` shows everything. */
@@ -19,7 +19,7 @@ const waitingMax = 5;
 const numbers = ["No", "One", "Two", "Three", "Four", "Five", "Six", "Seven", "Eight", "Nine"];
 
 /** Shows the problems that need attention, then hosts and services, unhealthy ones first. */
-export async function showCluster(env: Surroundings, flags: HostFlags): Promise<void> {
+export async function showCluster(env: CliEnvironment, flags: HostFlags): Promise<void> {
   const status = await withAgent(env, flags, (client) => client.call("cluster", {}));
   const { output } = flags;
   if (output === "json" || output === "yaml") return await printData(env, output, status);
@@ -45,7 +45,7 @@ export async function showCluster(env: Surroundings, flags: HostFlags): Promise<
   });
 }
 
-function headline(env: Surroundings, { name, phase, hosts, services }: ClusterStatus): string {
+function headline(env: CliEnvironment, { name, phase, hosts, services }: ClusterStatus): string {
   const paint = painter(env, env.stdout);
   const style = styleOf(phase);
   const alive = hosts.filter(({ liveness }) => liveness === "alive").length;
@@ -58,7 +58,7 @@ function headline(env: Surroundings, { name, phase, hosts, services }: ClusterSt
     `${stopped > 0 ? `, ${stopped} stopped` : ""}\n`;
 }
 
-function formatCauses(env: Surroundings, causes: readonly CauseView[], isWide: boolean): string {
+function formatCauses(env: CliEnvironment, causes: readonly CauseView[], isWide: boolean): string {
   const paint = painter(env, env.stdout);
   const shown = isWide ? causes : causes.slice(0, causesMax);
   const { length } = causes;
@@ -71,7 +71,7 @@ function formatCauses(env: Surroundings, causes: readonly CauseView[], isWide: b
   return `\n${paint("bold", many)}\n${shown.map((each) => formatCause(env, each)).join("")}${more}`;
 }
 
-function formatCause(env: Surroundings, cause: CauseView): string {
+function formatCause(env: CliEnvironment, cause: CauseView): string {
   const { title, since, reason, fix, log, waiting, command } = cause;
   const paint = painter(env, env.stdout);
   const age = ago(since, env.nowMs());
@@ -107,7 +107,7 @@ function unhealthyFirst<Row>(
 
 /** Prints the first rows of a table, followed by the command that lists all rows. */
 async function printTruncated<Row>(
-  env: Surroundings,
+  env: CliEnvironment,
   output: "table" | "wide",
   { rows, listing, all }: {
     readonly rows: readonly Row[];

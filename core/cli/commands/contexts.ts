@@ -2,7 +2,7 @@ import { didYouMean, fail, formatDurationMs } from "../../base/mod.ts";
 import { showRows } from "../client/show_rows.ts";
 import { type AgentFlags, withAgent } from "../client/with_agent.ts";
 import { type Context, formatContext, isContextName, parseContext } from "../context.ts";
-import type { Surroundings } from "../environment.ts";
+import type { CliEnvironment } from "../environment.ts";
 import { awaitWrite, readFile } from "../files/user_files.ts";
 import type { OutputFlags, QueryFlags, WatchFlags } from "../parser/flags.ts";
 import { formatCount } from "../render/count.ts";
@@ -26,7 +26,7 @@ interface Row {
 }
 
 export async function createContext(
-  env: Surroundings,
+  env: CliEnvironment,
   { pem, readOnly = false, to, ttl, ...flags }: ContextCreateFlags,
   name: string,
 ): Promise<void> {
@@ -69,7 +69,7 @@ function pemFiles({ authority, certificate, privateKey }: Context): Record<strin
 }
 
 export async function addContext(
-  env: Surroundings,
+  env: CliEnvironment,
   _flags: Record<never, never>,
   file: string,
 ): Promise<void> {
@@ -79,19 +79,19 @@ export async function addContext(
 }
 
 export async function listContexts(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: OutputFlags & WatchFlags,
 ): Promise<void> {
   if (flags.watch) return await showRows(env, flags, () => readRows(env), listing);
   await printRows(env, flags.output, await readRows(env), listing);
 }
 
-async function readRows(env: Surroundings): Promise<Row[]> {
+async function readRows(env: CliEnvironment): Promise<Row[]> {
   const current = await env.contexts.current();
   const rows: Row[] = [];
   for (const name of await env.contexts.list()) {
     const context = await readContext(env, name);
-    const { notAfterMs, role } = await env.certificateOf(context.certificate);
+    const { notAfterMs, role } = await env.readCertificate(context.certificate);
     rows.push({
       name,
       cluster: context.cluster.name,
@@ -105,7 +105,7 @@ async function readRows(env: Surroundings): Promise<Row[]> {
 }
 
 export async function useContext(
-  env: Surroundings,
+  env: CliEnvironment,
   _flags: Record<never, never>,
   name: string,
 ): Promise<void> {
@@ -122,7 +122,7 @@ export async function useContext(
 }
 
 export async function removeContext(
-  env: Surroundings,
+  env: CliEnvironment,
   _flags: Record<never, never>,
   name: string,
 ): Promise<void> {
@@ -135,7 +135,7 @@ export async function removeContext(
 }
 
 export async function revokeContext(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: QueryFlags,
   name: string,
 ): Promise<void> {
@@ -152,7 +152,7 @@ export async function revokeContext(
   );
 }
 
-async function readContext(env: Surroundings, name: string): Promise<Context> {
+async function readContext(env: CliEnvironment, name: string): Promise<Context> {
   const text = await env.contexts.read(name);
   if (text !== undefined) return parseContext(text, name);
   const names = await env.contexts.list();

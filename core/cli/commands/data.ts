@@ -9,7 +9,7 @@ import { formatDay } from "../render/times.ts";
 import { wrapList } from "../render/terminal/wrap.ts";
 import { listScope } from "../parser/service_ref.ts";
 import { showRows } from "../client/show_rows.ts";
-import type { Surroundings } from "../environment.ts";
+import type { CliEnvironment } from "../environment.ts";
 import { type AgentFlags, withAgent } from "../client/with_agent.ts";
 
 export type DataFlags = AgentFlags & NamespaceFlags & OutputFlags;
@@ -25,7 +25,7 @@ export type PurgeFlags = DataFlags & {
 const namedMax = 20;
 
 export async function listData(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: DataFlags,
   service?: string,
 ): Promise<void> {
@@ -43,7 +43,7 @@ export async function listData(
 
 /** Deletes data that was set aside. Without `--confirm`, only lists the data. */
 export async function purgeData(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: PurgeFlags,
   service?: string,
   directory?: string,
@@ -89,7 +89,7 @@ export async function purgeData(
 
 /** After a service is deleted, prints which data was set aside, and the commands to restore or purge the data. */
 export async function reportSetAsideData(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: AgentFlags,
   ref: ServiceRef,
 ): Promise<void> {
@@ -138,7 +138,7 @@ const hourMs = 60 * 60 * 1_000;
 
 /** Lists the data that a purge would delete, then fails with the command that confirms the purge. */
 async function showPurge(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: PurgeFlags,
   filter: PurgeDataFilter,
 ): Promise<number> {
@@ -189,12 +189,12 @@ function purgeArguments(
   ];
 }
 
-function reportNothingToDelete(env: Surroundings): void {
+function reportNothingToDelete(env: CliEnvironment): void {
   env.stderr.write("Nothing to delete: no matching data is set aside\n");
 }
 
 function fetchData(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: AgentFlags,
   { namespace, service }: { readonly namespace?: string; readonly service?: string },
 ): Promise<DataView[]> {

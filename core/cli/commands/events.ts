@@ -8,7 +8,7 @@ import { parseSince } from "../parser/since.ts";
 import { type Listing, printData, printRows } from "../render/output.ts";
 import { listScope } from "../parser/service_ref.ts";
 import { showRows } from "../client/show_rows.ts";
-import type { Surroundings } from "../environment.ts";
+import type { CliEnvironment } from "../environment.ts";
 import { type AgentFlags, untilInterrupted, withAgent } from "../client/with_agent.ts";
 
 /** The options of `event list`. */
@@ -28,7 +28,11 @@ const summariesMax = 1_000;
 /** Maximum number of missed events to fetch after reconnecting to the agent. */
 const missedMax = 1_000;
 
-export async function listEvents(env: Surroundings, flags: Flags, service?: string): Promise<void> {
+export async function listEvents(
+  env: CliEnvironment,
+  flags: Flags,
+  service?: string,
+): Promise<void> {
   const scope = listScope(flags, service);
   const since = flags.since === undefined ? undefined : parseSince(flags.since, env.nowMs());
   const { limit } = flags;
@@ -52,7 +56,7 @@ export async function listEvents(env: Surroundings, flags: Flags, service?: stri
 
 /** Prints the past events that `--since` and `--limit` select, then streams. After a reconnect, catches up first. */
 async function watchEvents(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: Flags,
   scope: ReturnType<typeof listScope>,
   since: string | undefined,
@@ -145,7 +149,11 @@ const listing: Listing<Event> = {
 };
 
 /** Prints a streamed event as one line, or as one YAML document. */
-async function printEvent(env: Surroundings, event: Event, format: Flags["output"]): Promise<void> {
+async function printEvent(
+  env: CliEnvironment,
+  event: Event,
+  format: Flags["output"],
+): Promise<void> {
   if (format !== "yaml") return env.stdout.write(`${formatEvent(event, format)}\n`);
   env.stdout.write("---\n");
   await printData(env, format, event);
@@ -172,7 +180,7 @@ function serviceOf(event: Event): string {
 
 /** Implements `event list --summary`: one row per group of related events, oldest first. */
 async function listEventSummaries(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: Flags,
   service: string | undefined,
   range: { readonly limit: number; readonly after?: string },

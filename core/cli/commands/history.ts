@@ -8,7 +8,7 @@ import { ago } from "../render/times.ts";
 import type { PlannedFlags, ServiceFlags } from "../parser/service_flags.ts";
 import { parseRef } from "../parser/service_ref.ts";
 import { showRows } from "../client/show_rows.ts";
-import type { Surroundings } from "../environment.ts";
+import type { CliEnvironment } from "../environment.ts";
 import { awaitResponse, withAgent } from "../client/with_agent.ts";
 
 export type RollbackFlags = PlannedFlags & { readonly to?: number; readonly confirm?: boolean };
@@ -17,7 +17,7 @@ const digestShown = 12;
 
 /** Lists a service's deploy requests, oldest first. Table output also lists its operation and workflow runs. */
 export async function showHistory(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: ServiceFlags & OutputFlags & WatchFlags,
   name: string,
 ): Promise<void> {
@@ -51,7 +51,7 @@ export async function showHistory(
 
 /** Redeploys an earlier request of a service. */
 export async function rollbackService(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: RollbackFlags,
   name: string,
 ): Promise<number> {

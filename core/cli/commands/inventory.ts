@@ -5,13 +5,13 @@ import type { Listing } from "../render/output.ts";
 import { ago } from "../render/times.ts";
 import { listScope } from "../parser/service_ref.ts";
 import { showRows } from "../client/show_rows.ts";
-import type { Surroundings } from "../environment.ts";
+import type { CliEnvironment } from "../environment.ts";
 import { type AgentFlags, withAgent } from "../client/with_agent.ts";
 
 type Flags = AgentFlags & OutputFlags & WatchFlags;
 
 export async function listInstances(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: Flags & NamespaceFlags,
   service?: string,
 ): Promise<void> {
@@ -20,7 +20,7 @@ export async function listInstances(
 }
 
 export async function listConnections(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: Flags & NamespaceFlags,
   service?: string,
 ): Promise<void> {
@@ -29,16 +29,16 @@ export async function listConnections(
   await showRows(env, flags, (client) => client.call("connections", { query }), listing);
 }
 
-export async function listHosts(env: Surroundings, flags: Flags): Promise<void> {
+export async function listHosts(env: CliEnvironment, flags: Flags): Promise<void> {
   await showRows(env, flags, (client) => client.call("hosts", {}), hostListing);
 }
 
-export async function listNamespaces(env: Surroundings, flags: Flags): Promise<void> {
+export async function listNamespaces(env: CliEnvironment, flags: Flags): Promise<void> {
   await showRows(env, flags, (client) => client.call("namespaces", {}), namespaceListing);
 }
 
 /** The instance table of `instance list` and `service show`. */
-export function instanceListing(env: Surroundings): Listing<InstanceView> {
+export function instanceListing(env: CliEnvironment): Listing<InstanceView> {
   return {
     plural: "instances",
     name: (row) => row.id,
@@ -60,7 +60,7 @@ export function instanceListing(env: Surroundings): Listing<InstanceView> {
 }
 
 /** The connection table of `connection list` and `service show`. */
-export function connectionListing(env: Surroundings): Listing<ConnectionView> {
+export function connectionListing(env: CliEnvironment): Listing<ConnectionView> {
   return {
     plural: "connections",
     name: (row) => row.id,
@@ -142,7 +142,7 @@ function shortType(type: string): string {
  * the value is a number and no such namespace exists.
  */
 export async function isCountAsNamespace(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: AgentFlags & NamespaceFlags,
 ): Promise<boolean> {
   if (!/^\d+$/.test(flags.namespace ?? "")) return false;

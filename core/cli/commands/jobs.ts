@@ -2,7 +2,7 @@ import type { Client, JobRunView, JobView } from "../../api/mod.ts";
 import { fail, formatDurationMs, formatServiceRef } from "../../base/mod.ts";
 import { showRows } from "../client/show_rows.ts";
 import { type AgentFlags, untilInterrupted, withAgent } from "../client/with_agent.ts";
-import type { Surroundings } from "../environment.ts";
+import type { CliEnvironment } from "../environment.ts";
 import type { NamespaceFlags, OutputFlags, WatchFlags } from "../parser/flags.ts";
 import type { ServiceFlags } from "../parser/service_flags.ts";
 import { listScope, parseRef } from "../parser/service_ref.ts";
@@ -23,7 +23,7 @@ const pollIntervalMs = 500;
 const startTimeoutMs = 15_000;
 
 export async function listJobs(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: JobListFlags,
   service?: string,
 ): Promise<void> {
@@ -50,7 +50,7 @@ export async function listJobs(
 }
 
 export async function showRuns(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: ServiceFlags & OutputFlags & WatchFlags,
   service: string,
   job: string,
@@ -74,7 +74,7 @@ export async function showRuns(
 
 /** Starts a run of a job and prints the run's number. With `--wait`, exits with 1 if the run fails. */
 export async function runJob(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: RunJobFlags,
   service: string,
   job: string,
@@ -131,7 +131,7 @@ export async function runJob(
 }
 
 export async function cancelJob(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: ServiceFlags & OutputFlags,
   service: string,
   job: string,
@@ -162,7 +162,7 @@ interface RunCondition {
 
 /** Polls a job's runs until the matching run satisfies `isDone`. Returns `undefined` on timeout. */
 async function waitForRun(
-  env: Surroundings,
+  env: CliEnvironment,
   client: Client,
   path: ReturnType<typeof jobPath>,
   { matches: isMeant, isDone, withinMs }: RunCondition,

@@ -7,7 +7,7 @@ import { parseSince } from "../parser/since.ts";
 import { painter } from "../render/terminal/style.ts";
 import type { ServiceFlags } from "../parser/service_flags.ts";
 import { parseRef } from "../parser/service_ref.ts";
-import type { Surroundings } from "../environment.ts";
+import type { CliEnvironment } from "../environment.ts";
 import { untilInterrupted, withAgent } from "../client/with_agent.ts";
 
 export type LogFlags = ServiceFlags & {
@@ -22,7 +22,7 @@ export type LogFlags = ServiceFlags & {
 
 /** Prints a service's logs. Lines are prefixed with time and instance, unless a single instance's log is piped. */
 export async function showLogs(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: LogFlags,
   name: string,
   instance?: string,
@@ -71,7 +71,7 @@ export async function showLogs(
 }
 
 function linePrinter(
-  env: Surroundings,
+  env: CliEnvironment,
   { isNamed, isTimed, isSince }: {
     readonly isNamed: boolean;
     readonly isTimed: boolean;
@@ -91,7 +91,7 @@ function linePrinter(
 }
 
 async function rejectCountAsNamespace(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: LogFlags,
   name: string,
   instance: string | undefined,

@@ -5,7 +5,7 @@ import { exitCodes } from "../exit_codes.ts";
 import { printProblems } from "../render/problems.ts";
 import type { ChangeFlags } from "../parser/service_flags.ts";
 import { parseRef } from "../parser/service_ref.ts";
-import type { Surroundings } from "../environment.ts";
+import type { CliEnvironment } from "../environment.ts";
 import { awaitResponse, withAgent } from "../client/with_agent.ts";
 
 export type MoveFlags = ChangeFlags & {
@@ -17,7 +17,7 @@ export type MoveFlags = ChangeFlags & {
 
 /** Moves an instance to another host, and reports the progress of its data transfer. */
 export async function moveInstance(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: MoveFlags,
   name: string,
   instance: string,

@@ -7,7 +7,7 @@ import { printProblems } from "../render/problems.ts";
 import { table } from "../render/table/table.ts";
 import { ago } from "../render/times.ts";
 import { showRows } from "../client/show_rows.ts";
-import type { Surroundings } from "../environment.ts";
+import type { CliEnvironment } from "../environment.ts";
 import { uploadFolder, uploadPlugin, uploadTemplate } from "../files/upload.ts";
 import { type AgentFlags, withAgent } from "../client/with_agent.ts";
 import { withSources } from "../client/with_upload.ts";
@@ -28,7 +28,7 @@ function namespaceOf(kind: PackageKind, flags: NamespaceFlags): string {
 const uploads = { template: uploadTemplate, profile: uploadFolder, plugin: uploadPlugin } as const;
 
 export function registerPackage(kind: PackageKind) {
-  return async (env: Surroundings, flags: RegisterFlags, path: string): Promise<void> => {
+  return async (env: CliEnvironment, flags: RegisterFlags, path: string): Promise<void> => {
     const source = await uploads[kind](env, path);
     const input = {
       path: { kind, namespace: namespaceOf(kind, flags) },
@@ -61,14 +61,14 @@ function nameOf(kind: PackageKind, entry: string | undefined): string | undefine
 }
 
 export function listPackages(kind: PackageKind) {
-  return async (env: Surroundings, flags: PackageFlags): Promise<void> => {
+  return async (env: CliEnvironment, flags: PackageFlags): Promise<void> => {
     const input = { path: { kind }, query: { namespace: flags.namespace } };
     await showRows(env, flags, (client) => client.call("packages", input), listing(env, kind));
   };
 }
 
 export function showPackage(kind: PackageKind) {
-  return async (env: Surroundings, flags: PackageFlags, name: string): Promise<void> => {
+  return async (env: CliEnvironment, flags: PackageFlags, name: string): Promise<void> => {
     const path = { kind, namespace: namespaceOf(kind, flags), name };
     const detail = await withAgent(env, flags, (client) => client.call("package", { path }));
     if (flags.output === "json" || flags.output === "yaml") {
@@ -98,7 +98,7 @@ export function showPackage(kind: PackageKind) {
 
 export function removePackage(kind: PackageKind) {
   return async (
-    env: Surroundings,
+    env: CliEnvironment,
     flags: AgentFlags & NamespaceFlags,
     name: string,
   ): Promise<void> => {
@@ -108,7 +108,7 @@ export function removePackage(kind: PackageKind) {
   };
 }
 
-function listing(env: Surroundings, kind: PackageKind): Listing<PackageView> {
+function listing(env: CliEnvironment, kind: PackageKind): Listing<PackageView> {
   return {
     plural: `${kind}s`,
     name: (row) => row.name,

@@ -10,7 +10,7 @@ import { readInputs } from "../client/deploy_request.ts";
 import type { ChangeFlags, ServiceFlags } from "../parser/service_flags.ts";
 import { parseRef } from "../parser/service_ref.ts";
 import { showRows } from "../client/show_rows.ts";
-import type { Surroundings } from "../environment.ts";
+import type { CliEnvironment } from "../environment.ts";
 import { awaitResponse, withAgent } from "../client/with_agent.ts";
 
 export type RunFlags = ChangeFlags & InputFlags & {
@@ -26,7 +26,7 @@ export type RunsFlags = ServiceFlags & Pick<ChangeFlags, "output"> & WatchFlags 
 
 /** Runs an operation or a workflow once, and waits for it to finish. */
 export async function runOperation(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: RunFlags,
   service: string,
   name: string,
@@ -62,7 +62,7 @@ export async function runOperation(
 
 /** Lists a service's runs or shows one run. `--cancel` and `--forget` modify the run. */
 export async function showRuns(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: RunsFlags,
   service: string,
   id?: string,
@@ -103,7 +103,7 @@ export async function showRuns(
 }
 
 /** The run table of `service runs` and `service history`. */
-export function runListing(env: Surroundings): Listing<RunView> {
+export function runListing(env: CliEnvironment): Listing<RunView> {
   return {
     plural: "runs",
     name: (run) => run.id,
@@ -123,7 +123,7 @@ export function runListing(env: Surroundings): Listing<RunView> {
 
 /** Prints a run: a table of its tasks, or the whole run as JSON or YAML. */
 async function showRun(
-  env: Surroundings,
+  env: CliEnvironment,
   { output }: Pick<RunFlags, "output">,
   run: RunView,
 ): Promise<void> {
@@ -132,7 +132,7 @@ async function showRun(
   await printRows(env, output, run.tasks, taskListing(env));
 }
 
-function taskListing(env: Surroundings): Listing<RunView["tasks"][number]> {
+function taskListing(env: CliEnvironment): Listing<RunView["tasks"][number]> {
   return {
     plural: "tasks",
     name: (task) => task.id,
@@ -149,7 +149,7 @@ function taskListing(env: Surroundings): Listing<RunView["tasks"][number]> {
 }
 
 /** Prints a run's result and outputs. Returns the exit code. */
-async function reportRun(env: Surroundings, flags: RunFlags, run: RunView): Promise<number> {
+async function reportRun(env: CliEnvironment, flags: RunFlags, run: RunView): Promise<number> {
   const { id, name, state, ref, problem } = run;
   if (flags.output !== "table" && flags.output !== "wide") await showRun(env, flags, run);
   else if (state === "running") {
@@ -169,7 +169,7 @@ async function reportRun(env: Surroundings, flags: RunFlags, run: RunView): Prom
 
 /** Shows a run's progress until it finishes, and returns the finished run. */
 async function followRun(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: RunFlags,
   { id, ref }: RunView,
 ): Promise<RunView | "interrupted"> {

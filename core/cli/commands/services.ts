@@ -9,17 +9,17 @@ import { table } from "../render/table/table.ts";
 import { ago } from "../render/times.ts";
 import { parseRef } from "../parser/service_ref.ts";
 import { showRows } from "../client/show_rows.ts";
-import type { Surroundings } from "../environment.ts";
+import type { CliEnvironment } from "../environment.ts";
 import { type AgentFlags, withAgent } from "../client/with_agent.ts";
 
 type Flags = AgentFlags & NamespaceFlags & OutputFlags;
 
-export async function listServices(env: Surroundings, flags: Flags): Promise<void> {
+export async function listServices(env: CliEnvironment, flags: Flags): Promise<void> {
   const query = { namespace: flags.namespace };
   await showRows(env, flags, (client) => client.call("services", { query }), serviceListing(env));
 }
 
-export async function showService(env: Surroundings, flags: Flags, name: string): Promise<void> {
+export async function showService(env: CliEnvironment, flags: Flags, name: string): Promise<void> {
   const ref = parseRef(name, flags.namespace);
   const path = { namespace: ref.namespace, name: ref.service };
   const detail = await withAgent(env, flags, (client) => client.call("service", { path }));
@@ -32,7 +32,7 @@ export async function showService(env: Surroundings, flags: Flags, name: string)
 }
 
 export async function showOutputs(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: Flags,
   name: string,
   output?: string,
@@ -67,7 +67,7 @@ export async function showOutputs(
 }
 
 async function printOutputs(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: Flags,
   outputs: Readonly<Record<string, Json>>,
 ): Promise<void> {
@@ -85,7 +85,7 @@ async function printOutputs(
 }
 
 /** The service table of `service list` and `cluster status`. */
-export function serviceListing(env: Surroundings): Listing<ServiceView> {
+export function serviceListing(env: CliEnvironment): Listing<ServiceView> {
   return {
     plural: "services",
     emptyHint: `To deploy one: ${env.program} service deploy NAME TEMPLATE`,
@@ -111,7 +111,7 @@ function formatStopped({ stopped = [] }: ServiceView): string {
   ).join("; ");
 }
 
-function formatDetail(env: Surroundings, detail: ServiceDetail, isWide: boolean): string {
+function formatDetail(env: CliEnvironment, detail: ServiceDetail, isWide: boolean): string {
   const paint = painter(env, env.stdout);
   const style = styleOf(detail.phase);
   const shown = <Row>(title: string, rows: readonly Row[], listing: Listing<Row>) => {

@@ -7,7 +7,7 @@ import {
   untilInterrupted,
   withAgent,
 } from "../client/with_agent.ts";
-import type { Surroundings } from "../environment.ts";
+import type { CliEnvironment } from "../environment.ts";
 import { exitCodes } from "../exit_codes.ts";
 import type { OutputFlags } from "../parser/flags.ts";
 import { formatCount } from "../render/count.ts";
@@ -24,7 +24,7 @@ export type RestoreStateFlags = AgentFlags & { readonly state?: string };
 const refuseOlder = explainOldAgent("back up the state");
 
 export async function createBackup(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: AgentFlags & OutputFlags,
   directory: string,
 ): Promise<number> {
@@ -37,7 +37,7 @@ export async function createBackup(
 }
 
 export async function scheduleBackups(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: ScheduleFlags,
   directory: string,
 ): Promise<number> {
@@ -56,7 +56,7 @@ export async function scheduleBackups(
 }
 
 export async function listSchedules(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: AgentFlags & OutputFlags,
 ): Promise<void> {
   await showRows(env, flags, (client) => client.call("stateBackups", {}).catch(refuseOlder), {
@@ -77,7 +77,7 @@ export async function listSchedules(
 }
 
 export async function unscheduleBackups(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: AgentFlags,
   host: string,
 ): Promise<void> {
@@ -87,7 +87,7 @@ export async function unscheduleBackups(
 }
 
 export async function restoreState(
-  env: Surroundings,
+  env: CliEnvironment,
   { root, state }: RestoreStateFlags,
   file: string,
 ): Promise<void> {
@@ -108,7 +108,7 @@ export async function restoreState(
 
 /** Backs up the shared state and waits for completion. Returns `undefined` after Ctrl-C. */
 async function backUp(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: AgentFlags,
   to: string,
 ): Promise<StateBackupOutcome | undefined> {
@@ -128,7 +128,7 @@ function describe({ host, path }: StateBackupOutcome): string {
   return `Backed up the state to "${path}" on host "${host}"`;
 }
 
-function absolute(env: Surroundings, directory: string): string {
+function absolute(env: CliEnvironment, directory: string): string {
   const path = directory.startsWith("/") ? directory : `${env.directory()}/${directory}`;
   return path.replace(/(?<=.)\/+$/, "");
 }

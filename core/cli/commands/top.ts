@@ -1,7 +1,7 @@
 import type { BoardView, Client } from "../../api/mod.ts";
 import { withReconnect } from "../client/reconnect.ts";
 import { painter, tableColumnsMax } from "../render/terminal/style.ts";
-import type { Surroundings, UserTerminal } from "../environment.ts";
+import type { CliEnvironment, UserTerminal } from "../environment.ts";
 import { fetchDetail } from "./top/detail.ts";
 import { drawAll } from "./top/frame.ts";
 import { keysIn } from "./top/keys.ts";
@@ -17,7 +17,7 @@ const debounceMs = 500;
 const idleFactor = 9;
 
 /** Shows the interactive cluster overview until the user quits. Without a terminal, prints the overview once. */
-export async function top(env: Surroundings, flags: AgentFlags): Promise<void> {
+export async function top(env: CliEnvironment, flags: AgentFlags): Promise<void> {
   const board = await withAgent(env, flags, (client) => client.call("board", {}));
   const { terminal } = env;
   if (!env.stdout.isTerminal || terminal === undefined || terminal.type === "dumb") {
@@ -29,7 +29,7 @@ export async function top(env: Surroundings, flags: AgentFlags): Promise<void> {
 }
 
 async function runInteractive(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: AgentFlags,
   { board, signal, terminal }: {
     readonly board: BoardView;
@@ -67,7 +67,7 @@ async function runInteractive(
 
 /** Refreshes the screen after each cluster event, and every few seconds. */
 async function refreshLoop(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: AgentFlags,
   { look: scheduler, screen, signal }: {
     readonly look: RefreshScheduler;
@@ -107,7 +107,7 @@ async function listen(client: Client, signal: AbortSignal, onEvent: () => void):
 
 /** Passes keyboard input to `take` until it returns false or the signal aborts. */
 async function readKeys(
-  env: Surroundings,
+  env: CliEnvironment,
   signal: AbortSignal,
   onInput: (text: string) => boolean,
 ): Promise<void> {

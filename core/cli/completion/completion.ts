@@ -1,11 +1,11 @@
 import { type Application, proposeCompletions } from "@stricli/core";
 import type { CliContext } from "../parser/command.ts";
 import { completionScript, type Shell } from "./scripts.ts";
-import type { Surroundings } from "../environment.ts";
+import type { CliEnvironment } from "../environment.ts";
 
 /** Returns the action that prints the completion script for a shell. */
 export function printScript(shell: Shell) {
-  return (env: Surroundings): Promise<void> => {
+  return (env: CliEnvironment): Promise<void> => {
     env.stdout.write(completionScript(shell));
     return Promise.resolve();
   };
@@ -17,7 +17,7 @@ export function printScript(shell: Shell) {
  */
 export function printCompletions(parser: Application<CliContext>) {
   return async (
-    env: Surroundings,
+    env: CliEnvironment,
     _flags: Record<never, never>,
     ...words: string[]
   ): Promise<void> => {

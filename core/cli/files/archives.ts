@@ -2,7 +2,7 @@ import { fail, formatBytes, joinPath, normalPath, type Outcome } from "../../bas
 import { ProblemsError } from "../../api/mod.ts";
 import type { ArchiveSource, OpenedArchive } from "../../tosca/mod.ts";
 import { isUrl, type RemoteFiles } from "./remote_files.ts";
-import type { Surroundings } from "../environment.ts";
+import type { CliEnvironment } from "../environment.ts";
 import { noSuchPath, readFile } from "./user_files.ts";
 
 /** Maximum total size of an archive, or of a folder that is uploaded whole. */
@@ -12,7 +12,7 @@ export const archiveBytesMax = 64 * 1024 * 1024;
 const windowBytes = 256 * 1024;
 
 /** Whether a path is an archive, or a folder with the layout of a CSAR archive. */
-export async function isPackage(env: Surroundings, path: string): Promise<boolean> {
+export async function isPackage(env: CliEnvironment, path: string): Promise<boolean> {
   if (/\.(csar|zip|tar|tar\.gz|tgz)$/i.test(path.replace(/[?#].*$/, ""))) return true;
   if (isUrl(path) || (await env.files.stat(path))?.kind !== "directory") return false;
   for (const meta of ["TOSCA.meta", "TOSCA-Metadata/TOSCA.meta"]) {
@@ -22,7 +22,7 @@ export async function isPackage(env: Surroundings, path: string): Promise<boolea
 }
 
 /** Opens an archive or a CSAR folder. A local archive is read lazily. */
-export async function openPackage(env: Surroundings, remote: RemoteFiles, path: string) {
+export async function openPackage(env: CliEnvironment, remote: RemoteFiles, path: string) {
   const { openArchive, openArchiveFrom, openFolder } = await import("../../tosca/mod.ts");
   if (isUrl(path)) return unwrap(await openArchive(await remote.require(path), path));
   const info = await env.files.stat(path) ?? noSuchPath(path);
@@ -51,7 +51,7 @@ export async function unpackPackage(
 }
 
 /** Gives random access to a local archive, with a read-ahead buffer because most reads are close together. */
-function bufferedSource(env: Surroundings, path: string, length: number): ArchiveSource {
+function bufferedSource(env: CliEnvironment, path: string, length: number): ArchiveSource {
   let window: { offset: number; bytes: Uint8Array } = { offset: 0, bytes: new Uint8Array() };
   return {
     length,
@@ -75,7 +75,7 @@ function unwrap<T>({ value, problems }: Outcome<T | undefined>): T {
 
 /** Recursively reads all files of a folder except hidden ones, keyed by local path. */
 export async function readFolder(
-  env: Surroundings,
+  env: CliEnvironment,
   path: string,
 ): Promise<Map<string, Uint8Array>> {
   const found = new Map<string, Uint8Array>();

@@ -1,6 +1,6 @@
 import { fail } from "../../base/mod.ts";
 import { type Content, digestOf, largeBytesMin } from "./pack_upload.ts";
-import type { Surroundings } from "../environment.ts";
+import type { CliEnvironment } from "../environment.ts";
 
 /** Download limits for one command. */
 const limits = { timeoutMs: 30_000, bytesMax: 64 * 1024 * 1024, filesMax: 500 };
@@ -15,11 +15,11 @@ export function isUrl(word: string): boolean {
 
 /** Downloads and caches remote files. Prints each file's digest, because the content behind a URL can change. */
 export class RemoteFiles {
-  readonly #env: Surroundings;
+  readonly #env: CliEnvironment;
   readonly #found = new Map<string, Uint8Array | { readonly failure: string }>();
   #leftBytes = limits.bytesMax;
 
-  constructor(env: Surroundings) {
+  constructor(env: CliEnvironment) {
     this.#env = env;
   }
 

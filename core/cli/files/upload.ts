@@ -20,7 +20,7 @@ import {
 } from "./pack_upload.ts";
 import { archiveBytesMax, isPackage, openPackage, readFolder, unpackPackage } from "./archives.ts";
 import { isUrl, RemoteFiles } from "./remote_files.ts";
-import type { Surroundings } from "../environment.ts";
+import type { CliEnvironment } from "../environment.ts";
 import { noSuchPath, readFile } from "./user_files.ts";
 
 /** Files prepared for upload to the agent. */
@@ -33,7 +33,7 @@ export interface SourceUpload {
 }
 
 /** Whether a template argument is a path rather than the name of a registered template. */
-export async function isPath(env: Surroundings, word: string): Promise<boolean> {
+export async function isPath(env: CliEnvironment, word: string): Promise<boolean> {
   return word.includes("/") || /\.ya?ml$/.test(word) || await env.files.stat(word) !== undefined;
 }
 
@@ -43,7 +43,7 @@ export async function isPath(env: Surroundings, word: string): Promise<boolean> 
  * References are found by scanning the YAML, without compiling it. An invalid template is therefore uploaded too, and
  * the agent's compiler reports its problems.
  */
-export async function uploadTemplate(env: Surroundings, path: string): Promise<SourceUpload> {
+export async function uploadTemplate(env: CliEnvironment, path: string): Promise<SourceUpload> {
   const remote = new RemoteFiles(env);
   if (await isPackage(env, path)) {
     const archive = await openPackage(env, remote, path);
@@ -82,7 +82,7 @@ export async function uploadTemplate(env: Surroundings, path: string): Promise<S
  * skipped; the compiler then points to the import.
  */
 async function fetchImports(
-  env: Surroundings,
+  env: CliEnvironment,
   remote: RemoteFiles,
   from: ReadonlyMap<string, Content>,
   fetched: Map<string, Content>,
@@ -107,7 +107,7 @@ async function fetchImports(
 
 /** Downloads remote artifacts, and any files that a remote template refers to by relative path. */
 async function fetchArtifacts(
-  env: Surroundings,
+  env: CliEnvironment,
   remote: RemoteFiles,
   from: ReadonlyMap<string, Content>,
   fetched: Map<string, Content>,
@@ -125,7 +125,7 @@ async function fetchArtifacts(
   }
 }
 
-function reportFailedFetch(env: Surroundings, remote: RemoteFiles, url: string): void {
+function reportFailedFetch(env: CliEnvironment, remote: RemoteFiles, url: string): void {
   env.stderr.write(`cannot fetch ${url}: ${remote.failure(url)}\n`);
 }
 
@@ -146,7 +146,7 @@ async function packContents(
 }
 
 /** Reads a file into memory, or returns a chunked reader if the file is large. */
-export async function contentOf(env: Surroundings, path: string): Promise<Content> {
+export async function contentOf(env: CliEnvironment, path: string): Promise<Content> {
   const sizeBytes = (await env.files.stat(path))?.sizeBytes ?? 0;
   if (sizeBytes < largeBytesMin || /\.ya?ml$/i.test(path)) return await readFile(env, path);
   const readPart = (offset: number, length: number) => env.files.readPart(path, offset, length);
@@ -165,7 +165,7 @@ function checkArchive(sizes: readonly number[]): void {
 }
 
 /** Collects a profile's whole folder for upload, except hidden files. A single file is handled like a template. */
-export async function uploadFolder(env: Surroundings, path: string): Promise<SourceUpload> {
+export async function uploadFolder(env: CliEnvironment, path: string): Promise<SourceUpload> {
   const info = await env.files.stat(path);
   if (info?.kind === "file") return await uploadTemplate(env, path);
   if (!info) noSuchPath(path);
@@ -177,7 +177,7 @@ export async function uploadFolder(env: Surroundings, path: string): Promise<Sou
 }
 
 /** Resolves a path to a template: the file itself, or the only template in the folder. */
-export async function findTemplate(env: Surroundings, path: string): Promise<string> {
+export async function findTemplate(env: CliEnvironment, path: string): Promise<string> {
   if (isUrl(path) || await isPackage(env, path)) return path;
   const info = await env.files.stat(path);
   if (!info) noSuchPath(path);
@@ -242,7 +242,7 @@ function isRelative(text: string): boolean {
 
 /** Builds an upload from local files. The package's root defaults to their deepest common folder. */
 async function packFolder(
-  env: Surroundings,
+  env: CliEnvironment,
   found: ReadonlyMap<string, Content>,
   entry: string | undefined,
   folder?: string,
@@ -305,7 +305,7 @@ function commonFolder(paths: readonly string[]): string {
 const pluginFiles = ["plugin.yaml", "plugin.wasm"] as const;
 
 /** Collects a plugin's two files for upload. `path` is the plugin's folder or one of the two files. */
-export async function uploadPlugin(env: Surroundings, path: string): Promise<SourceUpload> {
+export async function uploadPlugin(env: CliEnvironment, path: string): Promise<SourceUpload> {
   const info = await env.files.stat(path) ?? noSuchPath(path);
   const named = normalPath(path);
   const isPart = pluginFiles.some((name) => `/${named}`.endsWith(`/${name}`));

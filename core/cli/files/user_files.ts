@@ -1,6 +1,6 @@
 import { fail, ProblemError } from "../../base/mod.ts";
 import type { YamlNode } from "../../yaml/mod.ts";
-import type { Surroundings } from "../environment.ts";
+import type { CliEnvironment } from "../environment.ts";
 
 /** Overrides for the error message about a file that cannot be read or written. */
 interface FileMessage {
@@ -11,7 +11,7 @@ interface FileMessage {
 
 /** Reads a file that the user named. A failure becomes a `CLI_FILE` problem. */
 export async function readFile(
-  env: Surroundings,
+  env: CliEnvironment,
   path: string,
   words: FileMessage = {},
 ): Promise<Uint8Array> {
@@ -52,7 +52,7 @@ function failFile(
  * error.
  */
 export async function readYamlFile(
-  env: Surroundings,
+  env: CliEnvironment,
   path: string,
   words: { readonly what: string },
 ): Promise<YamlNode | undefined> {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { fakeAgent, serveInMemory } from "../../../tests/support/fake_agent.ts";
 import { runInMemory } from "../../../tests/support/fake_surroundings.ts";
-import type { Surroundings } from "../environment.ts";
+import type { CliEnvironment } from "../environment.ts";
 import { awaitWrite, readFile } from "./user_files.ts";
 import { ProblemError } from "../../base/mod.ts";
 
@@ -27,7 +27,7 @@ Deno.test("readFile() and awaitWrite() translate system errors into a reason and
   };
   for (const [code, reading, writing] of cases) {
     const files = { read: () => Promise.reject(systemError(code)) };
-    await assert.rejects(readFile({ files } as unknown as Surroundings, "x"), isOf(reading));
+    await assert.rejects(readFile({ files } as unknown as CliEnvironment, "x"), isOf(reading));
     await assert.rejects(awaitWrite("x", Promise.reject(systemError(code))), isOf(writing));
   }
 });

@@ -9,13 +9,13 @@ import {
 } from "@stricli/core";
 import { exitCodeOf, toProblems } from "../../api/mod.ts";
 import { printProblems } from "../render/problems.ts";
-import type { Surroundings } from "../environment.ts";
+import type { CliEnvironment } from "../environment.ts";
 import { commandHelp, groupHelp } from "./help.ts";
 import { usageOf, type UsageParameters } from "../usage.ts";
 
 /** The context that the argument parser passes to a command. */
 export interface CliContext extends CommandContext {
-  readonly env: Surroundings;
+  readonly env: CliEnvironment;
   /** During shell completion: the words before the word being completed. */
   readonly typed?: readonly string[];
   /** Set when the command has finished. */
@@ -24,7 +24,7 @@ export interface CliContext extends CommandContext {
 
 /** A command's implementation. It returns the exit code, which defaults to 0. Thrown problems are printed. */
 export type Action<Flags, Args extends BaseArgs> = (
-  env: Surroundings,
+  env: CliEnvironment,
   flags: Flags,
   ...args: Args
 ) => Promise<number | void>;
@@ -105,7 +105,7 @@ export function group<const Routes extends Record<string, RoutingTarget>>(parts:
 type RoutingTarget = Command<CliContext> | RouteMap<CliContext>;
 
 async function runAction(
-  env: Surroundings,
+  env: CliEnvironment,
   action: () => Promise<number | void>,
 ): Promise<number> {
   try {

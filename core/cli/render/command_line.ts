@@ -1,5 +1,5 @@
 import { shellLine } from "../../base/mod.ts";
-import type { Surroundings } from "../environment.ts";
+import type { CliEnvironment } from "../environment.ts";
 import type { AgentFlags } from "../client/with_agent.ts";
 
 /**
@@ -7,7 +7,7 @@ import type { AgentFlags } from "../client/with_agent.ts";
  * a different agent.
  */
 export function commandLine(
-  { context }: Surroundings,
+  { context }: CliEnvironment,
   { root }: AgentFlags,
   ...words: readonly string[]
 ): string {

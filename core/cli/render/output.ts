@@ -1,7 +1,7 @@
 import type { Json } from "../../base/mod.ts";
 import { painter, tableColumnsMax } from "./terminal/style.ts";
 import { type Column, table } from "./table/table.ts";
-import type { Surroundings } from "../environment.ts";
+import type { CliEnvironment } from "../environment.ts";
 
 /** The values of `-o`. */
 export const outputFormats = ["table", "wide", "json", "yaml", "name"] as const;
@@ -27,7 +27,7 @@ export interface Listing<Row> {
 
 /** Prints rows in the `-o` format. The message for an empty table goes to stderr, so that scripts get empty output. */
 export async function printRows<Row>(
-  env: Surroundings,
+  env: CliEnvironment,
   format: OutputFormat,
   rows: readonly Row[],
   listing: Listing<Row>,
@@ -47,7 +47,7 @@ export async function printRows<Row>(
 
 /** Formats rows as a table that fits stdout. */
 export function formatListing<Row>(
-  env: Surroundings,
+  env: CliEnvironment,
   format: "table" | "wide",
   rows: readonly Row[],
   listing: Listing<Row>,
@@ -58,7 +58,7 @@ export function formatListing<Row>(
 
 /** Prints a value as JSON or YAML. */
 export async function printData(
-  env: Surroundings,
+  env: CliEnvironment,
   format: "json" | "yaml",
   value: unknown,
 ): Promise<void> {

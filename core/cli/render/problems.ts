@@ -1,5 +1,5 @@
 import { formatWhere, type Problem, type SourcePosition } from "../../base/mod.ts";
-import type { Surroundings } from "../environment.ts";
+import type { CliEnvironment } from "../environment.ts";
 import { type Paint, painter } from "./terminal/style.ts";
 
 const problemsMax = 50;
@@ -8,7 +8,7 @@ const shownBytesMax = 8 * 1024 * 1024;
 
 /** Prints problems to stderr, each with its source excerpt, reason and fix. */
 export async function printProblems(
-  env: Surroundings,
+  env: CliEnvironment,
   problems: readonly Problem[],
 ): Promise<void> {
   const paint = painter(env, env.stderr);
@@ -76,7 +76,7 @@ function indented(text: string): string {
   return text.replaceAll("\n", "\n        ");
 }
 
-async function readLines(env: Surroundings, file: string): Promise<string[] | undefined> {
+async function readLines(env: CliEnvironment, file: string): Promise<string[] | undefined> {
   try {
     if (((await env.files.stat(file))?.sizeBytes ?? 0) > shownBytesMax) return undefined;
     return new TextDecoder().decode(await env.files.read(file)).split(/\r\n|\r|\n/);

@@ -1,6 +1,6 @@
 import type { BoardView } from "../../api/mod.ts";
 import { lineWidth, type Paint, painter } from "../render/terminal/style.ts";
-import type { Surroundings } from "../environment.ts";
+import type { CliEnvironment } from "../environment.ts";
 import { aboveMax, drawFrame, type Size } from "../commands/top/frame.ts";
 import type { Key } from "../commands/top/keys.ts";
 import { rowsOf, type TopRow } from "../commands/top/rows.ts";
@@ -9,14 +9,14 @@ import { initialView, press, type TopView } from "../commands/top/view.ts";
 /** The screen of `khutulun top`. It holds the latest cluster data, the user's view state and the last drawn frame. */
 export class TopScreen {
   readonly paint: Paint;
-  readonly #env: Surroundings;
+  readonly #env: CliEnvironment;
   #view: TopView = initialView;
   #board: BoardView;
   #detail: readonly string[] | undefined;
   #note: string | undefined;
   #drawn = "";
 
-  constructor(env: Surroundings, board: BoardView) {
+  constructor(env: CliEnvironment, board: BoardView) {
     this.#env = env;
     this.#board = board;
     this.paint = painter(env, env.stdout);

@@ -3,7 +3,7 @@ import { type Clout, hasType, type Value, type Vertex } from "../../clout/mod.ts
 import { durationMs } from "./values.ts";
 
 /** The settings of a Certificate node. */
-export interface CertificateWish {
+export interface CertificateSettings {
   /** Lowercased and deduplicated. */
   readonly names: readonly string[];
   /** Absent if the cluster's certificate authority issues the certificate. */
@@ -34,7 +34,7 @@ export function isCertificate(vertex: Pick<Vertex, "types">): boolean {
   return hasType(vertex, certificateType);
 }
 
-export function certificateWishOf({ properties }: Vertex): CertificateWish {
+export function certificateSettingsOf({ properties }: Vertex): CertificateSettings {
   const get = (name: string) => properties.get(name) ?? undefined;
   const [directory, email, secrets] = [get("acme"), get("email"), get("secret_values")];
   const [dnsCommand, lifeMs] = [textsOf(get("dns_command")), durationMs(get("lifetime"))];
@@ -58,12 +58,12 @@ export function certificateWishOf({ properties }: Vertex): CertificateWish {
 
 export interface NamedCertificate {
   readonly node: string;
-  readonly wish: CertificateWish;
+  readonly wish: CertificateSettings;
 }
 
 export function certificatesIn(clout: Clout | undefined): NamedCertificate[] {
   return [...clout?.vertexes.values() ?? []].filter(isCertificate)
-    .map((vertex) => ({ node: vertex.name, wish: certificateWishOf(vertex) }));
+    .map((vertex) => ({ node: vertex.name, wish: certificateSettingsOf(vertex) }));
 }
 
 /** Validates the Certificate nodes of a graph. */
@@ -72,7 +72,7 @@ export function certificateProblems({ vertexes }: Clout): readonly Problem[] {
   return all.filter(isCertificate).flatMap((vertex) => {
     const where = { subject: vertex.id, ...(vertex.source && { position: vertex.source }) };
     const what = `Certificate "${vertex.id}" cannot be issued`;
-    const invalid = checkResolved(vertex) ?? checkSettings(vertex, certificateWishOf(vertex));
+    const invalid = checkResolved(vertex) ?? checkSettings(vertex, certificateSettingsOf(vertex));
     if (invalid) return [problem("PLAN_CERTIFICATE", { what, where, ...invalid })];
     if (all.some(({ edges }) => edges.some(({ target }) => target === vertex.id))) return [];
     return [problem("PLAN_CERTIFICATE", {
@@ -100,7 +100,7 @@ function checkResolved({ properties }: Vertex): ValidationError {
 
 function checkSettings(
   { properties }: Vertex,
-  { names, acme, lifeMs }: CertificateWish,
+  { names, acme, lifeMs }: CertificateSettings,
 ): ValidationError {
   const invalid = names.find((name) => !dnsName.test(name) && (acme || parseIp(name).length === 0));
   if (invalid !== undefined) {

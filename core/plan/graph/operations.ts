@@ -23,7 +23,7 @@ const ends: ReadonlyMap<string, "source" | "target"> = new Map([
 ]);
 
 /** Whether a node's script for an operation runs during a deploy. */
-export function isRun(
+export function runsAtDeploy(
   vertex: Pick<Vertex, "types">,
   { types }: Pick<Interface, "types">,
   operation: string,
@@ -41,7 +41,7 @@ export function isAutomatic(operation: string): boolean {
  * Returns the side of a relationship on which an operation runs, or `undefined` if the operation does not run
  * automatically.
  */
-export function endOf(
+export function operationSide(
   { types }: Pick<Interface, "types">,
   operation: string,
 ): "source" | "target" | undefined {

@@ -1,6 +1,6 @@
 import { type Problem, problem, type SourcePosition } from "../../base/mod.ts";
 import type { Activity, Clout, Interface, Vertex, Workflow } from "../../clout/mod.ts";
-import { endOf, isAutomatic, isRun } from "./operations.ts";
+import { isAutomatic, operationSide, runsAtDeploy } from "./operations.ts";
 import { triggerEvents } from "../runtime/workflow_progress.ts";
 
 /** The maximum number of names listed in a warning. */
@@ -21,9 +21,13 @@ export function unsupportedOperationWarnings(clout: Clout): readonly Problem[] {
       .filter(({ kind }) => kind === "call_operation").map(({ name }) => name),
   );
   const operations = nodes.flatMap((node) => [
-    ...operationsOf(node.id, node.interfaces, (...operation) => isRun(node, ...operation)),
+    ...operationsOf(node.id, node.interfaces, (...operation) => runsAtDeploy(node, ...operation)),
     ...node.edges.flatMap(({ name, interfaces }) =>
-      operationsOf(`${node.id}.${name}`, interfaces, (...operation) => !!endOf(...operation))
+      operationsOf(
+        `${node.id}.${name}`,
+        interfaces,
+        (...operation) => !!operationSide(...operation),
+      )
     ),
   ]).filter(({ operation }) => !called.has(operation));
   const names = new Set(workflows.map(({ name }) => name));

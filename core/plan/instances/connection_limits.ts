@@ -1,6 +1,6 @@
 import { type Problem, problem } from "../../base/mod.ts";
 import { type Clout, type Edge, edgeKey } from "../../clout/mod.ts";
-import { leadsToAll } from "../links.ts";
+import { targetsAllReplicas } from "../links.ts";
 
 /** The maximum number of replicas that one relationship may target. */
 export const endpointsMax = 4_096;
@@ -75,7 +75,7 @@ function countsOf(
       };
     }
     for (const edge of edges) {
-      const copies = leadsToAll(edge) ? replicasOf(edge) : 1;
+      const copies = targetsAllReplicas(edge) ? replicasOf(edge) : 1;
       pairs += sources * copies;
       if (copies <= endpoints.count) continue;
       const what = `Requirement "${edgeKey(edge)}" of "${name}" targets too many replicas`;

@@ -10,7 +10,7 @@ import { type PlacementPolicies, readPolicies, type SelectorPolicy } from "../po
 import { isProgram } from "../graph/node_kinds.ts";
 
 /** The host fields that determine whether a host gets a replica of an `each_host` node. */
-export type CopyHost = Pick<
+export type EachHostCandidate = Pick<
   HostInventory,
   "id" | "name" | "labels" | "liveness" | "isLost" | "isDraining" | "isCordoned"
 >;
@@ -25,7 +25,7 @@ export interface HostReplica {
 
 /** The existing state from which each host's replica index is derived. */
 export interface ExistingReplicas {
-  readonly hosts: ReadonlyMap<string, CopyHost>;
+  readonly hosts: ReadonlyMap<string, EachHostCandidate>;
   /** The desired instances, by id. */
   readonly instances: ReadonlyMap<string, Instance>;
   /** The instances that their hosts have not removed yet. */
@@ -89,7 +89,7 @@ function indexesOf(
 }
 
 function shouldHaveReplica(
-  host: CopyHost,
+  host: EachHostCandidate,
   selectors: readonly SelectorPolicy[],
   isThere: boolean,
 ): boolean {
@@ -115,7 +115,11 @@ export function nodesOnEachHost(clout: Clout): readonly string[] {
  * Whether the service must be replanned because a host lacks a replica of an `each_host` node, or has a replica that it
  * should not have.
  */
-export function isCopyDue(clout: Clout, instances: readonly Instance[], host: CopyHost): boolean {
+export function needsEachHostReplan(
+  clout: Clout,
+  instances: readonly Instance[],
+  host: EachHostCandidate,
+): boolean {
   const nodes = nodesOnEachHost(clout);
   if (nodes.length === 0) return false;
   const index = new CloutIndex(clout);
@@ -133,7 +137,10 @@ export function isCopyDue(clout: Clout, instances: readonly Instance[], host: Co
  * Returns the instances that may need a failover. A host is skipped if all its instances are already stranded and all
  * its programs belong to `each_host` nodes.
  */
-export function mayBeTakenOver(clout: Clout, instances: readonly Instance[]): readonly Instance[] {
+export function failoverCandidates(
+  clout: Clout,
+  instances: readonly Instance[],
+): readonly Instance[] {
   const nodes = nodesOnEachHost(clout);
   if (nodes.length === 0) return instances;
   const mayMove = ({ vertex: id, stranded }: Instance) => {

@@ -1,7 +1,7 @@
 import { deepEqual, equal, match, ok } from "node:assert/strict";
 import type { Clout } from "../../clout/mod.ts";
 import { graph, host, type NodeOptions, plan, type PolicyOptions, withClaims } from "../_shop.ts";
-import { isCopyDue, nodesOnEachHost } from "./each_host.ts";
+import { needsEachHostReplan, nodesOnEachHost } from "./each_host.ts";
 import type { HostInventory } from "../placement/inventory.ts";
 import type { ServicePlan, ServicePlanInput } from "../service/service_plan.ts";
 import fc from "fast-check";
@@ -209,7 +209,7 @@ Deno.test("changing a node from a replica count to each_host keeps one existing 
 Deno.test("needsEachHostReplan() detects a host with a missing or surplus each_host replica", () => {
   const { instances } = first;
   const isDue = (parts: Partial<HostInventory>, id = "b", clout = shop()) =>
-    isCopyDue(clout, instances, { ...host(id), ...parts });
+    needsEachHostReplan(clout, instances, { ...host(id), ...parts });
   deepEqual(nodesOnEachHost(shop()), ["agent"]);
   equal(isDue({}), false);
   equal(isDue({}, "d"), true);
@@ -267,7 +267,7 @@ Deno.test("after any sequence of host changes, every eligible host has exactly o
         for (const { host, id } of copies) ok((there.get(host) ?? id) === id, "it stays in place");
         for (const each of now) {
           if (each.liveness !== "alive") continue;
-          equal(isCopyDue(clout, next.instances, each), false);
+          equal(needsEachHostReplan(clout, next.instances, each), false);
         }
         before = next;
       }

@@ -2,7 +2,7 @@ import { type Problem, problem } from "../../base/mod.ts";
 import { type Clout, CloutIndex, type Vertex } from "../../clout/mod.ts";
 import { isCertificate } from "../graph/certificates.ts";
 import { type ExistingReplicas, replicasOnHosts } from "./each_host.ts";
-import { standsFor } from "../graph/external_nodes.ts";
+import { externalNodeOf } from "../graph/external_nodes.ts";
 import { insideEdges, insideProblem } from "../graph/inside.ts";
 import { instanceId } from "./names.ts";
 import { topologicalOrder } from "../graph/dependency_order.ts";
@@ -59,7 +59,7 @@ export function instantiate(
   const hostFollowers: HostFollower[] = [];
   for (const vertex of index.clout.vertexes.values()) {
     if (vertex.substitution) continue; // The substituting nodes implement this vertex.
-    if (standsFor(vertex)) continue; // The instances belong to another service.
+    if (externalNodeOf(vertex)) continue; // The instances belong to another service.
     if (isCertificate(vertex)) continue;
     const follows = followsOf(vertex);
     if (follows === "instance") followers.push(vertex);

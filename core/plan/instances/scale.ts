@@ -1,7 +1,7 @@
 import { compareStrings, didYouMean, type Problem, problem } from "../../base/mod.ts";
 import { type Clout, CloutIndex, type Vertex } from "../../clout/mod.ts";
 import { isCertificate } from "../graph/certificates.ts";
-import { standsFor } from "../graph/external_nodes.ts";
+import { externalNodeOf } from "../graph/external_nodes.ts";
 import { insideEdges } from "../graph/inside.ts";
 import { formatPolicy, type PlacementPolicies, readPolicies } from "../policies.ts";
 import { followsOf } from "../graph/node_kinds.ts";
@@ -32,7 +32,8 @@ export function scalableNodes(
   const index = new CloutIndex(clout);
   const policies = readPolicies(index);
   const own = [...clout.vertexes.values()].filter((each) =>
-    !each.substitution && !standsFor(each) && !isCertificate(each) && followsOf(each) === undefined
+    !each.substitution && !externalNodeOf(each) && !isCertificate(each) &&
+    followsOf(each) === undefined
   );
   return [...new Set(own.map(({ name }) => name))].sort(compareStrings).map((node) => {
     const redundancy = policies.redundancy.get(node);

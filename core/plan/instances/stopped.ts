@@ -34,7 +34,7 @@ export function stoppedBy({ want, stopped }: Instance): Stopped | undefined {
 }
 
 /** Formats the author of a request as a phrase, which names either the user or the host on which the command ran. */
-export function askedBy({ by }: Pick<Stopped, "by">): string {
+export function formatRequester({ by }: Pick<Stopped, "by">): string {
   if (by === "") return "";
   return by.includes(":") ? ` by ${by}` : ` by a command on host "${by}"`;
 }
@@ -51,7 +51,7 @@ export function staysStopped(ref: ServiceRef, instances: readonly Instance[]): P
       instances.length === 1 ? "stays" : "stay"
     } stopped`,
     where: { subject: first.id },
-    why: `It was stopped${askedBy(stoppedBy(first)!)}`,
+    why: `It was stopped${formatRequester(stoppedBy(first)!)}`,
     fix: `Start ${instances.length === 1 ? "it" : "them"}: khutulun service start ${service}${
       instances.length === 1 ? ` ${first.id}` : ""
     }`,

@@ -1,6 +1,6 @@
 import type { Clout, Edge } from "../../clout/mod.ts";
 import type { Instance } from "./instance.ts";
-import { leadsToAll, targetOf } from "../links.ts";
+import { targetOf, targetsAllReplicas } from "../links.ts";
 import { partsOfInstanceId } from "./names.ts";
 
 /** Resolves requirements to their target instances within a placed service. */
@@ -19,7 +19,7 @@ export class Targets {
    * replicas.
    */
   of(source: Instance, edge: Edge): readonly Instance[] {
-    if (!leadsToAll(edge)) {
+    if (!targetsAllReplicas(edge)) {
       const target = targetOf(source, edge, this.#byVertex.get(edge.target) ?? []);
       return target ? [target] : [];
     }

@@ -4,7 +4,7 @@ import type { Resources } from "./inventory.ts";
 import { requestsOf } from "../graph/resources.ts";
 
 /** A service's usage of one host. */
-export interface HostShare {
+export interface ServiceHostUsage {
   readonly host: string;
   /** The number of desired instances on the host. */
   readonly wanted: number;
@@ -13,11 +13,11 @@ export interface HostShare {
 }
 
 /** Returns a service's usage of each host. Instances that their host has removed reserve no resources. */
-export function sharesOf(
+export function usageByHost(
   clout: Clout | undefined,
   instances: readonly Instance[],
   isRemoved: (instance: Instance) => boolean = () => false,
-): readonly HostShare[] {
+): readonly ServiceHostUsage[] {
   const hosts = Map.groupBy(instances, ({ host }) => host);
   return [...hosts].map(([host, there]) => {
     const requests = { cpus: 0, memoryBytes: 0 };
@@ -31,8 +31,8 @@ export function sharesOf(
 }
 
 /** Sums the reserved resources of several services, by host. */
-export function sumOfShares(
-  services: Iterable<readonly HostShare[]>,
+export function sumUsage(
+  services: Iterable<readonly ServiceHostUsage[]>,
 ): Map<string, Required<Resources>> {
   const all = new Map<string, Required<Resources>>();
   for (const hosts of services) {

@@ -54,7 +54,7 @@ export interface HeldClaim {
 }
 
 /** Whether a host is dead or has left the cluster, so that its instances are not running. */
-export function isAway({ liveness }: Pick<HostInventory, "liveness">): boolean {
+export function isDownOrLeft({ liveness }: Pick<HostInventory, "liveness">): boolean {
   return liveness === "dead" || liveness === "left";
 }
 

@@ -46,7 +46,7 @@ function causeOf(reasons: readonly HostReason[]): Pick<Problem, "why" | "fix"> {
 }
 
 /** Whether a problem reports instances that cannot be placed. */
-export function isRefusal({ code }: Problem): boolean {
+export function isPlacementFailure({ code }: Problem): boolean {
   return code === "PLAN_REFUSED" || code === "PLAN_STAYS" || code === "PLAN_DATA_STAYS";
 }
 

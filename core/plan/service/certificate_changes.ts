@@ -1,6 +1,6 @@
 import { sameJson } from "../../base/mod.ts";
 import type { Clout } from "../../clout/mod.ts";
-import { certificatesIn, type CertificateWish } from "../graph/certificates.ts";
+import { type CertificateSettings, certificatesIn } from "../graph/certificates.ts";
 import type { InstanceChange, ServicePlan } from "./service_plan.ts";
 
 /**
@@ -39,6 +39,6 @@ export function withCertificateChanges(
 }
 
 /** The properties whose change requires another certificate. */
-function identityOf({ names, acme, lifeMs }: CertificateWish): (string | number)[] {
+function identityOf({ names, acme, lifeMs }: CertificateSettings): (string | number)[] {
   return [acme?.directory ?? "", lifeMs ?? 0, ...names.toSorted()];
 }

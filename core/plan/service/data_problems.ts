@@ -1,6 +1,6 @@
 import { formatServiceRef, type Problem, problem, type ServiceRef } from "../../base/mod.ts";
 import type { HeldData } from "../instances/held_data.ts";
-import { type HostInventory, hostName, isAway } from "../placement/inventory.ts";
+import { type HostInventory, hostName, isDownOrLeft } from "../placement/inventory.ts";
 
 /** Returns the warning that an instance is bound to the host that has its data, with the ways to resolve this. */
 export function boundToHost(
@@ -10,7 +10,7 @@ export function boundToHost(
   held: readonly HeldData[],
 ): Problem {
   const name = hostName(host);
-  const isDown = isAway(host);
+  const isDown = isDownOrLeft(host);
   const service = formatServiceRef(ref);
   const [directory = held[0]] = held.filter((each) => each.host === host.id);
   const { id, vertex } = directory.directory;

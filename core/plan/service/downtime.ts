@@ -20,7 +20,7 @@ export interface MarkDowntimeInput {
  * `together`. A move causes no downtime unless the instance is exclusive, because the old instance serves until the new
  * instance is ready.
  */
-export function markAway(
+export function markDowntime(
   { clout, rules, serving, changes, hosts, restarting }: MarkDowntimeInput,
 ): readonly InstanceChange[] {
   const steps = hosts.flatMap((each) => each.steps);

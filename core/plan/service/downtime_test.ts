@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { graph } from "../_shop.ts";
-import { markAway, type MarkDowntimeInput } from "./downtime.ts";
+import { markDowntime, type MarkDowntimeInput } from "./downtime.ts";
 import type { Instance } from "../instances/instance.ts";
 import type { HostPlan, InstanceChange } from "./service_plan.ts";
 import type { Step } from "../step.ts";
@@ -28,7 +28,7 @@ function away(
     .map(({ id }) => ({ item: id, gate: "start" }) as Step);
   const hosts = [{ steps } as unknown as HostPlan];
   const rules = readUpdateRules(clout, parallel === undefined ? {} : { parallel });
-  const marked = markAway({ clout, rules, serving: instances, changes: told, hosts });
+  const marked = markDowntime({ clout, rules, serving: instances, changes: told, hosts });
   return Object.fromEntries(marked.flatMap((each) => each.away ? [[each.id, each.away]] : []));
 }
 
@@ -48,7 +48,7 @@ Deno.test("markDowntime() counts all replicas of a node that has a fixed count",
   const changes = serving.map(({ id }) => ({ id, change: "update", host: "a", reasons: [] }));
   const steps = serving.map(({ id }) => ({ item: id, gate: "start" }));
   const input = { clout, rules: readUpdateRules(clout), serving, changes, hosts: [{ steps }] };
-  assert.deepEqual(markAway(input as unknown as MarkDowntimeInput), changes);
+  assert.deepEqual(markDowntime(input as unknown as MarkDowntimeInput), changes);
 });
 
 Deno.test("markDowntime() marks replicas that restart together", () => {

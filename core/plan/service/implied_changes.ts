@@ -1,6 +1,6 @@
 import type { Clout } from "../../clout/mod.ts";
 import type { Instance } from "../instances/instance.ts";
-import { leadsToAll } from "../links.ts";
+import { targetsAllReplicas } from "../links.ts";
 import type { HostPlan, InstanceChange, ServicePlan } from "./service_plan.ts";
 import { Targets } from "../instances/targets.ts";
 
@@ -19,7 +19,7 @@ const changedHow: Readonly<Record<InstanceChange["change"], string>> = {
  * Adds the changes that only the host plans reveal. An instance with an unchanged definition may still restart, because
  * a dependency moved or a template file changed.
  */
-export function changesToldBySteps(
+export function withImpliedChanges(
   { changes, instances }: Pick<ServicePlan, "changes" | "instances">,
   hosts: readonly Pick<HostPlan, "steps">[],
   clout: Clout | undefined,
@@ -36,7 +36,9 @@ export function changesToldBySteps(
   const targets = clout && new Targets(clout, instances);
   const usedBy = (source: Instance) =>
     (clout?.vertexes.get(source.vertex)?.edges ?? []).flatMap((edge) =>
-      (leadsToAll(edge) ? targets!.replicas(edge) : targets!.of(source, edge)).map(({ id }) => id)
+      (targetsAllReplicas(edge) ? targets!.replicas(edge) : targets!.of(source, edge)).map((
+        { id },
+      ) => id)
     );
   return changes.map((each): InstanceChange => {
     const source = instances.find(({ id, want }) => id === each.id && want === "running");

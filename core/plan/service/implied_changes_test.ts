@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { graph, host, plan } from "../_shop.ts";
 import type { Effect, Step } from "../step.ts";
-import { changesToldBySteps } from "./implied_changes.ts";
+import { withImpliedChanges } from "./implied_changes.ts";
 
 const shop = graph({ db: {}, web: { to: { connection: "db" } }, job: {} });
 const before = plan(shop, [host("a"), host("b")]);
@@ -31,7 +31,7 @@ Deno.test("withImpliedChanges() reports the restart of an instance whose definit
     step("job-0", undefined, write),
     step("job-0", "start", start),
   ];
-  const told = changesToldBySteps(after, [{ steps }], shop);
+  const told = withImpliedChanges(after, [{ steps }], shop);
   assert.deepEqual(
     told.map(({ id, change, reasons }) => [id, change, reasons[0]]),
     [
@@ -47,7 +47,7 @@ Deno.test("withImpliedChanges() reports no change for an instance that is not re
     before: { clout: shop, instances: before.instances },
   });
   const steps = [step("web-0", undefined, write)];
-  assert.equal(changesToldBySteps(again, [{ steps }], shop), again.changes);
-  const [, job] = changesToldBySteps(again, [{ steps: [step("job-0", "start", start)] }], shop);
+  assert.equal(withImpliedChanges(again, [{ steps }], shop), again.changes);
+  const [, job] = withImpliedChanges(again, [{ steps: [step("job-0", "start", start)] }], shop);
   assert.deepEqual(job.reasons, ["it is started on its host"]);
 });

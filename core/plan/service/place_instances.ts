@@ -4,7 +4,7 @@ import type { CurrentService } from "./current_service.ts";
 import { type HeldData, mayHoldData } from "../instances/held_data.ts";
 import type { Claim } from "../instances/instance.ts";
 import type { Wanted, WantedInstance } from "../instances/instantiate.ts";
-import { isAway } from "../placement/inventory.ts";
+import { isDownOrLeft } from "../placement/inventory.ts";
 import { place } from "../place.ts";
 import type { PlacementPolicies } from "../policies.ts";
 import type { ServicePlanInput } from "./service_plan.ts";
@@ -64,7 +64,7 @@ function placedInstances(
   { places, staying }: Placement,
 ): PlacedInstance[] {
   const stranded = new Set(
-    staying.filter(({ unit }) => isAway(unit.current!.host)).map(({ unit }) => unit.key),
+    staying.filter(({ unit }) => isDownOrLeft(unit.current!.host)).map(({ unit }) => unit.key),
   );
   const found = new Map<string, Omit<PlacedInstance, "id" | "vertex" | "index">>();
   for (const [key, { hostState, claims }] of places) {

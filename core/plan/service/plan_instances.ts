@@ -148,7 +148,7 @@ export class InstancePlanner {
   #resolvePlugin(vertex: Vertex): PluginBinding | undefined {
     if (this.#bindings.has(vertex.id)) return this.#bindings.get(vertex.id);
     const delegate = this.#policies.delegation.get(vertex.name);
-    const binding = this.#input.realise(vertex, delegate);
+    const binding = this.#input.resolvePlugin(vertex, delegate);
     this.#bindings.set(vertex.id, binding);
     if (!binding) this.problems.push(noPlugin(vertex, delegate));
     return binding;

@@ -101,7 +101,7 @@ export interface ServicePlanInput {
    * Returns the plugin for a vertex, or `undefined` if no plugin supports it. `delegate` is the plugin that a
    * Delegation policy names.
    */
-  readonly realise: (vertex: Vertex, delegate?: string) => PluginBinding | undefined;
+  readonly resolvePlugin: (vertex: Vertex, delegate?: string) => PluginBinding | undefined;
   /** The plugins' replies to the verb `place`, by vertex id. */
   readonly needs?: ReadonlyMap<string, PlacementNeeds>;
   /** The ids of the instances to restart. */

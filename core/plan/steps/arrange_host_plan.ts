@@ -2,7 +2,7 @@ import { type Problem, problem, sameJson } from "../../base/mod.ts";
 import { formatCycle, topologicalOrder } from "../graph/dependency_order.ts";
 import { type Released, releaseLast, type Replaced, replaceLast } from "./removal_order.ts";
 import type { HostPlan, Wait } from "../service/service_plan.ts";
-import { isLasting, type Step } from "../step.ts";
+import { isLongRunning, type Step } from "../step.ts";
 
 /**
  * Builds a host plan from the steps that plugins returned: merges steps with equal keys and sorts the steps
@@ -90,7 +90,7 @@ function mergeSteps(host: string, steps: readonly Step[]): Merged {
       needs: union(known.needs, step.needs),
       owns: union(known.owns, step.owns),
       timeoutMs: Math.max(known.timeoutMs, step.timeoutMs),
-      ...((step.sole || isLasting(step)) && known.item !== step.item && {
+      ...((step.sole || isLongRunning(step)) && known.item !== step.item && {
         besides: union(known.besides ?? [], [step.item]),
       }),
     });

@@ -8,7 +8,7 @@ const batchSizeMax = 256;
 const moreTimeMs = 1_000;
 
 /** Returns the batching key of a step (see `ExecEffect.joinable`), or `undefined` if the step must run alone. */
-export function commonCommand({ do: effect, sole }: Step): string | undefined {
+export function batchKey({ do: effect, sole }: Step): string | undefined {
   if (!("exec" in effect) || !effect.exec.joinable || effect.exec.argv.length < 2) return undefined;
   if (effect.exec.lasting || sole !== undefined) return undefined;
   const { argv, ...rest } = effect.exec;
@@ -16,7 +16,7 @@ export function commonCommand({ do: effect, sole }: Step): string | undefined {
 }
 
 /** Splits steps with the same batching key into batches of limited size, preserving their order. */
-export function splitTogether<T>(steps: readonly T[]): T[][] {
+export function splitIntoBatches<T>(steps: readonly T[]): T[][] {
   const parts: T[][] = [];
   for (let at = 0; at < steps.length; at += batchSizeMax) {
     parts.push(steps.slice(at, at + batchSizeMax));
@@ -27,7 +27,7 @@ export function splitTogether<T>(steps: readonly T[]): T[][] {
 /** Combines steps with the same batching key into one step: `systemctl start a b c`. */
 export function joinSteps(steps: readonly Step[]): Step {
   assert(steps.length > 0, "at least one step is joined");
-  assert(new Set(steps.map(commonCommand)).size === 1, "joined steps have the same batching key");
+  assert(new Set(steps.map(batchKey)).size === 1, "joined steps have the same batching key");
   const [first, ...others] = steps;
   if (others.length === 0) return first;
   const { argv, ...rest } = execOf(first);

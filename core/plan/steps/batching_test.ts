@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Step } from "../step.ts";
-import { commonCommand, joinSteps, splitTogether } from "./batching.ts";
+import { batchKey, joinSteps, splitIntoBatches } from "./batching.ts";
 
 function start(name: string, parts: Partial<Step> = {}): Step {
   return {
@@ -33,17 +33,17 @@ Deno.test("joinSteps() returns a single step unchanged", () => {
 
 Deno.test("batchKey() differs for commands that differ in more than their last argument", () => {
   const command = (argv: string[], okExit?: number[]) =>
-    commonCommand(start("a", { do: { exec: { argv, joinable: true, okExit } } }));
+    batchKey(start("a", { do: { exec: { argv, joinable: true, okExit } } }));
   assert.equal(command(["systemctl", "start", "a"]), command(["systemctl", "start", "b"]));
   assert.notEqual(command(["systemctl", "start", "a"]), command(["systemctl", "stop", "a"]));
   assert.notEqual(command(["systemctl", "stop", "a"]), command(["systemctl", "stop", "a"], [0, 5]));
-  assert.equal(commonCommand(start("a", { do: { exec: { argv: ["true", "a"] } } })), undefined);
-  assert.equal(commonCommand(start("a", { do: { remove: { path: "/a" } } })), undefined);
+  assert.equal(batchKey(start("a", { do: { exec: { argv: ["true", "a"] } } })), undefined);
+  assert.equal(batchKey(start("a", { do: { remove: { path: "/a" } } })), undefined);
 });
 
 Deno.test("splitIntoBatches() limits the batch size and preserves the order", () => {
   const steps = Array.from({ length: 600 }, (_, index) => start(`s${index}`));
-  const parts = splitTogether(steps);
+  const parts = splitIntoBatches(steps);
   assert.deepEqual(parts.map((part) => part.length), [256, 256, 88]);
   assert.deepEqual(parts.flat(), steps);
 });

@@ -2,7 +2,7 @@ import type { StayingDirectory } from "../service/service_plan.ts";
 import type { Step } from "../step.ts";
 
 /** The action to take on a directory that a step would delete recursively. */
-export type DirectoryEnd =
+export type DirectoryDisposal =
   /** Rename the directory to `aside` to keep its data; see `RemoveEffect`. */
   | { readonly aside: string; readonly brought: readonly string[] }
   /** Leave the directory in place, for the given reason. */
@@ -36,7 +36,7 @@ export function removedDirectories({ do: effect }: Step): readonly string[] {
  */
 export function keepData(
   steps: readonly Step[],
-  ends: ReadonlyMap<string, DirectoryEnd>,
+  ends: ReadonlyMap<string, DirectoryDisposal>,
 ): { readonly steps: readonly Step[]; readonly stays: readonly StayingDirectory[] } {
   const stays: StayingDirectory[] = [];
   const replaced = new Map<string, readonly string[]>();
@@ -69,7 +69,7 @@ export function keepData(
 function removal(
   step: Step,
   path: string,
-  end: Exclude<DirectoryEnd, { readonly stays: string }>,
+  end: Exclude<DirectoryDisposal, { readonly stays: string }>,
   at: number,
 ): Step {
   const key = at === 0 ? step.key : `${step.key} ${path}`;

@@ -1,5 +1,5 @@
 import { deepEqual } from "node:assert/strict";
-import { type DirectoryEnd, keepData, removedDirectories } from "./keep_data.ts";
+import { type DirectoryDisposal, keepData, removedDirectories } from "./keep_data.ts";
 import type { Effect, Step } from "../step.ts";
 
 function step(key: string, effect: Effect, needs: readonly string[] = []): Step {
@@ -30,7 +30,7 @@ Deno.test("removedDirectories() recognises every recursive form of rm(1)", () =>
   deepEqual(removed({ exec: { argv: ["rmdir", "-r", "/srv/db"] } }), []);
 });
 
-function check(steps: readonly Step[], ends: Record<string, DirectoryEnd>) {
+function check(steps: readonly Step[], ends: Record<string, DirectoryDisposal>) {
   return keepData(steps, new Map(Object.entries(ends)));
 }
 

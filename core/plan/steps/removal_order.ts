@@ -1,4 +1,4 @@
-import { isBringing, type Step } from "../step.ts";
+import { isLongDownload, type Step } from "../step.ts";
 
 /** The resources being removed from a host, and the programs that may have used them. */
 export interface Released {
@@ -57,7 +57,7 @@ export function replaceLast(
 ): ReadonlyMap<string, readonly string[]> {
   const stops = steps.filter(({ gate, item }) => gate === "stop" && programs.has(item));
   if (stops.length === 0) return new Map();
-  const downloads = steps.filter((step) => isBringing(step) && !going.has(step.item));
+  const downloads = steps.filter((step) => isLongDownload(step) && !going.has(step.item));
   const byKey = new Map(steps.map((step) => [step.key, step]));
   const neededByDownloads = withNeeds(downloads, byKey, needsOf);
   const before = withNeeds([...downloads, ...stops], byKey, needsOf);

@@ -12,7 +12,7 @@ interface Owner {
  * Serves HTTP on one Unix socket per local instance. Each socket has its own directory, so that a container can mount
  * the directory and find the new socket after the agent restarts.
  */
-export class SocketDoors {
+export class InstanceSockets {
   readonly #open = new Map<string, OpenSocket>();
 
   /**

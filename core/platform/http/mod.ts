@@ -3,6 +3,6 @@
  * server for browsers.
  */
 export { connectToSocket, type SocketConnection, type SocketHelp } from "./connect.ts";
-export { SocketDoors } from "./instance_sockets.ts";
+export { InstanceSockets } from "./instance_sockets.ts";
 export { serveOnSocket, type SocketServer, upgradeToWebSocket } from "./serve.ts";
 export { type BrowserServer, serveBrowsers } from "./serve_browsers.ts";

@@ -14,7 +14,9 @@ export interface SystemdDetectionOptions {
 }
 
 /** Returns the detection inputs for this process. */
-export function systemdPlaces(env: Readonly<Record<string, string>>): SystemdDetectionOptions {
+export function systemdDetectionOptions(
+  env: Readonly<Record<string, string>>,
+): SystemdDetectionOptions {
   const uid = Deno.uid() ?? 0;
   return {
     root: "",

@@ -7,7 +7,11 @@
  */
 export type { BusCall, BusConnection, BusSignal, ConnectBus } from "./bus.ts";
 export { connectBus } from "./dbus_connection.ts";
-export { readSystemdFacts, type SystemdDetectionOptions, systemdPlaces } from "./facts.ts";
+export {
+  readSystemdFacts,
+  type SystemdDetectionOptions,
+  systemdDetectionOptions,
+} from "./facts.ts";
 export { chooseManager, type SystemdFacts, type SystemdManager } from "./manager.ts";
 export { isUnitRestarting } from "./unit_restart.ts";
 export { SystemdUnitWatch, type SystemdUnitWatchOptions } from "./unit_watch.ts";

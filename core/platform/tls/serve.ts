@@ -3,7 +3,7 @@ import https from "node:https";
 import type { AddressInfo, Socket } from "node:net";
 import { type Duplex, Readable } from "node:stream";
 import type { TLSSocket } from "node:tls";
-import { fail, problem, whoGivesWay } from "../../base/mod.ts";
+import { fail, problem, slotToEvict } from "../../base/mod.ts";
 import type { Endpoint, Logger } from "../../ports/mod.ts";
 import { keepAlive } from "./keepalive.ts";
 import { peerOf, type TlsPeer } from "./peer.ts";
@@ -151,7 +151,7 @@ class ConnectionGuard {
     const held = [...this.#unauthenticated.keys()].map((it) =>
       [it, it.remoteAddress ?? ""] as const
     );
-    const evicted = whoGivesWay(held, remoteAddress);
+    const evicted = slotToEvict(held, remoteAddress);
     if (!evicted) return false;
     clearTimeout(this.#unauthenticated.get(evicted));
     this.#unauthenticated.delete(evicted);

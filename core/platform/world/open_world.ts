@@ -36,8 +36,8 @@ import {
   connectBus,
   isUnitRestarting,
   readSystemdFacts,
+  systemdDetectionOptions,
   type SystemdManager,
-  systemdPlaces,
   SystemdUnitWatch,
 } from "../systemd/mod.ts";
 
@@ -49,7 +49,7 @@ export interface HostPlatformOptions {
 }
 
 /** A machine's ports and facts. */
-export interface HostWorld {
+export interface HostPlatform {
   readonly ports: {
     readonly clock: Clock;
     readonly random: Random;
@@ -84,9 +84,12 @@ export interface HostWorld {
 }
 
 /** Creates the ports for this machine, and detects its facts. */
-export async function openWorld(options: HostPlatformOptions): Promise<HostWorld> {
+export async function openHostPlatform(options: HostPlatformOptions): Promise<HostPlatform> {
   const { mode, logger } = options;
-  const manager = chooseManager(mode, await readSystemdFacts(systemdPlaces(Deno.env.toObject())));
+  const manager = chooseManager(
+    mode,
+    await readSystemdFacts(systemdDetectionOptions(Deno.env.toObject())),
+  );
   const environment = manager.kind === "none" ? {} : manager.environment;
   const processes = new SystemProcesses(systemClock, environment);
   const isolated = new IsolatedFiles();

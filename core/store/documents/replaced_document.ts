@@ -14,7 +14,7 @@ import {
 import { guarded, isFileError } from "../files/file_problems.ts";
 import { withChecksum } from "./checksum.ts";
 import { replaceFile } from "../files/temporary_files.ts";
-import type { OwnDocument } from "./types.ts";
+import type { SingleWriterDocument } from "./types.ts";
 import { stateFormat } from "../documents.ts";
 
 /** How missing parent directories of a document are handled. */
@@ -37,7 +37,7 @@ export interface ReplacedDocumentOptions {
 }
 
 /** A single-file document that its only writer replaces atomically. */
-export class ReplacedDocument<Spec> implements OwnDocument<Spec> {
+export class ReplacedDocument<Spec> implements SingleWriterDocument<Spec> {
   readonly #context: StoreContext;
   readonly #path: string;
   readonly #codec: SpecCodec<Spec>;

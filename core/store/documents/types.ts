@@ -45,7 +45,7 @@ export interface WriteOptions {
 }
 
 /** A document with a single writer, which replaces the whole document on each write. */
-export interface OwnDocument<Spec> {
+export interface SingleWriterDocument<Spec> {
   read(): Promise<Spec | undefined>;
   write(spec: Spec): Promise<void>;
   /** A missing document is not an error. */

@@ -1,4 +1,4 @@
-import { RecentlyUsed, type ServiceRef } from "../../base/mod.ts";
+import { LruCache, type ServiceRef } from "../../base/mod.ts";
 import type { StoreContext } from "../_context.ts";
 import {
   makeDurableDirectory,
@@ -37,7 +37,7 @@ interface Journal {
 export class JournalLedger implements Ledger {
   readonly #context: StoreContext;
   readonly #directory: string;
-  readonly #journals = new RecentlyUsed<Journal>({ entriesMax: journalsMax });
+  readonly #journals = new LruCache<Journal>({ entriesMax: journalsMax });
   readonly #queues = new Map<string, Promise<unknown>>();
   /** The resources whose removal is in progress. Adding such a resource waits until the removal has finished. */
   readonly #beingRemoved = new Map<string, Promise<void>>();
@@ -77,7 +77,7 @@ export class JournalLedger implements Ledger {
     return this.#change(ref, () => changed);
   }
 
-  strike(ref: ServiceRef, struck: readonly Owned[]): Promise<void> {
+  removeResources(ref: ServiceRef, struck: readonly Owned[]): Promise<void> {
     return this.#change(ref, (items) =>
       struck.map(({ item, resources }) => ({
         item,
@@ -110,7 +110,7 @@ export class JournalLedger implements Ledger {
     });
   }
 
-  giveUp(ref: ServiceRef, given: ReleasedResource, remove: () => Promise<void>): Promise<boolean> {
+  release(ref: ServiceRef, given: ReleasedResource, remove: () => Promise<void>): Promise<boolean> {
     const { resource } = given;
     const kind = kindOf(resource);
     const before = this.#removals.get(kind) ?? Promise.resolve();
@@ -131,7 +131,7 @@ export class JournalLedger implements Ledger {
   ): Promise<boolean> {
     const isUsed = await this.#isUsedByOthers(ref, { items, resource });
     if (!isUsed) await remove();
-    await this.strike(ref, items.map((item) => ({ item, resources: [resource] })));
+    await this.removeResources(ref, items.map((item) => ({ item, resources: [resource] })));
     return !isUsed;
   }
 

@@ -2,13 +2,13 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { MemoryState, walkCrashes } from "../../../tests/support/memory_store.ts";
 import type { StoreOptions } from "../_context.ts";
-import { openOwnStore } from "./local_store.ts";
+import { openLocalStore } from "./local_store.ts";
 
 const ref = { namespace: "default", service: "shop" };
 
 function ledger(options: StoreOptions) {
   const { root: _root, ...rest } = options;
-  return openOwnStore({ ...rest, directory: "/own", configDirectory: "/etc/khutulun" }).ledger;
+  return openLocalStore({ ...rest, directory: "/own", configDirectory: "/etc/khutulun" }).ledger;
 }
 
 Deno.test("the resources recorded by add() and set() persist across restarts", async () => {
@@ -24,7 +24,7 @@ Deno.test("the resources recorded by add() and set() persist across restarts", a
     const restarted = ledger(state.life().options);
     assert.deepEqual([...await restarted.of(ref)], expected);
     assert.deepEqual(await restarted.services(), [ref]);
-    await restarted.strike(ref, [{ item: "web-0", resources: ["file:/a", "file:/c"] }]);
+    await restarted.removeResources(ref, [{ item: "web-0", resources: ["file:/a", "file:/c"] }]);
     assert.deepEqual((await restarted.of(ref)).get("web-0"), ["unit:a", "file:/b"]);
     await restarted.set(ref, [{ item: "web-0", resources: [] }]);
     await restarted.set(ref, [{ item: "web-1", resources: [] }]);
@@ -56,7 +56,7 @@ Deno.test("release() removes a resource only when its last owner in any service 
     const one = ledger(state.life().options);
     const removed: string[] = [];
     const giveUp = (of: typeof ref, ...items: string[]) =>
-      one.giveUp(of, { items, resource }, () => {
+      one.release(of, { items, resource }, () => {
         removed.push(`${of.service} ${items}`);
         return Promise.resolve();
       });
@@ -83,7 +83,7 @@ Deno.test("release() blocks new owners during the removal, and keeps the resourc
     await one.add(ref, [{ item: "web-0", resources: [resource] }]);
     const begun = Promise.withResolvers<void>();
     const ended = Promise.withResolvers<void>();
-    const given = one.giveUp(ref, { items: ["web-0"], resource }, () => {
+    const given = one.release(ref, { items: ["web-0"], resource }, () => {
       begun.resolve();
       return ended.promise;
     });
@@ -108,7 +108,7 @@ Deno.test("release() serialises removals of one kind across services, and runs o
     const seen: string[] = [];
     const ended = Promise.withResolvers<void>();
     const giveUp = (of: typeof ref, resource: string, end?: Promise<void>) =>
-      one.giveUp(of, { items: ["web-0"], resource }, async () => {
+      one.release(of, { items: ["web-0"], resource }, async () => {
         seen.push(`begin ${resource}`);
         await end;
         seen.push(`end ${resource}`);
@@ -199,7 +199,7 @@ Deno.test("the journal stays small after many changes, and reads back correctly"
 Deno.test("an entry that the next agent repeats survives a power loss, wherever the first agent crashed", async () => {
   const owned = [{ item: "data-0", resources: ["directory:/srv/data"] }];
   const open = ({ root: _root, ...rest }: StoreOptions) =>
-    openOwnStore({ ...rest, directory: "/own", configDirectory: "/etc/khutulun" });
+    openLocalStore({ ...rest, directory: "/own", configDirectory: "/etc/khutulun" });
   for (const operation of ["append", "syncDirectory"]) {
     for (const stop of ["before", "torn", "after"] as const) {
       const state = await MemoryState.seeded();

@@ -13,7 +13,7 @@ import {
 } from "../files/directories.ts";
 import { guarded } from "../files/file_problems.ts";
 import { servicesIn } from "./service_files.ts";
-import type { OwnDocument } from "../documents/types.ts";
+import type { SingleWriterDocument } from "../documents/types.ts";
 import { encodeName } from "../files/layout.ts";
 import type { MirrorEntry, MirrorIndex, TemplateCopy } from "../schemas/mirror.ts";
 
@@ -26,15 +26,15 @@ export class LocalMirror {
     this.#directory = `${context.root}/mirror`;
   }
 
-  index(): OwnDocument<MirrorIndex> {
+  index(): SingleWriterDocument<MirrorIndex> {
     return this.#document(`${this.#directory}/index.json`);
   }
 
-  entry(ref: ServiceRef): OwnDocument<MirrorEntry> {
+  entry(ref: ServiceRef): SingleWriterDocument<MirrorEntry> {
     return this.#document(this.#path("services", ref));
   }
 
-  template(ref: ServiceRef): OwnDocument<TemplateCopy> {
+  template(ref: ServiceRef): SingleWriterDocument<TemplateCopy> {
     return this.#document(this.#path("templates", ref));
   }
 
@@ -51,7 +51,7 @@ export class LocalMirror {
     return `${this.#directory}/${kind}/${encodeName(namespace)}/${encodeName(service)}.json`;
   }
 
-  #document<Spec>(path: string): OwnDocument<Spec> {
+  #document<Spec>(path: string): SingleWriterDocument<Spec> {
     const context = this.#context;
     // The name is fixed, so the next write removes the file that a crash has left.
     const temporary = `${path}.new`;

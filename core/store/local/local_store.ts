@@ -9,13 +9,13 @@ import { ObservedAge } from "../_known_since.ts";
 import { servicesIn } from "./service_files.ts";
 import { isTemporary } from "../files/temporary_files.ts";
 import { SetAsideRecordFiles } from "./set_aside_records.ts";
-import type { OwnDocument } from "../documents/types.ts";
-import type { MarkSpec } from "../documents.ts";
+import type { SingleWriterDocument } from "../documents/types.ts";
+import type { DataDirectorySpec } from "../documents.ts";
 import { decodeName, encodeName } from "../files/layout.ts";
 import { JournalLedger } from "./ledger.ts";
 import { LocalMirror } from "./local_mirror.ts";
 import { ReplacedDocument } from "../documents/replaced_document.ts";
-import type { AgentSpec, Ledger, OwnStore, PlacementsSpec, SetAside } from "../store.ts";
+import type { AgentSpec, Ledger, LocalStore, PlacementsSpec, SetAside } from "../store.ts";
 
 export interface LocalStoreOptions {
   readonly clock: Clock;
@@ -31,7 +31,7 @@ export interface LocalStoreOptions {
 }
 
 /** Opens the host's local store. Only the host's agent may use it. */
-export function openOwnStore(options: LocalStoreOptions): OwnStore {
+export function openLocalStore(options: LocalStoreOptions): LocalStore {
   return new HostLocalStore(options);
 }
 
@@ -58,13 +58,13 @@ const agentCodec: SpecCodec<AgentSpec> = {
  */
 const cachedBytesMax = 1024 * 1024;
 
-class HostLocalStore implements OwnStore {
-  readonly agent: OwnDocument<AgentSpec>;
+class HostLocalStore implements LocalStore {
+  readonly agent: SingleWriterDocument<AgentSpec>;
   readonly ledger: Ledger;
   readonly aside: SetAside;
   readonly mirror: LocalMirror;
-  readonly disks: OwnStore["disks"];
-  readonly staleFolders: OwnStore["staleFolders"];
+  readonly disks: LocalStore["disks"];
+  readonly staleFolders: LocalStore["staleFolders"];
   readonly #context: StoreContext;
   readonly #placements: string;
   /** Each reconcile pass reads the documents of the previous pass, so only services that are changing need caching. */
@@ -103,11 +103,11 @@ class HostLocalStore implements OwnStore {
     );
   }
 
-  placements(ref: ServiceRef): OwnDocument<PlacementsSpec> {
+  placements(ref: ServiceRef): SingleWriterDocument<PlacementsSpec> {
     return this.#ofService(this.#placements, ref, plainCodec("placements"));
   }
 
-  marks(ref: ServiceRef): OwnDocument<{ readonly marks: readonly MarkSpec[] }> {
+  marks(ref: ServiceRef): SingleWriterDocument<{ readonly marks: readonly DataDirectorySpec[] }> {
     return this.#ofService(`${this.#context.root}/marks`, ref, plainCodec("marks"));
   }
 
@@ -119,7 +119,7 @@ class HostLocalStore implements OwnStore {
     directory: string,
     { namespace, service }: ServiceRef,
     codec: SpecCodec<Spec>,
-  ): OwnDocument<Spec> {
+  ): SingleWriterDocument<Spec> {
     const path = `${directory}/${encodeName(namespace)}/${encodeName(service)}.yaml`;
     return new ReplacedDocument(this.#context, path, codec, { mode: 0o600, cache: this.#cache });
   }

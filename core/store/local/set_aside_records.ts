@@ -2,7 +2,7 @@ import type { StoreContext } from "../_context.ts";
 import { listNames, makeDurableDirectory } from "../files/directories.ts";
 import { plainCodec, skipDamaged } from "../_document_text.ts";
 import { guarded } from "../files/file_problems.ts";
-import type { OwnDocument } from "../documents/types.ts";
+import type { SingleWriterDocument } from "../documents/types.ts";
 import type { AsideSpec } from "../documents.ts";
 import { encodeName } from "../files/layout.ts";
 import { ReplacedDocument } from "../documents/replaced_document.ts";
@@ -12,7 +12,7 @@ const end = ".yaml";
 
 /** The records of this host's set-aside directories, with one file per record: `aside/3f9a01c2de.yaml`. */
 export class SetAsideRecordFiles implements SetAside {
-  readonly hours: OwnDocument<{ readonly hours: number }>;
+  readonly hours: SingleWriterDocument<{ readonly hours: number }>;
   readonly #context: StoreContext;
   readonly #directory: string;
   #isSynced = false;
@@ -74,7 +74,7 @@ export class SetAsideRecordFiles implements SetAside {
     });
   }
 
-  #document(name: string): OwnDocument<AsideSpec> {
+  #document(name: string): SingleWriterDocument<AsideSpec> {
     const path = `${this.#directory}/${name}${end}`;
     return new ReplacedDocument(this.#context, path, plainCodec<AsideSpec>("aside"), {
       mode: 0o600,

@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import { MemoryState } from "../../../tests/support/memory_store.ts";
 import type { StoreOptions } from "../_context.ts";
 import type { AsideSpec } from "../documents.ts";
-import { openOwnStore } from "./local_store.ts";
+import { openLocalStore } from "./local_store.ts";
 
 function aside(options: StoreOptions) {
   const { root: _root, ...rest } = options;
-  return openOwnStore({ ...rest, directory: "/own", configDirectory: "/etc/khutulun" }).aside;
+  return openLocalStore({ ...rest, directory: "/own", configDirectory: "/etc/khutulun" }).aside;
 }
 
 function record(copy: string): AsideSpec {

@@ -61,7 +61,7 @@ export interface KnownCauseSpec {
 
 export interface OutboxSpec {
   /** The pending notifications, oldest first. */
-  readonly news: readonly NewsSpec[];
+  readonly news: readonly NotificationSpec[];
   /** The number of notifications that preceded the first entry of `news`. */
   readonly passed: number;
   /** The number of notifications that were dropped because the outbox was full. The receiver gets only this count. */
@@ -75,7 +75,7 @@ export interface OutboxSpec {
   readonly attempts?: { readonly count: number; readonly host: string; readonly why?: string };
 }
 
-export interface NewsSpec {
+export interface NotificationSpec {
   readonly kind: "begun" | "lasts" | "ended";
   readonly cause: string;
   readonly at: string;

@@ -43,14 +43,14 @@ export interface TaskResult {
 /**
  * The state that persists on a host after runs have finished: `left/<host>.yaml`. Only that host writes the document.
  */
-export interface LeftSpec {
+export interface PersistedRunStateSpec {
   /** By instance id. */
-  readonly instances: Readonly<Record<string, LeftOfInstance>>;
+  readonly instances: Readonly<Record<string, InstanceRunStateSpec>>;
   /** The last event that each trigger has handled, by trigger and instance. */
   readonly seen?: Readonly<Record<string, string>>;
 }
 
-export interface LeftOfInstance {
+export interface InstanceRunStateSpec {
   readonly epoch: number;
   /**
    * The outputs of the instance's operations. `over` is the value that the lifecycle scripts had set before; if they

@@ -1,4 +1,4 @@
-import { compareStrings, type JsonObject, RecentlyUsed } from "../../base/mod.ts";
+import { compareStrings, type JsonObject, LruCache } from "../../base/mod.ts";
 import { writeYaml } from "../../yaml/mod.ts";
 import { type StoreContext, uniqueName } from "../_context.ts";
 import {
@@ -23,7 +23,7 @@ interface ClaimFile {
 }
 
 /** Cached claim listings by directory. An entry is valid while the directory's change stamp is the same. */
-export type ClaimLists = RecentlyUsed<
+export type ClaimLists = LruCache<
   { readonly stamp: string; readonly claims: readonly ClaimFile[] }
 >;
 
@@ -39,7 +39,7 @@ export class LinkedClaims implements Claims {
   constructor(
     context: StoreContext,
     directory: string,
-    lists: ClaimLists = new RecentlyUsed({ entriesMax: 16 }),
+    lists: ClaimLists = new LruCache({ entriesMax: 16 }),
   ) {
     this.#context = context;
     this.#directory = directory;

@@ -1,10 +1,10 @@
-import { formatServiceRef, mapAtOnce, type ServiceRef } from "../../base/mod.ts";
+import { formatServiceRef, mapConcurrently, type ServiceRef } from "../../base/mod.ts";
 import type { StoreContext } from "../_context.ts";
 import { listNames, removeTree } from "../files/directories.ts";
 import type { DocumentCache } from "../_document_cache.ts";
 import { plainCodec } from "../_document_text.ts";
 import { guarded, isFileError } from "../files/file_problems.ts";
-import type { Generations, OwnDocument } from "../documents/types.ts";
+import type { Generations, SingleWriterDocument } from "../documents/types.ts";
 import {
   documentsIn,
   LinkedGenerations,
@@ -13,7 +13,7 @@ import {
 } from "../generations.ts";
 import { encodeName, type Layout } from "../files/layout.ts";
 import { ReplacedDocument } from "../documents/replaced_document.ts";
-import type { LeftSpec, ResultsSpec, RunSpec } from "../schemas/runs.ts";
+import type { PersistedRunStateSpec, ResultsSpec, RunSpec } from "../schemas/runs.ts";
 import type { RunStore } from "../store.ts";
 
 /** The maximum number of hosts whose results are read or created concurrently. */
@@ -67,7 +67,7 @@ export class RunFiles implements RunStore {
     };
   }
 
-  results(ref: ServiceRef, id: string, host: string): OwnDocument<ResultsSpec> {
+  results(ref: ServiceRef, id: string, host: string): SingleWriterDocument<ResultsSpec> {
     const path = `${this.#directory(ref)}/${encodeName(id)}/${encodeName(host)}.yaml`;
     return this.#own(path, "results");
   }
@@ -79,7 +79,7 @@ export class RunFiles implements RunStore {
       () => this.#makeDirectory(this.#directory(ref)),
     );
     try {
-      await mapAtOnce(
+      await mapConcurrently(
         hosts,
         concurrencyMax,
         async (host) => {
@@ -99,7 +99,7 @@ export class RunFiles implements RunStore {
     id: string,
     hosts: readonly string[],
   ): Promise<ReadonlyMap<string, ResultsSpec>> {
-    const found = await mapAtOnce(
+    const found = await mapConcurrently(
       [...new Set(hosts)],
       concurrencyMax,
       async (host) => [host, await this.results(ref, id, host).read()] as const,
@@ -116,11 +116,11 @@ export class RunFiles implements RunStore {
     });
   }
 
-  left(ref: ServiceRef, host: string): OwnDocument<LeftSpec> {
+  left(ref: ServiceRef, host: string): SingleWriterDocument<PersistedRunStateSpec> {
     return this.#own(`${this.#layout.service(ref)}/left/${encodeName(host)}.yaml`, "left");
   }
 
-  #own<Spec>(path: string, kind: string): OwnDocument<Spec> {
+  #own<Spec>(path: string, kind: string): SingleWriterDocument<Spec> {
     const options = { parents: "make-last", cache: this.#cache } as const;
     return new ReplacedDocument<Spec>(this.#context, path, plainCodec(kind), options);
   }

@@ -2,7 +2,7 @@ import {
   compareStrings,
   type Json,
   type JsonObject,
-  RecentlyUsed,
+  LruCache,
   type ServiceRef,
 } from "../../base/mod.ts";
 import { cloutToJson, jsonToClout } from "../../clout/mod.ts";
@@ -17,7 +17,7 @@ import { stampsOf } from "../_stamp.ts";
 import { listAndSweep } from "../files/temporary_files.ts";
 import { HostAuditLog } from "../logs/audit_log.ts";
 import { type ClaimLists, LinkedClaims } from "./claims.ts";
-import type { Generations, OwnDocument } from "../documents/types.ts";
+import type { Generations, SingleWriterDocument } from "../documents/types.ts";
 import {
   type AbsenceSpec,
   type ClusterSpec,
@@ -25,7 +25,7 @@ import {
   type HostDataSpec,
   type HostSpec,
   type HostWantedSpec,
-  isAskedByPerson,
+  isUserRequest,
   type JobRequestsSpec,
   type JobsSpec,
   type ObservedSpec,
@@ -88,13 +88,13 @@ export class SharedStore implements Store {
   readonly packages: Packages;
   readonly audit: AuditLog;
   readonly runs: RunStore;
-  readonly upkeep: MaintenanceFiles;
+  readonly maintenance: MaintenanceFiles;
   readonly mirror: MirrorFiles;
   readonly #context: StoreContext;
   readonly #layout: Layout;
-  readonly #seen: SeenGenerations = new RecentlyUsed({ entriesMax: seenMax });
+  readonly #seen: SeenGenerations = new LruCache({ entriesMax: seenMax });
   readonly #cache = new DocumentCache();
-  readonly #claimLists: ClaimLists = new RecentlyUsed({ entriesMax: claimListsMax });
+  readonly #claimLists: ClaimLists = new LruCache({ entriesMax: claimListsMax });
   readonly #removal: ServiceRemoval;
   readonly #heartbeats: HeartbeatFiles;
 
@@ -113,7 +113,7 @@ export class SharedStore implements Store {
     this.audit = new HostAuditLog(context);
     const known = { seen: this.#seen, cache: this.#cache };
     this.runs = new RunFiles(context, this.#layout, known);
-    this.upkeep = new MaintenanceFiles(context, this.#layout, known);
+    this.maintenance = new MaintenanceFiles(context, this.#layout, known);
     this.mirror = new MirrorFiles(context, this.#layout, known);
   }
 
@@ -159,7 +159,7 @@ export class SharedStore implements Store {
 
   asked(ref: ServiceRef): Generations<ServiceSpec> {
     const codec = plainCodec<ServiceSpec>("service");
-    return this.#generations(this.#layout.service(ref), "service", codec, isAskedByPerson);
+    return this.#generations(this.#layout.service(ref), "service", codec, isUserRequest);
   }
 
   graph(ref: ServiceRef): Generations<GraphSpec> {
@@ -170,7 +170,7 @@ export class SharedStore implements Store {
     return this.#generations(this.#layout.service(ref), "relocation", plainCodec("relocation"));
   }
 
-  observed(ref: ServiceRef, host: string): OwnDocument<ObservedSpec> {
+  observed(ref: ServiceRef, host: string): SingleWriterDocument<ObservedSpec> {
     const path = `${this.#layout.service(ref)}/observed/${encodeName(host)}.yaml`;
     return new ReplacedDocument(this.#context, path, plainCodec<ObservedSpec>("observed"), {
       parents: "make-last",
@@ -178,7 +178,7 @@ export class SharedStore implements Store {
     });
   }
 
-  reported(ref: ServiceRef, host: string): OwnDocument<ReportedSpec> {
+  reported(ref: ServiceRef, host: string): SingleWriterDocument<ReportedSpec> {
     const path = `${this.#layout.service(ref)}/reported/${encodeName(host)}.yaml`;
     return new ReplacedDocument(this.#context, path, plainCodec<ReportedSpec>("reported"), {
       parents: "make-last",
@@ -186,7 +186,7 @@ export class SharedStore implements Store {
     });
   }
 
-  jobs(ref: ServiceRef, host: string): OwnDocument<JobsSpec> {
+  jobs(ref: ServiceRef, host: string): SingleWriterDocument<JobsSpec> {
     const path = `${this.#layout.service(ref)}/jobs/${encodeName(host)}.yaml`;
     return new ReplacedDocument(this.#context, path, plainCodec<JobsSpec>("jobs"), {
       parents: "make-last",
@@ -242,7 +242,7 @@ export class SharedStore implements Store {
     return this.#names(this.#layout.hosts);
   }
 
-  host(host: string): OwnDocument<HostSpec> {
+  host(host: string): SingleWriterDocument<HostSpec> {
     const path = `${this.#layout.host(host)}/host.yaml`;
     return new ReplacedDocument(this.#context, path, plainCodec<HostSpec>("host"));
   }
@@ -279,14 +279,14 @@ export class SharedStore implements Store {
 
   listeners(
     host: string,
-  ): OwnDocument<
+  ): SingleWriterDocument<
     { readonly listeners: readonly { key: string; holder: string; unit?: string }[] }
   > {
     const path = `${this.#layout.host(host)}/listeners.yaml`;
     return new ReplacedDocument(this.#context, path, plainCodec("listeners"));
   }
 
-  data(host: string): OwnDocument<HostDataSpec> {
+  data(host: string): SingleWriterDocument<HostDataSpec> {
     const path = `${this.#layout.host(host)}/data.yaml`;
     return new ReplacedDocument(this.#context, path, plainCodec<HostDataSpec>("data"), {
       cache: this.#cache,
@@ -384,7 +384,7 @@ export class SharedStore implements Store {
     });
   }
 
-  sealOf(host: string): OwnDocument<SealSpec> {
+  sealOf(host: string): SingleWriterDocument<SealSpec> {
     const path = `${this.#layout.host(host)}/seal.yaml`;
     return new ReplacedDocument(this.#context, path, plainCodec<SealSpec>("seal"));
   }

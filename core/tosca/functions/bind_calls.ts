@@ -17,7 +17,7 @@ import { parsePath, type PathIndex, type PathStep } from "./path.ts";
 import type { Evaluation } from "./runtime.ts";
 
 /** The context in which a workflow's or trigger's expression is evaluated. */
-export interface WrittenPlace {
+export interface BindingContext {
   readonly clout: Clout;
   /** The vertex that `SELF` refers to; `undefined` for service-level expressions. */
   readonly self?: Vertex;
@@ -31,7 +31,7 @@ export interface WrittenPlace {
  * Binds the calls that a Clout stores unresolved, such as those in workflows. Substitutes inputs and resolves paths to
  * vertex ids, so that `evaluateValue` can evaluate the result.
  */
-export function bindWritten(value: Value, place: WrittenPlace): Evaluation {
+export function bindCalls(value: Value, place: BindingContext): Evaluation {
   try {
     return { value: bind(value, place) };
   } catch (error) {
@@ -40,7 +40,7 @@ export function bindWritten(value: Value, place: WrittenPlace): Evaluation {
   }
 }
 
-function bind(value: Value, place: WrittenPlace): Value {
+function bind(value: Value, place: BindingContext): Value {
   if (!isDeferred(value)) return value;
   if (value instanceof Map) {
     return new Map([...value].map(([key, each]) => [key, bind(each, place)]));
@@ -63,7 +63,7 @@ function bind(value: Value, place: WrittenPlace): Value {
   }
 }
 
-function inputOf([name, ...keys]: readonly Value[], { inputs }: WrittenPlace): Value {
+function inputOf([name, ...keys]: readonly Value[], { inputs }: BindingContext): Value {
   const found = inputs.get(String(name));
   if (found === undefined) throw new EvaluationError(`the input "${name}" has no value`);
   let at = fromValue(found);
@@ -75,7 +75,7 @@ function inputOf([name, ...keys]: readonly Value[], { inputs }: WrittenPlace): V
   return toValue(at);
 }
 
-function selfOf({ self }: WrittenPlace, asked: string): Vertex {
+function selfOf({ self }: BindingContext, asked: string): Vertex {
   if (self) return self;
   throw new EvaluationError(
     `"${asked}" is not available here: the expression does not belong to a node`,
@@ -89,7 +89,7 @@ interface Position {
   readonly capability?: string;
 }
 
-function readOf(name: GraphFunction, args: readonly Value[], place: WrittenPlace): Value {
+function readOf(name: GraphFunction, args: readonly Value[], place: BindingContext): Value {
   const parsed = parsePath(
     args.map((each) => ({
       content: typeof each === "string" || typeof each === "bigint" ? each : undefined,
@@ -109,7 +109,7 @@ function readOf(name: GraphFunction, args: readonly Value[], place: WrittenPlace
   throw new EvaluationError(`the path of "$${name}" matches no node or relationship`);
 }
 
-function follow(from: readonly Position[], step: PathStep, place: WrittenPlace): Position[] {
+function follow(from: readonly Position[], step: PathStep, place: BindingContext): Position[] {
   const { clout, prefix = "" } = place;
   const vertexes = [...clout.vertexes.values()];
   const at = (id: string) => clout.vertexes.get(id)!;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { jsonToClout, jsonToValue } from "../../clout/mod.ts";
-import { bindWritten } from "./bind_calls.ts";
+import { bindCalls } from "./bind_calls.ts";
 import { evaluateValue } from "./runtime.ts";
 
 const clout = jsonToClout({
@@ -16,7 +16,7 @@ const clout = jsonToClout({
 function bound(value: Parameters<typeof jsonToValue>[0], self?: string): string {
   const inputs = new Map([["to", jsonToValue({ path: "/srv" })]]);
   const place = { clout, inputs, ...(self && { self: clout.vertexes.get(self) }) };
-  const found = bindWritten(jsonToValue(value), place);
+  const found = bindCalls(jsonToValue(value), place);
   if (!("value" in found)) return "problem" in found ? found.problem : found.waitsFor;
   const read: string[] = [];
   const result = evaluateValue(found.value, {
@@ -28,7 +28,7 @@ function bound(value: Parameters<typeof jsonToValue>[0], self?: string): string 
   return read.length > 0 ? read.join(", ") : JSON.stringify("value" in result && result.value);
 }
 
-Deno.test("bindWritten() resolves TOSCA Paths to vertexes of the Clout", () => {
+Deno.test("bindCalls() resolves TOSCA Paths to vertexes of the Clout", () => {
   assert.equal(bound({ $get_attribute: ["SELF", "port"] }, "web[1]"), "web[1] port");
   assert.equal(bound({ $get_property: ["web", 1, "port"] }), "web[1] port");
   const toTarget = ["SELF", "RELATIONSHIP", "uses", "TARGET", "port"];
@@ -43,12 +43,12 @@ Deno.test("bindWritten() resolves TOSCA Paths to vertexes of the Clout", () => {
   assert.equal(bound({ $get_attribute: users }), "web[1] port");
 });
 
-Deno.test("bindWritten() substitutes inputs and node indexes, including inside other calls", () => {
+Deno.test("bindCalls() substitutes inputs and node indexes, including inside other calls", () => {
   assert.equal(bound({ $get_input: ["to", "path"] }), '"/srv"');
   assert.equal(bound({ $equal: [{ $node_index: [] }, 1] }, "web[1]"), "true");
 });
 
-Deno.test("bindWritten() reports unknown inputs, a missing SELF and paths that match no node", () => {
+Deno.test("bindCalls() reports unknown inputs, a missing SELF and paths that match no node", () => {
   assert.equal(bound({ $get_input: ["from"] }), 'the input "from" has no value');
   assert.match(bound({ $get_attribute: ["SELF", "port"] }), /SELF is not available here/);
   assert.match(bound({ $get_attribute: ["nobody", "port"] }), /matches no node or relationship/);

@@ -14,7 +14,7 @@ import {
   type Value,
   type ValueMap,
   type Vertex,
-  whole,
+  withAllValues,
   type Workflow,
 } from "../../clout/mod.ts";
 import type { Writable } from "../../yaml/mod.ts";
@@ -63,7 +63,7 @@ export function toPucciniClout(clout: Clout): Tree {
 }
 
 function namedParts(element: Group | Policy): Tree {
-  const { name, types, properties } = whole(element);
+  const { name, types, properties } = withAllValues(element);
   return {
     name,
     metadata: {},
@@ -141,7 +141,7 @@ function edgeTo(targetID: string, edgeKind: string, properties: Tree = {}): Tree
 }
 
 function nodeTemplate(element: Vertex): Tree {
-  const vertex = whole(element);
+  const vertex = withAllValues(element);
   return {
     metadata: kind("NodeTemplate"),
     properties: {
@@ -179,7 +179,7 @@ function relationship(edge: Edge): Tree {
 }
 
 function relationshipParts(element: Edge): Tree {
-  const edge = whole(element);
+  const edge = withAllValues(element);
   return {
     description: "",
     types: typeMap(edge.types),

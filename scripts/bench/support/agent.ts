@@ -1,5 +1,5 @@
 import { BenchClient } from "./client.ts";
-import { undoable } from "../../bench_undos.ts";
+import { registerCleanup } from "../../bench_undos.ts";
 import { buildPlugins } from "../../build_plugins.ts";
 
 const root = new URL("../../..", import.meta.url).pathname;
@@ -60,7 +60,7 @@ const checkout = [Deno.execPath(), "run", "-A", `${root}main.ts`] as const;
 export class BenchAgent extends BenchClient {
   readonly directory: string;
   /** Deletes the services, stops the agent and removes its directory. Idempotent. */
-  readonly close: () => Promise<void> = undoable(() => this.#end());
+  readonly close: () => Promise<void> = registerCleanup(() => this.#end());
   #process: Deno.ChildProcess;
   readonly #options: BenchAgentOptions;
   #isClosing = false;

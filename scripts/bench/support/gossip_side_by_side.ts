@@ -1,5 +1,5 @@
 /** Compares Khutulun's gossip with memberlist on the same machine in the same run, for `scripts/bench/gossip.ts`. */
-import { undoable } from "../../bench_undos.ts";
+import { registerCleanup } from "../../bench_undos.ts";
 import {
   type GossipCluster,
   MemberlistCluster,
@@ -46,7 +46,7 @@ export class SideBySide {
 
   static async start(members: number, rounds: number): Promise<SideBySide> {
     const pair = new SideBySide(new OurCluster(), await MemberlistCluster.start(), members, rounds);
-    pair.stop = undoable(() => pair.#stop());
+    pair.stop = registerCleanup(() => pair.#stop());
     await pair.#both((cluster) => startCluster(cluster, members, { forceSync: true }));
     await pause(3_000); // Lets the broadcasts about the joins finish.
     return pair;

@@ -2,7 +2,7 @@ import { must } from "../../../tests/lab/command.ts";
 import { BenchAgent, type BenchAgentOptions, inParallel, sleepersTemplate } from "./agent.ts";
 import { executable } from "./executable.ts";
 import { cpuMsOf, readsOf, residentMBOf, sleep } from "./process_stats.ts";
-import { temporaryDirectory, undoable } from "../../bench_undos.ts";
+import { registerCleanup, temporaryDirectory } from "../../bench_undos.ts";
 
 const services = 100;
 /** The wait before measuring, because the runtime keeps releasing memory for a minute after the last deploy. */
@@ -68,7 +68,7 @@ async function emptyScriptMB(afterMs: number): Promise<number> {
   await Deno.writeTextFile(script, "setInterval(() => {}, 1e9);");
   const args = ["run", "-A", "--no-config", script];
   const child = new Deno.Command(Deno.execPath(), { args, stdin: "null" }).spawn();
-  const end = undoable(async () => {
+  const end = registerCleanup(async () => {
     child.kill("SIGKILL");
     await child.status;
     await remove();

@@ -5,7 +5,7 @@ import { ensureRoot } from "../../../tests/lab/root.ts";
 import { stage } from "../../../tests/lab/stage.ts";
 import { until } from "./agent.ts";
 import { BenchClient } from "./client.ts";
-import { undoable } from "../../bench_undos.ts";
+import { registerCleanup } from "../../bench_undos.ts";
 
 const hostCount = 3;
 const state = "/mnt/lab/state";
@@ -43,7 +43,7 @@ export class LabCluster {
   static async form(log: (line: string) => void): Promise<LabCluster> {
     const root = await ensureRoot(labCache, log);
     const laboratory = await openLaboratory(labCache);
-    const cluster = new LabCluster(undoable(async () => {
+    const cluster = new LabCluster(registerCleanup(async () => {
       for (const line of await closeLaboratory(laboratory)) log(`left behind: ${line}`);
     }));
     try {
@@ -120,7 +120,7 @@ export class LabCluster {
   async running(service: string): Promise<ReadonlyMap<string, number>> {
     const counts = new Map<string, number>();
     for (const [name, host] of this.#hosts) {
-      counts.set(name, (await host.unitsAtWork(`khutulun.${service}.`)).length);
+      counts.set(name, (await host.runningUnits(`khutulun.${service}.`)).length);
     }
     return counts;
   }
@@ -133,7 +133,7 @@ export class LabCluster {
   }
 
   async #join(log: (line: string) => void): Promise<void> {
-    await Deno.mkdir(await this.#hosts.get("h1")!.seen(state));
+    await Deno.mkdir(await this.#hosts.get("h1")!.pathOnMachine(state));
     // Unpack the executable first, so that unpacking is not part of the measurement.
     await this.#runOnAll("install /mnt/lab/khutulun /usr/local/bin/ && khutulun version");
     await this.#run("h1", `khutulun seed --install --name lab --state ${state}`);
@@ -151,7 +151,7 @@ export class LabCluster {
 
   async #connect(name: string): Promise<void> {
     this.#clients.get(name)?.client.close();
-    this.#clients.set(name, new BenchClient(await this.#hosts.get(name)!.seen(socket)));
+    this.#clients.set(name, new BenchClient(await this.#hosts.get(name)!.pathOnMachine(socket)));
   }
 
   async #runOnAll(line: string): Promise<void> {

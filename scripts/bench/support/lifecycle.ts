@@ -1,5 +1,5 @@
 import { timeMs } from "../../bench_row.ts";
-import { undoable } from "../../bench_undos.ts";
+import { registerCleanup } from "../../bench_undos.ts";
 
 /** The lifecycle steps of a workload that are timed. */
 export type LifecycleStep = "run" | "ready" | "update" | "delete";
@@ -29,7 +29,7 @@ export async function timeLifecycle(
   newMarks: () => Promise<string>,
   { hasUpdate = false, whileReady }: LifecycleOptions = {},
 ): Promise<Readonly<Record<LifecycleStep, number>>> {
-  const end = undoable(() => workload.delete());
+  const end = registerCleanup(() => workload.delete());
   try {
     const marks = await newMarks();
     const run = await timeMs(() => workload.create(marks));

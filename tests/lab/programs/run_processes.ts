@@ -20,7 +20,7 @@ import {
 import {
   chooseManager,
   readSystemdFacts,
-  systemdPlaces,
+  systemdDetectionOptions,
 } from "../../../core/platform/systemd/mod.ts";
 import type { HostFacts, Item, Verb } from "../../../core/plugin/mod.ts";
 import { parse } from "yaml";
@@ -29,7 +29,7 @@ import { readManifest } from "../../../core/plugin/mod.ts";
 
 const [mode, verb, greeting = "hello"] = Deno.args as ["system" | "user", Verb, string?];
 const lab = "/mnt/lab";
-const places = systemdPlaces(Deno.env.toObject());
+const places = systemdDetectionOptions(Deno.env.toObject());
 const manager = chooseManager(mode, await readSystemdFacts(places));
 if (manager.kind === "none") throw new Error(manager.problem?.why);
 const home = mode === "system" ? "/var/lib/khutulun" : `${Deno.env.get("HOME")}/khutulun`;

@@ -7,12 +7,12 @@ import {
   chooseManager,
   connectBus,
   readSystemdFacts,
-  systemdPlaces,
+  systemdDetectionOptions,
   SystemdUnitWatch,
 } from "../../../core/platform/systemd/mod.ts";
 
 const [mode, prefix] = Deno.args;
-const facts = await readSystemdFacts(systemdPlaces(Deno.env.toObject()));
+const facts = await readSystemdFacts(systemdDetectionOptions(Deno.env.toObject()));
 const manager = chooseManager(mode as "system" | "user", facts);
 console.log(`manager: ${manager.kind}${manager.problem ? `: ${manager.problem.why}` : ""}`);
 if (manager.kind === "none") Deno.exit(1);

@@ -20,7 +20,7 @@ let built: { readonly path: string } | { readonly reason: string } | undefined;
  * Returns the reason why the peer program cannot be built, or `undefined` if it is available. The build is lazy, and
  * cached by source hash.
  */
-export function lackingPeer(): string | undefined {
+export function whyNoPeer(): string | undefined {
   built ??= build();
   return "reason" in built ? built.reason : undefined;
 }
@@ -136,7 +136,7 @@ export class MemberlistProcess {
   }
 
   static async start(): Promise<MemberlistProcess> {
-    const lacking = lackingPeer();
+    const lacking = whyNoPeer();
     if (lacking || !built || !("path" in built)) throw new Error(lacking);
     const child = new Deno.Command(built.path, { stdin: "piped", stdout: "piped" }).spawn();
     const process = new MemberlistProcess(child);

@@ -14,7 +14,7 @@ type Built = { readonly path: string } | { readonly reason: string };
 const built = new Map<CompiledLanguage, Built>();
 
 /** Builds an example on first use. Returns the reason why it cannot be built, or `undefined` if it is available. */
-export function lackingKit(language: CompiledLanguage): string | undefined {
+export function whyNoKit(language: CompiledLanguage): string | undefined {
   const found = built.get(language) ?? build(language);
   built.set(language, found);
   return "reason" in found ? found.reason : undefined;

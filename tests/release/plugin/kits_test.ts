@@ -5,12 +5,12 @@ import { partsOfKit } from "../../../scripts/build_kits.ts";
 import { kitTypes } from "../../../scripts/kit_types.ts";
 import { testWith } from "../../support/needs.ts";
 import {
-  asFolder,
   assemblyscriptModule,
   javascriptModule,
-  playCases,
-  playGolden,
-  readOfKits,
+  loadExamplePlugin,
+  readKitFile,
+  runCases,
+  runGoldenCases,
 } from "../../plugin/golden.ts";
 import { kitExample } from "./kit_examples.ts";
 
@@ -28,16 +28,16 @@ Deno.test("the generated types in the kits match the plugin contract", async () 
 });
 
 Deno.test("the AssemblyScript kit's example passes the golden cases", async () => {
-  await playGolden(manual, "`assemblyscript`", await assemblyscriptModule());
+  await runGoldenCases(manual, "`assemblyscript`", await assemblyscriptModule());
 });
 testWith(["goKit"], "the Go kit's example passes the golden cases", async () => {
-  await playGolden(manual, "`go`", kitExample("go"));
+  await runGoldenCases(manual, "`go`", kitExample("go"));
 });
 testWith(["javascriptEngine"], "the JavaScript kit's example passes the golden cases", async () => {
-  await playGolden(manual, "`javascript`", javascriptModule());
+  await runGoldenCases(manual, "`javascript`", javascriptModule());
 });
 testWith(["rustKit"], "the Rust kit's example passes the golden cases", async () => {
-  await playGolden(manual, "`rust`", kitExample("rust"));
+  await runGoldenCases(manual, "`rust`", kitExample("rust"));
 });
 
 /** A case in which each of two items adds the same command twice, with the same reason. */
@@ -56,20 +56,20 @@ calls:
 `;
 
 function withStepTwice(example: string): string {
-  return readOfKits(example).replace("`set the mode of ${path}`", '"set it"')
+  return readKitFile(example).replace("`set the mode of ${path}`", '"set it"')
     .replace(/.*"set it".*\n/, "$&$&");
 }
 
 Deno.test("the AssemblyScript kit gives duplicate steps unique keys and orders them per item", async () => {
   const code = await assemblyscriptModule(withStepTwice("assemblyscript/example/plugin.ts"));
-  await playCases(asFolder(code), [twice]);
+  await runCases(loadExamplePlugin(code), [twice]);
 });
 testWith(
   ["javascriptEngine"],
   "the JavaScript kit gives duplicate steps unique keys and orders them per item",
   async () => {
     const code = javascriptModule(withStepTwice("javascript/example/plugin.js"));
-    await playCases(asFolder(code), [twice]);
+    await runCases(loadExamplePlugin(code), [twice]);
   },
 );
 
@@ -79,7 +79,7 @@ testWith(
   async () => {
     const folder = await Deno.makeTempDir();
     const check = async (change: (source: string) => string) => {
-      const source = change(readOfKits("javascript/example/plugin.js"));
+      const source = change(readKitFile("javascript/example/plugin.js"));
       await Deno.writeTextFile(`${folder}/plugin.js`, `// @ts-check\n${source}`);
       const args = ["check", "--quiet", "--no-config", "plugin.js"];
       const { stderr } = await new Deno.Command(Deno.execPath(), { args, cwd: folder }).output();
@@ -108,7 +108,7 @@ async function panicOf(code: Uint8Array): Promise<string> {
   };
   const limits = { deadlineMs: 60_000, memoryBytesMax: 64 * 1024 * 1024, outputBytesMax: 1024 };
   const input = new TextEncoder().encode("{no request");
-  await assert.rejects(runtime.call(asFolder(code).module, input, host, limits));
+  await assert.rejects(runtime.call(loadExamplePlugin(code).module, input, host, limits));
   await runtime.close();
   return said;
 }

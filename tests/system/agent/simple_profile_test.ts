@@ -110,9 +110,9 @@ Deno.test("unsupported nodes and properties produce warnings with their line num
     const told = [...stderr.matchAll(/yaml:(\d+):\d+: \w+: PLAN_NOT_MADE[^]*?what: +(.*)/g)];
     deepEqual(told.map(([, line, what]) => `${line}: ${what}`), [
       '10: "disk_size" of node "server" will have no effect',
-      '20: Nothing is done for node "disk"',
-      '21: Nothing is done for node "lan"',
-      '22: Nothing is done for node "card"',
+      '20: Node "disk" has no effect',
+      '21: Node "lan" has no effect',
+      '22: Node "card" has no effect',
     ]);
     const refused = await fixture.agent.run([
       ...["service", "deploy", "cloud", `${fixture.agent.directory}/simple/cloud.yaml`],

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { type InstanceRef, type MeshUseCases, ProposalRefused } from "../../../core/agent/mod.ts";
 import { MeshApp } from "../../../core/api/server/mod.ts";
 import { problem } from "../../../core/base/mod.ts";
-import { connectToSocket, SocketDoors } from "../../../core/platform/http/mod.ts";
+import { connectToSocket, InstanceSockets } from "../../../core/platform/http/mod.ts";
 import { testWith } from "../../support/needs.ts";
 
 type View = Awaited<ReturnType<MeshUseCases["self"]>>;
@@ -76,7 +76,7 @@ class FakeMesh implements MeshUseCases {
 
 interface Served {
   readonly mesh: FakeMesh;
-  readonly doors: SocketDoors;
+  readonly doors: InstanceSockets;
   readonly path: string;
   readonly open: (instance: string) => Promise<void>;
   readonly ask: (address: string, init?: RequestInit) => Promise<Response>;
@@ -85,7 +85,7 @@ interface Served {
 async function served(test: (served: Served) => Promise<void>): Promise<void> {
   const directory = await Deno.makeTempDir();
   const path = `${directory}/mesh/khutulun.shop.scaler-0/socket`;
-  const doors = new SocketDoors();
+  const doors = new InstanceSockets();
   const mesh = new FakeMesh();
   const app = new MeshApp(() => mesh);
   const open = (instance: string) =>
@@ -221,7 +221,7 @@ Deno.test("opening a mesh socket keeps a matching socket, and replaces one of an
     assert.equal((await Deno.lstat(path)).mode! & 0o777, 0o600);
     await open("scaler-1");
     assert.equal((await (await ask("/v1/self")).json()).instance, "scaler-1");
-    const next = new SocketDoors(); // After `kill -9`, the socket file still exists.
+    const next = new InstanceSockets(); // After `kill -9`, the socket file still exists.
     await next.open(path, "scaler-2", () => Promise.resolve(new Response("new")));
     const client = connectToSocket(path, help); // The existing client is connected to the previous agent.
     assert.equal(await (await client.fetch("/v1/self", {})).text(), "new");
@@ -240,7 +240,7 @@ Deno.test("a container's mesh socket directory keeps its inode across agent rest
     const socket = `${directory}/socket`;
     const modeOf = async (path: string) => (await Deno.stat(path)).mode! & 0o777;
     for (const life of ["one", "two"]) {
-      const doors = new SocketDoors();
+      const doors = new InstanceSockets();
       await doors.open(socket, life, () => Promise.resolve(new Response(life)), "all");
       await doors.open(socket, `${life} again`, () => Promise.resolve(new Response(life)), "all");
       assert.deepEqual(await Promise.all([above, directory, socket].map(modeOf)), [

@@ -1,6 +1,11 @@
 /** Tests directory copies with the host's real commands. */
 import assert from "node:assert/strict";
-import { GnuTrees, type Numbers, type OpenTrees, receiveAnswer } from "../../../core/copy/mod.ts";
+import {
+  GnuTrees,
+  type OpenTrees,
+  type OwnerIds,
+  receiveResponse,
+} from "../../../core/copy/mod.ts";
 import { ProblemError } from "../../../core/base/mod.ts";
 import {
   LocalFiles,
@@ -16,9 +21,9 @@ const signal = new AbortController().signal;
 const mebibyte = 1024 * 1024;
 
 /** Returns copy commands for a host with the given user and group ids. */
-function hostWith(numbers: Numbers): OpenTrees {
+function hostWith(numbers: OwnerIds): OpenTrees {
   class Trees extends GnuTrees {
-    override numbersOf(): Promise<Numbers> {
+    override lookUpIds(): Promise<OwnerIds> {
       return Promise.resolve(numbers);
     }
   }
@@ -128,7 +133,7 @@ testWith(
       await Deno.chmod(directory, 0o755);
       const copy = open();
       await Deno.mkdir(`${directory}/empty`);
-      await copy.rejoinWithKeys(`${directory}/empty`);
+      await copy.seedFrom(`${directory}/empty`);
       for (const path of [incoming, `${directory}/notes`]) await Deno.chown(path, 60_002, 60_002);
       await copy.round(signal);
       await writeAt(`${from}/large`, 0, "more");
@@ -182,7 +187,7 @@ Deno.test("CopySource exports one tar archive that preserves holes and hard link
     await Deno.mkdir(`${from}/lost+found`);
     const file = await Deno.open(`${to}.tar`, { write: true, create: true });
     const archive = await source.answer("7f3c", { ask: "archive" });
-    for await (const chunk of receiveAnswer(systemClock, archive)) await file.write(chunk);
+    for await (const chunk of receiveResponse(systemClock, archive)) await file.write(chunk);
     file.close();
     assert.ok(Deno.statSync(`${to}.tar`).size < mebibyte);
     await Deno.mkdir(to);
@@ -221,7 +226,7 @@ Deno.test("IncomingCopy reuses an earlier copy and transfers only the difference
     await Deno.writeTextFile(`${from}/new`, "text");
 
     const second = open({ id: "two" });
-    await second.rejoinWithKeys(aside);
+    await second.seedFrom(aside);
     const { receivedBytes } = await second.round(signal, { isLast: true });
     assert.ok(receivedBytes < mebibyte / 10, `${receivedBytes}`);
     await second.compare(signal);

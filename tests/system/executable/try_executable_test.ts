@@ -1,20 +1,20 @@
 import assert from "node:assert/strict";
-import { whyNotWorking } from "../../../scripts/executable/try_executable.ts";
+import { smokeTestError } from "../../../scripts/executable/try_executable.ts";
 import { bundledProgram } from "../../support/bundled_program.ts";
 
 Deno.test("the executable's smoke test accepts the real bundle and rejects broken programs", async () => {
-  assert.equal(await whyNotWorking(bundledProgram), undefined);
+  assert.equal(await smokeTestError(bundledProgram), undefined);
   const folder = await Deno.makeTempDir();
   try {
     const other = `${folder}/khutulun`;
     const write = (text: string) => Deno.writeTextFile(other, text, { mode: 0o755 });
     await write("#!/bin/sh\necho no module >&2; exit 3\n");
-    assert.match(await whyNotWorking([other]) ?? "", /version ended with 3: no module/);
+    assert.match(await smokeTestError([other]) ?? "", /version ended with 3: no module/);
     // This program answers "version", but cannot run an agent.
     await write('#!/bin/sh\n[ "$1" = version ] || exit 4\n');
-    assert.match(await whyNotWorking([other]) ?? "", /agent exited with code 4/);
+    assert.match(await smokeTestError([other]) ?? "", /agent exited with code 4/);
     await write("\u007fELF of another machine");
-    assert.match(await whyNotWorking([other]) ?? "", /./);
+    assert.match(await smokeTestError([other]) ?? "", /./);
   } finally {
     await Deno.remove(folder, { recursive: true });
   }

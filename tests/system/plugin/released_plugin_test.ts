@@ -5,7 +5,7 @@ import { must } from "../../lab/command.ts";
 import { releasedCommits, releaseName } from "../../lab/released.ts";
 import { testWith } from "../../support/needs.ts";
 import { loadedPlugin } from "../../support/plugins.ts";
-import { playCases } from "../../plugin/golden.ts";
+import { runCases } from "../../plugin/golden.ts";
 
 const kit = "plugin-pdk/assemblyscript";
 const git = (...words: string[]) =>
@@ -43,6 +43,6 @@ for (const commit of releasedCommits) {
     const entry = "plugins-wasm/note/plugin.ts";
     sources.set(entry, block("ts").replace("./pdk/", `../../${kit}/`));
     const plugin = await loadedPlugin(parse(block("yaml")), await compilePlugin(entry, sources));
-    await playCases(plugin, [cases]);
+    await runCases(plugin, [cases]);
   });
 }

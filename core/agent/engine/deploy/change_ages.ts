@@ -1,4 +1,4 @@
-import { formatServiceRef, RecentlyUsed, type ServiceRef } from "../../../base/mod.ts";
+import { formatServiceRef, LruCache, type ServiceRef } from "../../../base/mod.ts";
 import type { Clock } from "../../../ports/mod.ts";
 import type { InputChange } from "../../../store/mod.ts";
 
@@ -13,7 +13,7 @@ const servicesMax = 1_000;
  */
 export class ChangeAges {
   readonly #clock: Pick<Clock, "nowMs" | "monotonicMs">;
-  readonly #looks = new RecentlyUsed<Look>({ entriesMax: servicesMax });
+  readonly #looks = new LruCache<Look>({ entriesMax: servicesMax });
 
   constructor(clock: Pick<Clock, "nowMs" | "monotonicMs">) {
     this.#clock = clock;

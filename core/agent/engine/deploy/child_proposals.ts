@@ -6,6 +6,7 @@ import {
   visibleLine,
 } from "../../../base/mod.ts";
 import {
+  checkRateLimit,
   type ChildRequest,
   mergeInputs,
   type Parent,
@@ -13,10 +14,9 @@ import {
   refuseChild,
   refuseDeletion,
   rulesFor,
-  tooSoon,
 } from "../../../mesh/mod.ts";
 import { readControls } from "../../../plan/mod.ts";
-import type { ChildWish, InputChange, ParentSpec } from "../../../store/mod.ts";
+import type { ChildRequestSpec, InputChange, ParentSpec } from "../../../store/mod.ts";
 import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { ChangeAges } from "./change_ages.ts";
@@ -113,7 +113,7 @@ export class ChildProposals {
     const { packages } = this.#context.store;
     const found = await findTemplate(packages, ref.namespace, request.template);
     const { template, inputs } = request;
-    const wish: ChildWish = { template, digest: found.digest, inputs };
+    const wish: ChildRequestSpec = { template, digest: found.digest, inputs };
     const last = isThere ? known!.wish : undefined;
     const isSame = last !== undefined && isSameWish(last, wish);
     if (isSame && state.graph?.spec.serviceGeneration === state.asked?.generation) return undefined;
@@ -169,8 +169,8 @@ export class ChildProposals {
 
   #change(
     { by }: Proposer,
-    from: ChildWish | undefined,
-    to: ChildWish | undefined,
+    from: ChildRequestSpec | undefined,
+    to: ChildRequestSpec | undefined,
   ): InputChange {
     return { ...askedNow(this.#context, by), ...fromTo(from, to), isProposed: true };
   }
@@ -188,7 +188,7 @@ export class ChildProposals {
     const rules = rulesFor(template, proposer.template, proposer.parent.controls);
     const everyMs = Math.max(...rules.map((each) => each.everyMs));
     const what = `child service "${ref.service}"`;
-    const early = tooSoon(what, { ...change, ageMs: 0 }, { before, everyMs });
+    const early = checkRateLimit(what, { ...change, ageMs: 0 }, { before, everyMs });
     if (early) throw new ProposalRefused(early);
   }
 

@@ -1,6 +1,6 @@
 import {
   formatServiceRef,
-  mapAtOnce,
+  mapConcurrently,
   type Problem,
   problem,
   ProblemError,
@@ -27,7 +27,7 @@ export async function childrenOf(
   } catch {
     // A service that is damaged keeps no other from being found.
     const refs = await store.services(namespace);
-    const found = await mapAtOnce(refs, readsMax, async (ref) => {
+    const found = await mapConcurrently(refs, readsMax, async (ref) => {
       const asked = await store.asked(ref).listed().catch(skipDamaged);
       return asked?.spec.asked.parent?.service === service ? [ref] : [];
     });
@@ -55,7 +55,7 @@ export async function deleteChildren(
   const { store } = context;
   const errors: unknown[] = [];
   const children = await childrenOf(context, parent.ref);
-  await mapAtOnce(children, deletionsMax, async (child) => {
+  await mapConcurrently(children, deletionsMax, async (child) => {
     try {
       const isGoing = await isBeingDeleted(
         store,

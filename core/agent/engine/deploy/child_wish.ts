@@ -1,20 +1,20 @@
 import { type JsonObject, sameJson } from "../../../base/mod.ts";
-import { shortOf } from "../../../mesh/mod.ts";
-import type { ChildWish, InputChange, ParentSpec } from "../../../store/mod.ts";
+import { abbreviateValue } from "../../../mesh/mod.ts";
+import type { ChildRequestSpec, InputChange, ParentSpec } from "../../../store/mod.ts";
 
 /** How many changes of a child are kept: enough to see two programs undo each other's. */
 const changesMax = 8;
 
-export function isSameWish(one: ChildWish, other: ChildWish): boolean {
+export function isSameWish(one: ChildRequestSpec, other: ChildRequestSpec): boolean {
   return sameJson(asJson(one), asJson(other));
 }
 
 /** Returns two wishes as a change records them. No wish means that there is no child. */
 export function fromTo(
-  from: ChildWish | undefined,
-  to: ChildWish | undefined,
+  from: ChildRequestSpec | undefined,
+  to: ChildRequestSpec | undefined,
 ): Pick<InputChange, "from" | "to"> {
-  const short = (wish: ChildWish | undefined) => shortOf(wish ? asJson(wish) : null);
+  const short = (wish: ChildRequestSpec | undefined) => abbreviateValue(wish ? asJson(wish) : null);
   return { from: short(from), to: short(to) };
 }
 
@@ -37,6 +37,6 @@ export function parentRolledBack(
   return { ...known, wish: before.wish, changes: withChange(known, change) };
 }
 
-function asJson({ template, digest, inputs }: ChildWish): JsonObject {
+function asJson({ template, digest, inputs }: ChildRequestSpec): JsonObject {
   return { template, digest, inputs };
 }

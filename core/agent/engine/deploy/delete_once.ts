@@ -2,11 +2,11 @@ import {
   fail,
   formatServiceRef,
   type JsonObject,
-  mapAtOnce,
+  mapConcurrently,
   sameJson,
   type ServiceRef,
 } from "../../../base/mod.ts";
-import { otherNodesIn, planService } from "../../../plan/mod.ts";
+import { externalNodesIn, planService } from "../../../plan/mod.ts";
 import { skipDamaged, type Store } from "../../../store/mod.ts";
 import { heldData } from "../../services/data/held_data.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
@@ -65,7 +65,7 @@ export async function deleteOnce(
     baseGeneration: generation,
     before: { clout: state.graph.spec.clout, instances: state.instances },
     hosts: await takeInventory(context),
-    realise: () => undefined,
+    resolvePlugin: () => undefined,
     held: heldData(state),
     removed: removals(state),
     forget,
@@ -133,10 +133,10 @@ async function refuseUsedElsewhere(
   const others = (await store.services(ref.namespace)).filter((each) =>
     each.service !== ref.service
   );
-  const used = await mapAtOnce(others, readsMax, async (other): Promise<ServiceRef[]> => {
+  const used = await mapConcurrently(others, readsMax, async (other): Promise<ServiceRef[]> => {
     // A damaged service cannot be read. It must not keep others from being deleted.
     const clout = (await store.graph(other).listed().catch(skipDamaged))?.spec.clout;
-    const named = clout ? [...otherNodesIn(clout).values()] : [];
+    const named = clout ? [...externalNodesIn(clout).values()] : [];
     const isUser = named.some(({ service }) => service === ref.service);
     return isUser && !(await servicesAbove({ store }, other)).includes(ref.service) ? [other] : [];
   });

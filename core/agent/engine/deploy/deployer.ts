@@ -9,7 +9,7 @@ import {
   toProblem,
 } from "../../../base/mod.ts";
 import type { Clout } from "../../../clout/mod.ts";
-import { isRefusal, type RestoredData } from "../../../plan/mod.ts";
+import { isPlacementFailure, type RestoredData } from "../../../plan/mod.ts";
 import type { GenerationCause } from "../../runtime/context/happenings.ts";
 import type { Asking } from "../../runtime/context/progress.ts";
 import { isBeingDeleted } from "../../services/state/being_deleted.ts";
@@ -180,7 +180,7 @@ export class Deployer {
     const state = await readServiceState(this.#context.store, ref, this.#context.membership);
     if (!state.graph || !state.asked || state.asked.spec.deleting) return [];
     const { graph } = await this.#drafter.prepareAgain(state);
-    return graph ? (await this.#drafter.place(graph)).problems.filter(isRefusal) : [];
+    return graph ? (await this.#drafter.place(graph)).problems.filter(isPlacementFailure) : [];
   }
 
   /** Deletes a service with its child services: theirs is written by now, or is by the hosts that see it (see `ParentWatch`). */

@@ -22,7 +22,7 @@ export interface FolderUseCases {
 }
 
 /** Returns the folders that have services. */
-export async function listFolders({ upkeep }: Store): Promise<FolderView[]> {
+export async function listFolders({ maintenance: upkeep }: Store): Promise<FolderView[]> {
   const views: FolderView[] = [];
   for (const name of await upkeep.folders()) {
     const spec = (await upkeep.folder(name).newest())?.spec;
@@ -32,7 +32,7 @@ export async function listFolders({ upkeep }: Store): Promise<FolderView[]> {
 }
 
 export async function changeFolder(
-  { upkeep }: Store,
+  { maintenance: upkeep }: Store,
   name: string,
   change: FolderChange,
 ): Promise<FolderView> {

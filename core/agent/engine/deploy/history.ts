@@ -7,7 +7,7 @@ import {
   sameJson,
   type ServiceRef,
 } from "../../../base/mod.ts";
-import { isAskedByPerson, type ServiceSpec, type Store } from "../../../store/mod.ts";
+import { isUserRequest, type ServiceSpec, type Store } from "../../../store/mod.ts";
 import { requireService, type ServiceState } from "../../services/state/service_state.ts";
 import { setByInstances } from "./kept_inputs.ts";
 import type { GenerationView } from "./requests.ts";
@@ -53,7 +53,7 @@ export async function hasPersonAsked(
   const later = (await generationsOf(store, ref)).filter((each) => each > generation).reverse();
   for (const each of later) {
     const found = await store.asked(ref).at(each);
-    if (found && isAskedByPerson(found.spec)) return true;
+    if (found && isUserRequest(found.spec)) return true;
   }
   return false;
 }

@@ -1,6 +1,6 @@
 import { sameJson } from "../../../base/mod.ts";
 import type { Clout } from "../../../clout/mod.ts";
-import { shortOf } from "../../../mesh/mod.ts";
+import { abbreviateValue } from "../../../mesh/mod.ts";
 import { readControls } from "../../../plan/mod.ts";
 import type { AskedSpec, InputChange, Store } from "../../../store/mod.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
@@ -38,7 +38,7 @@ export function withNewChanges(
   const names = new Set(readControls(after).flatMap(({ inputs }) => inputs));
   const all = [...names].map((name): [string, readonly InputChange[]] => {
     const [from, to] = [before, after].map(({ service }) =>
-      shortOf(valueToJson(service.inputs.get(name) ?? null))
+      abbreviateValue(valueToJson(service.inputs.get(name) ?? null))
     );
     const earlier = known[name] ?? [];
     if (sameJson(from, to)) return [name, earlier];

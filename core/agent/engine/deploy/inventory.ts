@@ -1,10 +1,10 @@
-import { mapAtOnce, sameJson, type ServiceRef } from "../../../base/mod.ts";
+import { mapConcurrently, sameJson, type ServiceRef } from "../../../base/mod.ts";
 import {
   type HeldClaim,
   type HostInventory,
   type Machine,
   type Resources,
-  sumOfShares,
+  sumUsage,
 } from "../../../plan/mod.ts";
 import type { HostSpec } from "../../../store/mod.ts";
 import { knowsContract } from "../../services/packages/built_in.ts";
@@ -42,7 +42,7 @@ export async function takeInventory(
     requests ? requestsOfOthers(context, requests) : new Map<string, Resources>(),
     findMissing(context.processes, commands, unitCommands),
   ]);
-  const hosts = await mapAtOnce(ids, hostsAtOnceMax, async (id) => {
+  const hosts = await mapConcurrently(ids, hostsAtOnceMax, async (id) => {
     const known = await readHost(context, id, { plugins, hasListeners: listeners });
     if (known === undefined) return [];
     return [{
@@ -130,5 +130,5 @@ async function requestsOfOthers(
   { except }: { readonly except: ServiceRef },
 ): Promise<Map<string, Resources>> {
   const others = (await summaries.all()).filter(({ view }) => !sameJson(view.ref, except));
-  return sumOfShares(others.map(({ hosts }) => hosts));
+  return sumUsage(others.map(({ hosts }) => hosts));
 }

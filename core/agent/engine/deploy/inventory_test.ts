@@ -16,7 +16,7 @@ Deno.test("takeInventory() counts what other services ask for against what the h
   };
   assert.deepEqual(await host.clock.run(deploy("one", 1.5)), []);
   assert.deepEqual(await host.clock.run(deploy("two", 1)), [
-    "It has 0.5 of the 1 processors that it needs",
+    "It has 0.5 of the 1 required processors",
   ]);
   assert.deepEqual(await host.clock.run(deploy("three", 0.5)), []);
   assert.deepEqual(await host.clock.run(deploy("one", 1.5)), []);

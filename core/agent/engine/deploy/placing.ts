@@ -65,7 +65,7 @@ export async function askPlacing(
     clout,
     comparable,
     ...(graph && { before: { clout: graph.spec.clout, instances: state.instances } }),
-    realise: (vertex, delegate) => {
+    resolvePlugin: (vertex, delegate) => {
       const found = delegate === undefined
         ? realisers.forNode(vertex.types)
         : realisers.named(delegate);

@@ -1,12 +1,12 @@
 import { fail, formatServiceRef, type Problem } from "../../../base/mod.ts";
 import {
-  changesToldBySteps,
   type HostPlan,
   type InstanceChange,
-  markAway,
+  markDowntime,
   planDigest,
   readUpdateRules,
   withCertificateChanges,
+  withImpliedChanges,
 } from "../../../plan/mod.ts";
 import { phaseOf, type ServiceState } from "../../services/state/service_state.ts";
 import { type Draft, emptyPlan } from "./draft.ts";
@@ -42,12 +42,12 @@ function withFiles({ files = {}, ...host }: HostPlan): ShownHostPlan {
 }
 
 function changesOf({ service, hosts, clout, state, beside }: Shown): readonly InstanceChange[] {
-  const changes = changesToldBySteps(service, hosts, clout);
+  const changes = withImpliedChanges(service, hosts, clout);
   if (clout === undefined || state === undefined) return changes;
   const serving = state.instances.filter((each) =>
     each.want === "running" && ["ready", "degraded"].includes(phaseOf(state, each))
   );
-  return markAway({
+  return markDowntime({
     clout,
     rules: readUpdateRules(clout, beside?.update),
     serving,

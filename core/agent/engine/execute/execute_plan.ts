@@ -55,7 +55,7 @@ export async function executePlan(
       const asker = hooks.asker?.(step) ?? { isRemoval: true };
       return lasting.run(step, command, { ...asker, ref }, stop);
     },
-    disown: ({ item, owns }) => own.ledger.strike(ref, [{ item, resources: owns }]),
+    disown: ({ item, owns }) => own.ledger.removeResources(ref, [{ item, resources: owns }]),
     openSecret: (source) => features.first("openSecret", source)!,
     setAside: async ({ item }, effect) => {
       const wasNewest = hooks.isNewest?.(item);
@@ -85,7 +85,7 @@ export async function executePlan(
         });
       const { besides = [], item, sole } = step;
       if (sole === undefined) await carryOut();
-      else await own.ledger.giveUp(ref, { items: [item, ...besides], resource: sole }, carryOut);
+      else await own.ledger.release(ref, { items: [item, ...besides], resource: sole }, carryOut);
       if ("write" in step.do) await features.run("grantAccess", item, items);
       after?.(step);
     },

@@ -1,5 +1,5 @@
 import { type Problem, problem, ProblemError, toProblem } from "../../../base/mod.ts";
-import { type HostPlan, splitTogether, type Step } from "../../../plan/mod.ts";
+import { type HostPlan, splitIntoBatches, type Step } from "../../../plan/mod.ts";
 import type { ExecutionResult, Executor, StepOutcome } from "./executor.ts";
 import { StepCompanies } from "./joined_steps.ts";
 import { type TrackedStep, trackSteps } from "./tracked_steps.ts";
@@ -115,7 +115,7 @@ export class Execution {
   }
 
   #enqueue(hooks: readonly TrackedStep[]): void {
-    for (const part of splitTogether(hooks)) {
+    for (const part of splitIntoBatches(hooks)) {
       this.#queue.push(() =>
         part.length === 1 ? this.#attempt(part[0]) : this.#attemptTogether(part)
       );

@@ -1,5 +1,5 @@
 import { assert } from "../../../base/mod.ts";
-import { commonCommand, type HostPlan, type Step } from "../../../plan/mod.ts";
+import { batchKey, type HostPlan, type Step } from "../../../plan/mod.ts";
 
 /** A step while its plan is carried out. */
 export interface TrackedStep {
@@ -38,7 +38,7 @@ export function trackSteps({ steps, waits }: HostPlan): ReadonlyMap<string, Trac
     // A plan's steps are in an order in which they can run: what comes later holds nothing back.
     const keys = new Set([...step.needs, ...gated.map(({ key }) => key)]);
     const before = [...keys].flatMap((key) => tracked.get(key) ?? []);
-    const command = commonCommand(step);
+    const command = batchKey(step);
     const each: TrackedStep & { before: TrackedStep[]; after: TrackedStep[] } = {
       step,
       awaits,

@@ -2,8 +2,8 @@ import {
   assert,
   formatPosition,
   type JsonObject,
+  LruCache,
   ProblemError,
-  RecentlyUsed,
   stableJson,
 } from "../../../base/mod.ts";
 import { type KnownService, type View, viewFrom } from "../../../mesh/mod.ts";
@@ -50,7 +50,7 @@ export class RenderedFiles {
   readonly #ports: RenderPorts;
   readonly #host: HostFacts;
   /** What files gave last: a service is looked at again and again, and mostly nothing is different. */
-  readonly #made = new RecentlyUsed<string>(madeBounds);
+  readonly #made = new LruCache<string>(madeBounds);
 
   constructor(ports: RenderPorts, host: HostFacts) {
     this.#ports = ports;

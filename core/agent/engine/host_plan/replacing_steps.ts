@@ -1,9 +1,9 @@
-import { isBringing, type Step } from "../../../plan/mod.ts";
+import { isLongDownload, type Step } from "../../../plan/mod.ts";
 
 /** Returns those of the steps for these items that take long, with what comes before them, and commands that only need these. */
 export function bringingSteps(steps: readonly Step[], items: readonly string[]): Step[] {
   const byKey = new Map(steps.map((step) => [step.key, step]));
-  const chosen = new Set(steps.filter((step) => items.includes(step.item) && isBringing(step)));
+  const chosen = new Set(steps.filter((step) => items.includes(step.item) && isLongDownload(step)));
   for (const { needs } of chosen) for (const key of needs) chosen.add(byKey.get(key)!);
   for (const step of steps) {
     const isNext = "exec" in step.do && step.gate === undefined && step.needs.length > 0;

@@ -1,6 +1,6 @@
 import { type JsonObject, sameJson, type WaitReason } from "../../../base/mod.ts";
 import type { Item, Phase } from "../../../plugin/mod.ts";
-import type { EndSpec, HoldSpec, ObservedItem, ObservedSpec } from "../../../store/mod.ts";
+import type { EndSpec, HeldDirectorySpec, ObservedItem, ObservedSpec } from "../../../store/mod.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
 
 /** What a pass has found out about one item. */
@@ -42,7 +42,7 @@ export function observe(
     readonly findings: ReadonlyMap<string, Finding>;
     readonly removed: readonly { readonly id: string; readonly epoch: number }[];
     readonly at: string;
-    readonly holds?: readonly HoldSpec[];
+    readonly holds?: readonly HeldDirectorySpec[];
     readonly endings?: Pick<ObservedSpec, "ending" | "letGo">;
   },
 ): {

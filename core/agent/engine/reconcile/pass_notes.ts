@@ -1,6 +1,6 @@
 import type { JsonObject, WaitReason } from "../../../base/mod.ts";
 import type { Item } from "../../../plugin/mod.ts";
-import type { HoldSpec, ObservedItem, ObservedSpec } from "../../../store/mod.ts";
+import type { HeldDirectorySpec, ObservedItem, ObservedSpec } from "../../../store/mod.ts";
 import { timeText } from "../../runtime/context/agent_context.ts";
 import { Mutex } from "../../runtime/controllers/mutex.ts";
 import type { EngineContext } from "../engine_context.ts";
@@ -25,7 +25,7 @@ export class PassNotes {
   readonly #context: EngineContext;
   readonly #subject: PassSubject;
   readonly #watch: ItemWatch;
-  readonly #holds: () => readonly HoldSpec[];
+  readonly #holds: () => readonly HeldDirectorySpec[];
   readonly #endings: Pick<Endings, "entries">;
   readonly #notes = new Map<string, ObservedItem>();
   readonly #over = new AbortController();
@@ -38,7 +38,7 @@ export class PassNotes {
     context: EngineContext,
     subject: PassSubject,
     { endings, watch }: { readonly endings: Pick<Endings, "entries">; readonly watch: ItemWatch },
-    holds: () => readonly HoldSpec[],
+    holds: () => readonly HeldDirectorySpec[],
   ) {
     this.#context = context;
     this.#subject = subject;

@@ -1,6 +1,6 @@
 import { lowerFirst, type Problem, toProblem } from "../../../base/mod.ts";
 import type { HostPlan } from "../../../plan/mod.ts";
-import type { EndSpec, HoldSpec, ObservedSpec } from "../../../store/mod.ts";
+import type { EndSpec, HeldDirectorySpec, ObservedSpec } from "../../../store/mod.ts";
 import { timeText } from "../../runtime/context/agent_context.ts";
 import { phaseText } from "../../runtime/context/event_text.ts";
 import { claimsOn, freeReplacedClaims } from "../../services/claims/free_claims.ts";
@@ -34,7 +34,7 @@ export class PassReport {
   readonly #memory: PassMemory;
   readonly #plan: HostPlan | undefined;
   readonly #isNoted: boolean;
-  readonly #holds: readonly HoldSpec[];
+  readonly #holds: readonly HeldDirectorySpec[];
   #againMs: number | undefined;
 
   constructor(
@@ -45,7 +45,7 @@ export class PassReport {
       /** Whether something was written already while the pass waited: then what it found is written in any case. */
       readonly isNoted: boolean;
       /** The directories here that hold data. */
-      readonly holds: readonly HoldSpec[];
+      readonly holds: readonly HeldDirectorySpec[];
     },
   ) {
     this.#state = state;

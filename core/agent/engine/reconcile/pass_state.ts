@@ -1,5 +1,5 @@
 import { type JsonObject, sameJson, type WaitReason } from "../../../base/mod.ts";
-import { Steadiness } from "../../../mesh/mod.ts";
+import { FlapDamper } from "../../../mesh/mod.ts";
 import type { Happening } from "../../runtime/context/happenings.ts";
 import { hasRendered } from "../../services/items/artifact_names.ts";
 import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
@@ -37,7 +37,7 @@ export class PassState {
   readonly fenced: FencedInstances;
   readonly foreseen: Foreseen;
   #failed: ReadonlySet<string> | undefined;
-  #steadiness: Steadiness | undefined;
+  #steadiness: FlapDamper | undefined;
   #elsewhere: ServiceSnapshot["elsewhere"];
   /** What this host has to do with, as the last look made it. */
   items: readonly BuiltItem[] = [];
@@ -81,11 +81,11 @@ export class PassState {
     this.#elsewhere = remoteReplicas(remote, (state) => this.#damp(state));
   }
 
-  #damp(state: ServiceState): Steadiness {
-    const damping = this.memory.steadiness.get(state.ref.service) ?? new Steadiness();
+  #damp(state: ServiceState): FlapDamper {
+    const damping = this.memory.steadiness.get(state.ref.service) ?? new FlapDamper();
     this.memory.steadiness.set(state.ref.service, damping);
     // A replica that was drained has not failed, so it gets work as soon as it is ready again.
-    const afterMs = damping.note(
+    const afterMs = damping.record(
       state.instances.filter((each) => !isEnding(state, each)),
       (each) => phaseOf(state, each) === "ready",
       this.context.clock.monotonicMs(),

@@ -1,5 +1,5 @@
 import type { Problem } from "../../../base/mod.ts";
-import type { Steadiness } from "../../../mesh/mod.ts";
+import type { FlapDamper } from "../../../mesh/mod.ts";
 import type { ObservedSpec } from "../../../store/mod.ts";
 import type { OldClaim } from "../../services/claims/free_claims.ts";
 import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
@@ -48,7 +48,7 @@ export interface PassMemory extends TurnMemory, EndingMemory {
   readonly runs: Runs;
   readonly hooks: HookChain<ServiceHooks>;
   /** Flap damping for the replicas that rendered files list, by the name of their service. */
-  readonly steadiness: Map<string, Steadiness>;
+  readonly steadiness: Map<string, FlapDamper>;
   readonly logs: ItemLogs;
   /** Since when (monotonic) something must not run here yet, as it may run elsewhere. */
   barredSinceMs?: number;

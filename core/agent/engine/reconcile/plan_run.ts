@@ -1,5 +1,5 @@
 import { type Problem, ProblemError, toProblem } from "../../../base/mod.ts";
-import { type HostPlan, isLasting, type Step, stepText } from "../../../plan/mod.ts";
+import { type HostPlan, isLongRunning, type Step, stepText } from "../../../plan/mod.ts";
 import { timeText } from "../../runtime/context/agent_context.ts";
 import { leavingRecorder } from "../../services/data/leaving_recorder.ts";
 import { hasNewestData } from "../../services/data/newest_data.ts";
@@ -193,7 +193,7 @@ export class PlanRun {
   /** Whether a long command has only prepared an item, whose plugin has further steps then: a module's plan comes before its apply. */
   #hasMoreToDo(id: string, { steps }: HostPlan): boolean {
     return this.#state.records.of(id).answer?.again === true &&
-      steps.some((step) => step.item === id && isLasting(step));
+      steps.some((step) => step.item === id && isLongRunning(step));
   }
 
   /** Keeps what instances use that could not be stopped: a port that is given to others would be taken while they listen on it. */

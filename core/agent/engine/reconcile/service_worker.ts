@@ -1,5 +1,5 @@
 import type { ServiceRef } from "../../../base/mod.ts";
-import { followsOf, type Instance, otherNodesIn } from "../../../plan/mod.ts";
+import { externalNodesIn, followsOf, type Instance } from "../../../plan/mod.ts";
 import { dataAtRest } from "../../services/data/held_data.ts";
 import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
 import { currentSnapshot } from "../../services/items/current_snapshot.ts";
@@ -173,7 +173,7 @@ export class ServiceWorker {
       };
     }
     this.#others = new Set(
-      [...otherNodesIn(state.graph.spec.clout).values()].map((each) => each.service),
+      [...externalNodesIn(state.graph.spec.clout).values()].map((each) => each.service),
     );
     this.#runsHere = state.instances.some((each) => each.host === host && each.want === "running");
     this.#isOpen = isOpenToOthers(state.graph.spec.clout) ||

@@ -1,7 +1,7 @@
 import {
   formatServiceRef,
   type JsonObject,
-  mapAtOnce,
+  mapConcurrently,
   problem,
   ProblemError,
   type ServiceRef,
@@ -199,7 +199,7 @@ async function viewChildren(
   const children = (await summaries.all(parent.namespace)).flatMap(({ view }) =>
     view.parent?.service === parent.service ? [{ ...view, parent: view.parent }] : []
   );
-  return await mapAtOnce(children, readsMax, async (view): Promise<ChildView> => {
+  return await mapConcurrently(children, readsMax, async (view): Promise<ChildView> => {
     const { ref, template, parent: { by }, generation, phase, why } = view;
     const { inputs = {} } = (await store.asked(ref).listed())?.spec ?? {};
     const facts = { service: ref.service, template, inputs, by, generation, phase };

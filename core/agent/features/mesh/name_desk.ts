@@ -1,4 +1,4 @@
-import { formatServiceRef, RecentlyUsed, type ServiceRef } from "../../../base/mod.ts";
+import { formatServiceRef, LruCache, type ServiceRef } from "../../../base/mod.ts";
 import {
   type KnownNames,
   type NamedService,
@@ -46,7 +46,7 @@ export class NameDesk {
   readonly #random: Random;
   readonly #sources: NameSources;
   readonly #zone: Zone;
-  readonly #looked = new RecentlyUsed<Looked>({ entriesMax: lookedMax });
+  readonly #looked = new LruCache<Looked>({ entriesMax: lookedMax });
 
   constructor(
     { clock, random }: { readonly clock: Clock; readonly random: Random },

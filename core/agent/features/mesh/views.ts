@@ -1,8 +1,8 @@
 import {
   fail,
   formatServiceRef,
+  LruCache,
   ProblemError,
-  RecentlyUsed,
   type ServiceRef,
   stableJson,
 } from "../../../base/mod.ts";
@@ -29,7 +29,7 @@ export class Views {
   readonly #context: EngineContext;
   readonly #isolation: Isolation;
   readonly #reports: Reports;
-  readonly #last = new RecentlyUsed<View>({ entriesMax: viewsMax });
+  readonly #last = new LruCache<View>({ entriesMax: viewsMax });
 
   constructor(context: EngineContext, isolation: Isolation, reports: Reports) {
     this.#context = context;

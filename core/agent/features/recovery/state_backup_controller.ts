@@ -134,14 +134,14 @@ export class StateBackupController implements StateBackupUseCases {
   }
 
   async #schedules(): Promise<Readonly<Record<string, StateBackupSpec>>> {
-    return (await this.#context.store.upkeep.stateBackups().newest())?.spec.hosts ?? {};
+    return (await this.#context.store.maintenance.stateBackups().newest())?.spec.hosts ?? {};
   }
 
   async #update(
     host: string,
     change: (before: StateBackupSpec | undefined) => StateBackupSpec | undefined,
   ): Promise<void> {
-    await changeDocument(this.#context.store.upkeep.stateBackups(), (before) => {
+    await changeDocument(this.#context.store.maintenance.stateBackups(), (before) => {
       const { [host]: own, ...others } = before?.hosts ?? {};
       const changed = change(own);
       return { hosts: { ...others, ...(changed && { [host]: changed }) } };

@@ -1,4 +1,4 @@
-import type { ClusterSpec, OwnStore } from "../../../store/mod.ts";
+import type { ClusterSpec, LocalStore } from "../../../store/mod.ts";
 import type { Fence } from "../fencing/fence.ts";
 import type { Heartbeat } from "../fencing/heartbeat.ts";
 import type { Isolation } from "../fencing/isolation.ts";
@@ -17,7 +17,7 @@ export interface AgentContext extends
   > {
   readonly options: AgentOptions;
   readonly cluster: ClusterSpec;
-  readonly own: OwnStore;
+  readonly own: LocalStore;
   readonly bus: Bus;
   readonly recorder: Recorder;
   readonly tallies: Tallies;

@@ -1,12 +1,12 @@
-import { mapAtOnce } from "../../../base/mod.ts";
-import type { Clock, Files, Gauges, Logger, Use } from "../../../ports/mod.ts";
+import { mapConcurrently } from "../../../base/mod.ts";
+import type { Clock, Files, Gauges, Logger, Usage } from "../../../ports/mod.ts";
 import {
   isInMemory,
   isShared,
   type Ledger,
+  type LocalStore,
   type Mount,
   mountOf,
-  type OwnStore,
   parseMounts,
 } from "../../../store/mod.ts";
 import type { AgentOptions, AgentPorts } from "../context/agent_ports.ts";
@@ -44,7 +44,7 @@ export class LoadMeter {
   readonly #parts: LoadMeterParts;
   #measuredMs = -Infinity;
   #foundMs = -Infinity;
-  #processors: Use | undefined;
+  #processors: Usage | undefined;
   #cpu: number | undefined;
   #memory = 0;
   #disks: readonly string[] = [];
@@ -120,7 +120,7 @@ export class LoadMeter {
 
   async #directoriesOfServices(): Promise<string[]> {
     const { ledger } = this.#parts;
-    const items = await mapAtOnce(await ledger.services(), readsMax, (ref) => ledger.of(ref));
+    const items = await mapConcurrently(await ledger.services(), readsMax, (ref) => ledger.of(ref));
     const resources = items.flatMap((each) => [...each.values()].flat());
     return resources.filter((each) => each.startsWith(directoryPrefix))
       .map((each) => each.slice(directoryPrefix.length));
@@ -146,7 +146,7 @@ export function localDisks(mounts: readonly Mount[], directories: readonly strin
   return [...new Set((lasting.length > 0 ? lasting : local).map(({ at }) => at))];
 }
 
-function partOf({ used, total }: Use): number {
+function partOf({ used, total }: Usage): number {
   return total > 0 ? Math.min(Math.max(used / total, 0), 1) : 0;
 }
 
@@ -154,7 +154,7 @@ function partOf({ used, total }: Use): number {
 export function loadMeter(
   { clock, files, gauges, logger }: AgentPorts,
   { config, own, paths }: AgentOptions,
-  { ledger }: OwnStore,
+  { ledger }: LocalStore,
 ): LoadMeter | undefined {
   const directories = [own, config, paths.data, paths.logs];
   return gauges && new LoadMeter({ clock, gauges, files, ledger, logger, directories });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { Gauges, Use } from "../../../ports/mod.ts";
+import type { Gauges, Usage } from "../../../ports/mod.ts";
 import { RecordingLogger, VirtualClock } from "../../../sim/mod.ts";
 import { type Ledger, parseMounts } from "../../../store/mod.ts";
 import { LoadMeter, localDisks } from "./load_meter.ts";
@@ -19,7 +19,7 @@ function meterOf(disks: Record<string, number | "hangs">, gauges: Partial<Gauges
   const clock = new VirtualClock();
   const logger = new RecordingLogger();
   const looks: string[] = [];
-  let ticks: Use = { used: 100, total: 1_000 };
+  let ticks: Usage = { used: 100, total: 1_000 };
   const ledger = {
     services: () => Promise.resolve([{ namespace: "default", service: "db" }]),
     of: () => Promise.resolve(new Map([["db-0", ["unit:db.service", "directory:/srv/db"]]])),

@@ -1,4 +1,4 @@
-import { didYouMean, fail, mapAtOnce } from "../../../base/mod.ts";
+import { didYouMean, fail, mapConcurrently } from "../../../base/mod.ts";
 import type { Store } from "../../../store/mod.ts";
 
 /** How many hosts are read at the same time. */
@@ -11,7 +11,7 @@ export async function findHost(
 ): Promise<string> {
   const ids = await store.hosts();
   if (ids.includes(wanted)) return wanted;
-  const specs = await mapAtOnce(ids, hostsAtOnceMax, (id) => store.host(id).read());
+  const specs = await mapConcurrently(ids, hostsAtOnceMax, (id) => store.host(id).read());
   const names = specs.map((spec) => spec?.name ?? "");
   const at = names.indexOf(wanted);
   if (at >= 0) return ids[at];

@@ -1,4 +1,4 @@
-import { mapAtOnce } from "../../../base/mod.ts";
+import { mapConcurrently } from "../../../base/mod.ts";
 import type { Clock } from "../../../ports/mod.ts";
 import type { Store } from "../../../store/mod.ts";
 import { loadIn, type ToldLoad } from "./host_load.ts";
@@ -39,7 +39,7 @@ export class HostLoads {
     const there = hosts.filter((host) =>
       ["alive", "suspect"].includes(this.#membership.liveness(host))
     );
-    await mapAtOnce(there.filter((host) => !known.has(host)), readsMax, async (host) => {
+    await mapConcurrently(there.filter((host) => !known.has(host)), readsMax, async (host) => {
       const load = loadIn(await this.#store.heartbeat(host) ?? "");
       known.set(host, { readMs: nowMs, load });
     });

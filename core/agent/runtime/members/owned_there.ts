@@ -1,6 +1,11 @@
-import { formatServiceRef, mapAtOnce, parseEndpoint, ProblemError } from "../../../base/mod.ts";
+import {
+  formatServiceRef,
+  mapConcurrently,
+  parseEndpoint,
+  ProblemError,
+} from "../../../base/mod.ts";
 import type { Clock } from "../../../ports/mod.ts";
-import type { OwnStore } from "../../../store/mod.ts";
+import type { LocalStore } from "../../../store/mod.ts";
 import type { MembersContext } from "./members_context.ts";
 import type { OwnedThere, OwnedWanted } from "./peers.ts";
 
@@ -11,7 +16,7 @@ const hostsAtOnceMax = 16;
 const readsMax = 16;
 
 interface OwningContext extends MembersContext {
-  readonly own: Pick<OwnStore, "ledger">;
+  readonly own: Pick<LocalStore, "ledger">;
   readonly clock: Pick<Clock, "sleep">;
 }
 
@@ -26,7 +31,7 @@ export async function ownedHere(
   const refs = (await ledger.services()).filter((ref) =>
     ref.namespace === (namespace ?? ref.namespace) && ref.service === (service ?? ref.service)
   );
-  const found = await mapAtOnce(
+  const found = await mapConcurrently(
     refs,
     readsMax,
     async (ref) =>
@@ -46,7 +51,7 @@ export async function askOwned(
   const late = context.clock.sleep(answersMsMax, answered.signal).then(() => {}, () => {});
   let isLate = false;
   late.then(() => isLate = true);
-  const asked = mapAtOnce([...new Set(hosts)], hostsAtOnceMax, async (host) => {
+  const asked = mapConcurrently([...new Set(hosts)], hostsAtOnceMax, async (host) => {
     if (isLate && host !== context.host) return;
     for (const { ref, instance, owned } of await askHost(context, host, wanted, late)) {
       known.set(`${host} ${formatServiceRef(ref)}/${instance}`, owned);

@@ -1,4 +1,4 @@
-import { compareStrings, mapAtOnce, sameJson } from "../../../base/mod.ts";
+import { compareStrings, mapConcurrently, sameJson } from "../../../base/mod.ts";
 import type { PeerHost } from "../../../plugin/mod.ts";
 import type { Clock } from "../../../ports/mod.ts";
 import type { Store } from "../../../store/mod.ts";
@@ -74,7 +74,7 @@ export class PeerAddresses {
   }
 
   async #read(): Promise<readonly PeerHost[]> {
-    const found = await mapAtOnce(await this.#store.hosts(), readsMax, async (id) => {
+    const found = await mapConcurrently(await this.#store.hosts(), readsMax, async (id) => {
       const [spec, wanted] = await Promise.all([
         this.#store.host(id).read(),
         this.#store.wanted(id).listed(),

@@ -1,7 +1,7 @@
 import { type Json, problem, ProblemError, type ServiceRef } from "../../../base/mod.ts";
 import type { CopyRequest } from "../../../copy/mod.ts";
 import type { HostPlan, Instance } from "../../../plan/mod.ts";
-import type { AttachedProcess, TerminalWish } from "../../../ports/mod.ts";
+import type { AttachedProcess, TerminalOptions } from "../../../ports/mod.ts";
 import type { PackageRef } from "../../../store/mod.ts";
 import type { AttachElsewhere } from "./attach.ts";
 import type { PeerAddress } from "./membership.ts";
@@ -20,7 +20,7 @@ export interface PeerUseCases {
   /** Returns the steps that would make this host as the request wants it; nothing is changed. */
   hostPlan(request: HostPlanRequest): Promise<HostPlan>;
   /** Runs a command where the instance is, with its streams here. That it cannot be is said by `exit`, which fails then. */
-  attach?(request: AttachElsewhere, terminal?: TerminalWish): AttachedProcess;
+  attach?(request: AttachElsewhere, terminal?: TerminalOptions): AttachedProcess;
   /** Deletes data that the host has set aside, by its `copy`; returns what there was of it. */
   purgeData(copies: readonly string[]): Promise<readonly string[]>;
   /**

@@ -2,7 +2,7 @@ import {
   compareStrings,
   formatBytes,
   formatServiceRef,
-  mapAtOnce,
+  mapConcurrently,
   type Problem,
   problem,
   type ServiceRef,
@@ -24,7 +24,7 @@ export async function copiesOf(
   { namespace, service }: Partial<ServiceRef>,
 ): Promise<Copy[]> {
   const hosts = await store.hosts();
-  const found = await mapAtOnce(hosts, readsMax, async (host) => {
+  const found = await mapConcurrently(hosts, readsMax, async (host) => {
     // One that cannot be read hides no other.
     const data = await store.data(host).read().catch(skipDamaged);
     return (data?.aside ?? []).map((each): Copy => ({ ...each, host }));

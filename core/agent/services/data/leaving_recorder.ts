@@ -1,6 +1,6 @@
 import type { ServiceRef } from "../../../base/mod.ts";
 import type { Step } from "../../../plan/mod.ts";
-import type { OwnStore } from "../../../store/mod.ts";
+import type { LocalStore } from "../../../store/mod.ts";
 import { Mutex } from "../../runtime/controllers/mutex.ts";
 
 /**
@@ -8,7 +8,7 @@ import { Mutex } from "../../runtime/controllers/mutex.ts";
  * after the step, the next agent must not report the missing directory as lost data.
  */
 export function leavingRecorder(
-  own: Pick<OwnStore, "marks">,
+  own: Pick<LocalStore, "marks">,
   ref: ServiceRef,
 ): (step: Step) => Promise<void> {
   // Steps run concurrently, and all of them change the same document.
@@ -19,7 +19,7 @@ export function leavingRecorder(
   };
 }
 
-async function markLeaving(document: ReturnType<OwnStore["marks"]>, path: string): Promise<void> {
+async function markLeaving(document: ReturnType<LocalStore["marks"]>, path: string): Promise<void> {
   const { marks = [] } = await document.read() ?? {};
   if (!marks.some((each) => each.path === path && !each.leaves)) return;
   await document.write({

@@ -1,10 +1,12 @@
 import { deepEqual } from "node:assert/strict";
 import type { Step } from "../../../plan/mod.ts";
-import type { MarkSpec } from "../../../store/mod.ts";
+import type { DataDirectorySpec } from "../../../store/mod.ts";
 import { leavingRecorder } from "./leaving_recorder.ts";
 
 Deno.test("leavingRecorder() marks every directory if steps run concurrently", async () => {
-  const marks: readonly MarkSpec[] = ["/a", "/b", "/c"].map((path) => ({ path } as MarkSpec));
+  const marks: readonly DataDirectorySpec[] = ["/a", "/b", "/c"].map((
+    path,
+  ) => ({ path } as DataDirectorySpec));
   let stored = { marks };
   const document = {
     read: () => Promise.resolve(stored),

@@ -1,6 +1,6 @@
 import type { JsonObject, Problem, ServiceRef } from "../../../base/mod.ts";
 import type { Clout, Edge, Value } from "../../../clout/mod.ts";
-import type { CopiesElsewhere, ObservedService, Steadiness, Zone } from "../../../mesh/mod.ts";
+import type { ExternalReplicas, FlapDamper, ObservedService, Zone } from "../../../mesh/mod.ts";
 import type { Instance } from "../../../plan/mod.ts";
 import type { Item, SeenInstance } from "../../../plugin/mod.ts";
 import type { PinnedPlugin, Realisers } from "../packages/realisers.ts";
@@ -60,7 +60,7 @@ export interface ServiceSnapshot {
   /** Instances that have failed, or whose hosts are down: who has others like them does not wait for them. */
   readonly failed?: () => ReadonlySet<string>;
   /** The copies of other services' nodes, by the vertexes that stand for these. */
-  readonly elsewhere?: ReadonlyMap<string, CopiesElsewhere>;
+  readonly elsewhere?: ReadonlyMap<string, ExternalReplicas>;
   /** The services that `elsewhere` was made from. */
   readonly remote?: RemoteServices;
   /** Reads the other services that connect to this one, on the first call. Absent if the template allows no such connection. */
@@ -78,7 +78,7 @@ export interface ServiceSnapshot {
   /** What the jobs of this host are to do, by instance; nothing is known of those that are missing. */
   readonly jobs?: ReadonlyMap<string, JsonObject>;
   /** Which copies get work already, or still: those that are ready where absent. */
-  readonly steadiness?: Pick<Steadiness, "isServing">;
+  readonly steadiness?: Pick<FlapDamper, "isServing">;
   /** The DNS names of the cluster. */
   readonly zone?: Zone;
   /** A file of the service's package; nothing where there is no such file. */
@@ -100,7 +100,7 @@ export interface RemoteServices extends Pick<FoundElsewhere, "problems"> {
 
 /** The nodes of other services that a graph names, by the vertexes that stand for them. */
 export interface FoundElsewhere {
-  readonly copies: ReadonlyMap<string, CopiesElsewhere>;
+  readonly copies: ReadonlyMap<string, ExternalReplicas>;
   /** The ports there that relationships open to the hosts of their sources, as `SERVICE/INSTANCE`. */
   readonly openedBy: ReadonlyMap<Edge, readonly string[]>;
   /** Why nodes cannot be used: they do not exist, or their template lets no other service connect. */

@@ -1,5 +1,5 @@
-import { mapAtOnce, type ServiceRef } from "../../../base/mod.ts";
-import { otherNodesIn } from "../../../plan/mod.ts";
+import { mapConcurrently, type ServiceRef } from "../../../base/mod.ts";
+import { externalNodesIn } from "../../../plan/mod.ts";
 import type { Store } from "../../../store/mod.ts";
 import { type Presence, readServiceState, type ServiceState } from "../state/service_state.ts";
 
@@ -23,10 +23,10 @@ export async function readConsumerServices(
   );
   const read = async (other: ServiceRef): Promise<ServiceState | undefined> => {
     const graph = await store.graph(other).listed();
-    const named = graph ? [...otherNodesIn(graph.spec.clout).values()] : [];
+    const named = graph ? [...externalNodesIn(graph.spec.clout).values()] : [];
     const isConsumer = named.some(({ service }) => service === ref.service);
     return isConsumer ? await readServiceState(store, other, presence) : undefined;
   };
-  const states = await mapAtOnce(others, readsMax, (other) => read(other).catch(onError));
+  const states = await mapConcurrently(others, readsMax, (other) => read(other).catch(onError));
   return states.flatMap((state) => state?.graph === undefined ? [] : [state]);
 }

@@ -1,12 +1,12 @@
 import type { ServiceRef } from "../../../base/mod.ts";
 import type { Clout, Edge, Vertex } from "../../../clout/mod.ts";
-import { showsCopies } from "../../../mesh/mod.ts";
+import { exposesReplicas } from "../../../mesh/mod.ts";
 import {
+  externalNodeOf,
   type Instance,
-  leadsToAll,
   partsOfInstanceId,
-  standsFor,
   type Step,
+  targetsAllReplicas,
 } from "../../../plan/mod.ts";
 import type { HostFacts } from "../../../plugin/mod.ts";
 import type { ServiceState } from "../state/service_state.ts";
@@ -31,7 +31,7 @@ export function hasCopyUsers({ vertexes }: Clout): boolean {
 }
 
 function leadsToCopies(edge: Edge): boolean {
-  return leadsToAll(edge) && showsCopies(edge);
+  return targetsAllReplicas(edge) && exposesReplicas(edge);
 }
 
 /**
@@ -57,7 +57,7 @@ export function usersOfCopy(
   const isSameService = consumer.ref.service === owner.ref.service;
   const leadsThere = (edge: Edge) => {
     const target = vertexes.get(edge.target);
-    const remote = target && standsFor(target);
+    const remote = target && externalNodeOf(target);
     if (remote) return remote.service === owner.ref.service && remote.node === node;
     return isSameService && (edge.isExact ? edge.target === copy.vertex : target?.name === node);
   };

@@ -1,4 +1,4 @@
-import { endOf, type ResourceId } from "../../../plan/mod.ts";
+import { operationSide, type ResourceId } from "../../../plan/mod.ts";
 import type { Item } from "../../../plugin/mod.ts";
 import { endsAsInputs, hasScripts, scriptsItemId } from "../state/edge_scripts.ts";
 import { edgeItemId } from "../state/evaluation.ts";
@@ -36,7 +36,7 @@ function edgeScripts(known: ItemValues, link: Link, side: "source" | "target"): 
   const { operations, ...obstacle } = known.operations(
     source,
     edge,
-    (...operation) => endOf(...operation) === side,
+    (...operation) => operationSide(...operation) === side,
     endsAsInputs(link, addresses),
   );
   const want = source.want === "absent" || target.want === "absent" ? "absent" : source.want;

@@ -1,7 +1,7 @@
 import type { ServiceRef } from "../../../base/mod.ts";
 import type { Clout } from "../../../clout/mod.ts";
-import { showsCopies } from "../../../mesh/mod.ts";
-import { otherNodesIn } from "../../../plan/mod.ts";
+import { exposesReplicas } from "../../../mesh/mod.ts";
+import { externalNodesIn } from "../../../plan/mod.ts";
 import type { Store } from "../../../store/mod.ts";
 import { type CallerElsewhere, isOpenToConnections } from "../state/open_ports.ts";
 import { isAsWanted, type Presence, type ServiceState } from "../state/service_state.ts";
@@ -27,7 +27,7 @@ export async function findCallers(
     ).map(({ name }) => name),
   );
   return (await readConsumerServices(ref, sources)).flatMap((state) => {
-    const named = [...otherNodesIn(state.graph!.spec.clout)]
+    const named = [...externalNodesIn(state.graph!.spec.clout)]
       .filter(([, { service, node }]) => service === ref.service && open.has(node));
     return callersIn(state, new Map(named.map(([vertex, { node }]) => [vertex, node])));
   });
@@ -42,7 +42,7 @@ function callersIn(
     const { host, vertex, want } = instance;
     const isLeaving = want !== "running";
     if (isLeaving && (state.away.has(host) || isAsWanted(state, instance))) return [];
-    const edges = state.graph?.spec.clout.vertexes.get(vertex)?.edges.filter(showsCopies) ?? [];
+    const edges = state.graph?.spec.clout.vertexes.get(vertex)?.edges.filter(exposesReplicas) ?? [];
     return edges.flatMap((edge) => {
       const node = nodes.get(edge.target);
       return node === undefined ? [] : [{ host, node, edge, isLeaving }];

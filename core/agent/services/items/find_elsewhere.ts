@@ -1,12 +1,12 @@
 import { formatServiceRef, type Problem, problem, type ServiceRef } from "../../../base/mod.ts";
 import type { Clout, Edge } from "../../../clout/mod.ts";
 import {
-  type CopiesElsewhere,
-  copiesOfAll,
+  type ExternalReplicas,
   type ObservedService,
+  replicasOfService,
   type ServiceView,
 } from "../../../mesh/mod.ts";
-import { type Instance, type OtherNode, otherNodesIn } from "../../../plan/mod.ts";
+import { type ExternalNode, externalNodesIn, type Instance } from "../../../plan/mod.ts";
 import { isDamaged, type Store } from "../../../store/mod.ts";
 import { copiesLedTo, portOpenedBy } from "../state/open_ports.ts";
 import { type Presence, readServiceState, type ServiceState } from "../state/service_state.ts";
@@ -32,7 +32,7 @@ export async function findElsewhere(
   const unreadable = new Set<string>();
   const openedBy = new Map<Edge, readonly string[]>();
   const problems: Problem[] = [];
-  const wanted = Map.groupBy(otherNodesIn(clout), ([, { service }]) => service);
+  const wanted = Map.groupBy(externalNodesIn(clout), ([, { service }]) => service);
   for (const [service, nodes] of wanted) {
     const other = { ...ref, service };
     const state = await readServiceState(store, other, presence).catch((error) => {
@@ -67,9 +67,9 @@ export async function findElsewhere(
 export function remoteReplicas(
   services: readonly RemoteService[],
   dampingOf?: (state: ServiceState) => ObservedService["steadiness"],
-): ReadonlyMap<string, CopiesElsewhere> {
+): ReadonlyMap<string, ExternalReplicas> {
   return new Map(services.flatMap(({ state, observed, nodes }) => {
-    const { to, all } = copiesOfAll({ ...observed, steadiness: dampingOf?.(state) });
+    const { to, all } = replicasOfService({ ...observed, steadiness: dampingOf?.(state) });
     return [...nodes].map(([vertex, node]) =>
       [vertex, { to: to[node] ?? [], all: all[node] ?? [] }] as const
     );
@@ -99,7 +99,7 @@ function portsOpened(
 
 function cannotConnect(
   other: ServiceRef,
-  [vertex, { node }]: readonly [string, Pick<OtherNode, "node">],
+  [vertex, { node }]: readonly [string, Pick<ExternalNode, "node">],
   why: Pick<Problem, "why" | "fix">,
 ): Problem {
   return problem("AGENT_ELSEWHERE", {
@@ -116,7 +116,7 @@ export async function copiesOf(
   addressesOf: ElsewhereSources["addressesOf"],
 ): Promise<Pick<ServiceView, "to" | "all">> {
   if (state.graph === undefined) return { to: {}, all: {} };
-  return copiesOfAll(await observedOf(state, addressesOf));
+  return replicasOfService(await observedOf(state, addressesOf));
 }
 
 async function observedOf(

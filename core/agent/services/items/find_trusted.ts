@@ -1,7 +1,12 @@
 import { isDnsLabel, type JsonObject } from "../../../base/mod.ts";
 import { edgeKey, type Vertex } from "../../../clout/mod.ts";
 import { labelOf } from "../../../mesh/mod.ts";
-import { certificateWishOf, type Instance, isCertificate, standsFor } from "../../../plan/mod.ts";
+import {
+  certificateSettingsOf,
+  externalNodeOf,
+  type Instance,
+  isCertificate,
+} from "../../../plan/mod.ts";
 import {
   type CertificateNeed,
   hasFiles,
@@ -23,7 +28,7 @@ export function trustedOf(known: ItemValues, instance: Instance): TrustedNeeds |
   const barred = new Set(
     vertex.edges.filter(({ target }) => {
       const node = clout.vertexes.get(target);
-      return node && standsFor(node) && !elsewhere?.has(target);
+      return node && externalNodeOf(node) && !elsewhere?.has(target);
     }).map(edgeKey),
   );
   const ends = trustedEndsOf({ clout, service: ref.service }, vertex).map((each) =>
@@ -49,7 +54,7 @@ export function trustedOf(known: ItemValues, instance: Instance): TrustedNeeds |
       to: Object.fromEntries(
         vertex.edges.filter(hasFiles).map((edge) => {
           const target = clout.vertexes.get(edge.target);
-          const other = target && standsFor(target);
+          const other = target && externalNodeOf(target);
           const name = target && isTrusted(edge) &&
             zone?.nameOf(labelOf(other?.node ?? target.name), {
               ...ref,
@@ -75,7 +80,7 @@ function certificatesOf(
   return edges.filter(hasFiles).flatMap((edge) => {
     const target = clout.vertexes.get(edge.target);
     if (target === undefined || !isCertificate(target)) return [];
-    const { acme, ...wish } = certificateWishOf(target);
+    const { acme, ...wish } = certificateSettingsOf(target);
     const [first, ...rest] = acme?.dnsCommand ?? [];
     const script = artifact(target.artifacts.get(first)?.file ?? "")?.path;
     const whole = acme && { ...acme, ...(script && { dnsCommand: [script, ...rest] }) };

@@ -1,7 +1,7 @@
 import type { JsonObject } from "../../../base/mod.ts";
-import { type Artifact, type Value, type Vertex, whole } from "../../../clout/mod.ts";
+import { type Artifact, type Value, type Vertex, withAllValues } from "../../../clout/mod.ts";
 import { labelOf } from "../../../mesh/mod.ts";
-import { type Instance, isInside, isWorkload, leadsToAll } from "../../../plan/mod.ts";
+import { type Instance, isInside, isWorkload, targetsAllReplicas } from "../../../plan/mod.ts";
 import type { HostFacts, Item, ItemArtifact, Relation, SeenInstance } from "../../../plugin/mod.ts";
 import type { PinnedPlugin } from "../packages/realisers.ts";
 import { edgeItemId, type EvaluationPlace } from "../state/evaluation.ts";
@@ -108,7 +108,7 @@ export class ItemValues {
     // Where many lead to many, an item would be told of all pairs: only what runs inside it matters so much.
     const isToldAll = side === "target" && isInside(link.edge);
     const relations = deep
-      ? this.outgoing(other).filter(({ edge }) => isToldAll || !leadsToAll(edge))
+      ? this.outgoing(other).filter(({ edge }) => isToldAll || !targetsAllReplicas(edge))
         .map((each) => this.relation(each, "source", plugin, false))
       : undefined;
     return {
@@ -134,14 +134,14 @@ export class ItemValues {
     const { vertex } = this.parts(instance);
     return this.#memo(
       `p ${placeOf(instance)}`,
-      () => this.evaluate(vertex && whole(vertex).properties, instance),
+      () => this.evaluate(vertex && withAllValues(vertex).properties, instance),
     );
   }
 
   edgeProperties(link: Link): KnownValues {
     return this.#memo(
       `p ${link.id} ${placeOf(link.source)}`,
-      () => this.evaluate(whole(link.edge).properties, link.source),
+      () => this.evaluate(withAllValues(link.edge).properties, link.source),
     );
   }
 
@@ -150,7 +150,7 @@ export class ItemValues {
     const { vertex, snapshot } = this.parts(instance);
     const declared = this.#memo(
       `a ${placeOf(instance)}`,
-      () => this.evaluate(vertex && whole(vertex).attributes, instance),
+      () => this.evaluate(vertex && withAllValues(vertex).attributes, instance),
     );
     return {
       ...tellValues(declared.json, vertex, plugin),
@@ -161,7 +161,7 @@ export class ItemValues {
   edgeAttributes(link: Link, plugin: PinnedPlugin): JsonObject {
     const declared = this.#memo(
       `a ${link.id} ${placeOf(link.source)}`,
-      () => this.evaluate(whole(link.edge).attributes, link.source),
+      () => this.evaluate(withAllValues(link.edge).attributes, link.source),
     );
     const { attributes } = this.snapshot;
     return {

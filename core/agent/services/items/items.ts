@@ -3,11 +3,11 @@ import { hasType } from "../../../clout/mod.ts";
 import {
   type Instance,
   isInside,
-  isRun,
-  leadsToAll,
   type ResourceId,
   ruledProperties,
+  runsAtDeploy,
   scheduleOf,
+  targetsAllReplicas,
 } from "../../../plan/mod.ts";
 import type { HostFacts, Item, SeenInstance } from "../../../plugin/mod.ts";
 import { type Callers, callersOf } from "../state/open_ports.ts";
@@ -66,7 +66,7 @@ function instanceItem(known: ItemValues, instance: Instance): BuiltItem[] {
   const { operations, ...obstacle } = known.operations(
     instance,
     vertex,
-    (...operation) => vertex !== undefined && isRun(vertex, ...operation),
+    (...operation) => vertex !== undefined && runsAtDeploy(vertex, ...operation),
   );
   const { hosts: callers, leaving = [] } = callersAt(known, instance) ?? {};
   const artifacts = known.artifacts(instance);
@@ -97,7 +97,7 @@ function instanceItem(known: ItemValues, instance: Instance): BuiltItem[] {
     artifacts,
     relations: [
       ...known.outgoing(instance).map((link) => known.relation(link, "source", plugin, true)),
-      ...known.incoming(instance).filter(({ edge }) => !leadsToAll(edge))
+      ...known.incoming(instance).filter(({ edge }) => !targetsAllReplicas(edge))
         .map((link) => known.relation(link, "target", plugin, true)),
     ],
     owned: (snapshot.owned.get(instance.id) ?? []) as ResourceId[],

@@ -1,11 +1,16 @@
 import { type Json, type JsonObject, sameJson } from "../../../base/mod.ts";
 import type { OutputTarget, Vertex } from "../../../clout/mod.ts";
 import { hasOperations, type Instance } from "../../../plan/mod.ts";
-import { type LeftOfInstance, type LeftSpec, skipDamaged, type Store } from "../../../store/mod.ts";
+import {
+  type InstanceRunStateSpec,
+  type PersistedRunStateSpec,
+  skipDamaged,
+  type Store,
+} from "../../../store/mod.ts";
 import type { ServiceState } from "../state/service_state.ts";
 
 /** What runs have left on the hosts of a service, by host. */
-export type LeftOnHosts = ReadonlyMap<string, LeftSpec>;
+export type LeftOnHosts = ReadonlyMap<string, PersistedRunStateSpec>;
 
 /** Reads what runs have left on some hosts. Where a service has nothing that could be run, nothing is read. */
 export async function readLeft(
@@ -29,7 +34,7 @@ export async function readLeft(
 export function withLeft(
   attributes: JsonObject,
   vertex: Pick<Vertex, "interfaces"> | undefined,
-  left: LeftOfInstance | undefined,
+  left: InstanceRunStateSpec | undefined,
 ): JsonObject {
   const own = (attributes.outputs ?? {}) as JsonObject;
   const later = Object.entries(left?.outputs ?? {})
@@ -56,7 +61,7 @@ export function withLeft(
 export function leftOf(
   left: LeftOnHosts,
   { id, host, epoch }: Pick<Instance, "id" | "host" | "epoch">,
-): LeftOfInstance | undefined {
+): InstanceRunStateSpec | undefined {
   const found = left.get(host)?.instances[id];
   return found?.epoch === epoch ? found : undefined;
 }

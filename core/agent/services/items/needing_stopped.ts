@@ -1,5 +1,5 @@
 import type { WaitReason } from "../../../base/mod.ts";
-import { askedBy, type Instance, stoppedBy } from "../../../plan/mod.ts";
+import { formatRequester, type Instance, stoppedBy } from "../../../plan/mod.ts";
 import type { BuiltItem } from "./built_item.ts";
 
 /** Returns which instances are wanted and need others that are stopped, wherever these are, and says so of each. */
@@ -18,7 +18,7 @@ export function needingStopped(
     const by = stopped.get(need)!;
     // What nobody has asked for by name is stopped while its data is copied.
     const isBrief = by.hold !== undefined || by.by === "";
-    const why = isBrief ? "is stopped for a moment" : `was stopped${askedBy(by)}`;
+    const why = isBrief ? "is stopped for a moment" : `was stopped${formatRequester(by)}`;
     waiting.set(id, { code: "WAIT_STOPPED", why: `it waits for ${need}, which ${why}` });
   }
   return waiting;

@@ -2,7 +2,7 @@ import {
   fetchedPath,
   formatEndpoint,
   type JsonObject,
-  RecentlyUsed,
+  LruCache,
   type ServiceRef,
 } from "../../../base/mod.ts";
 import type { Clout } from "../../../clout/mod.ts";
@@ -48,10 +48,10 @@ export class SnapshotMaker {
   readonly #zone: Zone;
   readonly #store: Store;
   readonly #language: Language;
-  readonly #indexes = new RecentlyUsed<ArtifactIndex>({ entriesMax: indexesMax });
+  readonly #indexes = new LruCache<ArtifactIndex>({ entriesMax: indexesMax });
 
   readonly #membership: Pick<Membership, "api" | "liveness">;
-  readonly #addresses = new RecentlyUsed<{ readonly address: string; readonly said: string }>({
+  readonly #addresses = new LruCache<{ readonly address: string; readonly said: string }>({
     entriesMax: addressesMax,
   });
 

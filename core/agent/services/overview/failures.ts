@@ -12,7 +12,7 @@ export async function noteFailure(
   key: string,
   failure: Omit<FailureSpec, "since"> | undefined,
 ): Promise<void> {
-  await changeDocument(store.upkeep.failures(), async (before) => {
+  await changeDocument(store.maintenance.failures(), async (before) => {
     const { [key]: known, ...others } = before?.failures ?? {};
     const since = known?.since ?? timeText(clock.nowMs());
     const own = failure && JSON.parse(JSON.stringify({ ...failure, since }));
@@ -23,7 +23,7 @@ export async function noteFailure(
 
 /** Returns what has failed in the upkeep, as causes. */
 export async function failuresAsCauses(store: Store): Promise<CauseView[]> {
-  const { failures = {} } = (await store.upkeep.failures().listed())?.spec ?? {};
+  const { failures = {} } = (await store.maintenance.failures().listed())?.spec ?? {};
   return (await counting(store, failures)).map(([key, { kind, of, title, why, fix, since }]) => ({
     id: `${kind}-${sha256(key).slice(-idLength)}`,
     kind,

@@ -148,7 +148,7 @@ Deno.test("findCauses() puts a host with stranded data above failing health chec
 });
 
 Deno.test("findCauses() names what no other host takes by its reason", () => {
-  const why = "It has 1.5 of the 2 processors that it needs";
+  const why = "It has 1.5 of the 2 required processors";
   const refusals = ["a", "b"].map((name) => ({
     ref: refOf(name),
     instances: ["web-0"],

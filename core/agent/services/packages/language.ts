@@ -1,11 +1,11 @@
 import type { JsonObject, Outcome } from "../../../base/mod.ts";
 import type { Clout, Value } from "../../../clout/mod.ts";
 import type {
+  BindingContext,
   InputDefinition,
   TypeDetail,
   TypeKind,
   TypeSummary,
-  WrittenPlace,
 } from "../../../tosca/mod.ts";
 import type { EvaluationPlace } from "../state/evaluation.ts";
 import type { Evaluation } from "../state/values.ts";
@@ -59,7 +59,7 @@ export interface Language {
   /** Loads what `evaluate` needs: it is called before. */
   load(): Promise<void>;
   /** Gives a value of a workflow or trigger its meaning, so that it can be evaluated. */
-  bind(value: Value, place: WrittenPlace): Evaluation;
+  bind(value: Value, place: BindingContext): Evaluation;
   /** Evaluates what the compiler left for run time. */
   evaluate(value: Value, place: EvaluationPlace): Evaluation;
 }

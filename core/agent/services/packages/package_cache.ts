@@ -1,4 +1,4 @@
-import { RecentlyUsed } from "../../../base/mod.ts";
+import { LruCache } from "../../../base/mod.ts";
 import type { PackageRef, Store } from "../../../store/mod.ts";
 import type { PackageFiles } from "./upload.ts";
 
@@ -8,7 +8,7 @@ const bounds = { entriesMax: 256, weightMax: 32 * 1024 * 1024 };
 /** The files of packages that were read lately. A digest means the same for ever, so that they never grow old. */
 export class PackageCache {
   readonly #store: Store;
-  readonly #byDigest = new RecentlyUsed<PackageFiles>(bounds);
+  readonly #byDigest = new LruCache<PackageFiles>(bounds);
 
   constructor(store: Store) {
     this.#store = store;

@@ -110,7 +110,7 @@ Deno.test("register() refuses a plugin of contract 2 while a host knows the firs
   };
   const request = helloRequest({ isAlone: true, policies: [there] });
   const { problems } = await clock.run(useCases.services.plan(request));
-  assert.match(problems[0].why!, /older version, which cannot use plugin "extra"/);
+  assert.match(problems[0].why!, /agent is too old to use plugin "extra"/);
   assert.match(problems[0].fix!, /^Run khutulun install on host "bravo" with this version/);
   await cluster.close();
 });

@@ -1,4 +1,4 @@
-import { commonNamespace, fail, ProblemError, RecentlyUsed } from "../../../base/mod.ts";
+import { commonNamespace, fail, LruCache, ProblemError } from "../../../base/mod.ts";
 import { type Manifest, readManifest } from "../../../plugin/mod.ts";
 import { type CurrentPackage, type PackageRef, sha256, type Store } from "../../../store/mod.ts";
 import { parseData } from "../../../yaml/mod.ts";
@@ -30,7 +30,7 @@ interface CataloguedPlugin extends PinnedPlugin {
  */
 export class PluginCatalog implements PluginSource {
   readonly #store: Store;
-  readonly #byDigest = new RecentlyUsed<CataloguedPlugin>({ entriesMax: pluginsMax });
+  readonly #byDigest = new LruCache<CataloguedPlugin>({ entriesMax: pluginsMax });
   /** What has taken the place of plugins that agents had brought before, by their digests. */
   #successors: ReadonlyMap<string, PackageRef> = new Map();
   /** Those plugins with the code of their successors. */

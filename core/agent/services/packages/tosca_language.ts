@@ -6,10 +6,10 @@ import {
   ownNames,
   type Value,
   type Vertex,
-  whole,
+  withAllValues,
 } from "../../../clout/mod.ts";
-import { endpointsOf, readElsewhere, tellsPlace } from "../../../mesh/mod.ts";
-import { type Instance, standsFor } from "../../../plan/mod.ts";
+import { endpointsOf, isEndpointAttribute, readExternalAttribute } from "../../../mesh/mod.ts";
+import { externalNodeOf, type Instance } from "../../../plan/mod.ts";
 import type { ArtifactFile, ProfileSource } from "../../../tosca/mod.ts";
 import { edgeItemId, type EvaluationPlace } from "../state/evaluation.ts";
 import { hasFiles, ownPaths, pathFor, tellsOwnFiles } from "../state/trusted_ends.ts";
@@ -81,7 +81,7 @@ export function toscaLanguage(): Language {
     },
     bind(value, place) {
       assert(tosca, "the language is loaded before a value is bound");
-      return tosca.bindWritten(value, place);
+      return tosca.bindCalls(value, place);
     },
     evaluate(value, place) {
       assert(tosca, "the language is loaded before a value is evaluated");
@@ -128,7 +128,7 @@ function bytesOf(files: PackageFiles): Map<string, Uint8Array> {
 function read(call: GraphCall, place: EvaluationPlace): Value | undefined {
   const { path, name } = call;
   const found = place.clout.vertexes.get(path.vertex);
-  const vertex = found && whole(found);
+  const vertex = found && withAllValues(found);
   const instance = instanceOf(path.vertex, place);
   if (instance === undefined) return vertex?.substitution && readSubstituted(call, vertex);
   if (call.function === "get_artifact") return place.artifactPath(instance, name);
@@ -162,10 +162,10 @@ function readRelationship(
   const target = found && place.clout.vertexes.get(found.target);
   const trusted = found && target && readTrusted(found, name, { place, instance, target });
   if (trusted !== undefined) return trusted;
-  const isPlace = found !== undefined && tellsPlace(found, name);
-  if (isPlace && target && standsFor(target)) {
+  const isPlace = found !== undefined && isEndpointAttribute(found, name);
+  if (isPlace && target && externalNodeOf(target)) {
     const copies = place.elsewhere?.get(found.target);
-    const read = copies && readElsewhere(found, name, copies);
+    const read = copies && readExternalAttribute(found, name, copies);
     return read === undefined ? undefined : jsonToValue(read);
   }
   const relatedTo = (each: Instance) => place.wiring.outgoing.get(placeOf(each)) ?? [];
@@ -174,7 +174,7 @@ function readRelationship(
     return endpointsOf({ ...place, relatedTo }, links);
   }
   const link = links[0]?.id ?? `${instance.id}.${key}`;
-  const edge = found && whole(found);
+  const edge = found && withAllValues(found);
   return observed(place, edgeItemId(link, "source"), name) ??
     observed(place, edgeItemId(link, "target"), name) ??
     edge?.attributes.get(name) ?? edge?.properties.get(name);
@@ -192,7 +192,7 @@ function readTrusted(
 ): Value | undefined {
   if (!hasFiles(edge) || ownNames(edge).has(name)) return undefined;
   if (name === "name") {
-    const other = standsFor(target);
+    const other = externalNodeOf(target);
     return place.certifiedName?.(other?.node ?? target.name, other?.service);
   }
   return place.trustedPlace && pathFor(edge, name, place.trustedPlace(instance));
@@ -207,7 +207,7 @@ function readSubstituted({ path, name, function: what }: GraphCall, vertex: Vert
     : path.capability === undefined
     ? vertex
     : vertex.capabilities.get(path.capability);
-  const { attributes, properties } = holder ? whole(holder) : {};
+  const { attributes, properties } = holder ? withAllValues(holder) : {};
   return (what === "get_property" ? undefined : attributes?.get(name)) ?? properties?.get(name);
 }
 

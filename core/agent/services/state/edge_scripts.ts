@@ -1,13 +1,13 @@
 import type { JsonObject } from "../../../base/mod.ts";
 import type { Edge } from "../../../clout/mod.ts";
-import { endOf } from "../../../plan/mod.ts";
+import { operationSide } from "../../../plan/mod.ts";
 import type { Link, Wiring } from "./wiring.ts";
 
 /** Whether a relationship has scripts that are run at one of its ends. */
 export function hasScripts({ interfaces }: Pick<Edge, "interfaces">, side: "source" | "target") {
   return [...interfaces.values()].some((each) =>
     [...each.operations].some(([operation, { implementation }]) =>
-      implementation?.primary !== undefined && endOf(each, operation) === side
+      implementation?.primary !== undefined && operationSide(each, operation) === side
     )
   );
 }

@@ -1,6 +1,6 @@
 import type { JsonObject } from "../../../base/mod.ts";
 import type { Clout, Value } from "../../../clout/mod.ts";
-import type { CopiesElsewhere } from "../../../mesh/mod.ts";
+import type { ExternalReplicas } from "../../../mesh/mod.ts";
 import type { Instance } from "../../../plan/mod.ts";
 import type { TrustedPlace } from "./trusted_ends.ts";
 import type { Evaluation } from "./values.ts";
@@ -19,7 +19,7 @@ export interface EvaluationPlace {
   /** What is known of an instance or of a relationship, by its item's id. */
   readonly attributes: ReadonlyMap<string, JsonObject>;
   /** The copies of other services' nodes, by the vertexes that stand for these. */
-  readonly elsewhere?: ReadonlyMap<string, CopiesElsewhere>;
+  readonly elsewhere?: ReadonlyMap<string, ExternalReplicas>;
   /** Where an artifact of an instance's node is on its host. */
   readonly artifactPath: (instance: Instance, name: string) => string | undefined;
   /** Where an instance has the files of its trusted connections; nothing for who asks from outside of the service's hosts. */

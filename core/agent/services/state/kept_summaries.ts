@@ -1,4 +1,4 @@
-import type { HostShare, NamedCertificate } from "../../../plan/mod.ts";
+import type { NamedCertificate, ServiceHostUsage } from "../../../plan/mod.ts";
 import type { Files } from "../../../ports/mod.ts";
 import { sha256 } from "../../../store/mod.ts";
 import type { MetricsPort } from "./metrics_ports.ts";
@@ -74,7 +74,7 @@ export class KeptSummaries {
 /** The facts about a service that lists and sums over all services need. */
 export interface ServiceSummary {
   readonly view: ServiceView;
-  readonly hosts: readonly HostShare[];
+  readonly hosts: readonly ServiceHostUsage[];
   readonly standing: Standing;
   /** Absent where it has none. */
   readonly metrics?: readonly MetricsPort[];

@@ -1,5 +1,5 @@
 import {
-  askedBy,
+  formatRequester,
   type Instance,
   isProgram,
   nodesOnEachHost,
@@ -121,8 +121,8 @@ function viewInstance(
 /** Says who has stopped an instance. */
 export function whyStopped(stopped: Stopped): string {
   return stopped.hold === undefined
-    ? `it was stopped${askedBy(stopped)}`
-    : `its data is exported${askedBy(stopped)}; then it starts again`;
+    ? `it was stopped${formatRequester(stopped)}`
+    : `its data is exported${formatRequester(stopped)}; then it starts again`;
 }
 
 /** What is to go is not shown as ready, though its host has not removed it yet. */

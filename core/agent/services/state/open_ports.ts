@@ -1,7 +1,7 @@
 import { lowerFirst } from "../../../base/mod.ts";
 import { type Clout, type Edge, hasType, type Vertex } from "../../../clout/mod.ts";
-import { portMeant, showsCopies } from "../../../mesh/mod.ts";
-import { type Instance, leadsToAll } from "../../../plan/mod.ts";
+import { exposesReplicas, portOfRelationship } from "../../../mesh/mod.ts";
+import { type Instance, targetsAllReplicas } from "../../../plan/mod.ts";
 import { isRemoved, observedHere, type ServiceState } from "./service_state.ts";
 import { type Link, placeOf, type Wiring } from "./wiring.ts";
 
@@ -45,11 +45,11 @@ export function portOpenedBy(
   { clout, wiring }: Placed,
   { edge, target }: Pick<Link, "edge" | "target">,
 ): Instance | undefined {
-  if (!showsCopies(edge)) return undefined;
+  if (!exposesReplicas(edge)) return undefined;
   const ports = (wiring.outgoing.get(placeOf(target)) ?? [])
     .filter((each) => hasType(each.edge, reservesType))
     .map((each) => ({ name: clout.vertexes.get(each.target.vertex)?.name ?? "", at: each.target }));
-  const meant = portMeant(edge, ports)?.at;
+  const meant = portOfRelationship(edge, ports)?.at;
   return isOpenToConnections(meant && clout.vertexes.get(meant.vertex)) ? meant : undefined;
 }
 
@@ -62,7 +62,7 @@ export function copiesLedTo(
   const copies = instances.filter(({ vertex, want }) =>
     want !== "absent" && clout.vertexes.get(vertex)?.name === node
   ).sort((a, b) => a.index - b.index);
-  return leadsToAll(edge) ? copies : copies.slice(0, 1);
+  return targetsAllReplicas(edge) ? copies : copies.slice(0, 1);
 }
 
 /**

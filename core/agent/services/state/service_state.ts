@@ -1,4 +1,4 @@
-import { fail, formatServiceRef, mapAtOnce, type ServiceRef } from "../../../base/mod.ts";
+import { fail, formatServiceRef, mapConcurrently, type ServiceRef } from "../../../base/mod.ts";
 import { type Instance, isDirectoryNode, isProgram, scheduleOf } from "../../../plan/mod.ts";
 import type {
   GraphSpec,
@@ -100,7 +100,11 @@ export async function readServiceStates(
   refs: readonly ServiceRef[],
   presence: Presence = everybody,
 ): Promise<ServiceState[]> {
-  const states = await mapAtOnce(refs, readsMax, (ref) => readServiceState(store, ref, presence));
+  const states = await mapConcurrently(
+    refs,
+    readsMax,
+    (ref) => readServiceState(store, ref, presence),
+  );
   return states
     .filter(({ asked, graph }) => asked !== undefined || graph !== undefined);
 }

@@ -1,10 +1,10 @@
 import { lowerFirst, type Problem } from "../../../base/mod.ts";
 import type { Vertex } from "../../../clout/mod.ts";
 import {
+  externalNodesIn,
   type Instance,
   isProgram,
   nodesOnEachHost,
-  otherNodesIn,
   partsOfInstanceId,
   scheduleOf,
 } from "../../../plan/mod.ts";
@@ -87,7 +87,7 @@ function troublesOf(state: ServiceState, wrong: readonly Instance[]): Trouble[] 
   if (state.graph === undefined) return [];
   const { clout } = state.graph.spec;
   const wiring = wire(clout, state.instances);
-  const others = otherNodesIn(clout);
+  const others = externalNodesIn(clout);
   const onEach = nodesOnEachHost(clout);
   return wrong.map((each) => {
     const vertex = clout.vertexes.get(each.vertex);

@@ -1,6 +1,6 @@
-import { formatServiceRef, mapAtOnce, type ServiceRef } from "../../../base/mod.ts";
-import { certificatesIn, sharesOf } from "../../../plan/mod.ts";
-import { isSure, type Store } from "../../../store/mod.ts";
+import { formatServiceRef, mapConcurrently, type ServiceRef } from "../../../base/mod.ts";
+import { certificatesIn, usageByHost } from "../../../plan/mod.ts";
+import { isSettled, type Store } from "../../../store/mod.ts";
 import type { Controller } from "../../runtime/controllers/controller.ts";
 import { concernedHosts } from "./concerned_hosts.ts";
 import type { KeptSummaries, KnownSummary, ServiceSummary } from "./kept_summaries.ts";
@@ -58,7 +58,7 @@ export class ServiceSummaries {
     });
     const changed = found.filter(({ summary }) => summary === undefined);
     // Each is summed up as soon as it is read: the graphs of all would not fit into the memory.
-    const read = await mapAtOnce(changed, readsMax, async ({ ref, stamp }) => {
+    const read = await mapConcurrently(changed, readsMax, async ({ ref, stamp }) => {
       const [state] = await readServiceStates(this.#store, [ref], this.#presence);
       return state && this.#note(known, state, stamp);
     });
@@ -80,7 +80,9 @@ export class ServiceSummaries {
     refs.forEach((ref, index) => {
       const key = formatServiceRef(ref);
       const before = known.get(key); // a list that was asked for meanwhile may have let go of it
-      if (before === undefined || before.stamp !== stamps[index] || !isSure(before.stamp)) return;
+      if (before === undefined || before.stamp !== stamps[index] || !isSettled(before.stamp)) {
+        return;
+      }
       const { concerned, summary } = before;
       if (concerned && !concerned.includes(host)) found.set(key, summary.view.generation);
     });
@@ -139,7 +141,7 @@ export class ServiceSummaries {
 
 function summaryOf(state: ServiceState): ServiceSummary {
   const { graph, instances } = state;
-  const hosts = sharesOf(graph?.spec.clout, instances, (each) => isRemoved(state, each));
+  const hosts = usageByHost(graph?.spec.clout, instances, (each) => isRemoved(state, each));
   const metrics = metricsPorts(state);
   const certificates = certificatesIn(graph?.spec.clout);
   return {

@@ -10,12 +10,12 @@ import {
 } from "../../../clout/mod.ts";
 import type { JsonObject } from "../../../base/mod.ts";
 import {
-  type CertificateWish,
+  type CertificateSettings,
+  type ExternalNode,
+  externalNodeOf,
   isInside,
   isOpenToServices,
   isWorkload,
-  type OtherNode,
-  standsFor,
 } from "../../../plan/mod.ts";
 import { containerType } from "./secrets_read.ts";
 
@@ -43,7 +43,7 @@ export interface TrustedEnd {
   readonly folder: string;
   readonly side: "source" | "target";
   /** The node whose authority both ends trust. */
-  readonly target: OtherNode;
+  readonly target: ExternalNode;
   /** That node is of another service, which lets nobody connect to it now: no certificate is made, and one that is there stays. */
   readonly isBarred?: true;
 }
@@ -54,7 +54,7 @@ export interface CertificateNeed {
   readonly folder: string;
   readonly node: string;
   /** A `dnsCommand` that begins with an artifact has its path. */
-  readonly wish: CertificateWish;
+  readonly wish: CertificateSettings;
 }
 
 /** What an instance needs for its connections over TLS. */
@@ -106,7 +106,7 @@ export function trustedEndsOf(
   for (const edge of vertex.edges.filter(isTrusted)) {
     const target = clout.vertexes.get(edge.target);
     if (target === undefined) continue;
-    const node = standsFor(target) ?? { service, node: target.name };
+    const node = externalNodeOf(target) ?? { service, node: target.name };
     ends.push({ folder: edgeKey(edge), side: "source", target: node });
   }
   return ends;

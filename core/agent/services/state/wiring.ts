@@ -1,5 +1,5 @@
 import { type Clout, type Edge, edgeKey, hasType, type Vertex } from "../../../clout/mod.ts";
-import { dependencyType, type Instance, leadsToAll, Targets } from "../../../plan/mod.ts";
+import { dependencyType, type Instance, Targets, targetsAllReplicas } from "../../../plan/mod.ts";
 
 /** One relationship between two instances. */
 export interface Link {
@@ -39,11 +39,11 @@ export function awaitedLinks(
   isOut: (instance: Instance) => boolean,
 ): readonly Link[] {
   const ordering = links.filter(isOrdering);
-  if (!ordering.some(({ edge }) => leadsToAll(edge))) return ordering;
+  if (!ordering.some(({ edge }) => targetsAllReplicas(edge))) return ordering;
   const serves = ({ target }: Link) => target.want === "running" && !isOut(target);
   const served = new Set(ordering.filter(serves).map(({ edge }) => edge));
   return ordering.filter((link) =>
-    !leadsToAll(link.edge) || !served.has(link.edge) || serves(link)
+    !targetsAllReplicas(link.edge) || !served.has(link.edge) || serves(link)
   );
 }
 
@@ -76,7 +76,7 @@ function makeWiring(clout: Clout, instances: readonly Instance[]): Wiring {
     const vertex: Vertex | undefined = clout.vertexes.get(source.vertex);
     for (const edge of vertex?.edges ?? []) {
       const key = `${source.id}.${edgeKey(edge)}`;
-      const isOneOfMany = leadsToAll(edge);
+      const isOneOfMany = targetsAllReplicas(edge);
       for (const target of targets.of(source, edge)) {
         const id = isOneOfMany ? `${key}.${target.id}` : key;
         const link = { id, edge, source, target };

@@ -2,12 +2,17 @@ import { Client } from "../../../api/mod.ts";
 import {
   fail,
   formatDurationMs,
+  nfsSetupLines,
   type Problem,
   ProblemError,
-  shareLines,
 } from "../../../base/mod.ts";
 import { formatEffect } from "../../render/plan.ts";
-import type { InstalledAgent, PlannedStep, SeedOptions, Surroundings } from "../../environment.ts";
+import type {
+  CliEnvironment,
+  InstalledAgent,
+  PlannedStep,
+  SeedOptions,
+} from "../../environment.ts";
 
 /** Long enough for a first start, which unpacks the executable and creates the cluster. */
 const startTimeoutMs = 60_000;
@@ -19,22 +24,22 @@ const tokenTtlMs = 3_600_000;
 const pollsPerUnitCheck = 5;
 
 /** Installs the agent as a systemd unit, starts the unit and waits until the agent responds. */
-export async function installAgent(env: Surroundings, flags: SeedOptions): Promise<void> {
+export async function installAgent(env: CliEnvironment, flags: SeedOptions): Promise<void> {
   refuseRoot(env, flags);
   await env.install("install", flags, (why) => env.stderr.write(`${why}\n`));
   await reportAgentRunning(env, flags);
 }
 
 /** Implements `seed --install`. If the cluster has only this host, also prints how to add another host. */
-export async function seedAndInstall(env: Surroundings, flags: SeedOptions): Promise<void> {
+export async function seedAndInstall(env: CliEnvironment, flags: SeedOptions): Promise<void> {
   await installAgent(env, flags);
   await printJoinInstructions(env, await env.installedAgent(flags));
 }
 
 /** Runs the agent in the foreground. At a terminal, suggests `--install` if installation is possible. */
-export async function seedInForeground(env: Surroundings, flags: SeedOptions): Promise<number> {
+export async function seedInForeground(env: CliEnvironment, flags: SeedOptions): Promise<number> {
   const mayInstall = env.stderr.isTerminal && flags.root === undefined &&
-    !env.env("KHUTULUN_ROOT") &&
+    !env.variable("KHUTULUN_ROOT") &&
     await env.whyNotInstalled(flags, "seed") === undefined;
   if (mayInstall) {
     env.stderr.write(
@@ -46,7 +51,7 @@ export async function seedInForeground(env: Surroundings, flags: SeedOptions): P
 }
 
 /** After a join, waits until the local agent reports at least one other live host. */
-export async function waitForOtherHosts(env: Surroundings, flags: SeedOptions): Promise<void> {
+export async function waitForOtherHosts(env: CliEnvironment, flags: SeedOptions): Promise<void> {
   const installed = await env.installedAgent(flags);
   env.stderr.write("wait for the other hosts\n");
   const client = new Client(installed.connect());
@@ -66,7 +71,7 @@ export async function waitForOtherHosts(env: Surroundings, flags: SeedOptions): 
 }
 
 /** Replaces the installed executable with this one and restarts the agent. Services keep running. */
-export async function upgradeAgent(env: Surroundings, flags: SeedOptions): Promise<void> {
+export async function upgradeAgent(env: CliEnvironment, flags: SeedOptions): Promise<void> {
   refuseRoot(env, flags);
   await env.whileUpgrading(flags, async () => {
     await env.install("upgrade", flags, (why) => env.stderr.write(`${why}\n`));
@@ -78,7 +83,7 @@ export async function upgradeAgent(env: Surroundings, flags: SeedOptions): Promi
  * Enables or disables DNS resolution of service names on this host. Prints each step in plan format before running it.
  */
 export async function installNames(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: SeedOptions,
   isEnabled: boolean,
 ): Promise<void> {
@@ -108,7 +113,7 @@ export async function installNames(
 }
 
 /** Uninstalls the agent. Services keep running, because systemd manages their units. */
-export async function uninstallAgent(env: Surroundings, flags: SeedOptions): Promise<void> {
+export async function uninstallAgent(env: CliEnvironment, flags: SeedOptions): Promise<void> {
   refuseRoot(env, flags);
   await env.install("uninstall", flags, (why) => env.stderr.write(`${why}\n`));
   env.stdout.write(
@@ -117,9 +122,9 @@ export async function uninstallAgent(env: Surroundings, flags: SeedOptions): Pro
 }
 
 /** Rejects `--root` and `KHUTULUN_ROOT`, because an installed agent always uses the standard directories. */
-export function refuseRoot(env: Surroundings, { root }: SeedOptions): void {
+export function refuseRoot(env: CliEnvironment, { root }: SeedOptions): void {
   const isOption = root !== undefined;
-  if (!isOption && !env.env("KHUTULUN_ROOT")) return;
+  if (!isOption && !env.variable("KHUTULUN_ROOT")) return;
   fail("CLI_USAGE", {
     what: `Cannot install or uninstall an agent with ${isOption ? "--root" : "KHUTULUN_ROOT"}`,
     why: "An installed agent always uses the standard directories",
@@ -129,7 +134,10 @@ export function refuseRoot(env: Surroundings, { root }: SeedOptions): void {
 }
 
 /** If the cluster has only one host, prints the steps to add another, including a join command with a new token. */
-async function printJoinInstructions(env: Surroundings, installed: InstalledAgent): Promise<void> {
+async function printJoinInstructions(
+  env: CliEnvironment,
+  installed: InstalledAgent,
+): Promise<void> {
   const client = new Client(installed.connect());
   try {
     const [{ state, cluster }, hosts] = await Promise.all([
@@ -146,7 +154,7 @@ async function printJoinInstructions(env: Surroundings, installed: InstalledAgen
       "To add a host:",
       shared ? `  1. Mount the same file system at ${state} on the new host: ${shared}` : [
         `  1. Share ${state}, which is on the disk of this host:`,
-        ...shareLines({
+        ...nfsSetupLines({
           path: state,
           server: hosts[0].address,
           client: "NEW_HOST",
@@ -170,7 +178,7 @@ async function printJoinInstructions(env: Surroundings, installed: InstalledAgen
   }
 }
 
-async function reportAgentRunning(env: Surroundings, flags: SeedOptions): Promise<void> {
+async function reportAgentRunning(env: CliEnvironment, flags: SeedOptions): Promise<void> {
   const { host, cluster, state } = await waitForAgent(env, flags);
   if (flags.name !== undefined && flags.name !== cluster.name) {
     env.stderr.write(
@@ -191,7 +199,7 @@ async function reportAgentRunning(env: Surroundings, flags: SeedOptions): Promis
 }
 
 /** Waits until the installed agent responds. Fails early if its systemd unit has failed. */
-async function waitForAgent(env: Surroundings, flags: SeedOptions) {
+async function waitForAgent(env: CliEnvironment, flags: SeedOptions) {
   const installed = await env.installedAgent(flags);
   env.stderr.write("wait until the agent answers\n");
   const deadline = env.monotonicMs() + startTimeoutMs;

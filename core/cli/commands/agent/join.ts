@@ -1,5 +1,5 @@
 import { type Problem, ProblemError } from "../../../base/mod.ts";
-import type { JoinOptions, Surroundings } from "../../environment.ts";
+import type { CliEnvironment, JoinOptions } from "../../environment.ts";
 import { readFile } from "../../files/user_files.ts";
 import { type AgentFlags, withAgent } from "../../client/with_agent.ts";
 
@@ -7,14 +7,14 @@ export type JoinFlags = Omit<JoinOptions, "token" | "mayBeMember"> & { readonly 
 
 /** Joins a cluster, then installs the agent as a systemd unit. Without systemd, runs the agent in the foreground. */
 export async function join(
-  env: Surroundings,
+  env: CliEnvironment,
   { install, ...options }: JoinFlags,
   word: string,
 ): Promise<number | void> {
   const { root, state, mode, address } = options;
   const { installAgent, refuseRoot, waitForOtherHosts } = await import("./install.ts");
   if (install) refuseRoot(env, options);
-  const isRelocated = root !== undefined || Boolean(env.env("KHUTULUN_ROOT"));
+  const isRelocated = root !== undefined || Boolean(env.variable("KHUTULUN_ROOT"));
   const shouldInstall = install ?? !isRelocated;
   const obstacle = shouldInstall
     ? await env.whyNotInstalled({ state, mode, address }, "join TOKEN --no-install")
@@ -42,12 +42,12 @@ export async function join(
 }
 
 /** Warns that the agent runs in the foreground, so that the user does not wait for the command to return. */
-function reportForeground(env: Surroundings, obstacle: Problem | undefined): void {
+function reportForeground(env: CliEnvironment, obstacle: Problem | undefined): void {
   const why = obstacle?.why ? `. It cannot be installed: ${obstacle.why}` : "";
   env.stderr.write(`The agent runs in this terminal until Ctrl-C${why}\n`);
 }
 
-export async function leave(env: Surroundings, flags: AgentFlags): Promise<void> {
+export async function leave(env: CliEnvironment, flags: AgentFlags): Promise<void> {
   await withAgent(env, flags, (client) => client.call("leave", {}));
   env.stdout.write(
     "The host has left its cluster, and its agent stops. To uninstall the agent: " +

@@ -12,7 +12,7 @@ import { pause } from "../../client/reconnect.ts";
 import { painter } from "../../render/terminal/style.ts";
 import { printData } from "../../render/output.ts";
 import { printProblems } from "../../render/problems.ts";
-import type { Surroundings } from "../../environment.ts";
+import type { CliEnvironment } from "../../environment.ts";
 import {
   type AgentFlags,
   explainOldAgent,
@@ -32,7 +32,7 @@ export type ApplyFlags = AgentFlags & OutputFlags & {
   readonly timeout: number;
 };
 
-export async function apply(env: Surroundings, flags: ApplyFlags, path: string): Promise<number> {
+export async function apply(env: CliEnvironment, flags: ApplyFlags, path: string): Promise<number> {
   checkFlags(flags);
   if (flags.watch) {
     await untilInterrupted(env, (signal) => watchFolder(env, flags, path, signal));
@@ -89,7 +89,7 @@ function checkFlags({ watch, yes, dryRun, check, prune, release, confirm }: Appl
  * until the folder changes, because each retry would restart instances.
  */
 async function watchFolder(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: ApplyFlags,
   path: string,
   signal: AbortSignal,
@@ -134,7 +134,7 @@ async function watchFolder(
 }
 
 async function withPlan<T>(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: ApplyFlags,
   path: string,
   action: (plan: FolderPlan, client: Client) => Promise<T>,
@@ -169,7 +169,7 @@ function summarizePlan({ name, services, problems }: FolderPlan) {
   };
 }
 
-async function printPlan(env: Surroundings, flags: ApplyFlags, plan: FolderPlan): Promise<void> {
+async function printPlan(env: CliEnvironment, flags: ApplyFlags, plan: FolderPlan): Promise<void> {
   const { output } = flags;
   await printProblems(env, plan.problems);
   if (output === "json" || output === "yaml") {
@@ -185,7 +185,7 @@ async function printPlan(env: Surroundings, flags: ApplyFlags, plan: FolderPlan)
 }
 
 /** Prints the failures of an apply, and returns the exit code. */
-async function reportApplied(env: Surroundings, { done, failed }: ApplyResult): Promise<number> {
+async function reportApplied(env: CliEnvironment, { done, failed }: ApplyResult): Promise<number> {
   const problems = failed.flatMap((each) => each.problems);
   await printProblems(env, problems);
   if (failed.length > 0) {

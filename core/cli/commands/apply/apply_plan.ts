@@ -3,7 +3,7 @@ import { formatServiceRef, hasErrors, type Problem, type ServiceRef } from "../.
 import type { RemovalMode } from "./format_folder.ts";
 import { type FolderPlan, type PlannedService, serviceKey } from "./plan_folder.ts";
 import { followChange } from "../../client/follow_change.ts";
-import type { Surroundings } from "../../environment.ts";
+import type { CliEnvironment } from "../../environment.ts";
 import type { AgentFlags } from "../../client/with_agent.ts";
 
 export interface ApplyOptions extends AgentFlags {
@@ -26,7 +26,7 @@ export interface ApplyResult {
  * one. A failure does not stop other deploys, but prevents pruning.
  */
 export async function applyPlan(
-  env: Surroundings,
+  env: CliEnvironment,
   client: Client,
   plan: FolderPlan,
   options: ApplyOptions,
@@ -81,11 +81,11 @@ async function record(
 class Applier implements ApplyResult {
   readonly done: ServiceRef[] = [];
   readonly failed: ApplyResult["failed"][number][] = [];
-  readonly #env: Surroundings;
+  readonly #env: CliEnvironment;
   readonly #client: Client;
   readonly #options: ApplyOptions;
 
-  constructor(env: Surroundings, client: Client, options: ApplyOptions) {
+  constructor(env: CliEnvironment, client: Client, options: ApplyOptions) {
     this.#env = env;
     this.#client = client;
     this.#options = options;

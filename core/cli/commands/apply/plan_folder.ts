@@ -1,7 +1,7 @@
 import { type Client, type FolderView, type PlanView, toProblems } from "../../../api/mod.ts";
-import { fail, mapAtOnce, type Problem, type ServiceRef } from "../../../base/mod.ts";
+import { fail, mapConcurrently, type Problem, type ServiceRef } from "../../../base/mod.ts";
 import type { SourcedRequest } from "../../client/deploy_request.ts";
-import type { Surroundings } from "../../environment.ts";
+import type { CliEnvironment } from "../../environment.ts";
 import { type SourceUpload, uploadTemplate } from "../../files/upload.ts";
 import { sendPreUploads } from "../../client/with_upload.ts";
 import type { DesiredFolder, DesiredService } from "./read_folder.ts";
@@ -43,7 +43,7 @@ export function serviceKey({ namespace, service }: ServiceRef): string {
 
 /** Plans every service of a folder against the cluster's current state, without changing anything. */
 export async function planFolder(
-  env: Surroundings,
+  env: CliEnvironment,
   client: Client,
   { name, services: wanted }: DesiredFolder,
 ): Promise<FolderPlan> {
@@ -57,7 +57,7 @@ export async function planFolder(
   );
   const sources = await readSources(env, client, wanted);
   const problems: Problem[] = [];
-  const planned = await mapAtOnce(wanted, plansMax, async (each): Promise<PlannedService> => {
+  const planned = await mapConcurrently(wanted, plansMax, async (each): Promise<PlannedService> => {
     const { ref } = each;
     const request = deployRequest(each, sources.get(each.template));
     const plan = await planOne(client, request, { wanted: each, problems });
@@ -105,7 +105,7 @@ function checkOwnership(wanted: readonly DesiredService[], others: readonly Fold
 
 /** Reads each template once, even if several services use it. */
 async function readSources(
-  env: Surroundings,
+  env: CliEnvironment,
   client: Client,
   wanted: readonly DesiredService[],
 ): Promise<ReadonlyMap<string, SourceUpload>> {

@@ -17,7 +17,7 @@ import {
 } from "../../../base/mod.ts";
 import { positionOf, stringOf, toJson, type YamlMap, type YamlNode } from "../../../yaml/mod.ts";
 import { isUrl } from "../../files/remote_files.ts";
-import type { Surroundings } from "../../environment.ts";
+import type { CliEnvironment } from "../../environment.ts";
 import { readYamlFile } from "../../files/user_files.ts";
 
 /** The desired state of one service, as described in a `services.yaml`. */
@@ -46,7 +46,7 @@ const fileName = "services.yaml";
 const foldersMax = 10_000;
 
 /** Reads every `services.yaml` in a folder and its subfolders. Throws all problems together. */
-export async function readDesiredFolder(env: Surroundings, path: string): Promise<DesiredFolder> {
+export async function readDesiredFolder(env: CliEnvironment, path: string): Promise<DesiredFolder> {
   const top = normalPath(joinPath(path, fileName));
   if ((await env.files.stat(top))?.kind !== "file") {
     fail("CLI_FILE", {
@@ -60,7 +60,7 @@ export async function readDesiredFolder(env: Surroundings, path: string): Promis
   return { name: reader.name, services: [...reader.services.values()] };
 }
 
-async function filesBelow(env: Surroundings, path: string): Promise<string[]> {
+async function filesBelow(env: CliEnvironment, path: string): Promise<string[]> {
   const found: string[] = [];
   const folders = [path];
   for (const folder of folders) {
@@ -85,10 +85,10 @@ class FolderReader {
   name = "";
   readonly services = new Map<string, DesiredService>();
   readonly problems: Problem[] = [];
-  readonly #env: Surroundings;
+  readonly #env: CliEnvironment;
   readonly #folder: string;
 
-  constructor(env: Surroundings, folder: string) {
+  constructor(env: CliEnvironment, folder: string) {
     this.#folder = folder;
     this.#env = env;
   }

@@ -2,7 +2,7 @@ import { fail, formatBytes } from "../../../base/mod.ts";
 import { exitCodes } from "../../exit_codes.ts";
 import type { NamespaceFlags } from "../../parser/flags.ts";
 import { parseRef } from "../../parser/service_ref.ts";
-import type { PendingFile, Surroundings } from "../../environment.ts";
+import type { CliEnvironment, PendingFile } from "../../environment.ts";
 import { awaitWrite } from "../../files/user_files.ts";
 import { type AgentFlags, withAgent } from "../../client/with_agent.ts";
 
@@ -13,7 +13,7 @@ export type ExportFlags = AgentFlags & NamespaceFlags & {
 
 /** Exports a service's directory as a tar file. An existing file is replaced only after the export succeeds. */
 export async function exportData(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: ExportFlags,
   name: string,
   directory: string,

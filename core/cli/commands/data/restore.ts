@@ -6,12 +6,12 @@ import { awaitChange } from "../service/deploy.ts";
 import { exitCodes } from "../../exit_codes.ts";
 import { printProblems } from "../../render/problems.ts";
 import { parseRef } from "../../parser/service_ref.ts";
-import type { Surroundings } from "../../environment.ts";
+import type { CliEnvironment } from "../../environment.ts";
 import { awaitResponse, withAgent } from "../../client/with_agent.ts";
 
 /** Restores data from a set-aside copy or a backup, or starts a service with an empty directory. */
 export async function restoreData(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: RestoreFlags,
   name: string,
   directory?: string,
@@ -51,7 +51,7 @@ export async function restoreData(
 
 /** Returns the backup source with an absolute path, because the agent does not know the command's working directory. */
 function backupSource(
-  env: Surroundings,
+  env: CliEnvironment,
   path: string,
 ): { readonly path: string; readonly id: string } {
   const parts: string[] = [];
@@ -66,7 +66,7 @@ function backupSource(
  * Requests a restore, and repeats the request until the agent has read the backup. Returns `undefined` after Ctrl-C.
  */
 async function requestRestore(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: RestoreFlags,
   input: InputOf<"restoreData">,
 ): Promise<DeployAnswer | undefined> {
@@ -94,7 +94,7 @@ async function requestRestore(
 }
 
 function refuseUnconfirmed(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: RestoreFlags,
   ref: ServiceRef,
   directory = "DIRECTORY",

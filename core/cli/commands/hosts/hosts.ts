@@ -9,7 +9,7 @@ import { painter, styleOf, tableColumnsMax } from "../../render/terminal/style.t
 import { printData } from "../../render/output.ts";
 import { printProblems } from "../../render/problems.ts";
 import { table } from "../../render/table/table.ts";
-import type { Surroundings } from "../../environment.ts";
+import type { CliEnvironment } from "../../environment.ts";
 import { type AgentFlags, withAgent } from "../../client/with_agent.ts";
 
 /** The options of every command about one host. */
@@ -26,7 +26,7 @@ export type LostFlags = HostFlags & { readonly confirm?: boolean };
 
 const pollIntervalMs = 500;
 
-export async function showHost(env: Surroundings, flags: HostFlags, host: string): Promise<void> {
+export async function showHost(env: CliEnvironment, flags: HostFlags, host: string): Promise<void> {
   const detail = await fetchHost(env, flags, host);
   if (flags.output === "json" || flags.output === "yaml") {
     return await printData(env, flags.output, detail);
@@ -63,7 +63,7 @@ export async function showHost(env: Surroundings, flags: HostFlags, host: string
 }
 
 export async function labelHost(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: HostChangeFlags,
   host: string,
   ...words: readonly string[]
@@ -73,7 +73,7 @@ export async function labelHost(
 }
 
 export function cordonHost(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: HostChangeFlags,
   host: string,
 ): Promise<number> {
@@ -81,7 +81,7 @@ export function cordonHost(
 }
 
 export function uncordonHost(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: HostChangeFlags,
   host: string,
 ): Promise<number> {
@@ -89,7 +89,7 @@ export function uncordonHost(
 }
 
 export async function drainHost(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: DrainFlags,
   host: string,
 ): Promise<number> {
@@ -132,7 +132,11 @@ export async function drainHost(
   );
 }
 
-export async function removeHost(env: Surroundings, flags: HostFlags, host: string): Promise<void> {
+export async function removeHost(
+  env: CliEnvironment,
+  flags: HostFlags,
+  host: string,
+): Promise<void> {
   await printPreview(env, flags, `Without host "${host}"`, { lose: [host], isGivenUp: true });
   reportDownCheck(env, host);
   await withAgent(env, flags, (client) => client.call("removeHost", { path: { host } }));
@@ -140,7 +144,7 @@ export async function removeHost(env: Surroundings, flags: HostFlags, host: stri
 }
 
 export async function loseHost(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: LostFlags,
   host: string,
 ): Promise<number> {
@@ -166,12 +170,12 @@ export async function loseHost(
 }
 
 /** Prints a progress message, because confirming that a host's heartbeat has stopped takes several seconds. */
-function reportDownCheck(env: Surroundings, host: string): void {
+function reportDownCheck(env: CliEnvironment, host: string): void {
   env.stderr.write(`check that host "${host}" is down\n`);
 }
 
 async function changeHost(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: HostChangeFlags,
   host: string,
   wanted: HostChange,
@@ -194,7 +198,7 @@ async function changeHost(
 }
 
 function requestHostChange(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: AgentFlags,
   host: string,
   body: HostChange,
@@ -202,12 +206,12 @@ function requestHostChange(
   return withAgent(env, flags, (client) => client.call("changeHost", { path: { host }, body }));
 }
 
-function fetchHost(env: Surroundings, flags: AgentFlags, host: string): Promise<HostDetail> {
+function fetchHost(env: CliEnvironment, flags: AgentFlags, host: string): Promise<HostDetail> {
   return withAgent(env, flags, (client) => client.call("host", { path: { host } }));
 }
 
 async function reportHostChange(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: OutputFlags,
   answer: HostAnswer,
   done: string,
@@ -231,7 +235,7 @@ async function reportHostChange(
  * was already empty.
  */
 async function waitUntilEmpty(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: DrainFlags,
   host: string,
   kept: readonly string[],

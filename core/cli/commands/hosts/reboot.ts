@@ -4,7 +4,7 @@ import { pause, withReconnect } from "../../client/reconnect.ts";
 import { explainOldAgent, untilInterrupted, withAgent } from "../../client/with_agent.ts";
 import type { HostChangeFlags } from "./hosts.ts";
 import { printPreview } from "./rehearse.ts";
-import type { Surroundings } from "../../environment.ts";
+import type { CliEnvironment } from "../../environment.ts";
 import { exitCodes } from "../../exit_codes.ts";
 import type { WaitFlags } from "../../parser/flags.ts";
 import { commandLine } from "../../render/command_line.ts";
@@ -33,7 +33,7 @@ const stageTexts = {
 } as const;
 
 export async function reboot(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: RebootFlags,
   ...hosts: readonly string[]
 ): Promise<number> {
@@ -80,7 +80,7 @@ export async function reboot(
 
 /** Prints a preview of each host's drain, and returns a description of the rolling reboot. */
 async function previewReboots(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: RebootFlags,
   { hosts, run, ifNeeded, unwell, withData }: RebootView,
 ): Promise<string> {
@@ -118,7 +118,7 @@ async function previewReboots(
 }
 
 /** Prints the progress of a rolling reboot until it finishes, reconnecting if the agent restarts. */
-async function followReboots(env: Surroundings, flags: RebootFlags): Promise<number> {
+async function followReboots(env: CliEnvironment, flags: RebootFlags): Promise<number> {
   const lastPrinted = new Map<string, string>();
   let round: RebootView | undefined;
   const printProgress = ({ hosts }: RebootView) => {
@@ -160,7 +160,7 @@ async function followReboots(env: Surroundings, flags: RebootFlags): Promise<num
   return state === "done" ? exitCodes.ok : exitCodes.failed;
 }
 
-function continuesMessage(env: Surroundings, flags: RebootFlags): string {
+function continuesMessage(env: CliEnvironment, flags: RebootFlags): string {
   const line = (flag: string) => commandLine(env, flags, "host", "reboot", flag);
   return `The rolling reboot continues in the agents. To follow it: ${
     line("--status")
@@ -169,7 +169,7 @@ function continuesMessage(env: Surroundings, flags: RebootFlags): string {
 }
 
 async function print(
-  env: Surroundings,
+  env: CliEnvironment,
   { output }: RebootFlags,
   round: RebootView,
   text: string,

@@ -20,7 +20,7 @@ import { type Listing, printData, printRows } from "../../render/output.ts";
 import { printProblems } from "../../render/problems.ts";
 import { formatDowntime, formatRehearsal, isUnplaced, rehearsalTitle } from "./format_rehearsal.ts";
 import { buildRequest, type SourcedRequest } from "../../client/deploy_request.ts";
-import type { Surroundings } from "../../environment.ts";
+import type { CliEnvironment } from "../../environment.ts";
 import { type AgentFlags, explainOldAgent, withAgent } from "../../client/with_agent.ts";
 import { withSources } from "../../client/with_upload.ts";
 
@@ -36,7 +36,7 @@ export type RehearseFlags = AgentFlags & NamespaceFlags & OutputFlags & InputFla
   readonly ask?: boolean;
 };
 
-export async function rehearse(env: Surroundings, flags: RehearseFlags): Promise<number> {
+export async function rehearse(env: CliEnvironment, flags: RehearseFlags): Promise<number> {
   const { lose = [], drain = [], add = [], template, memory, ask } = flags;
   checkFlags(flags);
   const sourced = template === undefined ? undefined : await templateRequest(env, flags, template);
@@ -76,7 +76,7 @@ const previewTimeoutMs = 10_000;
  * does not block the command. Returns the affected instances, or `undefined` if there is no preview.
  */
 export async function printPreview(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: AgentFlags,
   title: string,
   request: RehearsalRequest,
@@ -118,7 +118,7 @@ function checkFlags({ lose, drain, add, template, input, inputs }: RehearseFlags
 
 /** Builds the simulated deploy request for `--template`. The service is named after the template's file or folder. */
 async function templateRequest(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: RehearseFlags,
   template: string,
 ): Promise<SourcedRequest> {
@@ -133,7 +133,7 @@ async function templateRequest(
 }
 
 async function fetchRehearsal(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: RehearseFlags,
   body: RehearsalRequest,
   sourced: SourcedRequest | undefined,
@@ -160,7 +160,7 @@ interface HostLoss {
 }
 
 async function rehearseEach(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: RehearseFlags,
   request: RehearsalRequest,
   sourced: SourcedRequest | undefined,

@@ -7,7 +7,7 @@ import { writeNew } from "./import.ts";
 import { exitCodes } from "../../exit_codes.ts";
 import type { ServiceFlags } from "../../parser/service_flags.ts";
 import { parseRef } from "../../parser/service_ref.ts";
-import type { Surroundings } from "../../environment.ts";
+import type { CliEnvironment } from "../../environment.ts";
 import { withAgent } from "../../client/with_agent.ts";
 
 export type AdoptFlags = ServiceFlags & {
@@ -19,7 +19,7 @@ export type AdoptFlags = ServiceFlags & {
 };
 
 /** Turns a running systemd unit or container into a service, without restarting it. */
-export async function adopt(env: Surroundings, flags: AdoptFlags, name: string): Promise<number> {
+export async function adopt(env: CliEnvironment, flags: AdoptFlags, name: string): Promise<number> {
   const { found, instances } = await withAgent(env, flags, async (client) => ({
     found: await client.call("found", { path: { name } }),
     instances: await client.call("instances", { query: {} }),
@@ -52,7 +52,7 @@ export async function adopt(env: Surroundings, flags: AdoptFlags, name: string):
 
 /** Has the agent plan the template, so that errors appear before the user is prompted or a file is written. */
 async function checkTemplate(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: AdoptFlags,
   ref: ServiceRef,
   template: string,
@@ -71,7 +71,7 @@ async function checkTemplate(
 
 /** Whether an earlier attempt already wrote an identical template to the path. */
 async function isAlreadyWritten(
-  env: Surroundings,
+  env: CliEnvironment,
   path: string,
   template: string,
 ): Promise<boolean> {
@@ -142,7 +142,7 @@ function formatMinute(since: string): string {
 
 /** Reports whether the adopted program kept its pid. */
 async function reportAdopted(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: AdoptFlags,
   { container, host, pid, unit }: FoundService,
   ref: ServiceRef,

@@ -6,7 +6,7 @@ import type { OutputFlags, WaitFlags } from "../../parser/flags.ts";
 import { printData } from "../../render/output.ts";
 import type { ServiceFlags } from "../../parser/service_flags.ts";
 import { parseRef } from "../../parser/service_ref.ts";
-import type { Surroundings } from "../../environment.ts";
+import type { CliEnvironment } from "../../environment.ts";
 import { awaitResponse, withAgent } from "../../client/with_agent.ts";
 
 export type EjectFlags = ServiceFlags & OutputFlags & WaitFlags & {
@@ -15,7 +15,7 @@ export type EjectFlags = ServiceFlags & OutputFlags & WaitFlags & {
 };
 
 /** Stops managing a service, and lists the units, directories and ports that remain on its hosts. */
-export async function eject(env: Surroundings, flags: EjectFlags, name: string): Promise<number> {
+export async function eject(env: CliEnvironment, flags: EjectFlags, name: string): Promise<number> {
   const ref = parseRef(name, flags.namespace);
   const path = { namespace: ref.namespace, name: ref.service };
   const { confirm, dryRun } = flags;

@@ -1,6 +1,6 @@
 import { fail, normalPath, parentOf, shellQuote } from "../../../base/mod.ts";
 import type { ImportFiles, ImportResult, Note } from "../../../import/mod.ts";
-import type { Surroundings } from "../../environment.ts";
+import type { CliEnvironment } from "../../environment.ts";
 import { exitCodes } from "../../exit_codes.ts";
 import { awaitWrite } from "../../files/user_files.ts";
 import { formatCount } from "../../render/count.ts";
@@ -22,7 +22,7 @@ export interface ImportFlags {
 const standardOutput = "-";
 
 export async function importTemplate(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: ImportFlags,
   ...paths: string[]
 ): Promise<number> {
@@ -66,7 +66,7 @@ export async function importTemplate(
 
 /** Writes the template to a new file, and fails if the file exists. */
 export async function writeNew(
-  env: Surroundings,
+  env: CliEnvironment,
   path: string,
   template: string,
   fix = "Remove it, or name another one with --to",
@@ -83,7 +83,7 @@ export async function writeNew(
 }
 
 /** Overwrites an existing template, but refuses to overwrite any other file, such as the imported compose file. */
-async function replace(env: Surroundings, path: string, template: string): Promise<void> {
+async function replace(env: CliEnvironment, path: string, template: string): Promise<void> {
   const info = await env.files.stat(path);
   if (info?.kind === "file") {
     const before = new TextDecoder().decode(await env.files.read(path));
@@ -98,7 +98,7 @@ async function replace(env: Surroundings, path: string, template: string): Promi
   await awaitWrite(path, env.files.write(path, template));
 }
 
-function importFileAccess(env: Surroundings): ImportFiles {
+function importFileAccess(env: CliEnvironment): ImportFiles {
   return {
     read: async (path) =>
       (await env.files.stat(path))?.kind === "file" ? await env.files.read(path) : undefined,
@@ -112,7 +112,7 @@ function importFileAccess(env: Surroundings): ImportFiles {
 }
 
 /** Prints a summary of the import and its notes. Uses stderr if the template goes to stdout. */
-function report(env: Surroundings, result: ImportResult, path: string, isRefused: boolean): void {
+function report(env: CliEnvironment, result: ImportResult, path: string, isRefused: boolean): void {
   const out = path === standardOutput ? env.stderr : env.stdout;
   const paint = painter(env, out);
   const { project, notes, inputs } = result;

@@ -6,7 +6,7 @@ import {
   newProject,
 } from "../../../author/mod.ts";
 import { fail, formatBytes, joinPath, normalPath, parentOf } from "../../../base/mod.ts";
-import type { Surroundings } from "../../environment.ts";
+import type { CliEnvironment } from "../../environment.ts";
 import { awaitWrite } from "../../files/user_files.ts";
 
 export interface NewFlags {
@@ -15,7 +15,7 @@ export interface NewFlags {
 }
 
 /** `plugin new`: scaffolds a working example plugin. With `--update`, only updates the kit of an existing plugin. */
-export async function newPlugin(env: Surroundings, flags: NewFlags, path: string): Promise<void> {
+export async function newPlugin(env: CliEnvironment, flags: NewFlags, path: string): Promise<void> {
   const folder = normalPath(path) || ".";
   const { language, update } = flags;
   if (update) return await updateKit(env, folder);
@@ -48,7 +48,7 @@ export async function newPlugin(env: Surroundings, flags: NewFlags, path: string
   ].join(""));
 }
 
-async function updateKit(env: Surroundings, folder: string): Promise<void> {
+async function updateKit(env: CliEnvironment, folder: string): Promise<void> {
   const info = await env.files.stat(folder);
   const names = info?.kind === "directory" ? await env.files.list(folder) : [];
   const language = languageOf(names, folder);
@@ -58,7 +58,7 @@ async function updateKit(env: Surroundings, folder: string): Promise<void> {
   env.stdout.write(`Updated the kit in "${joinPath(folder, parentOf(first))}"\n`);
 }
 
-async function kitOf(env: Surroundings, language: string): Promise<FileTree> {
+async function kitOf(env: CliEnvironment, language: string): Promise<FileTree> {
   const kits = await (await env.workbench()).kits();
   return kits.get(language) ?? fail("CLI_FILE", {
     what: `Cannot find the kit for ${language}`,
@@ -67,7 +67,7 @@ async function kitOf(env: Surroundings, language: string): Promise<FileTree> {
   });
 }
 
-async function writeFiles(env: Surroundings, folder: string, files: FileTree): Promise<void> {
+async function writeFiles(env: CliEnvironment, folder: string, files: FileTree): Promise<void> {
   const { files: disk } = await env.workbench();
   const top = joinPath(env.directory(), folder);
   for (const [path, bytes] of files) {
@@ -83,7 +83,7 @@ async function writeFiles(env: Surroundings, folder: string, files: FileTree): P
 
 /** `plugin build`: compiles the plugin in a folder with its language's toolchain. */
 export async function compilePlugin(
-  env: Surroundings,
+  env: CliEnvironment,
   _flags: object,
   folder = ".",
 ): Promise<void> {

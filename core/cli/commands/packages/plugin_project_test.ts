@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { runInMemory } from "../../../../tests/support/fake_surroundings.ts";
-import type { ToolCommand, Workbench } from "../../../author/mod.ts";
+import type { AuthorEnvironment, ToolCommand } from "../../../author/mod.ts";
 import { FakeMachine, MemoryFiles, VirtualClock } from "../../../sim/mod.ts";
 
 const kit = {
@@ -26,7 +26,7 @@ function author(
       call: () => Promise.reject(new Error("not called")),
       close: () => Promise.resolve(),
     },
-  } as Partial<Workbench> as Workbench);
+  } as Partial<AuthorEnvironment> as AuthorEnvironment);
   return { files, workbench };
 }
 

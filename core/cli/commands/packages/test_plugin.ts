@@ -1,7 +1,13 @@
-import { Bench, type CaseResult, loadPlugin, readCases, recordInto } from "../../../author/mod.ts";
+import {
+  type CaseResult,
+  CaseRunner,
+  loadPlugin,
+  readCases,
+  recordInto,
+} from "../../../author/mod.ts";
 import { fail, type Json } from "../../../base/mod.ts";
 import { writeYaml } from "../../../yaml/mod.ts";
-import type { Surroundings } from "../../environment.ts";
+import type { CliEnvironment } from "../../environment.ts";
 import { exitCodes } from "../../exit_codes.ts";
 import { awaitWrite, readFile } from "../../files/user_files.ts";
 import { formatCount } from "../../render/count.ts";
@@ -17,13 +23,13 @@ const casesSuffix = ".test.yaml";
 
 /** `plugin test`: runs the plugin's test cases, and prints the differences between expected and actual results. */
 export async function testPlugin(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: TestFlags,
   folder = ".",
 ): Promise<number> {
   const workbench = await env.workbench();
   const plugin = await readPlugin(env, folder);
-  const bench = new Bench(plugin, workbench);
+  const bench = new CaseRunner(plugin, workbench);
   let [passed, failed] = [0, 0];
   for (const path of flags.cases ?? await findCaseFiles(env, folder)) {
     let text = new TextDecoder().decode(await readFile(env, path));
@@ -35,7 +41,7 @@ export async function testPlugin(
       env.stderr.write(`Recorded the host's state for ${calls} in "${path}"\n`);
     }
     env.stdout.write(`${path}\n`);
-    for (const result of await bench.play(readCases(text, path))) {
+    for (const result of await bench.run(readCases(text, path))) {
       env.stdout.write(formatResult(env, result));
       if (isPassed(result)) passed++;
       else failed++;
@@ -47,7 +53,7 @@ export async function testPlugin(
 }
 
 /** Reads `plugin.yaml` and `plugin.wasm` from `dist/` if the plugin was built, or else from the folder itself. */
-async function readPlugin(env: Surroundings, folder: string) {
+async function readPlugin(env: CliEnvironment, folder: string) {
   const files = new Map<string, Uint8Array>();
   const isBuilt = await env.files.stat(`${folder}/dist/plugin.wasm`) !== undefined;
   const place = isBuilt ? `${folder}/dist` : folder;
@@ -60,7 +66,11 @@ async function readPlugin(env: Surroundings, folder: string) {
 }
 
 /** Rejects a stale build: one whose manifest differs from the current `plugin.yaml`. */
-async function checkManifest(env: Surroundings, folder: string, built?: Uint8Array): Promise<void> {
+async function checkManifest(
+  env: CliEnvironment,
+  folder: string,
+  built?: Uint8Array,
+): Promise<void> {
   const path = `${folder}/plugin.yaml`;
   if (built === undefined || await env.files.stat(path) === undefined) return;
   const decoder = new TextDecoder();
@@ -72,7 +82,7 @@ async function checkManifest(env: Surroundings, folder: string, built?: Uint8Arr
   });
 }
 
-async function findCaseFiles(env: Surroundings, folder: string): Promise<string[]> {
+async function findCaseFiles(env: CliEnvironment, folder: string): Promise<string[]> {
   const names = (await env.files.list(folder)).filter((name) => name.endsWith(casesSuffix));
   if (names.length > 0) return names.map((name) => folder === "." ? name : `${folder}/${name}`);
   fail("CLI_FILE", {
@@ -86,7 +96,7 @@ function isPassed({ differences, problem }: CaseResult): boolean {
   return differences.length === 0 && problem === undefined;
 }
 
-function formatResult(env: Surroundings, result: CaseResult): string {
+function formatResult(env: CliEnvironment, result: CaseResult): string {
   const paint = painter(env, env.stdout);
   if (isPassed(result)) return `  ${paint("green", "ok")}      ${result.name}\n`;
   const lines = [`  ${paint("red", "failed")}  ${result.name}`];

@@ -5,18 +5,18 @@ import { type Listing, printData } from "../../render/output.ts";
 import { formatType } from "./format_type.ts";
 import { wrapText } from "../../render/terminal/wrap.ts";
 import { showRows } from "../../client/show_rows.ts";
-import type { Surroundings } from "../../environment.ts";
+import type { CliEnvironment } from "../../environment.ts";
 import { type AgentFlags, withAgent } from "../../client/with_agent.ts";
 
 export type TypeFlags = AgentFlags & NamespaceFlags & OutputFlags & { readonly kind?: TypeKind };
 
-export async function listTypes(env: Surroundings, flags: TypeFlags): Promise<void> {
+export async function listTypes(env: CliEnvironment, flags: TypeFlags): Promise<void> {
   const { namespace, kind = "node" } = flags;
   const query = { namespace, kind };
   await showRows(env, flags, (client) => client.call("types", { query }), listingOf(kind));
 }
 
-export async function showType(env: Surroundings, flags: TypeFlags, name: string): Promise<void> {
+export async function showType(env: CliEnvironment, flags: TypeFlags, name: string): Promise<void> {
   const { namespace, kind } = flags;
   const input = { path: { name }, query: { namespace, kind } };
   const type = await withAgent(env, flags, (client) => client.call("type", input));

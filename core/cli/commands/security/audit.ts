@@ -2,10 +2,10 @@ import type { AuditEntry } from "../../../api/mod.ts";
 import type { QueryFlags } from "../../parser/flags.ts";
 import type { Listing } from "../../render/output.ts";
 import { showRows } from "../../client/show_rows.ts";
-import type { Surroundings } from "../../environment.ts";
+import type { CliEnvironment } from "../../environment.ts";
 
 export async function showAudit(
-  env: Surroundings,
+  env: CliEnvironment,
   { limit, ...flags }: QueryFlags & { readonly limit: number },
 ): Promise<void> {
   const query = { limit };

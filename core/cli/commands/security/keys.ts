@@ -4,10 +4,10 @@ import { commandLine } from "../../render/command_line.ts";
 import type { QueryFlags, WatchFlags } from "../../parser/flags.ts";
 import { type Listing, printData, printRows } from "../../render/output.ts";
 import { showRows } from "../../client/show_rows.ts";
-import type { Surroundings } from "../../environment.ts";
+import type { CliEnvironment } from "../../environment.ts";
 import { explainOldAgent, withAgent } from "../../client/with_agent.ts";
 
-export async function listKeys(env: Surroundings, flags: QueryFlags & WatchFlags): Promise<void> {
+export async function listKeys(env: CliEnvironment, flags: QueryFlags & WatchFlags): Promise<void> {
   if (flags.watch) {
     return await showRows(
       env,
@@ -19,12 +19,12 @@ export async function listKeys(env: Surroundings, flags: QueryFlags & WatchFlags
   await print(env, flags, await withAgent(env, flags, (client) => client.call("keys", {})));
 }
 
-export async function rotateKeys(env: Surroundings, flags: QueryFlags): Promise<void> {
+export async function rotateKeys(env: CliEnvironment, flags: QueryFlags): Promise<void> {
   await print(env, flags, await withAgent(env, flags, (client) => client.call("rotateKeys", {})));
 }
 
 export async function rotateAuthority(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: QueryFlags & { readonly confirm?: boolean },
 ): Promise<void> {
   if (!flags.confirm) {
@@ -46,7 +46,7 @@ export async function rotateAuthority(
   );
 }
 
-async function print(env: Surroundings, flags: QueryFlags, view: KeysView): Promise<void> {
+async function print(env: CliEnvironment, flags: QueryFlags, view: KeysView): Promise<void> {
   if (flags.output === "json" || flags.output === "yaml") {
     return await printData(env, flags.output, view);
   }

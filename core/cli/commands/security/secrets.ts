@@ -5,7 +5,7 @@ import { commandLine } from "../../render/command_line.ts";
 import type { NamespaceFlags, QueryFlags } from "../../parser/flags.ts";
 import { type Listing, printData, printRows } from "../../render/output.ts";
 import { showRows } from "../../client/show_rows.ts";
-import type { Surroundings } from "../../environment.ts";
+import type { CliEnvironment } from "../../environment.ts";
 import { readFile } from "../../files/user_files.ts";
 import { withAgent } from "../../client/with_agent.ts";
 
@@ -23,7 +23,7 @@ const valueBytesMax = 64 * 1_024;
 
 /** Stores a secret. The value comes from stdin or a file, because other users can read command-line arguments. */
 export async function setSecret(
-  env: Surroundings,
+  env: CliEnvironment,
   { file, host, ...flags }: SecretSetFlags,
   name: string,
 ): Promise<void> {
@@ -48,7 +48,11 @@ export async function setSecret(
 }
 
 /** Prints a secret, and the commands that restart the instances that have an earlier value. */
-async function printSecret(env: Surroundings, flags: SecretFlags, view: SecretView): Promise<void> {
+async function printSecret(
+  env: CliEnvironment,
+  flags: SecretFlags,
+  view: SecretView,
+): Promise<void> {
   await printRows(env, flags.output, [view], listing);
   const { namespace, outdated } = view;
   if (outdated === undefined || (flags.output !== "table" && flags.output !== "wide")) return;
@@ -61,13 +65,13 @@ async function printSecret(env: Surroundings, flags: SecretFlags, view: SecretVi
   );
 }
 
-export async function listSecrets(env: Surroundings, flags: SecretFlags): Promise<void> {
+export async function listSecrets(env: CliEnvironment, flags: SecretFlags): Promise<void> {
   const query = { namespace: flags.namespace };
   await showRows(env, flags, (client) => client.call("secrets", { query }), listing);
 }
 
 export async function showSecret(
-  env: Surroundings,
+  env: CliEnvironment,
   { reveal, ...flags }: SecretShowFlags,
   name: string,
 ): Promise<void> {
@@ -93,7 +97,7 @@ export async function showSecret(
 }
 
 export async function removeSecret(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: SecretFlags,
   name: string,
 ): Promise<void> {
@@ -103,7 +107,11 @@ export async function removeSecret(
 }
 
 /** Formats a `secret` command for a hint, with the namespace of the current command. */
-function secretCommand(env: Surroundings, flags: SecretFlags, ...words: readonly string[]): string {
+function secretCommand(
+  env: CliEnvironment,
+  flags: SecretFlags,
+  ...words: readonly string[]
+): string {
   const { namespace = defaultNamespace } = flags;
   const option = namespace === defaultNamespace ? [] : ["--namespace", namespace];
   return commandLine(env, flags, "secret", ...words, ...option);
@@ -113,13 +121,13 @@ function pathOf({ namespace = defaultNamespace }: SecretFlags, name: string) {
   return { namespace, name };
 }
 
-function typedOrPiped(env: Surroundings, name: string): Promise<Uint8Array> {
+function typedOrPiped(env: CliEnvironment, name: string): Promise<Uint8Array> {
   return env.terminal === undefined
     ? readInput(env, name)
     : askHidden(env, `Value of the secret "${name}" (it is not shown): `);
 }
 
-async function readInput(env: Surroundings, name: string): Promise<Uint8Array> {
+async function readInput(env: CliEnvironment, name: string): Promise<Uint8Array> {
   const chunks: Uint8Array[] = [];
   let length = 0;
   for await (const chunk of env.stdin()) {
@@ -130,7 +138,7 @@ async function readInput(env: Surroundings, name: string): Promise<Uint8Array> {
   return new Uint8Array(await new Blob(chunks as Uint8Array<ArrayBuffer>[]).arrayBuffer());
 }
 
-async function readValue(env: Surroundings, path: string): Promise<Uint8Array> {
+async function readValue(env: CliEnvironment, path: string): Promise<Uint8Array> {
   const info = await env.files.stat(path);
   if (info?.kind === "file" && info.sizeBytes > valueBytesMax) tooLarge(path);
   const value = await readFile(env, path);

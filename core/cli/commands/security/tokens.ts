@@ -2,14 +2,14 @@ import type { TokenView } from "../../../api/mod.ts";
 import type { QueryFlags } from "../../parser/flags.ts";
 import { type Listing, printData, printRows } from "../../render/output.ts";
 import { showRows } from "../../client/show_rows.ts";
-import type { Surroundings } from "../../environment.ts";
+import type { CliEnvironment } from "../../environment.ts";
 import { withAgent } from "../../client/with_agent.ts";
 
 export type TokenFlags = QueryFlags & { readonly ttl: number; readonly singleUse?: boolean };
 
 /** Creates a join token. Only the token goes to stdout, so that scripts can capture it. */
 export async function createToken(
-  env: Surroundings,
+  env: CliEnvironment,
   { ttl, singleUse, ...flags }: TokenFlags,
 ): Promise<void> {
   const body = { ttlMs: ttl, isSingleUse: singleUse ?? false };
@@ -30,11 +30,15 @@ export async function createToken(
   );
 }
 
-export async function listTokens(env: Surroundings, flags: QueryFlags): Promise<void> {
+export async function listTokens(env: CliEnvironment, flags: QueryFlags): Promise<void> {
   await showRows(env, flags, (client) => client.call("tokens", {}), listing);
 }
 
-export async function revokeToken(env: Surroundings, flags: QueryFlags, id: string): Promise<void> {
+export async function revokeToken(
+  env: CliEnvironment,
+  flags: QueryFlags,
+  id: string,
+): Promise<void> {
   const view = await withAgent(
     env,
     flags,

@@ -11,7 +11,7 @@ import { printProblems } from "../../render/problems.ts";
 import { buildRequest, type SourcedRequest } from "../../client/deploy_request.ts";
 import type { PlannedFlags, RolloutFlags, ServiceFlags } from "../../parser/service_flags.ts";
 import { parseRef } from "../../parser/service_ref.ts";
-import type { Surroundings } from "../../environment.ts";
+import type { CliEnvironment } from "../../environment.ts";
 import { readFile } from "../../files/user_files.ts";
 import { awaitResponse, withAgent } from "../../client/with_agent.ts";
 import { withSources } from "../../client/with_upload.ts";
@@ -31,7 +31,7 @@ export type DeleteFlags = PlannedFlags & {
 };
 
 export async function deployService(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: DeployFlags,
   name: string,
   template?: string,
@@ -76,7 +76,7 @@ export async function deployService(
 
 /** Runs a rolling update of an existing service to a newer template or different inputs. */
 export async function updateService(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: UpdateFlags,
   name: string,
   template?: string,
@@ -123,7 +123,7 @@ function rolloutOptions({ parallel, pause, minUptime, rollback }: RolloutFlags) 
 }
 
 export async function scaleService(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: PlannedFlags,
   name: string,
   ...counts: readonly string[]
@@ -144,7 +144,7 @@ export async function scaleService(
 }
 
 export async function restartService(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: PlannedFlags,
   name: string,
   ...instances: readonly string[]
@@ -169,7 +169,7 @@ export function undoCommand(
 
 /** Prints the problems of a service change, then waits for the change to complete. */
 export async function reportChange(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: ServiceFlags & OutputFlags & WaitFlags,
   ref: ServiceRef,
   answer: DeployAnswer,
@@ -202,7 +202,7 @@ function parseScale(text: string): [string, number] {
 }
 
 export async function deleteService(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: DeleteFlags,
   name: string,
 ): Promise<number> {
@@ -236,7 +236,7 @@ interface ChangeMessages {
 
 /** Waits for a service change to complete (unless `--no-wait`), prints the result and returns the exit code. */
 export async function awaitChange(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: ServiceFlags & OutputFlags & WaitFlags,
   ref: ServiceRef,
   answer: DeployAnswer,
@@ -273,7 +273,7 @@ export async function awaitChange(
 
 /** Fetches the service's outputs, formatted for display after a deploy. */
 async function fetchOutputs(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: ServiceFlags,
   ref: ServiceRef,
 ): Promise<string> {
@@ -284,7 +284,7 @@ async function fetchOutputs(
   );
 }
 
-async function readPlan(env: Surroundings, path: string, ref: ServiceRef): Promise<SavedPlan> {
+async function readPlan(env: CliEnvironment, path: string, ref: ServiceRef): Promise<SavedPlan> {
   const words = {
     what: `Cannot read the plan "${path}"`,
     fix: "Save a new plan: khutulun service plan NAME TEMPLATE --save FILE",

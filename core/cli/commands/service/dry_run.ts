@@ -6,14 +6,14 @@ import { painter } from "../../render/terminal/style.ts";
 import { printData } from "../../render/output.ts";
 import { formatPlan } from "../../render/plan.ts";
 import { printProblems } from "../../render/problems.ts";
-import type { Surroundings } from "../../environment.ts";
+import type { CliEnvironment } from "../../environment.ts";
 import { explainOldAgent } from "../../client/with_agent.ts";
 
 const dryRunAction = "preview this change with --dry-run";
 
 /** Prints the plan from the agent's response to a dry run of a service change. */
 export async function printDryRun(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: OutputFlags,
   ref: ServiceRef,
   response: Promise<DeployAnswer>,
@@ -24,7 +24,7 @@ export async function printDryRun(
 
 /** Prints how a host change would affect services. `change` describes the host's new state, such as `is drained`. */
 export async function printHostDryRun(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: OutputFlags,
   response: Promise<HostAnswer>,
   change: string,

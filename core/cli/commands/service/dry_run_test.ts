@@ -83,7 +83,7 @@ Deno.test("service inputs shows the inputs and the nodes that can be scaled", as
       "owner     jane          string                              (required)  -",
       "",
       "NODE    INSTANCES  CAN BE SCALED",
-      'client  1          no: Policy "all" wants one instance on each host',
+      'client  1          no: Policy "all" requires one instance on each host',
       "web     3          yes, to 2 or more",
       "",
     ].join("\n"),

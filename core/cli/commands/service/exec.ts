@@ -2,7 +2,7 @@ import type { ExecStreams } from "../../../api/mod.ts";
 import { exitCodes } from "../../exit_codes.ts";
 import type { ServiceFlags } from "../../parser/service_flags.ts";
 import { parseRef } from "../../parser/service_ref.ts";
-import type { Surroundings } from "../../environment.ts";
+import type { CliEnvironment } from "../../environment.ts";
 import { withAgent } from "../../client/with_agent.ts";
 
 export type ExecFlags = ServiceFlags & { readonly interactive?: boolean; readonly tty?: boolean };
@@ -11,7 +11,7 @@ export type ExecFlags = ServiceFlags & { readonly interactive?: boolean; readonl
 const defaultSize = { rows: 24, columns: 80 };
 
 export async function execInstance(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: ExecFlags,
   ...words: string[]
 ): Promise<number> {
@@ -48,7 +48,7 @@ export async function execInstance(
  * Connects the local streams to the remote command. With `--tty` but not `--interactive`, stdin is omitted instead of
  * empty, because EOF would end a shell.
  */
-function execStreams(env: Surroundings, flags: ExecFlags): ExecStreams {
+function execStreams(env: CliEnvironment, flags: ExecFlags): ExecStreams {
   const { terminal } = env;
   return {
     ...(flags.interactive ? { stdin: env.stdin() } : !flags.tty && { stdin: emptyStream() }),

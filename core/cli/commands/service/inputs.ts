@@ -3,12 +3,12 @@ import type { OutputFlags } from "../../parser/flags.ts";
 import { formatValue, type Listing, printData, printRows } from "../../render/output.ts";
 import type { ServiceFlags } from "../../parser/service_flags.ts";
 import { parseRef } from "../../parser/service_ref.ts";
-import type { Surroundings } from "../../environment.ts";
+import type { CliEnvironment } from "../../environment.ts";
 import { explainOldAgent, withAgent } from "../../client/with_agent.ts";
 
 /** Shows the settings that can change without a new template: the service's inputs and instance counts. */
 export async function showInputs(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: ServiceFlags & OutputFlags,
   name: string,
 ): Promise<void> {

@@ -8,14 +8,14 @@ import { printProblems } from "../../render/problems.ts";
 import { buildRequest, type SourcedRequest } from "../../client/deploy_request.ts";
 import type { ServiceFlags } from "../../parser/service_flags.ts";
 import { parseRef } from "../../parser/service_ref.ts";
-import type { Surroundings } from "../../environment.ts";
+import type { CliEnvironment } from "../../environment.ts";
 import { awaitWrite } from "../../files/user_files.ts";
 import { withSources } from "../../client/with_upload.ts";
 
 export type PlanFlags = ServiceFlags & InputFlags & OutputFlags & { readonly save?: string };
 
 export async function planService(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: PlanFlags,
   name: string,
   template?: string,
@@ -36,7 +36,7 @@ export async function planService(
 }
 
 export async function scriptService(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: ServiceFlags & InputFlags,
   name: string,
   template?: string,
@@ -59,7 +59,7 @@ export async function scriptService(
 
 /** Requests a plan from the agent. Positions in problems are mapped to the user's local paths. */
 export async function fetchPlan(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: ServiceFlags,
   { ref, body, source }: SourcedRequest,
 ): Promise<PlanView> {
@@ -74,7 +74,7 @@ export async function fetchPlan(
 
 /** Prints a plan in the `-o` format, along with its problems. Returns the exit code. */
 export async function printPlan(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: OutputFlags,
   plan: PlanView,
   { source }: SourcedRequest,

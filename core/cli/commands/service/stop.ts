@@ -3,12 +3,12 @@ import { reportChange } from "./deploy.ts";
 import { printDryRun } from "./dry_run.ts";
 import type { PlannedFlags } from "../../parser/service_flags.ts";
 import { parseRef } from "../../parser/service_ref.ts";
-import type { Surroundings } from "../../environment.ts";
+import type { CliEnvironment } from "../../environment.ts";
 import { awaitResponse, withAgent } from "../../client/with_agent.ts";
 
 /** Stops instances of a service. They stay stopped until `service start`. */
 export function stopService(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: PlannedFlags,
   name: string,
   ...instances: readonly string[]
@@ -17,7 +17,7 @@ export function stopService(
 }
 
 export function startService(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: PlannedFlags,
   name: string,
   ...instances: readonly string[]
@@ -26,7 +26,7 @@ export function startService(
 }
 
 async function stopOrStart(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: PlannedFlags,
   verb: "stop" | "start",
   name: string,

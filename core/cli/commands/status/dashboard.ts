@@ -1,7 +1,7 @@
 import type { Connection } from "../../../api/mod.ts";
 import { fail } from "../../../base/mod.ts";
 import { commandLine } from "../../render/command_line.ts";
-import type { DashboardOptions, SshSession, Surroundings } from "../../environment.ts";
+import type { CliEnvironment, DashboardOptions, SshSession } from "../../environment.ts";
 import { type AgentFlags, untilInterrupted, withAgent } from "../../client/with_agent.ts";
 
 export interface DashboardFlags extends AgentFlags {
@@ -15,7 +15,7 @@ export interface DashboardFlags extends AgentFlags {
 const defaultPort = 8_321;
 
 /** Serves the dashboard to the user's browser until Ctrl-C. */
-export async function openDashboard(env: Surroundings, flags: DashboardFlags): Promise<void> {
+export async function openDashboard(env: CliEnvironment, flags: DashboardFlags): Promise<void> {
   const options = listenOptions(flags);
   const { host, cluster, role } = await withAgent(
     env,
@@ -44,7 +44,7 @@ export async function openDashboard(env: Surroundings, flags: DashboardFlags): P
 }
 
 /** Prints the label to stderr and only the URL to stdout, so that scripts can capture the URL. */
-function printUrl(env: Surroundings, what: string, address: string): void {
+function printUrl(env: CliEnvironment, what: string, address: string): void {
   env.stderr.write(`${what}\n`);
   env.stdout.write(`${address}\n`);
 }
@@ -65,7 +65,7 @@ function listenOptions(
   return port === undefined ? {} : { at: { host: "127.0.0.1", port } };
 }
 
-function refuseFullAccess(env: Surroundings, { listen, behindProxy }: DashboardFlags): never {
+function refuseFullAccess(env: CliEnvironment, { listen, behindProxy }: DashboardFlags): never {
   const retryCommand = commandLine(
     { ...env, context: "wall" },
     {},
@@ -93,7 +93,7 @@ async function checkPages(connection: Connection, host: string): Promise<void> {
 }
 
 function formatHint(
-  env: Surroundings,
+  env: CliEnvironment,
   { open, port, listen }: DashboardFlags,
   address: string,
   session: SshSession | undefined,
@@ -109,13 +109,13 @@ function formatHint(
 }
 
 /** Returns the `ssh -L` command that opens this host's dashboard from the SSH client's machine, as the same user. */
-function tunnelCommand(env: Surroundings, { address }: SshSession): string {
-  const sudo = env.env("SUDO_USER");
+function tunnelCommand(env: CliEnvironment, { address }: SshSession): string {
+  const sudo = env.variable("SUDO_USER");
   const command = commandLine(env, {}, "dashboard", "--port", String(defaultPort));
   return [
     // sudo needs a terminal to ask for a password.
     ...["ssh", ...(sudo ? ["-t"] : []), "-L", `${defaultPort}:127.0.0.1:${defaultPort}`],
-    ...[`${sudo ?? env.env("USER") ?? "root"}@${address}`, ...(sudo ? ["sudo"] : []), command],
+    ...[`${sudo ?? env.variable("USER") ?? "root"}@${address}`, ...(sudo ? ["sudo"] : []), command],
   ].join(" ");
 }
 

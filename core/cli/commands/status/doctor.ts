@@ -1,11 +1,14 @@
 import { exitCodes } from "../../exit_codes.ts";
 import type { OutputFlags } from "../../parser/flags.ts";
 import { printRows } from "../../render/output.ts";
-import type { Surroundings } from "../../environment.ts";
+import type { CliEnvironment } from "../../environment.ts";
 import { type AgentFlags, withAgent } from "../../client/with_agent.ts";
 
 /** Runs the agent's diagnostic checks. Exits with 1 if a check failed, for use in scripts. */
-export async function doctor(env: Surroundings, flags: AgentFlags & OutputFlags): Promise<number> {
+export async function doctor(
+  env: CliEnvironment,
+  flags: AgentFlags & OutputFlags,
+): Promise<number> {
   const findings = await withAgent(env, flags, (client) => client.call("doctor", {}));
   await printRows(env, flags.output, findings, {
     plural: "checks",

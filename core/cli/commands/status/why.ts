@@ -3,11 +3,11 @@ import { type Client, type Explanation, toProblems } from "../../../api/mod.ts";
 import type { NamespaceFlags, OutputFlags } from "../../parser/flags.ts";
 import { type Paint, painter, styleOf } from "../../render/terminal/style.ts";
 import { printData } from "../../render/output.ts";
-import type { Surroundings } from "../../environment.ts";
+import type { CliEnvironment } from "../../environment.ts";
 import { type AgentFlags, withAgent } from "../../client/with_agent.ts";
 
 export async function why(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: AgentFlags & NamespaceFlags & OutputFlags,
   name: string,
 ): Promise<void> {

@@ -1,11 +1,11 @@
 import { exitCodes } from "../../exit_codes.ts";
 import { registeredFiles } from "./registered_profiles.ts";
 import { isUrl, RemoteFiles } from "../../files/remote_files.ts";
-import type { Surroundings } from "../../environment.ts";
+import type { CliEnvironment } from "../../environment.ts";
 
 /** Runs the language server until the editor exits or disconnects, or until Ctrl-C. */
-export async function runLanguageServer(env: Surroundings): Promise<number> {
-  const { BrokenStream, serveEditor } = await import("../../../lsp/mod.ts");
+export async function runLanguageServer(env: CliEnvironment): Promise<number> {
+  const { FramingError, serveEditor } = await import("../../../lsp/mod.ts");
   if (env.terminal) {
     env.stderr.write(
       "Waiting for an editor to connect; press Ctrl-C to stop. The manual explains how to set up an editor\n",
@@ -37,13 +37,13 @@ export async function runLanguageServer(env: Surroundings): Promise<number> {
     },
     profiles: () => env.profiles(),
     registeredProfiles: () => registeredFiles(env),
-    placeProfile: (name, files) => env.placeProfile(name, files),
+    placeProfile: (name, files) => env.cacheProfile(name, files),
     startThread: env.startChecker,
   });
   try {
     return await Promise.race([serving, interrupted.promise]);
   } catch (error) {
-    if (!(error instanceof BrokenStream)) throw error;
+    if (!(error instanceof FramingError)) throw error;
     env.stderr.write(`Invalid message from the editor: ${error.message}\n`);
     return exitCodes.failed;
   } finally {

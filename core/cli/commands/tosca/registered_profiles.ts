@@ -1,7 +1,7 @@
 import { Client } from "../../../api/mod.ts";
 import type { Problem } from "../../../base/mod.ts";
 import type { ProfileSource } from "../../../tosca/mod.ts";
-import type { Surroundings } from "../../environment.ts";
+import type { CliEnvironment } from "../../environment.ts";
 
 interface Sources {
   readonly profiles: readonly ProfileSource[];
@@ -12,7 +12,7 @@ interface Sources {
  * cluster. Without an agent, the first result is returned.
  */
 export async function withProfiles<S extends Sources, T extends { problems: readonly Problem[] }>(
-  env: Surroundings,
+  env: CliEnvironment,
   sources: S,
   read: (sources: S) => Promise<T>,
 ): Promise<T> {
@@ -25,7 +25,7 @@ export async function withProfiles<S extends Sources, T extends { problems: read
   return await read({ ...sources, profiles: [...sources.profiles, ...more] });
 }
 
-async function registeredProfiles(env: Surroundings): Promise<readonly ProfileSource[]> {
+async function registeredProfiles(env: CliEnvironment): Promise<readonly ProfileSource[]> {
   const found = await registeredFiles(env);
   const { findProfiles } = await import("../../../tosca/mod.ts");
   return [...found].flatMap(([name, files]) => findProfiles(files, { prefix: `${name}/` }));
@@ -33,7 +33,7 @@ async function registeredProfiles(env: Surroundings): Promise<readonly ProfileSo
 
 /** Fetches the files of the profiles registered in the cluster. Returns an empty map if no agent responds. */
 export async function registeredFiles(
-  env: Surroundings,
+  env: CliEnvironment,
 ): Promise<ReadonlyMap<string, ReadonlyMap<string, Uint8Array>>> {
   const client = new Client(env.connect(undefined));
   try {

@@ -10,7 +10,7 @@ import {
 import type { ArtifactFile, SourceFiles } from "../../../tosca/mod.ts";
 import { readLocatedInputs } from "../../client/deploy_request.ts";
 import { withProfiles } from "./registered_profiles.ts";
-import type { Surroundings } from "../../environment.ts";
+import type { CliEnvironment } from "../../environment.ts";
 import { isPackage, openPackage } from "../../files/archives.ts";
 import { isUrl, RemoteFiles } from "../../files/remote_files.ts";
 import { findTemplate } from "../../files/upload.ts";
@@ -33,7 +33,7 @@ export interface GraphFlags extends InputFlags {
 }
 
 export async function validateTemplate(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: ValidateFlags,
   path: string,
 ): Promise<number> {
@@ -64,7 +64,7 @@ export async function validateTemplate(
 }
 
 export async function compileTemplate(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: CompileFlags,
   path: string,
 ): Promise<number> {
@@ -90,7 +90,7 @@ export async function compileTemplate(
 }
 
 export async function drawTemplate(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: GraphFlags,
   path: string,
 ): Promise<number> {
@@ -106,7 +106,7 @@ export async function drawTemplate(
 }
 
 export async function explainTemplate(
-  env: Surroundings,
+  env: CliEnvironment,
   flags: InputFlags,
   path: string,
   node: string,
@@ -143,7 +143,7 @@ export async function explainTemplate(
 }
 
 /** Returns the compiler's sources: access to the template and its neighbouring files, and the built-in profiles. */
-async function compilerSources(env: Surroundings, entry: string) {
+async function compilerSources(env: CliEnvironment, entry: string) {
   const { findProfiles } = await import("../../../tosca/mod.ts");
   const profiles = [...await env.profiles()].flatMap(([name, files]) =>
     findProfiles(files, { prefix: `${name}/` })
@@ -195,7 +195,7 @@ const standardInput = "-";
 const pipedBytesMax = 64 * 1024 * 1024;
 
 /** Reads a template from stdin. Its imports are resolved against the working directory. */
-async function pipedFiles(env: Surroundings) {
+async function pipedFiles(env: CliEnvironment) {
   const chunks: Uint8Array<ArrayBuffer>[] = [];
   let length = 0;
   for await (const chunk of env.stdin()) {

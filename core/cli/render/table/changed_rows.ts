@@ -1,4 +1,4 @@
-import type { Surroundings } from "../../environment.ts";
+import type { CliEnvironment } from "../../environment.ts";
 import { painter } from "../terminal/style.ts";
 import { fitWidths } from "./fit_widths.ts";
 import { type Listing, type OutputFormat, printData } from "../output.ts";
@@ -6,14 +6,14 @@ import { cellsOf, formatCells } from "./table.ts";
 
 /** Implements `--watch` for a pipe: prints all rows first, then only rows that were added, changed or deleted. */
 export class ChangedRows<Row> {
-  readonly #env: Surroundings;
+  readonly #env: CliEnvironment;
   readonly #format: OutputFormat;
   readonly #listing: Listing<Row>;
   #seen: ReadonlyMap<string, Row> | undefined;
   /** The column widths used so far. They only grow. */
   #widths: readonly number[] | undefined;
 
-  constructor(env: Surroundings, format: OutputFormat, listing: Listing<Row>) {
+  constructor(env: CliEnvironment, format: OutputFormat, listing: Listing<Row>) {
     this.#env = env;
     this.#format = format;
     this.#listing = listing;

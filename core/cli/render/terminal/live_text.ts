@@ -1,4 +1,4 @@
-import type { Surroundings } from "../../environment.ts";
+import type { CliEnvironment } from "../../environment.ts";
 import { formatCount } from "../count.ts";
 import { widthOf } from "../table/fit_widths.ts";
 import { lineWidth } from "./style.ts";
@@ -8,10 +8,10 @@ const colour = /\x1b\[[\d;]*m/g;
 
 /** A block of terminal text that is redrawn in place when it changes. Earlier output stays above the block. */
 export class LiveText {
-  readonly #env: Surroundings;
+  readonly #env: CliEnvironment;
   #drawn: readonly string[] = [];
 
-  constructor(env: Surroundings) {
+  constructor(env: CliEnvironment) {
     this.#env = env;
   }
 

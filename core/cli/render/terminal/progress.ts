@@ -1,6 +1,6 @@
 import { visibleLine } from "../../../base/mod.ts";
 import type { Progress } from "../../../api/mod.ts";
-import type { Surroundings } from "../../environment.ts";
+import type { CliEnvironment } from "../../environment.ts";
 import { painter } from "./style.ts";
 
 /**
@@ -10,10 +10,10 @@ const clearLine = new TextEncoder().encode("\r\x1b[K");
 
 /** Shows progress on stderr: one line that is redrawn on a terminal, or one line per update in a pipe. */
 export class ProgressView {
-  readonly #env: Surroundings;
+  readonly #env: CliEnvironment;
   #isDrawn = false;
 
-  constructor(env: Surroundings) {
+  constructor(env: CliEnvironment) {
     this.#env = env;
   }
 

@@ -1,8 +1,8 @@
 import { fail } from "../../../base/mod.ts";
-import type { Surroundings } from "../../environment.ts";
+import type { CliEnvironment } from "../../environment.ts";
 
 /** Asks a yes/no question at the terminal; the default is no. Fails without a terminal, where `--yes` is required. */
-export async function askToConfirm(env: Surroundings, question: string): Promise<boolean> {
+export async function askToConfirm(env: CliEnvironment, question: string): Promise<boolean> {
   if (env.terminal === undefined) {
     fail("CLI_USAGE", {
       what: "Cannot ask for confirmation",
@@ -16,7 +16,7 @@ export async function askToConfirm(env: Surroundings, question: string): Promise
 }
 
 /** Prompts for a line with echo turned off, as for a password. */
-export async function askHidden(env: Surroundings, question: string): Promise<Uint8Array> {
+export async function askHidden(env: CliEnvironment, question: string): Promise<Uint8Array> {
   env.stderr.write(question);
   const show = env.terminal?.hideTyping();
   try {
@@ -30,7 +30,7 @@ export async function askHidden(env: Surroundings, question: string): Promise<Ui
 }
 
 /** Reads one line, including its line break. Returns `undefined` after Ctrl-C or Ctrl-D. */
-async function readTypedLine(env: Surroundings): Promise<Uint8Array | undefined> {
+async function readTypedLine(env: CliEnvironment): Promise<Uint8Array | undefined> {
   const unsubscribe = env.onInterrupt(() => stopped.resolve({ done: true, value: undefined }));
   const stopped = Promise.withResolvers<ReadableStreamReadResult<Uint8Array>>();
   const reader = env.stdin().getReader();

@@ -1,4 +1,4 @@
-import type { Surroundings, TextOutput } from "../../environment.ts";
+import type { CliEnvironment, TextOutput } from "../../environment.ts";
 
 export type Style = "bold" | "dim" | "red" | "green" | "yellow" | "cyan";
 
@@ -15,8 +15,9 @@ const codes: Readonly<Record<Style, number>> = {
 export type Paint = (style: Style, text: string) => string;
 
 /** Returns the `Paint` for an output. Colour is used only on a terminal, and never with NO_COLOR (no-color.org). */
-export function painter(env: Surroundings, output: TextOutput): Paint {
-  const isColoured = output.isTerminal && !env.env("NO_COLOR") && env.env("TERM") !== "dumb";
+export function painter(env: CliEnvironment, output: TextOutput): Paint {
+  const isColoured = output.isTerminal && !env.variable("NO_COLOR") &&
+    env.variable("TERM") !== "dumb";
   return isColoured
     ? (style, text) => `\x1b[${codes[style]}m${text}\x1b[0m`
     : (_style, text) => text;
@@ -33,12 +34,12 @@ export function styleOf(word: string): Style | undefined {
 }
 
 /** Returns the maximum table width on stdout, which is unlimited if stdout is not a terminal. */
-export function tableColumnsMax(env: Surroundings): number {
+export function tableColumnsMax(env: CliEnvironment): number {
   return env.stdout.isTerminal ? lineWidth(env, env.stdout) : Infinity;
 }
 
 /** Returns the line width: the COLUMNS variable if it is set, or else the terminal's width. */
-export function lineWidth(env: Surroundings, output: TextOutput): number {
-  const wanted = env.env("COLUMNS") ?? "";
+export function lineWidth(env: CliEnvironment, output: TextOutput): number {
+  const wanted = env.variable("COLUMNS") ?? "";
   return /^[1-9]\d{0,4}$/.test(wanted) ? Number(wanted) : output.columns();
 }

@@ -3,8 +3,8 @@ import {
   followsOf,
   type Instance,
   readUpdateRules,
+  rollingUpdateWait,
   type UpdateRule,
-  whyNotYet,
 } from "../../../../plan/mod.ts";
 import { Backoff } from "../../../runtime/controllers/backoff.ts";
 import {
@@ -106,7 +106,7 @@ export class Turns {
         isReady: each.host === this.#context.host ? isReadyHere(each.id) : this.#isReady(each),
         isDone: this.#isDone(each, rule, changing),
       }));
-      const why = whyNotYet(id, peers, rule);
+      const why = rollingUpdateWait(id, peers, rule);
       if (why !== undefined) waiting.set(id, why);
     }
     return waiting;

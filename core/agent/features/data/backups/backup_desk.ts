@@ -77,7 +77,7 @@ export class BackupDesk {
     const { clock, store } = this.#context;
     const at = timeText(clock.nowMs());
     const news = results.map(({ directory, backup }) => [directory, { backup, at }]);
-    await changeDocument(store.upkeep.backups(ref), (before) => ({
+    await changeDocument(store.maintenance.backups(ref), (before) => ({
       series: before?.series ?? {},
       restored: { ...before?.restored, ...Object.fromEntries(news) },
     }));

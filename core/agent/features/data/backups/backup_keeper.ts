@@ -172,7 +172,7 @@ export class BackupKeeper {
   async #cleanUp(state: ServiceState, group: readonly Series[]): Promise<string> {
     const { clock, store } = this.#context;
     await this.#recover(state);
-    const { series = {} } = (await store.upkeep.backups(state.ref).newest())?.spec ?? {};
+    const { series = {} } = (await store.maintenance.backups(state.ref).newest())?.spec ?? {};
     const now = timeText(clock.nowMs());
     const fresh = group.filter((each) => !(series[keyOf(each)]?.since <= now));
     if (fresh.length > 0) {

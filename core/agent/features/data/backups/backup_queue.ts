@@ -99,7 +99,7 @@ export class BackupQueue {
   /** Writes this agent's claims to the queue, and removes stale claims. Returns the queue. */
   #sync(): Promise<readonly BackupClaimSpec[]> {
     return this.#mutex.run(async () => {
-      const document = this.#context.store.upkeep.backupQueue();
+      const document = this.#context.store.maintenance.backupQueue();
       const written = await changeDocument(
         document,
         async (queue) => {
@@ -160,7 +160,7 @@ function isSameService(a: Pick<BackupClaimSpec, "ref">, b: Pick<BackupClaimSpec,
 }
 
 export async function readClaims(store: Store): Promise<readonly BackupClaimSpec[]> {
-  return (await store.upkeep.backupQueue().newest())?.spec.claims ?? [];
+  return (await store.maintenance.backupQueue().newest())?.spec.claims ?? [];
 }
 
 /** Identifies the work of one host for one policy. */

@@ -145,7 +145,10 @@ async function checkRoom(
 ): Promise<void> {
   if (await files.stat(path) === undefined) return;
   const trees = copying.openTrees(signal);
-  const [needed, { bytes }] = [await trees.sizeOf(path), await trees.roomAt(parentOf(path) || "/")];
+  const [needed, { bytes }] = [
+    await trees.sizeOf(path),
+    await trees.freeSpace(parentOf(path) || "/"),
+  ];
   if (bytes > needed * roomFactor) return;
   fail("AGENT_BACKUP_FAILED", {
     what: `Cannot try a restore beside "${path}"`,

@@ -109,7 +109,7 @@ export function dueMs(
 }
 
 export async function readRecord(store: Store, series: Series): Promise<SeriesSpec | undefined> {
-  return (await store.upkeep.backups(series.ref).newest())?.spec.series[keyOf(series)];
+  return (await store.maintenance.backups(series.ref).newest())?.spec.series[keyOf(series)];
 }
 
 /** Changes what the state has of some series of one service. */
@@ -120,7 +120,7 @@ export async function changeSeries(
 ): Promise<void> {
   const now = timeText(clock.nowMs());
   const fresh = { since: now, ageFrom: now, kept: [] };
-  await changeDocument(store.upkeep.backups(all[0].ref), (before) => {
+  await changeDocument(store.maintenance.backups(all[0].ref), (before) => {
     const changed = all.map((each) =>
       [keyOf(each), change(before?.series[keyOf(each)] ?? fresh, each)] as const
     );

@@ -17,7 +17,7 @@ export async function viewBackups(
 ): Promise<BackupView[]> {
   const all = seriesOf(state);
   if (all.length === 0) return [];
-  const known = (await store.upkeep.backups(state.ref).newest())?.spec.series ?? {};
+  const known = (await store.maintenance.backups(state.ref).newest())?.spec.series ?? {};
   const claims = (await readClaims(store)).filter(({ host }) => !state.away.has(host));
   const nowMs = clock.nowMs();
   return all.map((series) => {
@@ -48,7 +48,7 @@ export async function backupAges(
 ): Promise<BackupAge[]> {
   const ages: BackupAge[] = [];
   for (const state of await readServiceStates(store, refs)) {
-    const records = (await store.upkeep.backups(state.ref).newest())?.spec.series ?? {};
+    const records = (await store.maintenance.backups(state.ref).newest())?.spec.series ?? {};
     for (const series of seriesOf(state)) {
       const { ref, rule: { policy, schedule }, directory } = series;
       const record = records[keyOf(series)];
@@ -75,7 +75,8 @@ export async function backupNotes(
 ): Promise<{ readonly lines: readonly string[]; readonly fix?: string }> {
   const views = await viewBackups(context, state);
   if (views.length === 0) return { lines: [] };
-  const { restored = {} } = (await context.store.upkeep.backups(state.ref).newest())?.spec ?? {};
+  const { restored = {} } = (await context.store.maintenance.backups(state.ref).newest())?.spec ??
+    {};
   const between = (from: string, untilMs: number) =>
     formatDurationMs(Math.max(1, Math.round((untilMs - Date.parse(from)) / 1_000)) * 1_000);
   const restores = Object.entries(restored).map(([directory, { backup, at }]) =>

@@ -1,5 +1,5 @@
 import { fail, ProblemError, toProblem } from "../../../../base/mod.ts";
-import { WithEnd } from "../../../../copy/mod.ts";
+import { StreamWithResult } from "../../../../copy/mod.ts";
 import { LongTasks } from "../../../runtime/context/long_tasks.ts";
 import type { BackupAnswer, BackupRequest } from "../../../runtime/members/peers.ts";
 import { requireService } from "../../../services/state/service_state.ts";
@@ -74,7 +74,7 @@ export class Backups {
   ): Promise<void> {
     const trees = this.#context.copying.openTrees(signal);
     await trees.check();
-    const archive = new WithEnd<readonly string[]>(
+    const archive = new StreamWithResult<readonly string[]>(
       isFolder ? trees.archive(from) : trees.readArchive(from),
     );
     const fix = isFolder ? "Check the folder" : `Check the file: tar --list --file ${from}`;

@@ -9,9 +9,9 @@ import {
 } from "../../../../ports/mod.ts";
 import {
   type AsideSpec,
+  type LocalStore,
   type Mount,
   mountOf,
-  type OwnStore,
   type Store,
 } from "../../../../store/mod.ts";
 import type { Recorder } from "../../../runtime/context/recorder.ts";
@@ -39,7 +39,7 @@ export interface CopiesParts {
   readonly files: Files;
   readonly processes: Processes;
   readonly logger: Logger;
-  readonly own: Pick<OwnStore, "aside">;
+  readonly own: Pick<LocalStore, "aside">;
   readonly store: Pick<Store, "data">;
   readonly recorder: Recorder;
   readonly host: string;

@@ -12,7 +12,7 @@ import {
   SeededRandom,
   VirtualClock,
 } from "../../../../sim/mod.ts";
-import { type HostDataSpec, openOwnStore } from "../../../../store/mod.ts";
+import { type HostDataSpec, openLocalStore } from "../../../../store/mod.ts";
 import { eventText } from "../../../runtime/context/event_text.ts";
 import type { Happening } from "../../../runtime/context/happenings.ts";
 import type { Recorder } from "../../../runtime/context/recorder.ts";
@@ -37,7 +37,7 @@ function host(commands: Readonly<Record<string, FakeCommand>> = {}) {
     rules: [{ operations: ["writeNew"], subject: /\/aside\//, fault: { fail: "ENOSPC" } }],
   });
   const openOwn = (disk = files) =>
-    openOwnStore({
+    openLocalStore({
       clock,
       random: new SeededRandom("copies"),
       files: disk,

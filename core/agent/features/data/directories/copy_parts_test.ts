@@ -6,7 +6,7 @@ import {
   deployAndFollow,
 } from "../../../../../tests/support/simulated_service.ts";
 import { ProblemError } from "../../../../base/mod.ts";
-import { IncomingCopy, receiveAnswer } from "../../../../copy/mod.ts";
+import { IncomingCopy, receiveResponse } from "../../../../copy/mod.ts";
 import { copyParts } from "./copy_parts.ts";
 
 Deno.test("an agent lets another host copy data that was set aside, by its id alone", async () => {
@@ -40,8 +40,8 @@ Deno.test("an agent lets another host copy data that was set aside, by its id al
     );
   }
   const outside = ask(id, { ask: "files", names: ["./../../etc/passwd"] });
-  await assert.rejects(clock.run(outside), /not in the directory/);
-  const size = receiveAnswer(clock, await clock.run(ask(id, { ask: "size" })));
+  await assert.rejects(clock.run(outside), /outside the copied directory/);
+  const size = receiveResponse(clock, await clock.run(ask(id, { ask: "size" })));
   assert.deepEqual(await clock.run(size.next()), { done: true, value: 3 });
   await cluster.close();
 });

@@ -1,6 +1,6 @@
 import { isMemoryFileSystem, isSharedFileSystem, toProblem } from "../../../../base/mod.ts";
 import { FileError, type Files, type Logger } from "../../../../ports/mod.ts";
-import { type DiskSpec, mountOf, type OwnStore, skipDamaged } from "../../../../store/mod.ts";
+import { type DiskSpec, type LocalStore, mountOf, skipDamaged } from "../../../../store/mod.ts";
 import { Mutex } from "../../../runtime/controllers/mutex.ts";
 import { realPathOf } from "./local_directories.ts";
 import { readMounts } from "./read_mounts.ts";
@@ -17,7 +17,7 @@ export interface DataDisk {
 export interface DataDisksParts {
   readonly files: Files;
   readonly logger: Logger;
-  readonly own: Pick<OwnStore, "disks">;
+  readonly own: Pick<LocalStore, "disks">;
 }
 
 /**

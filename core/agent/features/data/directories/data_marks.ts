@@ -1,6 +1,6 @@
 import type { Problem, ServiceRef } from "../../../../base/mod.ts";
 import { type Instance, isMountedByService } from "../../../../plan/mod.ts";
-import type { HoldSpec, MarkSpec } from "../../../../store/mod.ts";
+import type { DataDirectorySpec, HeldDirectorySpec } from "../../../../store/mod.ts";
 import type { PathOf } from "../../../engine/hooks.ts";
 import { supersedeRelocation } from "../../../services/data/relocation_guard.ts";
 import { isEmptyKey, needsDisk } from "../../../services/data/restore_keys.ts";
@@ -42,7 +42,7 @@ export class DataMarks {
   readonly #records: MarkRecords;
   readonly #ends: MarkEnds;
 
-  private constructor(parts: Parts, state: ServiceState, marks: readonly MarkSpec[]) {
+  private constructor(parts: Parts, state: ServiceState, marks: readonly DataDirectorySpec[]) {
     this.#parts = parts;
     this.#state = state;
     this.#directories = new LocalDirectories(parts);
@@ -65,7 +65,7 @@ export class DataMarks {
   }
 
   /** What the state is told. */
-  get holds(): readonly HoldSpec[] {
+  get holds(): readonly HeldDirectorySpec[] {
     return this.#records.holds;
   }
 
@@ -79,7 +79,7 @@ export class DataMarks {
    * two when it starts again.
    */
   async rename(directory: string, to: string, work: () => Promise<unknown>): Promise<void> {
-    const isIt = (mark: MarkSpec) => mark.directory.id === directory;
+    const isIt = (mark: DataDirectorySpec) => mark.directory.id === directory;
     await this.#records.write(
       this.#records.all.map((each) => isIt(each) ? { ...each, next: to } : each),
     );
@@ -110,7 +110,7 @@ export class DataMarks {
   }
 
   async #findRenamed(): Promise<void> {
-    const marks = this.#records.all.map(async (mark): Promise<MarkSpec> => {
+    const marks = this.#records.all.map(async (mark): Promise<DataDirectorySpec> => {
       const { next, mount, ...others } = mark;
       if (next === undefined) return mark;
       const [before, after] = [
@@ -288,7 +288,7 @@ export class DataMarks {
     await this.#records.write(await this.#ends.settled(this.#records.all, left));
   }
 
-  async #markOf(directory: Instance, path: string, restored?: string): Promise<MarkSpec> {
+  async #markOf(directory: Instance, path: string, restored?: string): Promise<DataDirectorySpec> {
     const { id, vertex, index, epoch, plugin, pluginDigest } = directory;
     const mount = await this.#directories.mountOf(path);
     return {
@@ -300,7 +300,7 @@ export class DataMarks {
     };
   }
 
-  async #whyMissing(mark: MarkSpec): Promise<string | undefined> {
+  async #whyMissing(mark: DataDirectorySpec): Promise<string | undefined> {
     const { path, mount, inode, hadFiles } = mark;
     if (await this.#directories.isAway(mark)) return notMounted(mount!);
     if (inode === undefined) return undefined;
@@ -318,7 +318,7 @@ export class DataMarks {
   }
 
   /** Accepts another directory in the place of the one that was used, and records that: an administrator has put it there. */
-  async #noteReplaced(mark: MarkSpec): Promise<void> {
+  async #noteReplaced(mark: DataDirectorySpec): Promise<void> {
     const now = await this.#directories.lookAt(mark.path);
     if (mark.inode === undefined || now.inode === mark.inode) return;
     const { mount: _, ...others } = mark;

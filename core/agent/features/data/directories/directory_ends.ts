@@ -1,7 +1,7 @@
 import { formatServiceRef, type JsonObject, type ServiceRef } from "../../../../base/mod.ts";
 import {
   contentKind,
-  type DirectoryEnd,
+  type DirectoryDisposal,
   keepData,
   removedDirectories,
   type Step,
@@ -11,9 +11,9 @@ import type { Files } from "../../../../ports/mod.ts";
 import {
   isInMemory,
   isShared,
+  type LocalStore,
   type Mount,
   mountOf,
-  type OwnStore,
   skipDamaged,
 } from "../../../../store/mod.ts";
 import type { PlannedRemovals } from "../../../engine/hooks.ts";
@@ -24,7 +24,7 @@ export interface DirectoryEndsParts {
   /** The host's id. */
   readonly host: string;
   readonly files: Files;
-  readonly own: Pick<OwnStore, "ledger" | "placements">;
+  readonly own: Pick<LocalStore, "ledger" | "placements">;
   /** Where directories are that were given no path. */
   readonly dataDirectory: string;
 }
@@ -74,8 +74,8 @@ export class DirectoryEnds {
   }
 
   /** Returns what becomes of each directory; those that are nobody's data are left out. */
-  async of(planned: PlannedRemovals): Promise<ReadonlyMap<string, DirectoryEnd>> {
-    const ends = new Map<string, DirectoryEnd>();
+  async of(planned: PlannedRemovals): Promise<ReadonlyMap<string, DirectoryDisposal>> {
+    const ends = new Map<string, DirectoryDisposal>();
     let mounts: readonly Mount[] | undefined;
     for (const step of planned.steps) {
       const item = planned.items.find(({ id }) => id === step.item);
@@ -93,7 +93,7 @@ export class DirectoryEnds {
     item: Item,
     mounts: readonly Mount[],
     { ref, items, purged, resting }: PlannedRemovals,
-  ): Promise<DirectoryEnd> {
+  ): Promise<DirectoryDisposal> {
     const { files, dataDirectory, host } = this.#parts;
     const [user] = usersOf(items, path, item);
     const isUsed = user === undefined

@@ -1,6 +1,6 @@
 import { deepEqual, match } from "node:assert/strict";
 import { stepDoing } from "../../../../../tests/support/plain_step.ts";
-import type { DirectoryEnd, Effect } from "../../../../plan/mod.ts";
+import type { DirectoryDisposal, Effect } from "../../../../plan/mod.ts";
 import type { Item } from "../../../../plugin/mod.ts";
 import {
   MemoryDisk,
@@ -9,7 +9,7 @@ import {
   SeededRandom,
   VirtualClock,
 } from "../../../../sim/mod.ts";
-import { openOwnStore } from "../../../../store/mod.ts";
+import { openLocalStore } from "../../../../store/mod.ts";
 import { DirectoryEnds, removalsOfKept } from "./directory_ends.ts";
 
 const ref = { namespace: "default", service: "shop" };
@@ -30,7 +30,7 @@ function item(parts: Partial<Item> = {}): Item {
 async function host(mounts: readonly string[] = []) {
   const clock = new VirtualClock();
   const files = new MemoryFiles(new MemoryDisk(() => clock.nowMs()));
-  const store = openOwnStore({
+  const store = openLocalStore({
     clock,
     random: new SeededRandom("ends"),
     files,
@@ -57,7 +57,7 @@ async function host(mounts: readonly string[] = []) {
     items: readonly Item[],
     path = own,
     purged: readonly string[] = [],
-  ): Promise<DirectoryEnd | undefined> => {
+  ): Promise<DirectoryDisposal | undefined> => {
     const remove: Effect = { remove: { path, recursive: true } };
     const steps = [{ ...stepDoing(remove), item: "data-0" }];
     const planned = { ref, steps, items, moved: new Set<string>(), purged: new Set(purged) };

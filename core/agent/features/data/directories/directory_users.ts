@@ -1,5 +1,5 @@
 import { type Instance, mayHoldData, mountedType } from "../../../../plan/mod.ts";
-import type { MarkSpec } from "../../../../store/mod.ts";
+import type { DataDirectorySpec } from "../../../../store/mod.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import { wire, type Wiring } from "../../../services/state/wiring.ts";
 import { usersOf } from "../../../services/data/held_data.ts";
@@ -45,12 +45,12 @@ export class DirectoryUsers {
   }
 
   /** Returns the instance of a marked directory, also if it is to be removed. */
-  instanceOf({ directory: { id } }: MarkSpec): Instance | undefined {
+  instanceOf({ directory: { id } }: DataDirectorySpec): Instance | undefined {
     return this.#state.instances.find((each) => each.id === id && each.host === this.#host);
   }
 
   /** Whether a marked directory may stay in place though nothing uses it: its user may come back. */
-  mayRest({ directory }: MarkSpec): boolean {
+  mayRest({ directory }: DataDirectorySpec): boolean {
     const node = this.#state.graph?.spec.clout.vertexes.get(directory.vertex);
     return node !== undefined && mayHoldData(node);
   }
@@ -59,7 +59,7 @@ export class DirectoryUsers {
    * Whether the node of a marked directory has a file system mounted on it, or had while it was in the template: its plugin mounts
    * that before its users start.
    */
-  isMountPoint({ directory, isMountPoint }: MarkSpec): boolean {
+  isMountPoint({ directory, isMountPoint }: DataDirectorySpec): boolean {
     const node = this.#state.graph?.spec.clout.vertexes.get(directory.vertex);
     return node === undefined ? isMountPoint === true : mountedType(node) !== undefined;
   }

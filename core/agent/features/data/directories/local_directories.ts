@@ -1,5 +1,11 @@
 import { FileError, type Files } from "../../../../ports/mod.ts";
-import { isInMemory, isShared, type MarkSpec, type Mount, mountOf } from "../../../../store/mod.ts";
+import {
+  type DataDirectorySpec,
+  isInMemory,
+  isShared,
+  type Mount,
+  mountOf,
+} from "../../../../store/mod.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import { isDiskMissing, readMounts } from "./read_mounts.ts";
 
@@ -28,7 +34,7 @@ export class LocalDirectories {
   }
 
   /** Returns the inode of a directory and whether it has files; nothing where there is none. */
-  async lookAt(path: string): Promise<Pick<MarkSpec, "inode" | "hadFiles">> {
+  async lookAt(path: string): Promise<Pick<DataDirectorySpec, "inode" | "hadFiles">> {
     const { files } = this.#parts;
     try {
       const real = await files.realPath(path);
@@ -67,13 +73,13 @@ export class LocalDirectories {
   }
 
   /** Returns the mount point of the disk that a directory is on now. An administrator may have moved it to another disk. */
-  async mountNow({ path, inode }: MarkSpec): Promise<string | undefined> {
+  async mountNow({ path, inode }: DataDirectorySpec): Promise<string | undefined> {
     const isThere = inode !== undefined && (await this.lookAt(path)).inode === inode;
     return isThere ? (await this.mountOf(path))?.at : undefined;
   }
 
   /** Whether the disk of a directory is missing now. */
-  async isAway(mark: MarkSpec): Promise<boolean> {
+  async isAway(mark: DataDirectorySpec): Promise<boolean> {
     const { files } = this.#parts;
     this.#mounts = await readMounts(files);
     const isAway = await isDiskMissing(files, this.#mounts, mark);

@@ -1,5 +1,5 @@
 import { formatServiceRef, type ServiceRef } from "../../../../base/mod.ts";
-import type { MarkSpec } from "../../../../store/mod.ts";
+import type { DataDirectorySpec } from "../../../../store/mod.ts";
 import type { DataContext } from "./data_context.ts";
 import type { DirectoryUsers } from "./directory_users.ts";
 import { type LocalDirectories, realPathOf } from "./local_directories.ts";
@@ -29,8 +29,8 @@ export class MarkEnds {
    * Returns marks without those of directories that this host has removed or set aside, when it was killed before it noted that.
    * Else a later service of this name would wait here for its data, or leave its own for it.
    */
-  async withoutLeft(marks: readonly MarkSpec[]): Promise<MarkSpec[]> {
-    const kept: MarkSpec[] = [];
+  async withoutLeft(marks: readonly DataDirectorySpec[]): Promise<DataDirectorySpec[]> {
+    const kept: DataDirectorySpec[] = [];
     for (const mark of marks) {
       if (await this.#directories.isAway(mark)) {
         kept.push(mark);
@@ -45,10 +45,10 @@ export class MarkEnds {
 
   /** Returns marks as they are at the end of a pass. `left` says what the ledger still has of an item. */
   async settled(
-    all: readonly MarkSpec[],
+    all: readonly DataDirectorySpec[],
     left: ReadonlyMap<string, readonly string[]>,
-  ): Promise<MarkSpec[]> {
-    const marks: MarkSpec[] = [];
+  ): Promise<DataDirectorySpec[]> {
+    const marks: DataDirectorySpec[] = [];
     for (const mark of all) {
       const { id } = mark.directory;
       const now = this.#users.instanceOf(mark);
@@ -91,7 +91,7 @@ export class MarkEnds {
   }
 
   /** If the disk of a directory is missing now, has the directory set aside once the disk is back. */
-  async awaitDisk(mark: MarkSpec): Promise<void> {
+  async awaitDisk(mark: DataDirectorySpec): Promise<void> {
     const { copies, files } = this.#parts;
     const { directory: { id }, path, mount, inode } = mark;
     if (mount === undefined || !await this.#directories.isAway(mark)) return;
@@ -114,13 +114,13 @@ export class MarkEnds {
     return false;
   }
 
-  async #hasLeft({ path, inode, leaves }: MarkSpec): Promise<boolean> {
+  async #hasLeft({ path, inode, leaves }: DataDirectorySpec): Promise<boolean> {
     if (!leaves) return false;
     const now = await this.#directories.lookAt(path);
     return now.inode === undefined || inode !== undefined && now.inode !== inode;
   }
 
-  async #isSetAside({ path, mount, inode }: MarkSpec): Promise<boolean> {
+  async #isSetAside({ path, mount, inode }: DataDirectorySpec): Promise<boolean> {
     const { files } = this.#parts;
     if (inode === undefined) return false;
     if ((await files.stat(await realPathOf(files, path)))?.inode === inode) return false;

@@ -1,5 +1,5 @@
 import { sameJson } from "../../../../base/mod.ts";
-import type { HoldSpec, MarkSpec } from "../../../../store/mod.ts";
+import type { DataDirectorySpec, HeldDirectorySpec } from "../../../../store/mod.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import type { DataContext } from "./data_context.ts";
 import type { LocalDirectories } from "./local_directories.ts";
@@ -11,14 +11,14 @@ export class MarkRecords {
   readonly #parts: Parts;
   readonly #state: ServiceState;
   readonly #directories: LocalDirectories;
-  #marks: readonly MarkSpec[];
-  #told: readonly HoldSpec[] | undefined;
+  #marks: readonly DataDirectorySpec[];
+  #told: readonly HeldDirectorySpec[] | undefined;
 
   constructor(
     parts: Parts,
     state: ServiceState,
     directories: LocalDirectories,
-    marks: readonly MarkSpec[],
+    marks: readonly DataDirectorySpec[],
   ) {
     this.#parts = parts;
     this.#state = state;
@@ -27,11 +27,11 @@ export class MarkRecords {
     this.#told = state.observed.get(parts.host)?.holds;
   }
 
-  get all(): readonly MarkSpec[] {
+  get all(): readonly DataDirectorySpec[] {
     return this.#marks;
   }
 
-  of(directory: string): MarkSpec | undefined {
+  of(directory: string): DataDirectorySpec | undefined {
     return this.#marks.find((each) => each.directory.id === directory);
   }
 
@@ -43,7 +43,7 @@ export class MarkRecords {
   }
 
   /** What the state is told. */
-  get holds(): readonly HoldSpec[] {
+  get holds(): readonly HeldDirectorySpec[] {
     const marks = this.#marks.filter(({ leaves }) => !leaves);
     return marks.map(({ directory, users, path, restored, mount }) => ({
       directory,
@@ -54,7 +54,7 @@ export class MarkRecords {
     }));
   }
 
-  async write(marks: readonly MarkSpec[]): Promise<void> {
+  async write(marks: readonly DataDirectorySpec[]): Promise<void> {
     if (sameJson(marks, this.#marks)) return;
     const document = this.#parts.own.marks(this.#state.ref);
     await (marks.length > 0 ? document.write({ marks }) : document.remove());
@@ -73,7 +73,10 @@ export class MarkRecords {
 }
 
 /** Returns marks with another one, in place of the earlier mark of its directory. */
-export function withMark(marks: readonly MarkSpec[], mark: MarkSpec): readonly MarkSpec[] {
+export function withMark(
+  marks: readonly DataDirectorySpec[],
+  mark: DataDirectorySpec,
+): readonly DataDirectorySpec[] {
   const at = marks.findIndex(({ directory }) => directory.id === mark.directory.id);
   return at < 0 ? [...marks, mark] : marks.with(at, mark);
 }

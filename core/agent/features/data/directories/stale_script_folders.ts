@@ -12,7 +12,7 @@
 import { type ServiceRef, toProblem } from "../../../../base/mod.ts";
 import type { Step } from "../../../../plan/mod.ts";
 import { FileError, type Files, type Logger } from "../../../../ports/mod.ts";
-import { type OwnStore, skipDamaged, type StaleFolderSpec } from "../../../../store/mod.ts";
+import { type LocalStore, skipDamaged, type StaleFolderSpec } from "../../../../store/mod.ts";
 import type { Controller } from "../../../runtime/controllers/controller.ts";
 import { Mutex } from "../../../runtime/controllers/mutex.ts";
 import { asidePath, copyName } from "./aside_path.ts";
@@ -25,7 +25,7 @@ export interface StaleScriptFoldersParts {
   readonly host: string;
   readonly files: Files;
   readonly logger: Logger;
-  readonly own: Pick<OwnStore, "ledger" | "staleFolders">;
+  readonly own: Pick<LocalStore, "ledger" | "staleFolders">;
   readonly disks: DataDisks;
   readonly copies: Pick<Copies, "setAside" | "tell">;
   readonly newId: () => string;

@@ -1,6 +1,6 @@
 import { compareStrings, sameJson } from "../../../../base/mod.ts";
 import type { Clock, Processes } from "../../../../ports/mod.ts";
-import type { AsideSpec, HostDataSpec, OwnDocument } from "../../../../store/mod.ts";
+import type { AsideSpec, HostDataSpec, SingleWriterDocument } from "../../../../store/mod.ts";
 import { hourMs, keptHours } from "./kept_hours.ts";
 import type { Records } from "./records.ts";
 
@@ -37,7 +37,7 @@ export async function measureCopies(
 export async function tellCopies(
   copies: readonly KeptCopy[],
   hours: number,
-  document: OwnDocument<HostDataSpec>,
+  document: SingleWriterDocument<HostDataSpec>,
   clock: Clock,
 ): Promise<void> {
   const newest = [...copies].sort((a, b) =>

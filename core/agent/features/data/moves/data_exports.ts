@@ -6,7 +6,7 @@ import {
   parseEndpoint,
   type ServiceRef,
 } from "../../../../base/mod.ts";
-import { type CopyRequest, CopySource, receiveAnswer } from "../../../../copy/mod.ts";
+import { type CopyRequest, CopySource, receiveResponse } from "../../../../copy/mod.ts";
 import type { Instance } from "../../../../plan/mod.ts";
 import type { Deployer } from "../../../engine/deploy/deployer.ts";
 import { askedNow } from "../../../engine/deploy/write_draft.ts";
@@ -81,7 +81,7 @@ export class DataExports {
     const peer = await this.#peerOf(found);
     const id = sharedId(ref, directory);
     const ask = async (request: CopyRequest) =>
-      receiveAnswer(clock, await peer.copyData(id, request));
+      receiveResponse(clock, await peer.copyData(id, request));
     const sizeBytes = await endOf<number>(await ask({ ask: "size" }));
     const hold = isRunning ? undefined : await this.#stop(state, [found], by);
     try {

@@ -1,5 +1,5 @@
 import { compareStrings, formatServiceRef } from "../../../../base/mod.ts";
-import type { HoldSpec } from "../../../../store/mod.ts";
+import type { HeldDirectorySpec } from "../../../../store/mod.ts";
 import type { Copy } from "../../../services/data/earlier_data.ts";
 import { usersOfData } from "../restore/restore_data.ts";
 import {
@@ -74,7 +74,7 @@ function directoriesOf(state: ServiceState): DataView[] {
 function unmountedOf(
   { away }: ServiceState,
   host: string,
-  kept: HoldSpec | undefined,
+  kept: HeldDirectorySpec | undefined,
 ): Pick<DataView, "unmounted"> {
   return kept?.unmounted === undefined || away.has(host) ? {} : { unmounted: kept.unmounted };
 }

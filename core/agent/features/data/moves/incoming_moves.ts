@@ -9,7 +9,7 @@ import {
 import type { CopyProgress } from "../../../../copy/mod.ts";
 import { type Instance, isMountedByService } from "../../../../plan/mod.ts";
 import { FileError } from "../../../../ports/mod.ts";
-import type { MarkSpec } from "../../../../store/mod.ts";
+import type { DataDirectorySpec } from "../../../../store/mod.ts";
 import type { MoveStage } from "../../../runtime/context/happenings.ts";
 import { Backoff } from "../../../runtime/controllers/backoff.ts";
 import type { Controller } from "../../../runtime/controllers/controller.ts";
@@ -177,7 +177,7 @@ export class IncomingMoves {
       ...(bytesPerSecond !== undefined && { bytesPerSecondMax: bytesPerSecond }),
       onProgress,
     };
-    for (const copy of copies) await copy.takeBack();
+    for (const copy of copies) await copy.unplace();
     for (const copy of copies) await copy.check(signal);
     await this.#tell(now, there, { stage: "copying" });
     for (const copy of copies) {
@@ -301,12 +301,12 @@ export class IncomingMoves {
       }
       return await copy.forget();
     }
-    await copy.takeBack();
+    await copy.unplace();
     await copy.discard();
   }
 
   /** Returns what is noted of a directory that programs here write to. */
-  async #usedHere({ ref }: ServiceState, { id }: Instance): Promise<MarkSpec | undefined> {
+  async #usedHere({ ref }: ServiceState, { id }: Instance): Promise<DataDirectorySpec | undefined> {
     const { marks = [] } = await this.#context.own.marks(ref).read() ?? {};
     return marks.find(({ directory, leaves }) => directory.id === id && !leaves);
   }
@@ -316,7 +316,7 @@ export class IncomingMoves {
     const { id: move } = instance.moves!;
     for (const { directory } of movedWith(state, instance).directories) {
       const copy = copyOf(this.#context, serviceOf(state), { move, directory: directory.id });
-      await copy.takeBack();
+      await copy.unplace();
       await copy.discard();
     }
   }

@@ -5,7 +5,12 @@ import {
   type ServiceRef,
   toProblem,
 } from "../../../../base/mod.ts";
-import { failoverDuty, type Instance, isRefusal, mayBeTakenOver } from "../../../../plan/mod.ts";
+import {
+  failoverCandidates,
+  failoverDuty,
+  type Instance,
+  isPlacementFailure,
+} from "../../../../plan/mod.ts";
 import type { Deployer } from "../../../engine/deploy/deployer.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import { because } from "../../../runtime/context/event_text.ts";
@@ -114,7 +119,7 @@ async function lookAt(
   const nowMs = context.clock.monotonicMs();
   const duty = failoverDuty({
     ref,
-    instances: graph ? mayBeTakenOver(graph.spec.clout, instancesOf(graph)) : [],
+    instances: graph ? failoverCandidates(graph.spec.clout, instancesOf(graph)) : [],
     hosts: members,
     self: context.host,
     goneMs: new Map([...memory.goneSince].map(([id, sinceMs]) => [id, nowMs - sinceMs])),
@@ -142,7 +147,7 @@ async function takeOver(
   const hosts = [...new Set(lost.map((each) => each.host))];
   try {
     const { changed, problems } = await deployer.takeOver(ref, hosts);
-    const refused = problems.filter(isRefusal);
+    const refused = problems.filter(isPlacementFailure);
     const found = refused[0] ?? problems.find(({ severity }) => severity === "error");
     if (changed && found === undefined) memory.stranded.delete(name);
     else await leave(context, memory, ref, found);

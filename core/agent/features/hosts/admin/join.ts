@@ -1,13 +1,13 @@
 import {
   fail,
   formatDurationMs,
+  nfsSetupLines,
   type ProblemCode,
   ProblemError,
-  shareLines,
 } from "../../../../base/mod.ts";
 import {
   type ClusterSpec,
-  openOwnStore,
+  openLocalStore,
   openStore,
   type Store,
   type StoreOptions,
@@ -75,7 +75,7 @@ export async function checkJoin(
   const host = hostIdOf(options);
   const writer = { host, boot: options.boot };
   const { clock, random, files, locks, stateFiles, stateLocks } = ports;
-  const own = openOwnStore({
+  const own = openLocalStore({
     ...{ clock, random, files, locks, writer },
     configDirectory: options.config,
     directory: options.own,
@@ -113,7 +113,7 @@ export async function checkJoin(
 /** Opens the state of the cluster that is to be joined. Where there is none here, that is no cause to make a new cluster. */
 async function openJoined(
   options: StoreOptions,
-  hosts: Omit<Parameters<typeof shareLines>[0], "path">,
+  hosts: Omit<Parameters<typeof nfsSetupLines>[0], "path">,
 ): Promise<{ readonly store: Store; readonly cluster: ClusterSpec }> {
   try {
     const store = await openStore(options);
@@ -132,7 +132,7 @@ async function openJoined(
         `findmnt --target ${root}. If it is mounted at another path here, add: --state DIR\n` +
         [
           "If the state is on the disk of one host, share it by NFS:",
-          ...shareLines({ ...hosts, path: root }),
+          ...nfsSetupLines({ ...hosts, path: root }),
         ].join("\n"),
     });
   }

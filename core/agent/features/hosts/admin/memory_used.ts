@@ -1,12 +1,12 @@
 import {
   formatServiceRef,
-  mapAtOnce,
+  mapConcurrently,
   parseEndpoint,
   type Problem,
   problem,
   ProblemError,
 } from "../../../../base/mod.ts";
-import { isAway } from "../../../../plan/mod.ts";
+import { isDownOrLeft } from "../../../../plan/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { UsedMemory } from "../../../runtime/members/peers.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
@@ -78,8 +78,10 @@ export interface MeasuredMemory {
 export async function measureMemory(context: EngineContext): Promise<MeasuredMemory> {
   const { host: here, membership, peers, store } = context;
   const problems: Problem[] = [];
-  const ids = (await store.hosts()).filter((id) => !isAway({ liveness: membership.liveness(id) }));
-  const all = await mapAtOnce(ids, hostsAtOnceMax, async (id) => {
+  const ids = (await store.hosts()).filter((id) =>
+    !isDownOrLeft({ liveness: membership.liveness(id) })
+  );
+  const all = await mapConcurrently(ids, hostsAtOnceMax, async (id) => {
     if (id === here) return await memoryUsedHere(context);
     const spec = await store.host(id).read();
     const api = parseEndpoint(spec?.api ?? "");

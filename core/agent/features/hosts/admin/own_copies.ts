@@ -1,5 +1,5 @@
 import { sameJson, type ServiceRef, toProblem } from "../../../../base/mod.ts";
-import { type CopyHost, isCopyDue } from "../../../../plan/mod.ts";
+import { type EachHostCandidate, needsEachHostReplan } from "../../../../plan/mod.ts";
 import type { HostWantedSpec } from "../../../../store/mod.ts";
 import type { Deployer } from "../../../engine/deploy/deployer.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
@@ -53,7 +53,7 @@ export class OwnCopies {
 
   async #due({ labels, cordoned, drained }: HostWantedSpec): Promise<ServiceRef[]> {
     const { host: id, options, store } = this.#context;
-    const host: CopyHost = {
+    const host: EachHostCandidate = {
       ...{ id, name: options.hostName, labels, liveness: "alive" },
       ...{ isCordoned: cordoned, isDraining: drained },
     };
@@ -61,7 +61,7 @@ export class OwnCopies {
     for (const ref of await this.#candidates()) {
       if (this.#deployer.isUnderway(ref)) continue;
       const graph = await store.graph(ref).listed().catch(unlessUnreachable);
-      if (graph && isCopyDue(graph.spec.clout, instancesOf(graph), host)) due.push(ref);
+      if (graph && needsEachHostReplan(graph.spec.clout, instancesOf(graph), host)) due.push(ref);
     }
     return due;
   }

@@ -7,7 +7,7 @@ import {
   sameJson,
   type ServiceRef,
 } from "../../../../base/mod.ts";
-import { type HostInventory, isCopyDue } from "../../../../plan/mod.ts";
+import { type HostInventory, needsEachHostReplan } from "../../../../plan/mod.ts";
 import { World } from "../../../../rehearse/mod.ts";
 import type { HostWantedSpec } from "../../../../store/mod.ts";
 import type { Deployer } from "../../../engine/deploy/deployer.ts";
@@ -148,7 +148,7 @@ async function concernedBy(
       ...{ id: host.id, name: host.name, labels: wish.labels, liveness: host.liveness },
       ...{ isCordoned: wish.cordoned, isDraining: wish.drained },
     };
-    if (state.graph && isCopyDue(state.graph.spec.clout, state.instances, copyHost)) {
+    if (state.graph && needsEachHostReplan(state.graph.spec.clout, state.instances, copyHost)) {
       found.push(state);
     }
   }

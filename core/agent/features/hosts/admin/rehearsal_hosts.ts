@@ -2,9 +2,9 @@ import { fail } from "../../../../base/mod.ts";
 import {
   type HostInventory,
   hostName,
-  type HostShare,
   type Resources,
-  sumOfShares,
+  type ServiceHostUsage,
+  sumUsage,
 } from "../../../../plan/mod.ts";
 import { type HostChanges, hostsAfter, type Played } from "../../../../rehearse/mod.ts";
 import { findHost } from "./find_host.ts";
@@ -63,10 +63,10 @@ export function nameIn(
 export function roomOf(
   hosts: readonly HostInventory[],
   changes: HostChanges,
-  shares: ReadonlyMap<string, readonly HostShare[]>,
+  shares: ReadonlyMap<string, readonly ServiceHostUsage[]>,
   { world }: Played,
 ): readonly RehearsedHost[] {
-  const [before, after] = [sumOfShares(shares.values()), world.used()];
+  const [before, after] = [sumUsage(shares.values()), world.used()];
   const nothing: Required<Resources> = { cpus: 0, memoryBytes: 0 };
   return hostsAfter(hosts, changes).filter(({ liveness }) => liveness !== "left").map((host) => {
     const { id, capacity = {} } = host;

@@ -2,14 +2,14 @@ import {
   formatDurationMs,
   formatServiceRef,
   hasErrors,
-  mapAtOnce,
+  mapConcurrently,
   type Problem,
   problem,
   sameJson,
 } from "../../../../base/mod.ts";
 import {
   type HostInventory,
-  isAway,
+  isDownOrLeft,
   isOpenToServices,
   partsOfInstanceId,
 } from "../../../../plan/mod.ts";
@@ -79,7 +79,7 @@ async function rehearseAll(
   const deployed = service && await preparer.deployed(service);
   if (service && !deployed) return nothingRehearsed(preparer.problems);
   const summaries = await context.summaries.all();
-  const closed = hostsAfter(hosts, changes).filter((each) => isAway(each) || each.isDraining);
+  const closed = hostsAfter(hosts, changes).filter((each) => isDownOrLeft(each) || each.isDraining);
   const affected = concerned(
     summaries.filter(({ view }) => !sameJson(view.ref, service?.ref)),
     new Set(closed.map(({ id }) => id)),
@@ -189,11 +189,15 @@ async function addDependents(
       vertexes.values().some(isOpenToServices)
     );
     const others = isShared ? await store.services(namespace) : [];
-    await mapAtOnce(others.filter(({ service }) => !names.has(service)), readsMax, async (ref) => {
-      checkTime();
-      const graph = await store.graph(ref).listed().catch(skipDamaged);
-      if (graph) clouts.set(ref.service, graph.spec.clout);
-    });
+    await mapConcurrently(
+      others.filter(({ service }) => !names.has(service)),
+      readsMax,
+      async (ref) => {
+        checkTime();
+        const graph = await store.graph(ref).listed().catch(skipDamaged);
+        if (graph) clouts.set(ref.service, graph.spec.clout);
+      },
+    );
     graphs.set(namespace, new DependencyGraph([...clouts].sort(([a], [b]) => a < b ? -1 : 1)));
   }
   return instances.map((each) => {

@@ -1,5 +1,5 @@
 import { formatServiceRef, hasErrors, type Problem, ProblemError } from "../../../../base/mod.ts";
-import { type HostShare, type Instance, sharesOf } from "../../../../plan/mod.ts";
+import { type Instance, type ServiceHostUsage, usageByHost } from "../../../../plan/mod.ts";
 import { type RehearsedService, withMemory } from "../../../../rehearse/mod.ts";
 import { Drafter, type Prepared } from "../../../engine/deploy/draft.ts";
 import { takeInventory } from "../../../engine/deploy/inventory.ts";
@@ -51,7 +51,7 @@ export class ServicePreparer {
   /** Returns what hosts have of all services, by name. */
   async shares(
     summaries: readonly ServiceSummary[],
-  ): Promise<ReadonlyMap<string, readonly HostShare[]>> {
+  ): Promise<ReadonlyMap<string, readonly ServiceHostUsage[]>> {
     const { membership, store } = this.#context;
     const memory = this.#memory;
     const shares = new Map(
@@ -62,7 +62,7 @@ export class ServicePreparer {
     for (const state of await readServiceStates(store, refs, membership)) {
       if (!state.graph) continue;
       const clout = withMemory(state.graph.spec.clout, memory.of(state));
-      const hosts = sharesOf(clout, state.instances, (each) => isRemoved(state, each));
+      const hosts = usageByHost(clout, state.instances, (each) => isRemoved(state, each));
       shares.set(formatServiceRef(state.ref), hosts);
     }
     return shares;
@@ -137,7 +137,7 @@ export function concerned(
   hosts: ReadonlySet<string>,
   isHostAdded: boolean,
 ): readonly ServiceSummary[] {
-  const isThere = ({ host, wanted }: HostShare) => wanted > 0 && hosts.has(host);
+  const isThere = ({ host, wanted }: ServiceHostUsage) => wanted > 0 && hosts.has(host);
   return summaries.filter(({ hosts, view }) =>
     hosts.some(isThere) || isHostAdded && view.eachHost !== undefined
   );

@@ -3,7 +3,7 @@ import {
   type AgentSpec,
   type ClusterSpec,
   createCluster,
-  openOwnStore,
+  openLocalStore,
   openStore,
   type Store,
   type StoreOptions,
@@ -35,7 +35,7 @@ export async function seedCluster(
 ): Promise<Seeded> {
   const host = hostIdOf(options);
   const writer = { host, boot: options.boot };
-  const own = openOwnStore({
+  const own = openLocalStore({
     clock: ports.clock,
     random: ports.random,
     files: ports.files,
@@ -83,7 +83,7 @@ export async function checkSeed(
 ): Promise<void> {
   const writer = { host: hostIdOf(options), boot: options.boot };
   const { config: configDirectory, own: directory, state: root } = options;
-  const own = openOwnStore({ clock, random, files, locks, configDirectory, directory, writer });
+  const own = openLocalStore({ clock, random, files, locks, configDirectory, directory, writer });
   const storeOptions = { clock, random, files: stateFiles, locks: stateLocks, root, writer };
   await openWhereOurs(storeOptions, await own.agent.read(), name);
 }

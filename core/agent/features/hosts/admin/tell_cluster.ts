@@ -1,5 +1,5 @@
 import { formatServiceRef, livenessText } from "../../../../base/mod.ts";
-import { askedBy } from "../../../../plan/mod.ts";
+import { formatRequester } from "../../../../plan/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { CauseView } from "../../../services/overview/views.ts";
 import { hostsOfOtherVersions, otherVersionsText } from "../../../services/packages/built_in.ts";
@@ -71,5 +71,7 @@ function stoppedNote({ ref, stopped = [] }: ServiceView): string[] {
   const rest = stopped.length - stoppedNamedMax;
   const all = `${names}${rest > 0 ? ` and ${rest} more` : ""}`;
   const verb = stopped.length === 1 ? "is" : "are";
-  return [`Service "${formatServiceRef(ref)}": ${all} ${verb} stopped, as asked${askedBy(first)}`];
+  return [
+    `Service "${formatServiceRef(ref)}": ${all} ${verb} stopped, as asked${formatRequester(first)}`,
+  ];
 }

@@ -1,9 +1,14 @@
-import { formatDurationMs, formatServiceRef, mapAtOnce } from "../../../../base/mod.ts";
+import { formatDurationMs, formatServiceRef, mapConcurrently } from "../../../../base/mod.ts";
 import type { Clout } from "../../../../clout/mod.ts";
-import { type HostInventory, type Instance, isAway, outermost } from "../../../../plan/mod.ts";
 import {
-  type Absence,
-  absenceOf,
+  type HostInventory,
+  type Instance,
+  isDownOrLeft,
+  outermost,
+} from "../../../../plan/mod.ts";
+import {
+  type DowntimeEstimate,
+  estimateDowntime,
   type HostChanges,
   hostsAfter,
   type Outcome,
@@ -43,7 +48,7 @@ export async function tellOutcomes(
   const teller = new Teller(around);
   const starting = outcomes.filter((each) => teller.hasToStart(each));
   const services = new Map(starting.map(({ ref }) => [formatServiceRef(ref), ref]));
-  const read = await mapAtOnce(
+  const read = await mapConcurrently(
     [...services].slice(0, servicesReadMax),
     readsAtOnceMax,
     async ([name, ref]) =>
@@ -72,9 +77,9 @@ class Teller {
     );
     const after = hostsAfter(hosts, changes);
     this.#left = new Set(
-      after.filter((each) => isAway(each) || each.isDraining).map(({ id }) => id),
+      after.filter((each) => isDownOrLeft(each) || each.isDraining).map(({ id }) => id),
     );
-    this.#away = new Set(after.filter(isAway).map(({ id }) => id));
+    this.#away = new Set(after.filter(isDownOrLeft).map(({ id }) => id));
     this.#nameOf = nameIn(hosts, changes);
   }
 
@@ -100,12 +105,12 @@ class Teller {
     };
   }
 
-  #absence(outcome: Outcome, startMs?: number): Absence {
+  #absence(outcome: Outcome, startMs?: number): DowntimeEstimate {
     const { hosts } = this.#around;
     const { state, rehearsed } = this.#services.get(formatServiceRef(outcome.ref))!;
     const { placing } = rehearsed;
     const { clout } = placing;
-    return absenceOf({
+    return estimateDowntime({
       outcome,
       clout: clout!,
       isLost: outcome.from !== undefined && this.#away.has(outcome.from),
@@ -131,7 +136,7 @@ class Teller {
   }
 }
 
-function whyOf({ to, left, problem }: Outcome, absence: Absence): string {
+function whyOf({ to, left, problem }: Outcome, absence: DowntimeEstimate): string {
   const refusal = problem?.why ?? "no other host takes it";
   if (left === "spare") {
     return problem

@@ -1,4 +1,4 @@
-import { compareStrings, fail, mapAtOnce } from "../../../../base/mod.ts";
+import { compareStrings, fail, mapConcurrently } from "../../../../base/mod.ts";
 import type { Random } from "../../../../ports/mod.ts";
 import { changeDocument, type RebootSpec, type RebootTurnSpec } from "../../../../store/mod.ts";
 import { askedNow } from "../../../engine/deploy/write_draft.ts";
@@ -34,7 +34,7 @@ export class RebootDesk implements RebootUseCases {
 
   async begin(request: RebootRequest & Asking): Promise<RebootView> {
     const { run, ifNeeded, withData, waitMs = waitMsDefault, dryRun, by } = request;
-    const document = this.#context.store.upkeep.reboot();
+    const document = this.#context.store.maintenance.reboot();
     refuseRunning((await document.newest())?.spec);
     const hosts = await this.#turns(request);
     const round: RebootSpec = {
@@ -58,7 +58,7 @@ export class RebootDesk implements RebootUseCases {
 
   async get(): Promise<RebootView> {
     const { membership, store } = this.#context;
-    const round = (await store.upkeep.reboot().newest())?.spec ?? refuseNone();
+    const round = (await store.maintenance.reboot().newest())?.spec ?? refuseNone();
     const turn = round.state === "running" ? turnNow(round) : undefined;
     // A host that is down cannot record the cause of the wait itself.
     if (!turn || turn.stage === "rebooting" || membership.liveness(turn.host) === "alive") {
@@ -69,7 +69,7 @@ export class RebootDesk implements RebootUseCases {
   }
 
   async cancel({ by }: Asking): Promise<RebootView> {
-    const written = await changeDocument(this.#context.store.upkeep.reboot(), (before) => {
+    const written = await changeDocument(this.#context.store.maintenance.reboot(), (before) => {
       const isOpen = before?.state === "running" || before?.state === "stopped";
       return isOpen ? { ...before, state: "canceled" as const } : refuseNone();
     });
@@ -94,7 +94,7 @@ export class RebootDesk implements RebootUseCases {
       all.filter(({ lost, liveness }) => !lost && liveness !== "left").map(({ id }) => id)
         .sort((a, b) => Number(a === self) - Number(b === self) || compareStrings(a, b));
     const probe = { ask: "reboot", ...(withData && { withData }) } as const;
-    return await mapAtOnce([...new Set(ids)], askedMax, async (host) => {
+    return await mapConcurrently([...new Set(ids)], askedMax, async (host) => {
       const needsReboot = host === self
         ? await this.#parts.control.needsReboot()
         : (await askUpkeep(this.#context, host, probe, "begin a reboot")).needsReboot;

@@ -57,7 +57,7 @@ export class RebootKeeper {
   async #look(): Promise<boolean> {
     const { host, store } = this.#context;
     this.#ages.sweep();
-    const document = store.upkeep.reboot();
+    const document = store.maintenance.reboot();
     if (await document.listed() === undefined) return false;
     const round = (await document.newest())?.spec;
     const turn = round && turnNow(round);
@@ -86,7 +86,7 @@ export class RebootKeeper {
   /** Writes nothing where the round is not as it was when that was decided. */
   async #write(round: RebootSpec, turn: RebootTurnSpec, news: TurnNews): Promise<void> {
     let written: RebootSpec | undefined;
-    await changeDocument(this.#context.store.upkeep.reboot(), (now) => {
+    await changeDocument(this.#context.store.maintenance.reboot(), (now) => {
       const next = JSON.parse(JSON.stringify(withNews(round, turn, news)));
       written = sameJson(now, round) && !sameJson(next, round) ? next : undefined;
       return written;

@@ -37,7 +37,7 @@ export async function withoutRebooting(
   causes: readonly CauseView[],
 ): Promise<readonly CauseView[]> {
   if (!causes.some(({ kind }) => kind === "host")) return causes;
-  const round = (await store.upkeep.reboot().newest())?.spec;
+  const round = (await store.maintenance.reboot().newest())?.spec;
   const turn = round?.state === "running" ? turnNow(round) : undefined;
   if (turn?.boot === undefined) return causes;
   const name = (await store.host(turn.host).read())?.name;

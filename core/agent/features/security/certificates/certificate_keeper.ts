@@ -8,7 +8,7 @@ import {
 import type { Random } from "../../../../ports/mod.ts";
 import { changeDocument, type KeySpec, type ServedSpec } from "../../../../store/mod.ts";
 import {
-  certificateLifeMs,
+  certificateValidityMs,
   createKeyPair,
   exportKey,
   issueForEdge,
@@ -145,7 +145,7 @@ export class CertificateKeeper {
       ...{ name: wish.names[0], service: ref.service, names: wish.names, side: "target" },
       serial: `1${this.#parts.random.bytes(16).toHex().slice(1)}`,
       nowMs: clock.nowMs(),
-      lifeMs: wish.lifeMs ?? certificateLifeMs,
+      lifeMs: wish.lifeMs ?? certificateValidityMs,
     });
     const served: ServedSpec = {
       ...{ ref, node, issuers: authority.certificate, issued: timeText(clock.nowMs()) },
@@ -285,7 +285,7 @@ export class CertificateKeeper {
     isWritten = true,
   ): Promise<KeySpec | undefined> {
     let next: KeySpec | undefined;
-    await changeDocument(this.#context.store.upkeep.key(name), (before) => {
+    await changeDocument(this.#context.store.maintenance.key(name), (before) => {
       next = before && decide(before);
       return isWritten ? next : undefined;
     });

@@ -1,4 +1,4 @@
-import { mapAtOnce } from "../../../../base/mod.ts";
+import { mapConcurrently } from "../../../../base/mod.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import {
   type MetricFamily,
@@ -18,7 +18,7 @@ export async function certificateMetrics(
   const nodes = (await context.summaries.all()).flatMap(({ view: { ref }, certificates = [] }) =>
     certificates.map((each) => ({ ref, ...each }))
   );
-  const views = await mapAtOnce(nodes, readsMax, (each) => viewCertificate(context, each));
+  const views = await mapConcurrently(nodes, readsMax, (each) => viewCertificate(context, each));
   const samples = views.flatMap(({ ref, node, until, previous }): MetricSample[] => {
     const end = previous?.until ?? until;
     return end === undefined ? [] : [{ labels: { ...ref, node }, value: Date.parse(end) / 1_000 }];

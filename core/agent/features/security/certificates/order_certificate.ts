@@ -94,7 +94,7 @@ async function findOrCreateOrder(
   const [url, key] = [await client.createOrder(wish.names, renewed), await newKey()];
   const order = { url, replaces, expires: timeText(clock.nowMs() + orderLifeMs) };
   const sealed = await keys.seal(name, { key, order });
-  await changeDocument(store.upkeep.key(name), () => sealed);
+  await changeDocument(store.maintenance.key(name), () => sealed);
   return { url, key };
 }
 

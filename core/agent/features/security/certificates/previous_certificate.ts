@@ -5,7 +5,7 @@
  * issued the new one, programs keep the previous one, which is still valid for the old names.
  */
 import { sameJson, type ServiceRef } from "../../../../base/mod.ts";
-import type { CertificateWish } from "../../../../plan/mod.ts";
+import type { CertificateSettings } from "../../../../plan/mod.ts";
 import type { KeySpec, Store } from "../../../../store/mod.ts";
 import { readCertificate } from "../../../../trust/mod.ts";
 import { endMs, keyName } from "./renewal.ts";
@@ -14,7 +14,7 @@ import { endMs, keyName } from "./renewal.ts";
 export interface CertificateNode {
   readonly ref: ServiceRef;
   readonly node: string;
-  readonly wish: CertificateWish;
+  readonly wish: CertificateSettings;
 }
 
 export interface PreviousCertificate {
@@ -30,7 +30,7 @@ export interface PreviousCertificate {
  * In order of preference: issued for this node, issued by the same server, valid for the most names, issued last.
  */
 export async function findPrevious(
-  { upkeep }: Pick<Store, "upkeep">,
+  { maintenance: upkeep }: Pick<Store, "maintenance">,
   { ref, node, wish }: CertificateNode,
   known: Pick<KeySpec, "certificate" | "served"> | undefined,
   nowMs: number,

@@ -1,5 +1,5 @@
 import { type ServiceRef, stableJson } from "../../../../base/mod.ts";
-import type { CertificateWish } from "../../../../plan/mod.ts";
+import type { CertificateSettings } from "../../../../plan/mod.ts";
 import { type KeySpec, sha256 } from "../../../../store/mod.ts";
 import { readCertificate } from "../../../../trust/mod.ts";
 
@@ -24,7 +24,7 @@ export const renewalInfoEveryMs = 12 * hourMs;
 type Known = Pick<KeySpec, "certificate" | "served">;
 
 /** Names a certificate in the state. A service that is deployed again finds the one that it had. */
-export function keyName({ namespace }: ServiceRef, { names, acme, lifeMs }: CertificateWish) {
+export function keyName({ namespace }: ServiceRef, { names, acme, lifeMs }: CertificateSettings) {
   return shortDigest(stableJson([namespace, names.toSorted(), acme?.directory ?? "", lifeMs ?? 0]));
 }
 

@@ -23,16 +23,19 @@ export class SealedKeys {
     make: (before: KeySpec | undefined) => Promise<OpenKey>,
     isStale: (spec: KeySpec) => boolean = () => false,
   ): Promise<OpenKey> {
-    const written = await changeDocument(this.#context.store.upkeep.key(name), async (before) => {
-      const isGood = before && !isStale(before) && !await this.#isLost(name, before);
-      return isGood ? undefined : await this.seal(name, await make(before));
-    });
+    const written = await changeDocument(
+      this.#context.store.maintenance.key(name),
+      async (before) => {
+        const isGood = before && !isStale(before) && !await this.#isLost(name, before);
+        return isGood ? undefined : await this.seal(name, await make(before));
+      },
+    );
     return await this.#require(name, written!.spec);
   }
 
   /** Returns a key, or `undefined` if it does not exist or no host can open it any more. */
   async read(name: string): Promise<OpenKey | undefined> {
-    const spec = (await this.#context.store.upkeep.key(name).newest())?.spec;
+    const spec = (await this.#context.store.maintenance.key(name).newest())?.spec;
     return spec && !await this.#isLost(name, spec) ? await this.#require(name, spec) : undefined;
   }
 
@@ -63,7 +66,7 @@ export class SealedKeys {
 
   /** Seals keys again that a host cannot open, as it has joined since; and removes those that `isOver`. */
   async keep(isOver: (spec: KeySpec) => boolean): Promise<void> {
-    const { upkeep } = this.#context.store;
+    const { maintenance: upkeep } = this.#context.store;
     const names = await upkeep.keys();
     const hosts = names.length > 0 ? await this.#seals().keys() : {};
     for (const name of names) {

@@ -51,7 +51,7 @@ export async function viewCertificate(
   subject: CertificateNode,
 ): Promise<CertificateView> {
   const { ref, node, wish } = subject;
-  const known = (await store.upkeep.key(keyName(ref, wish)).newest())?.spec;
+  const known = (await store.maintenance.key(keyName(ref, wish)).newest())?.spec;
   const { isStandIn = known === undefined, isRenewalRequested, attempts } = known?.served ?? {};
   const nowMs = clock.nowMs();
   const previous = await findPrevious(store, subject, known, nowMs);

@@ -1,4 +1,4 @@
-import { fail, mapAtOnce, ProblemError } from "../../../../base/mod.ts";
+import { fail, mapConcurrently, ProblemError } from "../../../../base/mod.ts";
 import type { RotationSpec, StateDocument } from "../../../../store/mod.ts";
 import { type Authority, createAuthority, openAuthority } from "../../../../trust/mod.ts";
 import { type AgentContext, timeText } from "../../../runtime/context/agent_context.ts";
@@ -23,7 +23,7 @@ export class AuthorityDesk {
 
   /** Starts a rotation, or resumes an interrupted one. Every host has to answer: one that is left out would be locked out. */
   async rotate(): Promise<AuthorityView> {
-    const document = this.#context.store.upkeep.rotation();
+    const document = this.#context.store.maintenance.rotation();
     await this.#askAll({ ask: "look" });
     let { rotation, authority } = await this.#begin(await document.newest());
     const { certificate, privateKey, facts } = authority;
@@ -41,7 +41,7 @@ export class AuthorityDesk {
     const { host, store } = this.#context;
     const trust = this.#trust;
     const authority = await openAuthority(pem.certificate, pem.privateKey);
-    const { fingerprint, stage } = (await store.upkeep.rotation().newest())?.spec ?? {};
+    const { fingerprint, stage } = (await store.maintenance.rotation().newest())?.spec ?? {};
     if (fingerprint !== authority.facts.fingerprint) {
       fail("STATE_CONFLICT", {
         what: "Cannot take the new authority: another rotation has begun meanwhile",
@@ -75,13 +75,13 @@ export class AuthorityDesk {
     }
     const authority = await createAuthority({ cluster: cluster.id, nowMs: clock.nowMs() });
     const begun = { fingerprint: authority.facts.fingerprint, stage: "add" } as const;
-    const rotation = await store.upkeep.rotation().write(begun, before?.generation ?? 0);
+    const rotation = await store.maintenance.rotation().write(begun, before?.generation ?? 0);
     return { rotation, authority };
   }
 
   async #askAll(request: UpkeepRequest): Promise<void> {
     const hosts = (await otherHosts(this.#context)).filter(({ liveness }) => liveness !== "left");
-    await mapAtOnce(hosts, askedMax, async ({ id }) => {
+    await mapConcurrently(hosts, askedMax, async ({ id }) => {
       try {
         await askUpkeep(this.#context, id, request, "rotate the authority");
       } catch (error) {

@@ -1,7 +1,7 @@
 /** Keeps other users of the host out of the data directory, and gives each workload access to its own files. */
 import type { Item } from "../../../../plugin/mod.ts";
 import { FileError, type Files, type Logger, type Processes } from "../../../../ports/mod.ts";
-import { type OwnStore, skipDamaged } from "../../../../store/mod.ts";
+import { type LocalStore, skipDamaged } from "../../../../store/mod.ts";
 import { DataDirectory } from "./data_directory.ts";
 import { restrictInstanceFiles, setArtifactModes } from "./instance_files.ts";
 import { type HostUsers, runningUsers, type UserItem, usersOfService } from "./workload_users.ts";
@@ -10,7 +10,7 @@ export interface DataAccessParts {
   readonly files: Files;
   readonly processes: Pick<Processes, "run">;
   readonly logger: Logger;
-  readonly own: Pick<OwnStore, "ledger" | "placements">;
+  readonly own: Pick<LocalStore, "ledger" | "placements">;
   readonly mode: "system" | "user";
   /** The data directory. */
   readonly path: string;

@@ -4,7 +4,7 @@ import { LocalFiles } from "../../../../platform/mod.ts";
 import { FileError } from "../../../../ports/mod.ts";
 import {
   addKey,
-  certificateLifeMs,
+  certificateValidityMs,
   formatRing,
   isLostRing,
   revokeIn,
@@ -61,17 +61,17 @@ Deno.test("renewWhereDue() renews at two thirds of the life, when expired, and f
     const trust = await HostTrust.seed(ports, owner);
     let changes = 0;
     trust.onChange(() => changes++);
-    snapshot.nowMs += certificateLifeMs / 2;
+    snapshot.nowMs += certificateValidityMs / 2;
     assert.equal(await trust.renewWhereDue(), false);
-    snapshot.nowMs += certificateLifeMs / 4;
+    snapshot.nowMs += certificateValidityMs / 4;
     const before = trust.facts.fingerprint;
     assert.equal(await trust.renewWhereDue(), true);
     assert.notEqual(trust.facts.fingerprint, before);
-    assert.equal(trust.facts.notAfterMs, snapshot.nowMs + certificateLifeMs);
+    assert.equal(trust.facts.notAfterMs, snapshot.nowMs + certificateValidityMs);
     assert.equal(changes, 1);
     const opened = (await HostTrust.open(ports, owner))!;
     assert.equal(opened.facts.fingerprint, trust.facts.fingerprint);
-    snapshot.nowMs += certificateLifeMs * 2;
+    snapshot.nowMs += certificateValidityMs * 2;
     assert.equal(opened.renewal().state, "expired");
     assert.equal(await opened.renewWhereDue(), true);
     const moved = (await HostTrust.open(ports, { ...owner, address: "10.9.9.9" }))!;
@@ -95,7 +95,7 @@ Deno.test("renewWhereDue() renews what a clock that was years ahead has issued, 
     // A revocation by such a clock lets nothing be valid earlier: it is no reason to renew again and again.
     const revocation = { role: "host", name: "alpha", beforeMs: rightMs + 9 * dayMs } as const;
     await trust.followRing(trust.ring, revokeIn(trust.ring, revocation));
-    snapshot.nowMs += certificateLifeMs;
+    snapshot.nowMs += certificateValidityMs;
     await trust.renewWhereDue();
     snapshot.nowMs = rightMs;
     assert.equal(await trust.renewWhereDue(), true);

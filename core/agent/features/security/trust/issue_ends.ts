@@ -2,11 +2,11 @@ import type { Item } from "../../../../plugin/mod.ts";
 import type { Clock, Random } from "../../../../ports/mod.ts";
 import type { IssuedSpec } from "../../../../store/mod.ts";
 import {
-  certificateLifeMs,
+  certificateValidityMs,
   createKeyPair,
+  createRevocationList,
   exportKey,
   issueForEdge,
-  listRevoked,
   publicKeyOf,
   readCertificate,
 } from "../../../../trust/mod.ts";
@@ -47,7 +47,7 @@ export async function issueEnds<End extends InstanceEnd>(
 ): Promise<readonly (readonly [End, EndCertificate])[]> {
   if (ends.length === 0) return [];
   const nowMs = clock.nowMs();
-  const until = new Date(nowMs + certificateLifeMs).toISOString();
+  const until = new Date(nowMs + certificateValidityMs).toISOString();
   const all = ends.map((each) => ({ each, serial: newSerial(random) }));
   const issued = all.filter(({ each }) => each.end.side === "source").map((
     { each: { end, item }, serial },
@@ -64,7 +64,7 @@ export async function issueEnds<End extends InstanceEnd>(
       service: item.service,
       ...{ names, serial, nowMs },
       side: end.side,
-      lifeMs: certificateLifeMs,
+      lifeMs: certificateValidityMs,
     });
     const renewals = known ? known.renewals + 1 : 0;
     return [each, { certificate, key, facts: readCertificate(certificate), renewals }] as const;
@@ -118,7 +118,7 @@ export async function formatRefused(
   before: string | undefined,
 ): Promise<string> {
   if (before?.startsWith(heading)) return before;
-  return heading + await listRevoked(authority, serials);
+  return heading + await createRevocationList(authority, serials);
 }
 
 /** Returns a number for a certificate, whose first digit is from 4 to 7: readers of certificates leave out a 0. */

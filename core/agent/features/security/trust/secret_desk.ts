@@ -150,7 +150,7 @@ export class SecretDesk {
 
   async #receiverUsing({ namespace, name }: SecretRef): Promise<string | undefined> {
     if (namespace !== defaultNamespace) return undefined;
-    const document = await this.#context.store.upkeep.receivers().newest();
+    const document = await this.#context.store.maintenance.receivers().newest();
     return document?.spec.receivers
       .find(({ webhookSecret, tokenSecret }) => webhookSecret === name || tokenSecret === name)
       ?.name;

@@ -85,7 +85,7 @@ Deno.test("remove() keeps a secret that a service of its namespace reads, and na
 Deno.test("remove() keeps a secret that an alert receiver needs", async () => {
   await withDesk(async ({ desk, store }) => {
     const receivers = [{ name: "chat", webhookSecret: "url", tokenSecret: "token" }];
-    await store.upkeep.receivers().write({ receivers }, 0);
+    await store.maintenance.receivers().write({ receivers }, 0);
     for (const name of ["url", "token"]) {
       const ref = { namespace: "default", name };
       await desk.set(ref, { base64: btoa("x") }, "admin:root");

@@ -1,9 +1,9 @@
 import {
   formatServiceRef,
+  LruCache,
   type Problem,
   problem,
   ProblemError,
-  RecentlyUsed,
   sameJson,
   type ServiceRef,
 } from "../../../../base/mod.ts";
@@ -55,7 +55,7 @@ export class TargetAuthorities {
   readonly #context: AgentContext;
   readonly #seals: HostSeals;
   readonly #random: Random;
-  readonly #open = new RecentlyUsed<Authority>({ entriesMax: openMax });
+  readonly #open = new LruCache<Authority>({ entriesMax: openMax });
   readonly #gone: GoneAuthorities;
   /** What hosts had at the last look at all authorities, and since when (monotonic). */
   #looked: { readonly keys: HostKeys; readonly sinceMs: number; readonly atMs: number } | undefined;

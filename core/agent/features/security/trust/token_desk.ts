@@ -5,7 +5,7 @@ import {
   checkTokenUse,
   formatToken,
   hashSecret,
-  isLongUseless,
+  isPastRetention,
   newSecret,
 } from "../../../../trust/mod.ts";
 import { type AgentContext, timeText } from "../../../runtime/context/agent_context.ts";
@@ -117,7 +117,7 @@ export class TokenDesk {
     const old: string[] = [];
     for (const id of await store.tokens()) {
       const latest = await store.token(id).newest();
-      if (latest && isLongUseless(latest.spec, clock.nowMs())) old.push(id);
+      if (latest && isPastRetention(latest.spec, clock.nowMs())) old.push(id);
       if (old.length === forgottenAtOnceMax) break;
     }
     for (const id of old) await store.removeToken(id);

@@ -2,7 +2,7 @@ import { fail, type Problem, ProblemError, toProblem } from "../../../../base/mo
 import type { Random } from "../../../../ports/mod.ts";
 import type { AuditEntry, SecretRef } from "../../../../store/mod.ts";
 import {
-  certificateLifeMs,
+  certificateValidityMs,
   checkClock,
   createRing,
   formatRing,
@@ -212,7 +212,7 @@ export class TrustDesk implements TrustUseCases {
     }
     const certificate = await authority.issue(request, {
       nowMs: issueTimeMs(role, name, ring.revoked ?? [], clock.nowMs()),
-      lifeMs: Math.min(ttlMs ?? certificateLifeMs, certificateLifeMs * 4),
+      lifeMs: Math.min(ttlMs ?? certificateValidityMs, certificateValidityMs * 4),
     });
     await authority.verify(certificate, clock.nowMs());
     return {

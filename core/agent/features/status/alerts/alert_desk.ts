@@ -18,7 +18,7 @@ export class AlertDesk implements AlertUseCases {
   }
 
   async list(): Promise<ReceiverView[]> {
-    const outboxes = (await this.#context.store.upkeep.alerts().newest())?.spec.outboxes;
+    const outboxes = (await this.#context.store.maintenance.alerts().newest())?.spec.outboxes;
     return (await this.#receivers()).map((each) => viewOf(each, outboxes?.[each.name]));
   }
 
@@ -26,7 +26,7 @@ export class AlertDesk implements AlertUseCases {
     const { store } = this.#context;
     const secrets = (await store.secrets(defaultNamespace)).map(({ name }) => name);
     checkReceiver(receiver, secrets);
-    await changeDocument(store.upkeep.receivers(), (before) => {
+    await changeDocument(store.maintenance.receivers(), (before) => {
       const others = before?.receivers.filter(({ name }) => name !== receiver.name) ?? [];
       if (others.length >= receiversMax) {
         refuse(
@@ -42,7 +42,7 @@ export class AlertDesk implements AlertUseCases {
   }
 
   async remove(name: string): Promise<void> {
-    await changeDocument(this.#context.store.upkeep.receivers(), (before) => {
+    await changeDocument(this.#context.store.maintenance.receivers(), (before) => {
       const found = find(before?.receivers ?? [], name);
       return { receivers: before!.receivers.filter((each) => each !== found) };
     });
@@ -64,7 +64,7 @@ export class AlertDesk implements AlertUseCases {
   }
 
   async #receivers(): Promise<readonly Receiver[]> {
-    return (await this.#context.store.upkeep.receivers().newest())?.spec.receivers ?? [];
+    return (await this.#context.store.maintenance.receivers().newest())?.spec.receivers ?? [];
   }
 }
 

@@ -72,7 +72,10 @@ export class AlertKeeper {
     this.#shared = new AlertBook({
       ...common,
       change: async (decide) =>
-        void await changeDocument(store.upkeep.alerts(), (before) => decide(before ?? noAlerts)),
+        void await changeDocument(
+          store.maintenance.alerts(),
+          (before) => decide(before ?? noAlerts),
+        ),
     });
     this.#own = new AlertBook({
       ...common,
@@ -183,7 +186,8 @@ export class AlertKeeper {
   }
 
   async #readReceivers(): Promise<void> {
-    const { receivers = [] } = (await this.#context.store.upkeep.receivers().listed())?.spec ?? {};
+    const { receivers = [] } = (await this.#context.store.maintenance.receivers().listed())?.spec ??
+      {};
     this.#receivers = await Promise.all(
       receivers.map((each) => this.#opened(each).catch(() => each)), // sending says why
     );

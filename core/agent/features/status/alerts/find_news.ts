@@ -1,4 +1,4 @@
-import type { AlertsSpec, KnownCauseSpec, NewsSpec } from "../../../../store/mod.ts";
+import type { AlertsSpec, KnownCauseSpec, NotificationSpec } from "../../../../store/mod.ts";
 
 /** A cause as receivers are told of it. */
 export interface AlertCause {
@@ -41,7 +41,7 @@ export function findNews(
   known: AlertsSpec["causes"],
   causes: readonly AlertCause[],
   moment: Moment,
-): { readonly known: AlertsSpec["causes"]; readonly news: readonly NewsSpec[] } {
+): { readonly known: AlertsSpec["causes"]; readonly news: readonly NotificationSpec[] } {
   const there = new Map(causes.map((each) => [each.id, each]));
   const all = new Map(Object.entries(known));
   for (const { id, title } of causes) {
@@ -59,7 +59,7 @@ export function findNews(
 
 interface Step {
   readonly next?: KnownCauseSpec;
-  readonly news?: Pick<NewsSpec, "kind" | "title" | "lines">;
+  readonly news?: Pick<NotificationSpec, "kind" | "title" | "lines">;
 }
 
 function whileThere(

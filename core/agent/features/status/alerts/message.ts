@@ -1,5 +1,5 @@
 import { visibleLine } from "../../../../base/mod.ts";
-import type { NewsSpec, OutboxSpec } from "../../../../store/mod.ts";
+import type { NotificationSpec, OutboxSpec } from "../../../../store/mod.ts";
 import type { AlertCause } from "./find_news.ts";
 
 /** The content of one delivery, before it is formatted for a receiver. */
@@ -19,7 +19,7 @@ export interface Message {
   /** One line. */
   readonly subject: string;
   readonly text: string;
-  readonly news: readonly NewsSpec[];
+  readonly news: readonly NotificationSpec[];
 }
 
 export interface MessageLimits {
@@ -68,7 +68,7 @@ export function messageOf(
   };
 }
 
-function headingOf({ kind, title, at }: NewsSpec): string {
+function headingOf({ kind, title, at }: NotificationSpec): string {
   return `${words[kind]}: ${title} (${at})`;
 }
 

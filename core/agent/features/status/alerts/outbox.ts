@@ -1,5 +1,5 @@
 import { toLocal } from "../../../../plan/mod.ts";
-import type { NewsSpec, OutboxSpec, ReceiverSpec } from "../../../../store/mod.ts";
+import type { NotificationSpec, OutboxSpec, ReceiverSpec } from "../../../../store/mod.ts";
 import { Backoff } from "../../../runtime/controllers/backoff.ts";
 
 const minuteMs = 60_000;
@@ -23,7 +23,11 @@ const newsMax = 500;
 export const emptyOutbox: OutboxSpec = { news: [], passed: 0, serial: 0, pauseMs: 0 };
 
 /** Returns an outbox with more news. `ageMs` is how long ago its `serial` has changed. */
-export function withNews(outbox: OutboxSpec, news: readonly NewsSpec[], ageMs: number): OutboxSpec {
+export function withNews(
+  outbox: OutboxSpec,
+  news: readonly NotificationSpec[],
+  ageMs: number,
+): OutboxSpec {
   const all = [...outbox.news, ...news];
   const over = Math.max(0, all.length - newsMax);
   return {

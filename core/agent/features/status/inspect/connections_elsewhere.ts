@@ -1,7 +1,7 @@
 import { formatEndpoint, formatServiceRef, type Problem } from "../../../../base/mod.ts";
 import { type Edge, edgeKey } from "../../../../clout/mod.ts";
-import { type Copy, ledElsewhere } from "../../../../mesh/mod.ts";
-import { leadsToAll, type OtherNode, otherNodesIn } from "../../../../plan/mod.ts";
+import { externalTargets, type Replica } from "../../../../mesh/mod.ts";
+import { type ExternalNode, externalNodesIn, targetsAllReplicas } from "../../../../plan/mod.ts";
 import type { FoundElsewhere } from "../../../services/items/built_item.ts";
 import type { SnapshotMaker } from "../../../services/items/snapshots.ts";
 import { shortType } from "../../../services/state/make_views.ts";
@@ -38,7 +38,7 @@ function rowsOf(state: ServiceState, found: FoundElsewhere): Row[] {
   const { ref, graph, instances } = state;
   if (graph === undefined) return [];
   const { clout } = graph.spec;
-  const others = otherNodesIn(clout);
+  const others = externalNodesIn(clout);
   return instances.filter((each) => !isRemoved(state, each)).flatMap(({ id: source, vertex }) =>
     (clout.vertexes.get(vertex)?.edges ?? []).flatMap((edge) => {
       const other = others.get(edge.target);
@@ -48,7 +48,7 @@ function rowsOf(state: ServiceState, found: FoundElsewhere): Row[] {
         : endsOf(edge, other, found).map(({ copy, fix, ...end }): Row => ({
           view: {
             ...{ ref, source, type: shortType(edge.types[0]), ...end },
-            id: copy && leadsToAll(edge) ? `${id}.${copy.instance}` : id,
+            id: copy && targetsAllReplicas(edge) ? `${id}.${copy.instance}` : id,
             attributes: copy?.port === undefined ? {} : { address: copy.address, port: copy.port },
           },
           fix,
@@ -81,11 +81,11 @@ export function explainElsewhere(
 /** Returns what a relationship leads to in the other service: the node as a whole where no copy is known. */
 function endsOf(
   edge: Edge,
-  { service, node }: OtherNode,
+  { service, node }: ExternalNode,
   { copies, problems }: FoundElsewhere,
-): (Pick<ConnectionView, "target" | "phase" | "why"> & Pick<Row, "fix"> & { copy?: Copy })[] {
+): (Pick<ConnectionView, "target" | "phase" | "why"> & Pick<Row, "fix"> & { copy?: Replica })[] {
   const known = copies.get(edge.target);
-  const all = known ? ledElsewhere(edge, known).all : [];
+  const all = known ? externalTargets(edge, known).all : [];
   if (all.length > 0) {
     return all.map((copy) => {
       const target = `${service}/${copy.instance}`;
@@ -99,7 +99,7 @@ function endsOf(
   return [{ target: `${service}/${node}`, phase: "pending", why, fix: missing?.fix }];
 }
 
-function whyNotReady({ instance, phase, host }: Copy): string {
+function whyNotReady({ instance, phase, host }: Replica): string {
   return phase === "lost"
     ? `${instance} is lost: host "${host}" is down`
     : `${instance} is ${phase} on host "${host}"`;

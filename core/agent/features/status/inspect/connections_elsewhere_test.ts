@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { problem } from "../../../../base/mod.ts";
 import { jsonToClout } from "../../../../clout/mod.ts";
-import type { Copy } from "../../../../mesh/mod.ts";
+import type { Replica } from "../../../../mesh/mod.ts";
 import type { Instance } from "../../../../plan/mod.ts";
 import type { FoundElsewhere } from "../../../services/items/built_item.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
@@ -30,7 +30,7 @@ const state = {
   away: new Set(),
 } as unknown as ServiceState & { instances: Instance[] };
 
-function found(phase: Copy["phase"]): FoundElsewhere {
+function found(phase: Replica["phase"]): FoundElsewhere {
   const place = { host: "b", address: "10.0.0.2", port: 5432, ports: { sql: 5432 } };
   const copy = { instance: "db-0", index: 0, ...place, phase, attributes: {} };
   const copies = new Map([["stock", { to: [], all: [copy] }]]);

@@ -1,6 +1,6 @@
 import { fail, formatServiceRef, parseEndpoint, type ServiceRef } from "../../../../base/mod.ts";
 import { followsOf, type Instance } from "../../../../plan/mod.ts";
-import type { AttachedProcess, Processes, TerminalWish } from "../../../../ports/mod.ts";
+import type { AttachedProcess, Processes, TerminalOptions } from "../../../../ports/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import {
   type AttachCommand,
@@ -65,7 +65,7 @@ export async function hasSomethingHere(
 export function attachAnywhere(
   { processes, peers }: { readonly processes: Processes; readonly peers: Peers },
   command: AttachCommand,
-  terminal?: TerminalWish,
+  terminal?: TerminalOptions,
 ): AttachedProcess {
   const { elsewhere, argv, env, cwd } = command;
   if (elsewhere === undefined) return processes.attach({ argv, env, cwd, terminal });

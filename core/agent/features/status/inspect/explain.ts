@@ -1,5 +1,5 @@
 import { formatServiceRef, type Problem, type ServiceRef } from "../../../../base/mod.ts";
-import { rivalsOf } from "../../../../mesh/mod.ts";
+import { competingWriters } from "../../../../mesh/mod.ts";
 import { type Instance, isAbout, partsOfInstanceId, stoppedBy } from "../../../../plan/mod.ts";
 import type { ObservedItem, StateEvent } from "../../../../store/mod.ts";
 import { because } from "../../../runtime/context/event_text.ts";
@@ -59,7 +59,7 @@ function tellParent({ kind, state }: Subject): string[] {
 function tellRivals({ kind, state }: Subject): string[] {
   if (kind !== "service") return [];
   return Object.entries(state.asked?.spec.asked.inputs ?? {}).flatMap(([input, changes]) => {
-    const rivals = rivalsOf(changes);
+    const rivals = competingWriters(changes);
     if (rivals.length === 0) return [];
     const wishes = rivals.map(({ by, to }) => `${by} wants ${JSON.stringify(to)}`);
     return [`Input "${input}" goes back and forth, last at ${rivals[0].at}: ${wishes.join(", ")}`];

@@ -1,10 +1,10 @@
 import { formatServiceRef } from "../../../../base/mod.ts";
 import {
-  askedBy,
+  failoverCandidates,
   followsOf,
+  formatRequester,
   type Instance,
   isExclusive,
-  mayBeTakenOver,
   stoppedBy,
 } from "../../../../plan/mod.ts";
 import type { ObservedItem } from "../../../../store/mod.ts";
@@ -91,7 +91,7 @@ function userWithData(state: ServiceState, instance: Instance): Instance | undef
 /** Whether all that a host has of a service is on each host, so that no other takes it over. */
 function isOfHost({ graph, instances }: ServiceState, host: string): boolean {
   return graph !== undefined &&
-    !mayBeTakenOver(graph.spec.clout, instances).some((each) => each.host === host);
+    !failoverCandidates(graph.spec.clout, instances).some((each) => each.host === host);
 }
 
 /** Says who has stopped an instance, and how it is started again. */
@@ -104,7 +104,7 @@ export function tellStopped(
   return {
     ...(stopped.hold === undefined
       ? {
-        line: `${instance.id} was stopped${askedBy(stopped)}${at}`,
+        line: `${instance.id} was stopped${formatRequester(stopped)}${at}`,
         fix: startFix(state, instance.id),
       }
       : {

@@ -1,6 +1,6 @@
 import {
   formatServiceRef,
-  mapAtOnce,
+  mapConcurrently,
   type Problem,
   ProblemError,
   sameJson,
@@ -127,8 +127,10 @@ export class BoardDesk {
     const stranded = services.filter(({ standing }) =>
       standing.troubles.some((each) => each.hasData)
     );
-    const found = await mapAtOnce(stranded, readsMax, async ({ view: { ref } }) => {
-      const backups = await this.#context.store.upkeep.backups(ref).newest().catch(skipDamaged);
+    const found = await mapConcurrently(stranded, readsMax, async ({ view: { ref } }) => {
+      const backups = await this.#context.store.maintenance.backups(ref).newest().catch(
+        skipDamaged,
+      );
       return Object.entries(backups?.spec.series ?? {}).filter(([, { last }]) => last)
         .map(([key]) => `${formatServiceRef(ref)} ${key.slice(key.lastIndexOf("/") + 1)}`);
     });
@@ -139,7 +141,7 @@ export class BoardDesk {
     const { loads, membership, store } = this.#context;
     const ids = await store.hosts();
     const told = await loads.of(ids);
-    const found = await mapAtOnce(ids, readsMax, async (id) => {
+    const found = await mapConcurrently(ids, readsMax, async (id) => {
       const [spec, wanted] = await Promise.all([store.host(id).read(), store.wanted(id).listed()]);
       if (spec === undefined) return undefined;
       const liveness = membership.liveness(id);

@@ -78,7 +78,7 @@ Deno.test("board() shows how it was while the shared state does not answer", asy
 
 Deno.test("board() finds out now and then why instances stay on a host that is drained", async () => {
   let asked = 0;
-  let why = "It has 1 of the 2 processors that it needs";
+  let why = "It has 1 of the 2 required processors";
   const where = { host: "a", subject: "web-0" };
   const stays = () => problem("PLAN_STAYS", { what: "Cannot move it", why, where });
   const { cluster, desk } = open({ refusals: () => Promise.resolve((asked++, [stays()])) });
@@ -91,7 +91,7 @@ Deno.test("board() finds out now and then why instances stay on a host that is d
   }
   assert.equal(asked, 3, "each service was asked for once");
   // Another service has ended, and left room.
-  why = "It has 1.5 of the 2 processors that it needs";
+  why = "It has 1.5 of the 2 required processors";
   cluster.nowMs = 60_000;
   cluster.services.pop();
   assert.equal((await desk.board()).causes[0].reason, why);

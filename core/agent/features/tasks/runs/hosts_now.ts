@@ -1,4 +1,4 @@
-import { endOf, type Instance, type RunTask } from "../../../../plan/mod.ts";
+import { type Instance, operationSide, type RunTask } from "../../../../plan/mod.ts";
 import type { Clout } from "../../../../clout/mod.ts";
 import { wire, type Wiring } from "../../../services/state/wiring.ts";
 import { scriptOf } from "./make_steps.ts";
@@ -16,6 +16,6 @@ export function hostsNow(
     wiring ??= wire(clout, instances);
     const found = wiring.byId.get(link);
     const script = found && scriptOf(found.edge, name);
-    return script && (endOf(...script) === "target" ? found.target : found.source).host;
+    return script && (operationSide(...script) === "target" ? found.target : found.source).host;
   };
 }

@@ -1,6 +1,10 @@
 import { formatServiceRef, type ServiceRef } from "../../../../base/mod.ts";
 import type { Instance } from "../../../../plan/mod.ts";
-import { type LeftOfInstance, type LeftSpec, skipDamaged } from "../../../../store/mod.ts";
+import {
+  type InstanceRunStateSpec,
+  type PersistedRunStateSpec,
+  skipDamaged,
+} from "../../../../store/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import { Mutex } from "../../../runtime/controllers/mutex.ts";
 import { instancesOf } from "../../../services/state/service_state.ts";
@@ -19,7 +23,7 @@ export class Leavings {
   async change(
     ref: ServiceRef,
     { id, epoch }: Pick<Instance, "id" | "epoch">,
-    decide: (before: LeftOfInstance | undefined) => Omit<LeftOfInstance, "epoch">,
+    decide: (before: InstanceRunStateSpec | undefined) => Omit<InstanceRunStateSpec, "epoch">,
   ): Promise<void> {
     await this.#write(ref, (spec) => {
       const known = spec.instances[id];
@@ -35,12 +39,15 @@ export class Leavings {
     return this.#write(ref, (spec) => ({ ...spec, seen }));
   }
 
-  async of(ref: ServiceRef): Promise<LeftSpec> {
+  async of(ref: ServiceRef): Promise<PersistedRunStateSpec> {
     const { host, store } = this.#context;
     return await store.runs.left(ref, host).read().catch(skipDamaged) ?? { instances: {} };
   }
 
-  #write(ref: ServiceRef, decide: (before: LeftSpec) => LeftSpec): Promise<void> {
+  #write(
+    ref: ServiceRef,
+    decide: (before: PersistedRunStateSpec) => PersistedRunStateSpec,
+  ): Promise<void> {
     return this.#mutex.run(async () => {
       const { host, store } = this.#context;
       const graph = await store.graph(ref).listed();

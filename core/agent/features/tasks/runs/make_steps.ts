@@ -11,8 +11,8 @@ import {
   type WorkflowStep,
 } from "../../../../clout/mod.ts";
 import {
-  endOf,
   type Instance,
+  operationSide,
   type RunActivity,
   type RunStep,
   type RunTask,
@@ -131,7 +131,7 @@ export class StepMaker {
       const links = this.#wiring.outgoing.get(placeOf(instance)) ?? [];
       return links.filter(({ edge }) => edge.name === requirement).flatMap((link) => {
         const found = scriptOf(link.edge, name);
-        const { host } = found && endOf(...found) === "target" ? link.target : link.source;
+        const { host } = found && operationSide(...found) === "target" ? link.target : link.source;
         return found ? [task({ id: `${scope.path}/${link.id}`, link: link.id, host })] : [];
       });
     });

@@ -2,7 +2,7 @@ import {
   fail,
   formatServiceRef,
   type JsonObject,
-  mapAtOnce,
+  mapConcurrently,
   type ServiceRef,
 } from "../../../../base/mod.ts";
 import { hasOperations, type RunStep, tasksOf } from "../../../../plan/mod.ts";
@@ -115,7 +115,7 @@ export class RunDesk {
     await requireService(store, ref, membership);
     const nameOf = await hostNames(this.#context.store);
     const ids = await store.runs.list(ref);
-    const runs = await mapAtOnce(ids, readsMax, (id) => readRun(store, ref, id));
+    const runs = await mapConcurrently(ids, readsMax, (id) => readRun(store, ref, id));
     return runs.flatMap((run) => run ? [run.view(nameOf)] : [])
       .sort((a, b) => a.at < b.at ? -1 : a.at > b.at ? 1 : 0);
   }
@@ -126,7 +126,7 @@ export class RunDesk {
     const { membership, store } = this.#context;
     const ids = await store.runs.list(ref);
     if (ids.length === 0) return { lines: [] };
-    const runs = await mapAtOnce(ids, readsMax, (id) => readRun(store, ref, id));
+    const runs = await mapConcurrently(ids, readsMax, (id) => readRun(store, ref, id));
     return runNotes(runs.filter((each) => each !== undefined), {
       nameOf: await hostNames(this.#context.store),
       isAway: (host) => awayAmong([host], membership).length > 0,
@@ -220,7 +220,7 @@ async function hostNames(
   store: Pick<Store, "host" | "hosts">,
 ): Promise<(host: string) => string> {
   const names = new Map(
-    await mapAtOnce(await store.hosts(), hostsAtOnceMax, async (id) => {
+    await mapConcurrently(await store.hosts(), hostsAtOnceMax, async (id) => {
       const spec = await store.host(id).read().catch(() => undefined);
       return [id, spec?.name ?? id] as const;
     }),

@@ -1,6 +1,6 @@
 import {
   formatServiceRef,
-  RecentlyUsed,
+  LruCache,
   sameJson,
   type ServiceRef,
   toProblem,
@@ -45,9 +45,9 @@ export class Runner {
   readonly #polls = new Map<string, number>();
   readonly #parts = new Map<string, OwnPart>();
   /** Since when (monotonic) runs are known to be over. */
-  readonly #over = new RecentlyUsed<number>({ entriesMax: overMax });
+  readonly #over = new LruCache<number>({ entriesMax: overMax });
   /** Runs that others have named: a listing may not show them yet. */
-  readonly #heardOf = new RecentlyUsed<readonly string[]>({ entriesMax: heardOfMax });
+  readonly #heardOf = new LruCache<readonly string[]>({ entriesMax: heardOfMax });
   /** Services that have something to run, as far as passes have told. */
   readonly #concerned = new Map<string, ServiceRef>();
   /** Instances that a script of a run is busy with. */

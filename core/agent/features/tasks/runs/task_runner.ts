@@ -9,7 +9,7 @@ import {
 import { jsonToValue, type Vertex } from "../../../../clout/mod.ts";
 import type { RunTask, Step } from "../../../../plan/mod.ts";
 import type { HostFacts } from "../../../../plugin/mod.ts";
-import type { LeftOfInstance, TaskResult } from "../../../../store/mod.ts";
+import type { InstanceRunStateSpec, TaskResult } from "../../../../store/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import { runStep } from "../../../engine/execute/effects.ts";
 import type { ServiceSnapshot } from "../../../services/items/built_item.ts";
@@ -69,7 +69,7 @@ export class TaskRunner {
       const isElsewhere = at !== undefined && at !== this.#context.host;
       if (isElsewhere && !await this.#isDone(run, task)) return "elsewhere";
       if (task.does === "set") {
-        const set = (before?: LeftOfInstance) => ({ ...before, state: task.name });
+        const set = (before?: InstanceRunStateSpec) => ({ ...before, state: task.name });
         return {
           begin: async () => {
             await this.#leavings.change(run.ref, instance, set);

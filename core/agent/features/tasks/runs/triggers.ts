@@ -1,7 +1,7 @@
 import {
   formatServiceRef,
+  LruCache,
   ProblemError,
-  RecentlyUsed,
   sameJson,
   type ServiceRef,
   stableJson,
@@ -54,7 +54,7 @@ export class Triggers {
   readonly #context: EngineContext;
   readonly #desk: Pick<RunDesk, "write">;
   readonly #leavings: Leavings;
-  readonly #fired = new RecentlyUsed<Fired>({ entriesMax: firedMax });
+  readonly #fired = new LruCache<Fired>({ entriesMax: firedMax });
   /** The services that have triggers. */
   readonly #services = new Set<string>();
   readonly #queue: WorkQueue<ServiceRef>;
