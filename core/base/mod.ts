@@ -40,7 +40,7 @@ export {
   type Severity,
   toProblem,
 } from "./problem.ts";
-export { LruCache, type LruCacheLimits } from "./recently_used.ts";
+export { LruCache, type LruCacheLimits } from "./lru_cache.ts";
 export { shellLine, shellQuote } from "./shell_quote.ts";
 export { visibleLine, visibleText } from "./visible_text.ts";
 export { formatPosition, formatWhere, type SourcePosition, type Where } from "./where.ts";

@@ -22,7 +22,7 @@ import { importCommand } from "./commands/migrate/import_routes.ts";
 import { jobRoutes } from "./commands/service/job_routes.ts";
 import { packageRoutes } from "./commands/packages/package_routes.ts";
 import { rehearseCommand } from "./commands/hosts/rehearse_routes.ts";
-import { serviceRoutes } from "./service_routes.ts";
+import { serviceRoutes } from "./commands/service/service_routes.ts";
 import { restoreStateCommand, stateBackupRoutes } from "./commands/data/state_backup_routes.ts";
 import {
   clusterStatusCommand,

@@ -10,7 +10,7 @@ import { nearest, problem, toProblem } from "../base/mod.ts";
 import { toProblems } from "../api/mod.ts";
 import type { CliContext } from "./parser/command.ts";
 import { exitCodes } from "./exit_codes.ts";
-import { findCommand } from "./find_command.ts";
+import { findCommand } from "./parser/find_command.ts";
 import { lineWidth, painter } from "./render/terminal/style.ts";
 import { guardedOutput } from "./render/terminal/guarded_output.ts";
 import { formatProblem } from "./render/problems.ts";

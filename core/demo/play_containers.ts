@@ -1,4 +1,4 @@
-import { say } from "./say.ts";
+import { say } from "./output.ts";
 import type { Session } from "./session.ts";
 
 /** Chosen to avoid a clash with a real service on the host. */

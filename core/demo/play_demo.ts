@@ -1,5 +1,5 @@
 import { playContainers } from "./play_containers.ts";
-import { bold, say } from "./say.ts";
+import { bold, say } from "./output.ts";
 import { type Program, Session } from "./session.ts";
 
 /** Chosen to avoid a clash with a real service on the host, which shares the systemd unit directory. */

@@ -1,5 +1,5 @@
 import { shellLine } from "../base/mod.ts";
-import { abbreviate, bold, formatCommand } from "./say.ts";
+import { abbreviate, bold, formatCommand } from "./output.ts";
 
 const waitMsMax = 60_000;
 /** How many times `close()` checks for remaining services before it stops the agent anyway. */

@@ -14,7 +14,7 @@ import {
   portsOf,
   type Related,
 } from "./endpoints.ts";
-import type { FlapDamper } from "./steadiness.ts";
+import type { FlapDamper } from "./flap_damper.ts";
 import type { Replica, ServiceView, View } from "./view.ts";
 
 /** A placed service together with the status that its hosts report. */

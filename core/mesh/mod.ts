@@ -39,7 +39,7 @@ export {
   viewFrom,
   viewOfAll,
 } from "./make_view.ts";
-export { FlapDamper } from "./steadiness.ts";
+export { FlapDamper } from "./flap_damper.ts";
 export { abbreviateValue, competingWriters, type PastChange } from "./input_rate_limit.ts";
 export {
   checkRateLimit,

@@ -79,7 +79,7 @@ export {
   resourceName,
 } from "./instances/names.ts";
 export { type DirectoryDisposal, keepData, removedDirectories } from "./steps/keep_data.ts";
-export { targetOf, targetsAllReplicas } from "./links.ts";
+export { targetOf, targetsAllReplicas } from "./instances/links.ts";
 export { hasOperations, operationSide, runsAtDeploy } from "./graph/operations.ts";
 export { dependencyType, type Ordered, topologicalOrder } from "./graph/dependency_order.ts";
 export {
@@ -88,7 +88,7 @@ export {
   type RestartRule,
   ruledProperties,
   stoppedByPolicy,
-} from "./running.ts";
+} from "./policies/restart_and_isolation.ts";
 export { planService } from "./service/plan_service.ts";
 export { type ServiceHostUsage, sumUsage, usageByHost } from "./placement/host_usage.ts";
 export type { Released, Replaced } from "./steps/removal_order.ts";
@@ -116,7 +116,7 @@ export {
   type Step,
   stepText,
   type WriteEffect,
-} from "./step.ts";
+} from "./steps/step.ts";
 export { type ScalableNode, scalableNodes, type Scale } from "./instances/scale.ts";
 export { hasTimes, scheduleOf } from "./schedules/schedule.ts";
 export { clockChangeProblems } from "./schedules/schedule_checks.ts";
@@ -135,7 +135,12 @@ export { formatRequester, stoppedBy, type StopRequests } from "./instances/stopp
 export { Targets } from "./instances/targets.ts";
 export { withImpliedChanges } from "./service/implied_changes.ts";
 export { batchKey, joinSteps, splitIntoBatches } from "./steps/batching.ts";
-export { readUpdateRules, rollingUpdateWait, type UpdatePeer, type UpdateRule } from "./turns.ts";
+export {
+  readUpdateRules,
+  rollingUpdateWait,
+  type UpdatePeer,
+  type UpdateRule,
+} from "./runtime/rolling_update.ts";
 export { isAbout, isPlacementFailure } from "./placement/placement_problems.ts";
 export type { PlacementNeeds } from "./placement/make_units.ts";
 export { hostZone, toLocal } from "./schedules/time_zone.ts";

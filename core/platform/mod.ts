@@ -7,15 +7,15 @@
  *     const isolated = new IsolatedFiles();
  *     await isolated.files.list("/mnt/khutulun");
  */
-export { SystemBackgroundCommands } from "./background_commands.ts";
-export { type SshSession, sshSession } from "./ssh_session.ts";
+export { SystemBackgroundCommands } from "./processes/background_commands.ts";
+export { type SshSession, sshSession } from "./processes/ssh_session.ts";
 export { systemClock } from "./clock.ts";
-export { download, downloadLarge } from "./download.ts";
-export { LocalFiles } from "./files.ts";
-export { IsolatedFiles, type IsolatedFilesOptions } from "./isolated_files.ts";
-export { LocalLocks } from "./locks.ts";
+export { download, downloadLarge } from "./network/download.ts";
+export { LocalFiles } from "./files/local_files.ts";
+export { IsolatedFiles, type IsolatedFilesOptions } from "./files/isolated_files.ts";
+export { LocalLocks } from "./files/local_locks.ts";
 export { lineLogger, type LineLoggerOptions } from "./logger.ts";
-export { PidFileWatch, type PidFileWatchOptions } from "./pid_file_watch.ts";
-export { SystemProcesses } from "./processes.ts";
+export { PidFileWatch, type PidFileWatchOptions } from "./processes/pid_file_watch.ts";
+export { SystemProcesses } from "./processes/system_processes.ts";
 export { systemRandom } from "./random.ts";
-export { networkTransports } from "./transport.ts";
+export { networkTransports } from "./network/transport.ts";

@@ -12,8 +12,8 @@
  * - `shared/`, `logs/`, `packages/`: the implementation of `Store`.
  * - `local/`: the implementation of `LocalStore`.
  */
-export type { StoreOptions } from "./_context.ts";
-export { createCluster } from "./create_cluster.ts";
+export type { StoreOptions } from "./files/context.ts";
+export { createCluster } from "./shared/create_cluster.ts";
 export {
   type AbsenceSpec,
   type AsideSpec,
@@ -57,8 +57,8 @@ export {
   type TrustedNodeSpec,
   type TrustedSpec,
   type UpdateSpec,
-} from "./documents.ts";
-export { nextCursor } from "./events.ts";
+} from "./schemas/documents.ts";
+export { nextCursor } from "./logs/events.ts";
 export type { HandEdit } from "./documents/hand_edits.ts";
 export { decodeName, encodeName, Layout } from "./files/layout.ts";
 export { shortDigest } from "./shared/mirror_files.ts";
@@ -70,12 +70,12 @@ export {
   mountOf,
   parseMounts,
 } from "./mount/mount_table.ts";
-export { type MountFinding, probeMount, type ProbeOptions } from "./probe_mount.ts";
+export { type MountFinding, probeMount, type ProbeOptions } from "./mount/probe_mount.ts";
 export { openHeartbeats, openStore } from "./shared/open_store.ts";
 export { type LocalStoreOptions, openLocalStore } from "./local/local_store.ts";
-export { fileClock } from "./_file_time.ts";
-export { FileDigests, partBytes, readPieces } from "./file_digests.ts";
-export { sha256 } from "./sha256.ts";
+export { fileClock } from "./files/file_time.ts";
+export { FileDigests, partBytes, readPieces } from "./files/file_digests.ts";
+export { sha256 } from "./files/sha256.ts";
 export {
   bytesDigest,
   checkPackageFiles,
@@ -94,7 +94,7 @@ export type {
   TaskResult,
 } from "./schemas/runs.ts";
 export type { FilePart } from "./packages/uploaded_files.ts";
-export { isDamaged, skipDamaged } from "./_document_text.ts";
+export { isDamaged, skipDamaged } from "./documents/serialization.ts";
 export { changeDocument, isConflict } from "./documents/change_document.ts";
 export type {
   AgentSpec,
@@ -113,6 +113,6 @@ export type {
   Store,
 } from "./store.ts";
 export type { Generations, SingleWriterDocument } from "./documents/types.ts";
-export { isSettled } from "./_stamp.ts";
+export { isSettled } from "./files/change_stamps.ts";
 export type * from "./schemas/mirror.ts";
 export type * from "./schemas/maintenance.ts";

@@ -28,7 +28,7 @@ import type {
   StateEvent,
   TokenSpec,
   TrustedSpec,
-} from "./documents.ts";
+} from "./schemas/documents.ts";
 import type { HandEdit } from "./documents/hand_edits.ts";
 import type { LocalMirror } from "./local/local_mirror.ts";
 import type { MirrorFiles } from "./shared/mirror_files.ts";

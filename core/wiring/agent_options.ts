@@ -1,6 +1,6 @@
 import type { AgentOptions } from "../agent/mod.ts";
 import type { AgentPaths } from "../api/mod.ts";
-import type { HostPlatform } from "../platform/world/mod.ts";
+import type { HostPlatform } from "../platform/host/mod.ts";
 import { version } from "./version.ts";
 
 /** The default ports for communication between hosts. */

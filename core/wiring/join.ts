@@ -2,7 +2,7 @@ import { resolve } from "node:path";
 import { checkShare, joinByToken } from "../agent/mod.ts";
 import type { JoinOptions } from "../cli/mod.ts";
 import { lineLogger } from "../platform/mod.ts";
-import { defaultAddress, openHostPlatform } from "../platform/world/mod.ts";
+import { defaultAddress, openHostPlatform } from "../platform/host/mod.ts";
 import { parseToken } from "../trust/mod.ts";
 import { agentOptions } from "./agent_options.ts";
 import { defaultMode, resolvePaths, resolveRoot } from "./paths.ts";

@@ -2,7 +2,7 @@ import { resolve } from "node:path";
 import { checkShare, type RestoredState, restoreState } from "../agent/mod.ts";
 import type { SeedOptions } from "../cli/mod.ts";
 import { lineLogger } from "../platform/mod.ts";
-import { openHostPlatform } from "../platform/world/mod.ts";
+import { openHostPlatform } from "../platform/host/mod.ts";
 import { agentOptions } from "./agent_options.ts";
 import { localStore } from "./seed.ts";
 import { defaultMode, resolvePaths, resolveRoot } from "./paths.ts";

@@ -13,7 +13,7 @@ import { readDashboardFile, readEmbedded } from "../platform/embedded/mod.ts";
 import { InstanceSockets, serveOnSocket, upgradeToWebSocket } from "../platform/http/mod.ts";
 import { lineLogger } from "../platform/mod.ts";
 import { upgradeTlsRequest } from "../platform/tls/mod.ts";
-import { type HostPlatform, openHostPlatform } from "../platform/world/mod.ts";
+import { type HostPlatform, openHostPlatform } from "../platform/host/mod.ts";
 import type { Endpoint } from "../ports/mod.ts";
 import { agentOptions } from "./agent_options.ts";
 import { lockIfMember, seedIfNew, trustOwner } from "./seed.ts";

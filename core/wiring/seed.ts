@@ -17,7 +17,7 @@ import {
 import { nfsSetupLines, ProblemError } from "../base/mod.ts";
 import type { SeedOptions as Asked } from "../cli/mod.ts";
 import type { HeldLock } from "../ports/mod.ts";
-import { defaultAddress, type HostPlatform, localAddresses } from "../platform/world/mod.ts";
+import { defaultAddress, type HostPlatform, localAddresses } from "../platform/host/mod.ts";
 import { type LocalStore, openLocalStore } from "../store/mod.ts";
 import { resolveRoot } from "./paths.ts";
 

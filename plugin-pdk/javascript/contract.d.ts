@@ -1,4 +1,4 @@
-// Written by scripts/kit_types.ts from plugin-pdk/contract/schema.json.
+// Written by scripts/codegen/kit_types.ts from plugin-pdk/contract/schema.json.
 
 /** A file of a package in the state directory; refused where its digest is another. */
 export interface ArtifactSource {

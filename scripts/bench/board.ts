@@ -2,8 +2,8 @@ import * as fs from "node:fs";
 import { IsolatedFiles, systemClock, systemRandom } from "../../core/platform/mod.ts";
 import { createCluster } from "../../core/store/mod.ts";
 import { openLargeBoard } from "../../tests/support/large_board.ts";
-import { type Benchmark, timeMs } from "../bench_row.ts";
-import { temporaryDirectory } from "../bench_undos.ts";
+import { type Benchmark, timeMs } from "./runner/benchmark.ts";
+import { temporaryDirectory } from "./runner/cleanup.ts";
 
 const size = { hosts: 300, services: 1_000, processes: 7_000 };
 const sizeShort = { hosts: 30, services: 100, processes: 700 };

@@ -1,7 +1,7 @@
 import { BenchAgent } from "./support/agent.ts";
 import { executable, isFile, whyNoExecutable } from "./support/executable.ts";
-import { type Benchmark, type PreparedBench, timeMs } from "../bench_row.ts";
-import { temporaryDirectory } from "../bench_undos.ts";
+import { type Benchmark, type PreparedBench, timeMs } from "./runner/benchmark.ts";
+import { temporaryDirectory } from "./runner/cleanup.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
 const bundle = `${root}build/bundle/main.js`;

@@ -4,7 +4,7 @@ import {
   embedded,
   wholeRequest,
 } from "../../tests/support/cluster/cluster_service.ts";
-import { type Benchmark, replaySamples } from "../bench_row.ts";
+import { type Benchmark, replaySamples } from "./runner/benchmark.ts";
 
 const instances = 20;
 const roundsShort = 3;

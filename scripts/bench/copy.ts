@@ -4,7 +4,7 @@ import { connectByTls } from "../../core/platform/tls/mod.ts";
 import { hostServerName } from "../../core/trust/mod.ts";
 import { localParts } from "../../tests/support/copied_directory.ts";
 import { cluster } from "../../tests/support/trust_material.ts";
-import { type Benchmark, type PreparedBench, timeMs } from "../bench_row.ts";
+import { type Benchmark, type PreparedBench, timeMs } from "./runner/benchmark.ts";
 
 const floor = "tar | tar";
 const signal = new AbortController().signal;

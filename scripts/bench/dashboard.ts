@@ -1,5 +1,5 @@
 import { chromiumPath, lacking } from "../../tests/support/needs.ts";
-import { type Benchmark, timeMs } from "../bench_row.ts";
+import { type Benchmark, timeMs } from "./runner/benchmark.ts";
 
 /** The scroll distance per frame, and the number of frames. */
 const stepPx = 120;

@@ -1,7 +1,7 @@
 import { BenchAgent, replaceableTemplate } from "./support/agent.ts";
 import { AgentWorkload, manualWorkload, type Systemd } from "./support/workloads.ts";
 import { type LifecycleStep, timeLifecycle } from "./support/lifecycle.ts";
-import { type Benchmark, type BenchTarget, replaySamples } from "../bench_row.ts";
+import { type Benchmark, type BenchTarget, replaySamples } from "./runner/benchmark.ts";
 
 const many = 100;
 const rounds = { [1]: 15, [many]: 3 };

@@ -1,6 +1,6 @@
 import { BenchAgent, inParallel, sleepersTemplate } from "./support/agent.ts";
 import { cpuMsOf, untilQuiet } from "./support/process_stats.ts";
-import { type Benchmark, type PreparedBench, replaySamples } from "../bench_row.ts";
+import { type Benchmark, type PreparedBench, replaySamples } from "./runner/benchmark.ts";
 
 const many = 100;
 const manyShort = 20;

@@ -1,5 +1,5 @@
 import { MemoryEditor } from "../../tests/support/memory_editor.ts";
-import { type Benchmark, timeMs } from "../bench_row.ts";
+import { type Benchmark, timeMs } from "./runner/benchmark.ts";
 import { writtenService } from "./tosca_reading.ts";
 
 /** Benchmarks the language server's latency after a keystroke, while a worker thread checks the whole file. */

@@ -1,8 +1,8 @@
 import { gossipProfiles } from "../../core/gossip/mod.ts";
 import { disagreement, GossipSimulator, partition, toldAtMs } from "../../core/sim/gossip/mod.ts";
 import { whyNoPeer } from "../../tests/release/interop/memberlist_peer.ts";
-import { type Benchmark, type PreparedBench, replaySamples } from "../bench_row.ts";
-import { registerCleanup } from "../bench_undos.ts";
+import { type Benchmark, type PreparedBench, replaySamples } from "./runner/benchmark.ts";
+import { registerCleanup } from "./runner/cleanup.ts";
 import {
   type GossipCluster,
   MemberlistCluster,

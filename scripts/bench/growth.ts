@@ -1,4 +1,4 @@
-import { type Benchmark, timeMs } from "../bench_row.ts";
+import { type Benchmark, timeMs } from "./runner/benchmark.ts";
 import { BenchAgent } from "./support/agent.ts";
 import { untilQuiet } from "./support/process_stats.ts";
 import { copyService } from "./support/copy_service.ts";

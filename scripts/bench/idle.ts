@@ -1,6 +1,6 @@
 import { whyNoExecutable } from "./support/executable.ts";
 import { type IdleUsage, measureIdle, measureIdleExecutable } from "./support/idle_usage.ts";
-import type { Benchmark } from "../bench_row.ts";
+import type { Benchmark } from "./runner/benchmark.ts";
 
 /** Returns the measurements of one idle agent, which several benchmarks share. */
 type Measure = (isShort: boolean) => Promise<IdleUsage>;

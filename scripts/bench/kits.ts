@@ -4,7 +4,7 @@ import { type CompiledLanguage, toolchains } from "../../tests/release/plugin/to
 import { lacking } from "../../tests/support/needs.ts";
 import { item, request } from "../../tests/support/plugin_requests.ts";
 import { moduleOf, PluginBench } from "./support/plugin_runtime.ts";
-import type { Benchmark, BenchTarget } from "../bench_row.ts";
+import type { Benchmark, BenchTarget } from "./runner/benchmark.ts";
 
 interface Example {
   readonly language: string;

@@ -2,7 +2,7 @@ import { whyNoLab } from "../../tests/lab/machine.ts";
 import { inParallel, sleepersTemplate, until } from "./support/agent.ts";
 import { LabCluster, type UnitUsage } from "./support/lab_hosts.ts";
 import { sleep } from "./support/process_stats.ts";
-import { type Benchmark, replaySamples, timeMs } from "../bench_row.ts";
+import { type Benchmark, replaySamples, timeMs } from "./runner/benchmark.ts";
 
 const starts = 5;
 const failovers = 5;

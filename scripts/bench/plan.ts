@@ -5,7 +5,7 @@ import {
   type ServicePlan,
   type ServicePlanInput,
 } from "../../core/plan/mod.ts";
-import { type Benchmark, timeMs } from "../bench_row.ts";
+import { type Benchmark, timeMs } from "./runner/benchmark.ts";
 
 const hostCount = 5_000;
 const templateCount = 100;

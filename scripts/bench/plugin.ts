@@ -1,8 +1,8 @@
 import type { PluginModule } from "../../core/ports/mod.ts";
 import { item, request } from "../../tests/support/plugin_requests.ts";
 import { callsPerSample, moduleOf, PluginBench } from "./support/plugin_runtime.ts";
-import type { Benchmark } from "../bench_row.ts";
-import { buildPlugins, compilePlugin, kitSources } from "../build_plugins.ts";
+import type { Benchmark } from "./runner/benchmark.ts";
+import { buildPlugins, compilePlugin, kitSources } from "../build/plugins.ts";
 
 const floor = "message to a thread and back";
 

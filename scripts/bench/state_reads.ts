@@ -1,4 +1,4 @@
-import type { Benchmark } from "../bench_row.ts";
+import type { Benchmark } from "./runner/benchmark.ts";
 import { stateReadsPerSecond } from "../../tests/support/state_reads.ts";
 
 const services = 100;

@@ -8,8 +8,8 @@ import {
 } from "../../core/platform/mod.ts";
 import type { Files, Locks } from "../../core/ports/mod.ts";
 import { createCluster, type ServiceSpec, type Store } from "../../core/store/mod.ts";
-import { type Benchmark, timeMs } from "../bench_row.ts";
-import { temporaryDirectory } from "../bench_undos.ts";
+import { type Benchmark, timeMs } from "./runner/benchmark.ts";
+import { temporaryDirectory } from "./runner/cleanup.ts";
 
 const ref = { namespace: "default", service: "shop" };
 const documentBytes = 4_000;

@@ -2,8 +2,8 @@ import { BenchAgent, replaceableTemplate } from "./support/agent.ts";
 import { AgentWorkload } from "./support/workloads.ts";
 import { type LifecycleStep, timeLifecycle, type Workload } from "./support/lifecycle.ts";
 import { cpuMsOf, residentMBOf, sleep } from "./support/process_stats.ts";
-import { firstLineOf } from "../bench_result.ts";
-import { type Benchmark, replaySamples } from "../bench_row.ts";
+import { firstLineOf } from "./runner/result.ts";
+import { type Benchmark, replaySamples } from "./runner/benchmark.ts";
 import { Swarm, whyNoSwarm } from "./support/docker_swarm.ts";
 
 const peer = "Docker Swarm";

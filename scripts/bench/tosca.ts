@@ -1,6 +1,6 @@
 import { compile, findProfiles, memoryFiles } from "../../core/tosca/mod.ts";
-import { type Benchmark, timeMs } from "../bench_row.ts";
-import { walkFiles } from "../walk.ts";
+import { type Benchmark, timeMs } from "./runner/benchmark.ts";
+import { walkFiles } from "../lib/walk_files.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
 

@@ -7,7 +7,7 @@ import {
 } from "../../core/tosca/mod.ts";
 import { corpusPath } from "../../tests/support/needs.ts";
 import { readTree } from "../../tests/tosca/files.ts";
-import { type Benchmark, type PreparedBench, timeMs } from "../bench_row.ts";
+import { type Benchmark, type PreparedBench, timeMs } from "./runner/benchmark.ts";
 import { allocationProblem } from "./support/allocation_problems.ts";
 
 const closure = `${corpusPath()}/tc-scale-redfish`;

@@ -6,7 +6,7 @@
  * Needs python3 with pip, to download Zig (a C compiler that includes WASI's C library) and the QuickJS-ng sources. If
  * the engine exists, `deno task build` embeds the engine; otherwise the executable has no JavaScript kit.
  */
-import { readArguments } from "../read_arguments.ts";
+import { readArguments } from "../lib/read_arguments.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
 const source = `${root}plugin-pdk/javascript/engine.c`;

@@ -2,8 +2,8 @@
  * Collects the licences of everything in the executable into `build/licences.txt`, which `khutulun version --licences`
  * prints.
  */
-import { runtimeVersion } from "../executable/runtime.ts";
-import { walkFiles } from "../walk.ts";
+import { runtimeVersion } from "../release/executable/runtime.ts";
+import { walkFiles } from "../lib/walk_files.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
 
@@ -44,7 +44,7 @@ export async function collectLicences(): Promise<string> {
   if (engine) {
     parts.push({ title: "QuickJS-ng, musl, wasi-libc (in the kit for JavaScript)", text: engine });
   }
-  const runtime = await Deno.readTextFile(new URL("../licences/runtime.txt", import.meta.url));
+  const runtime = await Deno.readTextFile(new URL("./runtime_licences.txt", import.meta.url));
   return [...parts, { title: `deno ${runtimeVersion}`, text: runtime.trim() }]
     .map(({ title, text }) => `${line}\n${title}\n${line}\n\n${text}\n`).join("\n");
 }

@@ -1,5 +1,5 @@
 /** Worker thread of `buildPlugins()`: compiles one plugin per message, and replies with the module or the compiler's error. */
-import { compilePlugin, type CompileRequest } from "../build_plugins.ts";
+import { compilePlugin, type CompileRequest } from "./plugins.ts";
 
 const scope = self as unknown as Pick<Worker, "onmessage" | "postMessage">;
 

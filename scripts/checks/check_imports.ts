@@ -3,8 +3,8 @@
  * Test files are exempt.
  */
 import { dirname } from "node:path";
-import { readArguments } from "../read_arguments.ts";
-import { walkFiles } from "../walk.ts";
+import { readArguments } from "../lib/read_arguments.ts";
+import { walkFiles } from "../lib/walk_files.ts";
 import { findCycles } from "./import_cycles.ts";
 import { modules, packageUsers, submodules } from "./import_rules.ts";
 

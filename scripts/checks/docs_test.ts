@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { dirname, join } from "node:path";
-import { walkFiles } from "../walk.ts";
+import { walkFiles } from "../lib/walk_files.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
 /** Matches a repository path in backticks. */

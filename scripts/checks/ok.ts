@@ -3,7 +3,7 @@
  *
  *     deno task ok
  */
-import { readArguments } from "../read_arguments.ts";
+import { readArguments } from "../lib/read_arguments.ts";
 
 const checks = [
   ["fmt", "--check"],

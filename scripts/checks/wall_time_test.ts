@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { walkFiles } from "../walk.ts";
+import { walkFiles } from "../lib/walk_files.ts";
 import { readsWallTime, wallTimeUses } from "./wall_time.ts";
 
 const root = new URL("../..", import.meta.url).pathname;

@@ -8,9 +8,9 @@
  * Each agent has its own directory, loopback address and host name. Shared storage is in the first agent's directory.
  */
 import { buildDashboard } from "../build/dashboard.ts";
-import { buildPlugins } from "../build_plugins.ts";
+import { buildPlugins } from "../build/plugins.ts";
 import { Session } from "../../core/demo/session.ts";
-import { readArguments } from "../read_arguments.ts";
+import { readArguments } from "../lib/read_arguments.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
 const watched = [

@@ -1,7 +1,7 @@
 /** Runs simulations in a pool of workers, and prints their results. */
 import { createHash } from "node:crypto";
 import { formatDurationMs } from "../../core/base/mod.ts";
-import { quantile } from "../bench_result.ts";
+import { quantile } from "../bench/runner/result.ts";
 import {
   replayCommand,
   type Simulation,

@@ -6,7 +6,7 @@
  * A failure prints the seed and run number that reproduce the failure.
  */
 import { fuzz } from "../../tests/tosca/fuzz.ts";
-import { readArguments } from "../read_arguments.ts";
+import { readArguments } from "../lib/read_arguments.ts";
 
 const { values } = readArguments({
   task: "deno task fuzz",

@@ -1,5 +1,5 @@
 /** Formats the results of a test run. */
-import { failureAgain } from "../failure_again.ts";
+import { failureAgain } from "./format_failure.ts";
 import type { TestResult } from "./junit.ts";
 import type { BatchResult } from "./run_batch.ts";
 

@@ -1,7 +1,7 @@
 /** The command line that `task test` and `task test:system` share. */
 import { relative, resolve } from "node:path";
-import { ensureBuilt } from "../build.ts";
-import { exitWithUsageError, readArguments } from "../read_arguments.ts";
+import { ensureBuilt } from "../build/build.ts";
+import { exitWithUsageError, readArguments } from "../lib/read_arguments.ts";
 import { batchesOf, singleBatch } from "./batches.ts";
 import { formatSummary, hasPassed } from "./report.ts";
 import { runBatches } from "./run_batches.ts";

@@ -1,5 +1,5 @@
 /** Assigns each test file to a tier by its folder. `docs/design/testing.md` describes the tiers. */
-import { walkFiles } from "../walk.ts";
+import { walkFiles } from "../lib/walk_files.ts";
 
 export type Tier = "fast" | "system" | "release";
 

@@ -1,6 +1,6 @@
-/** A fixed set of seeds. `scripts/gossip_chaos.ts` can run any number. */
+/** A fixed set of seeds. `scripts/sim/gossip_chaos.ts` can run any number. */
 import assert from "node:assert/strict";
-import { runSeeds } from "../../scripts/gossip_chaos.ts";
+import { runSeeds } from "../../scripts/sim/gossip_chaos.ts";
 import { testSize } from "../support/test_size.ts";
 
 const seeds = testSize({ sample: 10, full: 60 });

@@ -3,7 +3,7 @@ import type { Clout } from "../../core/clout/mod.ts";
 import { compile, findProfiles, memoryFiles, validate } from "../../core/tosca/mod.ts";
 import { type ImportFiles, importFiles, type ImportOptions } from "../../core/import/mod.ts";
 import type { Problem } from "../../core/base/mod.ts";
-import { walkFiles } from "../../scripts/walk.ts";
+import { walkFiles } from "../../scripts/lib/walk_files.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
 

@@ -1,5 +1,5 @@
 /** The forms of `deno task lab` that manage hosts without playing scenarios. */
-import { exitWithUsageError, readArguments } from "../../scripts/read_arguments.ts";
+import { exitWithUsageError, readArguments } from "../../scripts/lib/read_arguments.ts";
 import { cloudImageNeed } from "./cloud_image.ts";
 import { isFetched } from "./fetched.ts";
 import { bootHosts, Host } from "./host.ts";

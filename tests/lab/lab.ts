@@ -5,7 +5,7 @@
  * The lab needs root. `KHUTULUN_LAB_CACHE` names the directory for the hosts' root file systems
  * (default: `/var/cache/khutulun-lab`), which must be on a disk.
  */
-import { benchInLab } from "./bench.ts";
+import { benchInLab } from "../../scripts/bench/runner/lab.ts";
 import { bootCommand, enterCommand, prepareCommand, removeCommand } from "./host_commands.ts";
 import { playCommand } from "./play_command.ts";
 

@@ -1,6 +1,6 @@
 /** `deno task lab [FILTER…]`: selects scenarios by the command line, runs them and prints the report. */
 import { nearest } from "../../core/base/mod.ts";
-import { exitWithUsageError, readArguments } from "../../scripts/read_arguments.ts";
+import { exitWithUsageError, readArguments } from "../../scripts/lib/read_arguments.ts";
 import { coreScenarios } from "./core_list.ts";
 import { debians, defaultDebian } from "./machine.ts";
 import { formatReport, printIndented, printResult } from "./report.ts";
@@ -14,7 +14,7 @@ const usage = {
   options: {
     core: {
       about: "plays the core list, in which each scenario has a fixed mode and version of Debian",
-      notBeside: ["all", "debian"],
+      conflictsWith: ["all", "debian"],
     },
     all: {
       about: "includes the scenarios whose hosts need additional packages or their own kernels",

@@ -37,7 +37,9 @@ export async function ensureReleased(commit: string): Promise<string> {
   try {
     await must(["git", "-C", checkout, "archive", `--output=${folder}.tar`, commit]);
     await must(["tar", "-xf", `${folder}.tar`, "-C", folder]);
-    const script = `${folder}/scripts/compile.ts`;
+    // The script's path differs between commits, so read it from the released commit's task.
+    const { tasks } = JSON.parse(await Deno.readTextFile(`${folder}/deno.json`));
+    const script = `${folder}/${tasks.compile.split(" ").at(-1)}`;
     // No scenario uses the JavaScript plugin kit, which takes a minute to build.
     const lean = (await Deno.readTextFile(script)).includes("--lean") ? ["--lean"] : [];
     const argv = [Deno.execPath(), "run", "-A", script, ...lean, Deno.build.arch];

@@ -1,6 +1,6 @@
 import { compareStrings } from "../../core/base/mod.ts";
-import { failureAgain } from "../../scripts/failure_again.ts";
-import { formatTable } from "../../scripts/table.ts";
+import { failureAgain } from "../../scripts/test_run/format_failure.ts";
+import { formatTable } from "../../scripts/lib/table.ts";
 import { idOf, type Result } from "./scenarios.ts";
 
 /**

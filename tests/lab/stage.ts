@@ -1,9 +1,9 @@
 import { fileURLToPath } from "node:url";
-import { checkoutParts } from "../../scripts/build.ts";
-import { buildPlugins } from "../../scripts/build_plugins.ts";
-import { compile, compileVariant } from "../../scripts/compile.ts";
-import { makeDeb } from "../../scripts/package/deb.ts";
-import { addToRepository } from "../../scripts/package/repository.ts";
+import { checkoutParts } from "../../scripts/build/build.ts";
+import { buildPlugins } from "../../scripts/build/plugins.ts";
+import { compile, compileVariant } from "../../scripts/release/compile.ts";
+import { makeDeb } from "../../scripts/release/package/deb.ts";
+import { addToRepository } from "../../scripts/release/package/repository.ts";
 import { cloudImageNeed, stageCloudImage } from "./cloud_image.ts";
 import { must } from "./command.ts";
 import { isFetched, stageFetched } from "./fetched.ts";
@@ -138,6 +138,6 @@ export async function stageCheckout(shared: string): Promise<string[]> {
   await Deno.mkdir(`${shared}/deno-dir`);
   await must(["cp", "-r", `${denoDir}/npm`, `${shared}/deno-dir/`], { timeoutMs: 300_000 });
   const env = ["DENO_DIR=/mnt/lab/deno-dir", "DENO_NO_UPDATE_CHECK=1"];
-  const argv = ["run", "-A", "--cached-only", "/mnt/lab/checkout/scripts/bench.ts"];
+  const argv = ["run", "-A", "--cached-only", "/mnt/lab/checkout/scripts/bench/runner/main.ts"];
   return ["env", "--chdir=/mnt/lab/checkout", ...env, "/mnt/lab/deno", ...argv];
 }

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { networkHttp } from "../../core/platform/http_client.ts";
+import { networkHttp } from "../../core/platform/network/http_client.ts";
 
 Deno.test("networkHttp returns the status and body, does not follow redirects, and limits the body size", async () => {
   const server = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen: () => {} }, (request) => {

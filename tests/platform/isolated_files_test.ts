@@ -98,7 +98,7 @@ Deno.test("IsolatedFiles splits large read results across several worker message
   const lengths: number[] = [];
   const isolated = new IsolatedFiles({
     startWorker: () => {
-      const url = new URL("../../core/platform/files_worker.ts", import.meta.url);
+      const url = new URL("../../core/platform/files/files_worker.ts", import.meta.url);
       const worker = new Worker(url, { type: "module" });
       worker.addEventListener("message", ({ data }) => lengths.push(data.length ?? 0));
       return worker;
@@ -150,7 +150,7 @@ Deno.test("IsolatedFiles replaces crashed workers any number of times", async ()
   const isolated = new IsolatedFiles({
     startWorker: () => {
       const dying = "data:text/javascript,throw new Error('dead')";
-      const sound = new URL("../../core/platform/files_worker.ts", import.meta.url);
+      const sound = new URL("../../core/platform/files/files_worker.ts", import.meta.url);
       return new Worker(deaths++ < 4 ? dying : sound, { type: "module" });
     },
   });

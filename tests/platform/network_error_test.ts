@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { networkHttp } from "../../core/platform/http_client.ts";
+import { networkHttp } from "../../core/platform/network/http_client.ts";
 import { download } from "../../core/platform/mod.ts";
-import { NetworkProbes } from "../../core/platform/probes.ts";
+import { NetworkProbes } from "../../core/platform/network/probes.ts";
 
 /** Returns the failures that the HTTP client, a download and a health check report for a URL. */
 async function failures(url: string, timeoutMs = 30_000): Promise<(string | undefined)[]> {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { NetworkProbes } from "../../core/platform/probes.ts";
+import { NetworkProbes } from "../../core/platform/network/probes.ts";
 
 const probes = new NetworkProbes();
 

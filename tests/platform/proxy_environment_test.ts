@@ -2,7 +2,10 @@
 import assert from "node:assert/strict";
 
 const program = `
-import { NetworkProbes } from "${new URL("../../core/platform/probes.ts", import.meta.url)}";
+import { NetworkProbes } from "${new URL(
+  "../../core/platform/network/probes.ts",
+  import.meta.url,
+)}";
 import { connectToSocket } from "${new URL("../../core/platform/http/mod.ts", import.meta.url)}";
 const [url, path] = Deno.args;
 const { detail } = await new NetworkProbes().http(url, 20_000);

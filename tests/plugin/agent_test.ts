@@ -4,8 +4,8 @@ import type { Agent } from "../../core/agent/mod.ts";
 import { createAgent, seedCluster, unreachablePeers } from "../../core/agent/mod.ts";
 import type { JsonObject } from "../../core/base/mod.ts";
 import { lineLogger } from "../../core/platform/mod.ts";
-import { openHostPlatform } from "../../core/platform/world/mod.ts";
-import { buildPlugins } from "../../scripts/build_plugins.ts";
+import { openHostPlatform } from "../../core/platform/host/mod.ts";
+import { buildPlugins } from "../../scripts/build/plugins.ts";
 import { helloGraph } from "../support/hello_graph.ts";
 import { modelLanguage, uploadOf } from "../support/simulated_host.ts";
 

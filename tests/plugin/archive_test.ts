@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { Item } from "../../core/plugin/mod.ts";
 import type { FakeCommand, FakeMachine } from "../../core/sim/mod.ts";
-import { sha256 } from "../../core/store/sha256.ts";
+import { sha256 } from "../../core/store/files/sha256.ts";
 import { PluginHost } from "../support/plugin_host.ts";
 import { item } from "../support/plugin_requests.ts";
 

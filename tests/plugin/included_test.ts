@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readCases } from "../../core/author/mod.ts";
 import { conformanceChecks } from "../../core/author/conformance.ts";
 import type { Item } from "../../core/plugin/mod.ts";
-import { includedNames } from "../../scripts/build_plugins.ts";
+import { includedNames } from "../../scripts/build/plugins.ts";
 import type { PluginHost } from "../support/plugin_host.ts";
 import { item } from "../support/plugin_requests.ts";
 import { withPodman } from "../support/podman_host.ts";

@@ -1,7 +1,7 @@
 /** Tests for containers that reload rendered files on a signal. */
 import assert from "node:assert/strict";
 import type { Item } from "../../core/plugin/mod.ts";
-import { sha256 } from "../../core/store/sha256.ts";
+import { sha256 } from "../../core/store/files/sha256.ts";
 import { item, relation } from "../support/plugin_requests.ts";
 import { withPodman } from "../support/podman_host.ts";
 

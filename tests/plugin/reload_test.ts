@@ -1,7 +1,7 @@
 /** Tests for programs that reload rendered files on a signal. */
 import assert from "node:assert/strict";
 import type { Item } from "../../core/plugin/mod.ts";
-import { sha256 } from "../../core/store/sha256.ts";
+import { sha256 } from "../../core/store/files/sha256.ts";
 import { PluginHost, type PluginHostOptions } from "../support/plugin_host.ts";
 import { item } from "../support/plugin_requests.ts";
 

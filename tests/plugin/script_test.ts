@@ -3,7 +3,7 @@ import { deepEqual, equal, match, rejects } from "node:assert/strict";
 import type { JsonObject } from "../../core/base/mod.ts";
 import type { Item, ItemOperation } from "../../core/plugin/mod.ts";
 import type { FakeCommand } from "../../core/sim/mod.ts";
-import { sha256 } from "../../core/store/sha256.ts";
+import { sha256 } from "../../core/store/files/sha256.ts";
 import { eventually } from "../support/eventually.ts";
 import { PluginHost } from "../support/plugin_host.ts";
 import { item } from "../support/plugin_requests.ts";

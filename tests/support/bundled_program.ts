@@ -4,7 +4,7 @@
  * Importing this module rebuilds the bundle if it is stale, and keeps other processes from replacing it until this process exits.
  */
 import { fileURLToPath } from "node:url";
-import { ensureBuilt, pinBundle } from "../../scripts/build.ts";
+import { ensureBuilt, pinBundle } from "../../scripts/build/build.ts";
 
 await ensureBuilt();
 const pin = await pinBundle();

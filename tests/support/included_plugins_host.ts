@@ -13,7 +13,7 @@ import {
   type Program,
   type VirtualClock,
 } from "../../core/sim/mod.ts";
-import { buildPlugins } from "../../scripts/build_plugins.ts";
+import { buildPlugins } from "../../scripts/build/plugins.ts";
 import { diskCommands } from "./plugin_host.ts";
 import { unitDirectory } from "./service_story.ts";
 import { SimulatedHost } from "./simulated_host.ts";

@@ -5,7 +5,7 @@ import { parse } from "yaml";
 import type { LoadedPlugin, PluginSource } from "../../core/agent/services/plugins/mod.ts";
 import { problem, ProblemError } from "../../core/base/mod.ts";
 import { type Manifest, readManifest } from "../../core/plugin/mod.ts";
-import { buildPlugins, compilePlugin, kitSources } from "../../scripts/build_plugins.ts";
+import { buildPlugins, compilePlugin, kitSources } from "../../scripts/build/plugins.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
 

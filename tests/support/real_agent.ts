@@ -1,7 +1,7 @@
 /** A real agent process with its own root directory, and the commands that a user runs against it. */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
-import { bootVariable } from "../../core/platform/_spawn_detached.ts";
+import { bootVariable } from "../../core/platform/processes/_spawn_detached.ts";
 import { bundledProgram } from "./bundled_program.ts";
 import { eventually } from "./eventually.ts";
 import { killIfRunning, Sandbox, type SandboxProcess } from "./sandbox.ts";

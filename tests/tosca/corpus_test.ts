@@ -4,7 +4,7 @@ import { gzipSync, zipSync } from "fflate";
 import { packTar } from "modern-tar";
 import { hasErrors } from "../../core/base/mod.ts";
 import { compile, memoryFiles, openArchive, validate } from "../../core/tosca/mod.ts";
-import { walkFiles } from "../../scripts/walk.ts";
+import { walkFiles } from "../../scripts/lib/walk_files.ts";
 import { behaviourOf } from "./behaviour.ts";
 import { folderFiles } from "./files.ts";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { formatProblem } from "../../core/base/mod.ts";
 import { findProfiles, memoryFiles, type SourceFiles, validate } from "../../core/tosca/mod.ts";
-import { walkFiles } from "../../scripts/walk.ts";
+import { walkFiles } from "../../scripts/lib/walk_files.ts";
 import { folderFiles, readTree } from "./files.ts";
 
 const root = new URL("../..", import.meta.url).pathname;

@@ -11,7 +11,7 @@ import { exitCodeOf, toProblems } from "../../api/mod.ts";
 import { printProblems } from "../render/problems.ts";
 import type { CliEnvironment } from "../environment.ts";
 import { commandHelp, groupHelp } from "./help.ts";
-import { usageOf, type UsageParameters } from "../usage.ts";
+import { usageOf, type UsageParameters } from "./usage.ts";
 
 /** The context that the argument parser passes to a command. */
 export interface CliContext extends CommandContext {

@@ -1,4 +1,4 @@
-import type { UsageFlag, UsageParameters } from "../usage.ts";
+import type { UsageFlag, UsageParameters } from "./usage.ts";
 
 /** The text of a command's or group's help. Lines are not wrapped yet; `wrapText` does that. */
 export interface HelpParts {

@@ -3,7 +3,7 @@ import type { Command, RouteMap } from "@stricli/core";
 import { runInMemory } from "../../../tests/support/fake_surroundings.ts";
 import type { CliContext } from "./command.ts";
 import { routes } from "../routes.ts";
-import type { UsageParameters } from "../usage.ts";
+import type { UsageParameters } from "./usage.ts";
 
 interface Found {
   readonly words: readonly string[];

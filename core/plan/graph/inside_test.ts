@@ -2,9 +2,9 @@ import { deepEqual, equal, match, ok } from "node:assert/strict";
 import type { Clout } from "../../clout/mod.ts";
 import { graph, host, type NodeOptions, plan, withClaims } from "../_shop.ts";
 import type { HostInventory } from "../placement/inventory.ts";
-import { targetOf } from "../links.ts";
+import { targetOf } from "../instances/links.ts";
 import type { ServicePlan, ServicePlanInput } from "../service/service_plan.ts";
-import { readUpdateRules } from "../turns.ts";
+import { readUpdateRules } from "../runtime/rolling_update.ts";
 import fc from "fast-check";
 
 const three = [host("a"), host("b"), host("c")];

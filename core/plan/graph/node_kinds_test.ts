@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { Clout } from "../../clout/mod.ts";
 import { graph, host, plan, typed } from "../_shop.ts";
-import { ruledProperties, stoppedByPolicy } from "../running.ts";
+import { ruledProperties, stoppedByPolicy } from "../policies/restart_and_isolation.ts";
 import { isWorkload } from "./node_kinds.ts";
 
 /** A graph as compiled before the base type `Workload` existed. */

@@ -1,6 +1,6 @@
 import { type Problem, problem } from "../../base/mod.ts";
 import { type Clout, type Edge, edgeKey } from "../../clout/mod.ts";
-import { targetsAllReplicas } from "../links.ts";
+import { targetsAllReplicas } from "./links.ts";
 
 /** The maximum number of replicas that one relationship may target. */
 export const endpointsMax = 4_096;

@@ -6,7 +6,11 @@ import { outermost } from "../graph/inside.ts";
 import type { Instance } from "./instance.ts";
 import type { HostInventory } from "../placement/inventory.ts";
 import { partsOfInstanceId } from "./names.ts";
-import { type PlacementPolicies, readPolicies, type SelectorPolicy } from "../policies.ts";
+import {
+  type PlacementPolicies,
+  readPolicies,
+  type SelectorPolicy,
+} from "../policies/placement_policies.ts";
 import { isProgram } from "../graph/node_kinds.ts";
 
 /** The host fields that determine whether a host gets a replica of an `each_host` node. */

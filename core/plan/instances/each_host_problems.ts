@@ -3,7 +3,12 @@ import type { CurrentService } from "../service/current_service.ts";
 import { dataStaysOnHost } from "../service/data_problems.ts";
 import type { WantedInstance } from "./instantiate.ts";
 import { partsOfInstanceId } from "./names.ts";
-import { formatPolicy, type NamedPolicy, type PlacementPolicies, whereOf } from "../policies.ts";
+import {
+  formatPolicy,
+  type NamedPolicy,
+  type PlacementPolicies,
+  whereOf,
+} from "../policies/placement_policies.ts";
 
 interface EachHostInput {
   readonly instances: readonly WantedInstance[];

@@ -7,7 +7,7 @@ import type { Clout, Vertex } from "../../clout/mod.ts";
 import { type HeldData, mayHoldData } from "./held_data.ts";
 import type { Instance } from "./instance.ts";
 import type { HostFollower } from "./instantiate.ts";
-import { linkKey, targetOf } from "../links.ts";
+import { linkKey, targetOf } from "./links.ts";
 import { compareInstanceIds, instanceId } from "./names.ts";
 import { spansHosts } from "../policies/single_host.ts";
 

@@ -6,7 +6,7 @@ import { externalNodeOf } from "../graph/external_nodes.ts";
 import { insideEdges, insideProblem } from "../graph/inside.ts";
 import { instanceId } from "./names.ts";
 import { topologicalOrder } from "../graph/dependency_order.ts";
-import { type PlacementPolicies, readPolicies } from "../policies.ts";
+import { type PlacementPolicies, readPolicies } from "../policies/placement_policies.ts";
 import { hasDerivedCount, replicaRange, type Scale, scaleProblems } from "./scale.ts";
 import { followsOf } from "../graph/node_kinds.ts";
 

@@ -3,7 +3,11 @@ import { type Clout, CloutIndex, type Vertex } from "../../clout/mod.ts";
 import { isCertificate } from "../graph/certificates.ts";
 import { externalNodeOf } from "../graph/external_nodes.ts";
 import { insideEdges } from "../graph/inside.ts";
-import { formatPolicy, type PlacementPolicies, readPolicies } from "../policies.ts";
+import {
+  formatPolicy,
+  type PlacementPolicies,
+  readPolicies,
+} from "../policies/placement_policies.ts";
 import { followsOf } from "../graph/node_kinds.ts";
 
 /** Replica counts that override the template, by node template. */

@@ -1,6 +1,6 @@
 import type { Clout, Edge } from "../../clout/mod.ts";
 import type { Instance } from "./instance.ts";
-import { targetOf, targetsAllReplicas } from "../links.ts";
+import { targetOf, targetsAllReplicas } from "./links.ts";
 import { partsOfInstanceId } from "./names.ts";
 
 /** Resolves requirements to their target instances within a placed service. */

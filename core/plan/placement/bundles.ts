@@ -1,5 +1,5 @@
 import type { WantedInstance } from "../instances/instantiate.ts";
-import type { GroupPolicy } from "../policies.ts";
+import type { GroupPolicy } from "../policies/placement_policies.ts";
 
 /**
  * Groups instances into bundles that must share a host: an instance with its followers, and instances joined by a

@@ -3,7 +3,7 @@ import type { HostState } from "./host_state.ts";
 import { type HostInventory, hostName } from "./inventory.ts";
 import { type MachineRequirements, whyNotMachine } from "../graph/machines.ts";
 import type { Reason } from "./reason.ts";
-import type { SelectorPolicy } from "../policies.ts";
+import type { SelectorPolicy } from "../policies/placement_policies.ts";
 
 /** An instance's requirements on a host that are independent of other instances. */
 export interface HostDemand {

@@ -1,6 +1,6 @@
 import type { HostState } from "./host_state.ts";
 import type { Reason } from "./reason.ts";
-import type { DistributionPolicy, Strictness } from "../policies.ts";
+import type { DistributionPolicy, Strictness } from "../policies/placement_policies.ts";
 
 /**
  * An anti-affinity group: members of different sides should be on different hosts.

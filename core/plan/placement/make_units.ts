@@ -8,7 +8,7 @@ import type { WantedInstance } from "../instances/instantiate.ts";
 import type { HostInventory, Resources } from "./inventory.ts";
 import { requestsOf } from "../graph/resources.ts";
 import { machineRequirements, sourceOfMachine } from "../graph/machines.ts";
-import type { PlacementPolicies } from "../policies.ts";
+import type { PlacementPolicies } from "../policies/placement_policies.ts";
 import type { Member, PlacementUnit } from "./types.ts";
 import { isExistingUnit, isWorkload } from "../graph/node_kinds.ts";
 

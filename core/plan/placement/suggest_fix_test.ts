@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { hasErrors } from "../../base/mod.ts";
-import { findCommand } from "../../cli/find_command.ts";
+import { findCommand } from "../../cli/parser/find_command.ts";
 import { graph, host, type NodeOptions, plan, type PolicyOptions } from "../_shop.ts";
 import type { HostInventory } from "./inventory.ts";
 import type { ServicePlanInput } from "../service/service_plan.ts";

@@ -2,7 +2,7 @@ import { didYouMean, type Problem, problem, type ProblemParts } from "../../base
 import { type Clout, CloutIndex, type Policy, type Value } from "../../clout/mod.ts";
 import { parseCalendar } from "../schedules/calendar.ts";
 import { isDirectoryNode, mayHoldData } from "../instances/held_data.ts";
-import { whereOf } from "../policies.ts";
+import { whereOf } from "./placement_policies.ts";
 import { scheduleFix } from "../schedules/schedule.ts";
 import { storageOf } from "../graph/storage.ts";
 

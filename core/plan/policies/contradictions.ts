@@ -9,7 +9,7 @@ import {
   type PlacementPolicies,
   type SelectorPolicy,
   whereOf,
-} from "../policies.ts";
+} from "./placement_policies.ts";
 
 export interface ContradictionsInput {
   readonly instances: readonly WantedInstance[];

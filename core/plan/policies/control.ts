@@ -1,6 +1,6 @@
 import { didYouMean, type Problem, problem, type ProblemParts } from "../../base/mod.ts";
 import { type Clout, CloutIndex, type Policy } from "../../clout/mod.ts";
-import { whereOf } from "../policies.ts";
+import { whereOf } from "./placement_policies.ts";
 import { durationMs } from "../graph/values.ts";
 
 /** The permissions that a Control policy grants to the instances of its targets. */

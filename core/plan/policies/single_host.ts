@@ -1,6 +1,6 @@
 import type { Clout, Vertex } from "../../clout/mod.ts";
 import type { HostFollower } from "../instances/instantiate.ts";
-import type { GroupPolicy, PlacementPolicies } from "../policies.ts";
+import type { GroupPolicy, PlacementPolicies } from "./placement_policies.ts";
 
 /**
  * Adds an implicit strict Colocation policy for the users of each single-host node, such as a container network. The

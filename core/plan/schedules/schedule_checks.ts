@@ -5,7 +5,7 @@ import { backupPolicies } from "../policies/backups.ts";
 import { type Calendar, parseCalendar } from "./calendar.ts";
 import { type MissedTime, missedTimes } from "./clock_changes.ts";
 import { isEverDue } from "./calendar_times.ts";
-import { whereOf } from "../policies.ts";
+import { whereOf } from "../policies/placement_policies.ts";
 import { scheduleOf } from "./schedule.ts";
 import { databaseZone } from "./time_zone.ts";
 

@@ -1,7 +1,7 @@
 import type { Clout } from "../../clout/mod.ts";
 import type { Instance } from "../instances/instance.ts";
 import type { HostPlan, InstanceChange } from "./service_plan.ts";
-import { maxUnavailable, type UpdateRule } from "../turns.ts";
+import { maxUnavailable, type UpdateRule } from "../runtime/rolling_update.ts";
 
 export interface MarkDowntimeInput {
   /** The desired graph. */

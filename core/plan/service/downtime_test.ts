@@ -3,8 +3,8 @@ import { graph } from "../_shop.ts";
 import { markDowntime, type MarkDowntimeInput } from "./downtime.ts";
 import type { Instance } from "../instances/instance.ts";
 import type { HostPlan, InstanceChange } from "./service_plan.ts";
-import type { Step } from "../step.ts";
-import { readUpdateRules } from "../turns.ts";
+import type { Step } from "../steps/step.ts";
+import { readUpdateRules } from "../runtime/rolling_update.ts";
 
 /**
  * Returns the downtime that `changes` (`web-0 update`) cause. Every changed instance restarts unless it is listed in

@@ -1,6 +1,6 @@
 import type { Clout } from "../../clout/mod.ts";
 import type { Instance } from "../instances/instance.ts";
-import { targetsAllReplicas } from "../links.ts";
+import { targetsAllReplicas } from "../instances/links.ts";
 import type { HostPlan, InstanceChange, ServicePlan } from "./service_plan.ts";
 import { Targets } from "../instances/targets.ts";
 

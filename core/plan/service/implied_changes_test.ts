@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { graph, host, plan } from "../_shop.ts";
-import type { Effect, Step } from "../step.ts";
+import type { Effect, Step } from "../steps/step.ts";
 import { withImpliedChanges } from "./implied_changes.ts";
 
 const shop = graph({ db: {}, web: { to: { connection: "db" } }, job: {} });

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { stableJson } from "../../base/mod.ts";
 import type { Instance } from "../instances/instance.ts";
 import type { HostPlan, ServicePlan } from "./service_plan.ts";
-import type { Step } from "../step.ts";
+import type { Step } from "../steps/step.ts";
 
 /** A complete plan: the placement of the service, and the steps of every reachable host. */
 export interface WholePlan {

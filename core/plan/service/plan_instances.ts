@@ -5,7 +5,7 @@ import { startsEmpty } from "./data_problems.ts";
 import { describeChanges } from "./describe_changes.ts";
 import type { Instance } from "../instances/instance.ts";
 import type { PlacedInstance, WantedService } from "./place_instances.ts";
-import { describeRules } from "../running.ts";
+import { describeRules } from "../policies/restart_and_isolation.ts";
 import type {
   InstanceChange,
   PluginBinding,

@@ -4,7 +4,7 @@ import { type FollowerPlace, linksToFollowers } from "../instances/host_follower
 import { insideEdges } from "../graph/inside.ts";
 import type { Instance } from "../instances/instance.ts";
 import type { WantedInstance } from "../instances/instantiate.ts";
-import { keepLinks, linkKey, type PlacedGraph, targetOf } from "../links.ts";
+import { keepLinks, linkKey, type PlacedGraph, targetOf } from "../instances/links.ts";
 import type { InstanceChange } from "./service_plan.ts";
 
 interface Planned {

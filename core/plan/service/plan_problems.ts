@@ -14,7 +14,7 @@ import { unsupportedOperationWarnings } from "../graph/unsupported_operations.ts
 import { dependencyProblem } from "../graph/dependency_order.ts";
 import type { WantedService } from "./place_instances.ts";
 import { placementFailure, stuckOnHost } from "../placement/placement_problems.ts";
-import { readRunningRules } from "../running.ts";
+import { readRunningRules } from "../policies/restart_and_isolation.ts";
 import { scheduleProblems } from "../schedules/schedule.ts";
 import { unusableSchedules } from "../schedules/schedule_checks.ts";
 import type { ServicePlanInput } from "./service_plan.ts";

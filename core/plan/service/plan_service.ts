@@ -11,7 +11,7 @@ import { InstancePlanner } from "./plan_instances.ts";
 import { planLinks } from "./plan_links.ts";
 import { graphProblems, placementProblems, stoppedProblems } from "./plan_problems.ts";
 import { planRemovals } from "./plan_removals.ts";
-import { readPolicies } from "../policies.ts";
+import { readPolicies } from "../policies/placement_policies.ts";
 import type { ServicePlan, ServicePlanInput } from "./service_plan.ts";
 
 /** The result of one planning phase. */

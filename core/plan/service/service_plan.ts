@@ -4,7 +4,7 @@ import type { HeldData } from "../instances/held_data.ts";
 import type { Instance, Move } from "../instances/instance.ts";
 import type { HostInventory } from "../placement/inventory.ts";
 import type { Scale } from "../instances/scale.ts";
-import type { Step } from "../step.ts";
+import type { Step } from "../steps/step.ts";
 import type { StopRequests } from "../instances/stopped.ts";
 import type { PlacementNeeds } from "../placement/make_units.ts";
 

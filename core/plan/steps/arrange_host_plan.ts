@@ -2,7 +2,7 @@ import { type Problem, problem, sameJson } from "../../base/mod.ts";
 import { formatCycle, topologicalOrder } from "../graph/dependency_order.ts";
 import { type Released, releaseLast, type Replaced, replaceLast } from "./removal_order.ts";
 import type { HostPlan, Wait } from "../service/service_plan.ts";
-import { isLongRunning, type Step } from "../step.ts";
+import { isLongRunning, type Step } from "./step.ts";
 
 /**
  * Builds a host plan from the steps that plugins returned: merges steps with equal keys and sorts the steps

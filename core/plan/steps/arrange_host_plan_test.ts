@@ -3,7 +3,7 @@ import { arrangeHostPlan } from "./arrange_host_plan.ts";
 import { planDigest } from "../service/plan_digest.ts";
 import type { Released, Replaced } from "./removal_order.ts";
 import type { Wait } from "../service/service_plan.ts";
-import type { Step } from "../step.ts";
+import type { Step } from "./step.ts";
 
 const ref = { namespace: "default", service: "shop" };
 

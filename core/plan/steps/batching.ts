@@ -1,5 +1,5 @@
 import { assert, stableJson } from "../../base/mod.ts";
-import type { ExecEffect, Step } from "../step.ts";
+import type { ExecEffect, Step } from "./step.ts";
 
 /** The maximum number of steps per batch, which keeps the command line far below the system's limit. */
 const batchSizeMax = 256;

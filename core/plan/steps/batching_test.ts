@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { Step } from "../step.ts";
+import type { Step } from "./step.ts";
 import { batchKey, joinSteps, splitIntoBatches } from "./batching.ts";
 
 function start(name: string, parts: Partial<Step> = {}): Step {

@@ -1,5 +1,5 @@
 import type { StayingDirectory } from "../service/service_plan.ts";
-import type { Step } from "../step.ts";
+import type { Step } from "./step.ts";
 
 /** The action to take on a directory that a step would delete recursively. */
 export type DirectoryDisposal =

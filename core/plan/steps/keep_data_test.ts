@@ -1,6 +1,6 @@
 import { deepEqual } from "node:assert/strict";
 import { type DirectoryDisposal, keepData, removedDirectories } from "./keep_data.ts";
-import type { Effect, Step } from "../step.ts";
+import type { Effect, Step } from "./step.ts";
 
 function step(key: string, effect: Effect, needs: readonly string[] = []): Step {
   return { key, item: "data-0", why: `do ${key}`, needs, owns: [], timeoutMs: 1, do: effect };

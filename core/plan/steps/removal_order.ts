@@ -1,4 +1,4 @@
-import { isLongDownload, type Step } from "../step.ts";
+import { isLongDownload, type Step } from "./step.ts";
 
 /** The resources being removed from a host, and the programs that may have used them. */
 export interface Released {

@@ -5,7 +5,7 @@ import type {
   PluginModule,
   PluginRuntime,
 } from "../../ports/mod.ts";
-import { libc } from "../pty/libc.ts";
+import { libc } from "../libc.ts";
 import { type GuardedModule, guardModule } from "./guard_module.ts";
 import { PluginThread, workerFailure } from "./plugin_thread.ts";
 

@@ -1,4 +1,4 @@
-import { libc } from "../pty/libc.ts";
+import { libc } from "../libc.ts";
 
 const standardInput = 0;
 

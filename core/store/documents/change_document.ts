@@ -1,6 +1,6 @@
 import { ProblemError } from "../../base/mod.ts";
 import type { Generations } from "./types.ts";
-import type { StateDocument } from "../documents.ts";
+import type { StateDocument } from "../schemas/documents.ts";
 
 /** The maximum number of compare-and-swap attempts. */
 const attemptsMax = 20;

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { MemoryState, problemCodeOf } from "../../../tests/support/memory_store.ts";
-import { contextOf, type StoreOptions } from "../_context.ts";
-import { plainCodec } from "../_document_text.ts";
+import { contextOf, type StoreOptions } from "../files/context.ts";
+import { plainCodec } from "./serialization.ts";
 import { changeDocument } from "./change_document.ts";
-import { LinkedGenerations } from "../generations.ts";
+import { LinkedGenerations } from "./generations.ts";
 
 interface Count {
   readonly count: number;

@@ -1,4 +1,4 @@
-import { sha256 } from "../sha256.ts";
+import { sha256 } from "../files/sha256.ts";
 
 const checksumLine = /^digest: (sha256:[0-9a-f]{64})\n/m;
 

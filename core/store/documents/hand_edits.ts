@@ -1,5 +1,5 @@
 import { shellQuote } from "../../base/mod.ts";
-import type { StoreContext } from "../_context.ts";
+import type { StoreContext } from "../files/context.ts";
 import { listNames, readIfThere } from "../files/directories.ts";
 import { hasValidChecksum } from "./checksum.ts";
 

@@ -1,8 +1,8 @@
 import { type JsonObject, ProblemError } from "../../base/mod.ts";
 import { writeYaml } from "../../yaml/mod.ts";
-import type { StoreContext } from "../_context.ts";
+import type { StoreContext } from "../files/context.ts";
 import { makeDurableDirectory, parentOf, readIfThere } from "../files/directories.ts";
-import type { DocumentCache } from "../_document_cache.ts";
+import type { DocumentCache } from "./document_cache.ts";
 import {
   checkFormat,
   damaged,
@@ -10,12 +10,12 @@ import {
   isDamaged,
   parseObject,
   type SpecCodec,
-} from "../_document_text.ts";
+} from "./serialization.ts";
 import { guarded, isFileError } from "../files/file_problems.ts";
 import { withChecksum } from "./checksum.ts";
 import { replaceFile } from "../files/temporary_files.ts";
 import type { SingleWriterDocument } from "./types.ts";
-import { stateFormat } from "../documents.ts";
+import { stateFormat } from "../schemas/documents.ts";
 
 /** How missing parent directories of a document are handled. */
 export type ParentRule =

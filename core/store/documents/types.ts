@@ -1,5 +1,5 @@
 /** The interfaces of the two kinds of document: versioned documents, and single-writer documents. */
-import type { StateDocument } from "../documents.ts";
+import type { StateDocument } from "../schemas/documents.ts";
 
 /**
  * A versioned document with compare-and-swap writes. Each generation is a file `<name>.<generation>`, which link(2)

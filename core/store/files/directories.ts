@@ -1,4 +1,4 @@
-import type { StoreContext } from "../_context.ts";
+import type { StoreContext } from "./context.ts";
 import { isFileError } from "./file_problems.ts";
 
 /**

@@ -1,6 +1,6 @@
 import { type Problem, problem, ProblemError } from "../../base/mod.ts";
 import { FileError, type FileErrorCode } from "../../ports/mod.ts";
-import type { StoreContext } from "../_context.ts";
+import type { StoreContext } from "./context.ts";
 
 type Explanation = Pick<Problem, "code" | "why" | "fix">;
 

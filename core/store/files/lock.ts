@@ -1,5 +1,5 @@
 import type { HeldLock } from "../../ports/mod.ts";
-import type { StoreContext } from "../_context.ts";
+import type { StoreContext } from "./context.ts";
 
 /**
  * Runs `work` under a best-effort lock. If the holder is dead or paused, `work` runs without the lock after a timeout,

@@ -1,4 +1,4 @@
-import { type StoreContext, uniqueName } from "../_context.ts";
+import { type StoreContext, uniqueName } from "./context.ts";
 import { isFileError } from "./file_problems.ts";
 import { parentOf, removeIfThere, removeTree } from "./directories.ts";
 

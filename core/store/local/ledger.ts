@@ -1,5 +1,5 @@
 import { LruCache, type ServiceRef } from "../../base/mod.ts";
-import type { StoreContext } from "../_context.ts";
+import type { StoreContext } from "../files/context.ts";
 import {
   makeDurableDirectory,
   parentOf,

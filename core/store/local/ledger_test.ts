@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { MemoryState, walkCrashes } from "../../../tests/support/memory_store.ts";
-import type { StoreOptions } from "../_context.ts";
+import type { StoreOptions } from "../files/context.ts";
 import { openLocalStore } from "./local_store.ts";
 
 const ref = { namespace: "default", service: "shop" };

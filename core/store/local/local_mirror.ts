@@ -3,7 +3,7 @@
  * missing, because the next save replaces it.
  */
 import type { ServiceRef } from "../../base/mod.ts";
-import type { StoreContext } from "../_context.ts";
+import type { StoreContext } from "../files/context.ts";
 import {
   makeDurableDirectory,
   parentOf,

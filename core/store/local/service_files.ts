@@ -1,5 +1,5 @@
 import { compareStrings, type ServiceRef } from "../../base/mod.ts";
-import type { StoreContext } from "../_context.ts";
+import type { StoreContext } from "../files/context.ts";
 import { listNames } from "../files/directories.ts";
 import { guarded } from "../files/file_problems.ts";
 import { decodeName } from "../files/layout.ts";

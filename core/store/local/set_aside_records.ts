@@ -1,9 +1,9 @@
-import type { StoreContext } from "../_context.ts";
+import type { StoreContext } from "../files/context.ts";
 import { listNames, makeDurableDirectory } from "../files/directories.ts";
-import { plainCodec, skipDamaged } from "../_document_text.ts";
+import { plainCodec, skipDamaged } from "../documents/serialization.ts";
 import { guarded } from "../files/file_problems.ts";
 import type { SingleWriterDocument } from "../documents/types.ts";
-import type { AsideSpec } from "../documents.ts";
+import type { AsideSpec } from "../schemas/documents.ts";
 import { encodeName } from "../files/layout.ts";
 import { ReplacedDocument } from "../documents/replaced_document.ts";
 import type { SetAside } from "../store.ts";

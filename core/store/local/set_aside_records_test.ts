@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { MemoryState } from "../../../tests/support/memory_store.ts";
-import type { StoreOptions } from "../_context.ts";
-import type { AsideSpec } from "../documents.ts";
+import type { StoreOptions } from "../files/context.ts";
+import type { AsideSpec } from "../schemas/documents.ts";
 import { openLocalStore } from "./local_store.ts";
 
 function aside(options: StoreOptions) {

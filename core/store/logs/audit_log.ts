@@ -1,8 +1,8 @@
 import { compareStrings, type Json, type JsonObject } from "../../base/mod.ts";
-import type { StoreContext } from "../_context.ts";
+import type { StoreContext } from "../files/context.ts";
 import { listNames, makeDurableDirectory, readIfThere } from "../files/directories.ts";
 import { guarded, isFileError } from "../files/file_problems.ts";
-import type { AuditEntry } from "../documents.ts";
+import type { AuditEntry } from "../schemas/documents.ts";
 import { encodeName, Layout } from "../files/layout.ts";
 import type { AuditLog } from "../store.ts";
 

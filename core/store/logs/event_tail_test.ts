@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { MemoryState } from "../../../tests/support/memory_store.ts";
-import { contextOf, type StoreOptions } from "../_context.ts";
-import { HostEventLog } from "../events.ts";
+import { contextOf, type StoreOptions } from "../files/context.ts";
+import { HostEventLog } from "./events.ts";
 
 function log(options: StoreOptions): HostEventLog {
   return new HostEventLog(contextOf(options));

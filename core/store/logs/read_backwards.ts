@@ -1,4 +1,4 @@
-import type { StoreContext } from "../_context.ts";
+import type { StoreContext } from "../files/context.ts";
 import { isFileError } from "../files/file_problems.ts";
 
 /** The chunk size is small, because most readers need only the newest few lines. */

@@ -6,11 +6,11 @@ import {
   isSameFile,
   type ReplaceOptions,
 } from "../../ports/mod.ts";
-import type { StoreContext } from "../_context.ts";
+import type { StoreContext } from "../files/context.ts";
 import { readIfThere } from "../files/directories.ts";
-import { isDamaged, parseObject } from "../_document_text.ts";
+import { isDamaged, parseObject } from "../documents/serialization.ts";
 import { isFileError } from "../files/file_problems.ts";
-import { filesOnNfs } from "../_on_nfs.ts";
+import { filesOnNfs } from "./nfs.ts";
 import { Layout } from "../files/layout.ts";
 
 /** Writes within this interval share one mount check. */

@@ -1,9 +1,9 @@
 import { assert, fail } from "../../base/mod.ts";
 import type { FileInfo } from "../../ports/mod.ts";
-import type { StoreContext } from "../_context.ts";
+import type { StoreContext } from "../files/context.ts";
 import { makeDurableDirectory, removeIfThere } from "../files/directories.ts";
 import { listAndSweep } from "../files/temporary_files.ts";
-import { type FileDigests, readPieces } from "../file_digests.ts";
+import { type FileDigests, readPieces } from "../files/file_digests.ts";
 import { Layout } from "../files/layout.ts";
 import { checkPackageSize, type LargeFile, type PackageFile } from "./package_digest.ts";
 

@@ -1,18 +1,18 @@
 import { compareStrings, type JsonObject, LruCache } from "../../base/mod.ts";
 import { writeYaml } from "../../yaml/mod.ts";
-import { type StoreContext, uniqueName } from "../_context.ts";
+import { type StoreContext, uniqueName } from "../files/context.ts";
 import {
   listNames,
   makeDurableDirectory,
   readIfThere,
   removeIfThere,
 } from "../files/directories.ts";
-import { damaged, parseObject } from "../_document_text.ts";
+import { damaged, parseObject } from "../documents/serialization.ts";
 import { guarded, isFileError } from "../files/file_problems.ts";
 import { underLock } from "../files/lock.ts";
-import { stampsOf } from "../_stamp.ts";
+import { stampsOf } from "../files/change_stamps.ts";
 import { listAndSweep, replaceFile, temporaryPath } from "../files/temporary_files.ts";
-import type { ClaimHolder, ClaimOwner } from "../documents.ts";
+import type { ClaimHolder, ClaimOwner } from "../schemas/documents.ts";
 import { encodeKey, encodeName } from "../files/layout.ts";
 import type { ClaimResult, Claims } from "../store.ts";
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { MemoryState, problemCodeOf, walkCrashes } from "../../../tests/support/memory_store.ts";
-import { contextOf, type StoreOptions } from "../_context.ts";
+import { contextOf, type StoreOptions } from "../files/context.ts";
 import { LinkedClaims } from "./claims.ts";
-import type { ClaimHolder } from "../documents.ts";
+import type { ClaimHolder } from "../schemas/documents.ts";
 import type { ClaimResult } from "../store.ts";
 
 function claims(options: StoreOptions): LinkedClaims {

@@ -1,9 +1,9 @@
 import { fail } from "../../base/mod.ts";
-import type { StoreContext } from "../_context.ts";
+import type { StoreContext } from "../files/context.ts";
 import { readIfThere } from "../files/directories.ts";
-import { checkFormat, damaged, parseObject } from "../_document_text.ts";
+import { checkFormat, damaged, parseObject } from "../documents/serialization.ts";
 import { guarded } from "../files/file_problems.ts";
-import type { ClusterSpec } from "../documents.ts";
+import type { ClusterSpec } from "../schemas/documents.ts";
 import { Layout } from "../files/layout.ts";
 
 /** Reads `cluster.yaml`. Each reason for a missing or unreadable file has its own problem code. */

@@ -1,8 +1,8 @@
 import type { JsonObject, ServiceRef } from "../../base/mod.ts";
-import type { StoreContext } from "../_context.ts";
+import type { StoreContext } from "../files/context.ts";
 import { listNames } from "../files/directories.ts";
-import type { DocumentCache } from "../_document_cache.ts";
-import { plainCodec, type SpecCodec } from "../_document_text.ts";
+import type { DocumentCache } from "../documents/document_cache.ts";
+import { plainCodec, type SpecCodec } from "../documents/serialization.ts";
 import { guarded } from "../files/file_problems.ts";
 import type { Generations } from "../documents/types.ts";
 import {
@@ -10,7 +10,7 @@ import {
   LinkedGenerations,
   removeDocument,
   type SeenGenerations,
-} from "../generations.ts";
+} from "../documents/generations.ts";
 import { encodeName, type Layout } from "../files/layout.ts";
 import type {
   AlertsSpec,

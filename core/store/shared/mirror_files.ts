@@ -1,6 +1,6 @@
 /** The shared half of the mirror: copies the documents of a service out of the state, and back into a restored state. */
 import { fail, type ServiceRef } from "../../base/mod.ts";
-import type { StoreContext } from "../_context.ts";
+import type { StoreContext } from "../files/context.ts";
 import {
   listNames,
   makeDurableDirectory,
@@ -8,15 +8,19 @@ import {
   readIfThere,
   removeIfThere,
 } from "../files/directories.ts";
-import type { DocumentCache } from "../_document_cache.ts";
-import { plainCodec } from "../_document_text.ts";
+import type { DocumentCache } from "../documents/document_cache.ts";
+import { plainCodec } from "../documents/serialization.ts";
 import { guarded, isFileError } from "../files/file_problems.ts";
 import { withChecksum } from "../documents/checksum.ts";
 import { replaceFile, temporaryPath } from "../files/temporary_files.ts";
 import type { Generations } from "../documents/types.ts";
-import type { GraphSpec, StateDocument } from "../documents.ts";
-import { sha256 } from "../sha256.ts";
-import { LinkedGenerations, removeDocument, type SeenGenerations } from "../generations.ts";
+import type { GraphSpec, StateDocument } from "../schemas/documents.ts";
+import { sha256 } from "../files/sha256.ts";
+import {
+  LinkedGenerations,
+  removeDocument,
+  type SeenGenerations,
+} from "../documents/generations.ts";
 import { decodeName, encodeName, type Layout } from "../files/layout.ts";
 import type { GenerationCopy, RestoreSpec, ServiceCopy } from "../schemas/mirror.ts";
 

@@ -1,6 +1,6 @@
 import { fail } from "../../base/mod.ts";
 import { readCluster } from "./cluster_file.ts";
-import { contextOf, type StoreContext, type StoreOptions } from "../_context.ts";
+import { contextOf, type StoreContext, type StoreOptions } from "../files/context.ts";
 import { listNames, removeIfThere } from "../files/directories.ts";
 import { guarded, isFileError } from "../files/file_problems.ts";
 import { whileMounted } from "../mount/mount_guard.ts";

@@ -5,7 +5,7 @@ import {
   walkCrashes,
   walkFailures,
 } from "../../../tests/support/memory_store.ts";
-import { createCluster } from "../create_cluster.ts";
+import { createCluster } from "./create_cluster.ts";
 import { openStore } from "./open_store.ts";
 
 const test = { name: "test", mode: "user" } as const;

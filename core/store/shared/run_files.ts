@@ -1,8 +1,8 @@
 import { formatServiceRef, mapConcurrently, type ServiceRef } from "../../base/mod.ts";
-import type { StoreContext } from "../_context.ts";
+import type { StoreContext } from "../files/context.ts";
 import { listNames, removeTree } from "../files/directories.ts";
-import type { DocumentCache } from "../_document_cache.ts";
-import { plainCodec } from "../_document_text.ts";
+import type { DocumentCache } from "../documents/document_cache.ts";
+import { plainCodec } from "../documents/serialization.ts";
 import { guarded, isFileError } from "../files/file_problems.ts";
 import type { Generations, SingleWriterDocument } from "../documents/types.ts";
 import {
@@ -10,7 +10,7 @@ import {
   LinkedGenerations,
   removeDocument,
   type SeenGenerations,
-} from "../generations.ts";
+} from "../documents/generations.ts";
 import { encodeName, type Layout } from "../files/layout.ts";
 import { ReplacedDocument } from "../documents/replaced_document.ts";
 import type { PersistedRunStateSpec, ResultsSpec, RunSpec } from "../schemas/runs.ts";

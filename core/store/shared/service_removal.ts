@@ -1,11 +1,11 @@
 import type { ServiceRef } from "../../base/mod.ts";
 import { jsonToClout } from "../../clout/mod.ts";
-import { type StoreContext, uniqueName } from "../_context.ts";
+import { type StoreContext, uniqueName } from "../files/context.ts";
 import { removeTree } from "../files/directories.ts";
 import { guarded, isFileError } from "../files/file_problems.ts";
 import type { Generations } from "../documents/types.ts";
-import type { GraphSpec, StateDocument } from "../documents.ts";
-import type { SeenGenerations } from "../generations.ts";
+import type { GraphSpec, StateDocument } from "../schemas/documents.ts";
+import type { SeenGenerations } from "../documents/generations.ts";
 import type { Layout } from "../files/layout.ts";
 
 /** Marks a service directory that was renamed for removal and must be checked again before it is deleted. */

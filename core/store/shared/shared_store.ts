@@ -7,13 +7,13 @@ import {
 } from "../../base/mod.ts";
 import { cloutToJson, jsonToClout } from "../../clout/mod.ts";
 import { readCluster } from "./cluster_file.ts";
-import { type StoreContext, uniqueName } from "../_context.ts";
+import { type StoreContext, uniqueName } from "../files/context.ts";
 import { listNames, removeTree } from "../files/directories.ts";
-import { DocumentCache } from "../_document_cache.ts";
-import { plainCodec, type SpecCodec } from "../_document_text.ts";
+import { DocumentCache } from "../documents/document_cache.ts";
+import { plainCodec, type SpecCodec } from "../documents/serialization.ts";
 import { guarded, isFileError } from "../files/file_problems.ts";
 import { rescueKept, ServiceRemoval } from "./service_removal.ts";
-import { stampsOf } from "../_stamp.ts";
+import { stampsOf } from "../files/change_stamps.ts";
 import { listAndSweep } from "../files/temporary_files.ts";
 import { HostAuditLog } from "../logs/audit_log.ts";
 import { type ClaimLists, LinkedClaims } from "./claims.ts";
@@ -38,20 +38,20 @@ import {
   type StateDocument,
   type TokenSpec,
   type TrustedSpec,
-} from "../documents.ts";
-import { HostEventLog } from "../events.ts";
+} from "../schemas/documents.ts";
+import { HostEventLog } from "../logs/events.ts";
 import {
   documentsIn,
   LinkedGenerations,
   removeDocument,
   type SeenGenerations,
-} from "../generations.ts";
+} from "../documents/generations.ts";
 import { type HandEdit, handEditsIn } from "../documents/hand_edits.ts";
-import { HeartbeatFiles } from "../heartbeat_files.ts";
+import { HeartbeatFiles } from "./heartbeat_files.ts";
 import { decodeName, encodeName, Layout } from "../files/layout.ts";
 import { MirrorFiles } from "./mirror_files.ts";
 import { ReplacedDocument } from "../documents/replaced_document.ts";
-import { DirectoryPackages } from "../packages.ts";
+import { DirectoryPackages } from "../packages/packages.ts";
 import { RunFiles } from "./run_files.ts";
 import type { AuditLog, Claims, EventLog, Packages, RunStore, Store } from "../store.ts";
 import { MaintenanceFiles } from "./maintenance_files.ts";

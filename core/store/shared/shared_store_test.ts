@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { MemoryState, problemCodeOf, walkCrashes } from "../../../tests/support/memory_store.ts";
 import { Call, type Clout } from "../../clout/mod.ts";
-import type { HostSpec, ServiceSpec } from "../documents.ts";
+import type { HostSpec, ServiceSpec } from "../schemas/documents.ts";
 import { openStore } from "./open_store.ts";
 
 const ref = { namespace: "default", service: "shop" };

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { MemoryState } from "../../../tests/support/memory_store.ts";
-import type { AuditEntry, SecretSpec } from "../documents.ts";
+import type { AuditEntry, SecretSpec } from "../schemas/documents.ts";
 import { openStore } from "./open_store.ts";
 
 const secret: SecretSpec = {

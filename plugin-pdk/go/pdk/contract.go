@@ -1,4 +1,4 @@
-// Code generated; DO NOT EDIT. Written by scripts/kit_types.ts from plugin-pdk/contract/schema.json.
+// Code generated; DO NOT EDIT. Written by scripts/codegen/kit_types.ts from plugin-pdk/contract/schema.json.
 
 package pdk
 

@@ -1,4 +1,4 @@
-// Written by scripts/kit_types.ts from plugin-pdk/contract/schema.json.
+// Written by scripts/codegen/kit_types.ts from plugin-pdk/contract/schema.json.
 use super::form::{messages, Form, Json, Object};
 use std::collections::BTreeMap;
 

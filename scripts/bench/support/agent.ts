@@ -1,6 +1,6 @@
 import { BenchClient } from "./client.ts";
-import { registerCleanup } from "../../bench_undos.ts";
-import { buildPlugins } from "../../build_plugins.ts";
+import { registerCleanup } from "../runner/cleanup.ts";
+import { buildPlugins } from "../../build/plugins.ts";
 
 const root = new URL("../../..", import.meta.url).pathname;
 const waitMsMax = 120_000;

@@ -3,7 +3,7 @@ import { must, run } from "../../../tests/lab/command.ts";
 import { until, untilMarked } from "./agent.ts";
 import type { Workload } from "./lifecycle.ts";
 import { cpuMsOf, residentMBOf, sleep } from "./process_stats.ts";
-import { registerCleanup, temporaryDirectory } from "../../bench_undos.ts";
+import { registerCleanup, temporaryDirectory } from "../runner/cleanup.ts";
 
 const address = "10.199.0.1";
 const startMsMax = 30_000;

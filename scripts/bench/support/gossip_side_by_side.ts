@@ -1,5 +1,5 @@
 /** Compares Khutulun's gossip with memberlist on the same machine in the same run, for `scripts/bench/gossip.ts`. */
-import { registerCleanup } from "../../bench_undos.ts";
+import { registerCleanup } from "../runner/cleanup.ts";
 import {
   type GossipCluster,
   MemberlistCluster,

@@ -2,7 +2,7 @@ import { must } from "../../../tests/lab/command.ts";
 import { BenchAgent, type BenchAgentOptions, inParallel, sleepersTemplate } from "./agent.ts";
 import { executable } from "./executable.ts";
 import { cpuMsOf, readsOf, residentMBOf, sleep } from "./process_stats.ts";
-import { registerCleanup, temporaryDirectory } from "../../bench_undos.ts";
+import { registerCleanup, temporaryDirectory } from "../runner/cleanup.ts";
 
 const services = 100;
 /** The wait before measuring, because the runtime keeps releasing memory for a minute after the last deploy. */

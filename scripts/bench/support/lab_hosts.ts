@@ -5,7 +5,7 @@ import { ensureRoot } from "../../../tests/lab/root.ts";
 import { stage } from "../../../tests/lab/stage.ts";
 import { until } from "./agent.ts";
 import { BenchClient } from "./client.ts";
-import { registerCleanup } from "../../bench_undos.ts";
+import { registerCleanup } from "../runner/cleanup.ts";
 
 const hostCount = 3;
 const state = "/mnt/lab/state";

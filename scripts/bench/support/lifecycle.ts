@@ -1,5 +1,5 @@
-import { timeMs } from "../../bench_row.ts";
-import { registerCleanup } from "../../bench_undos.ts";
+import { timeMs } from "../runner/benchmark.ts";
+import { registerCleanup } from "../runner/cleanup.ts";
 
 /** The lifecycle steps of a workload that are timed. */
 export type LifecycleStep = "run" | "ready" | "update" | "delete";

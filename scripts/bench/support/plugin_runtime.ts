@@ -2,7 +2,7 @@
 import { Worker } from "node:worker_threads";
 import { ExtismRuntime } from "../../../core/platform/extism/mod.ts";
 import type { HostFunction, PluginModule } from "../../../core/ports/mod.ts";
-import { timeMs } from "../../bench_row.ts";
+import { timeMs } from "../runner/benchmark.ts";
 
 export const callsPerSample = 100;
 const limits = { deadlineMs: 10_000, memoryBytesMax: 64 * 1024 * 1024, outputBytesMax: 1 << 20 };

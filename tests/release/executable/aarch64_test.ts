@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { compile } from "../../../scripts/compile.ts";
+import { compile } from "../../../scripts/release/compile.ts";
 import { fileURLToPath } from "node:url";
 import { testWith } from "../../support/needs.ts";
 

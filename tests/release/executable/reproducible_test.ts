@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
-import { checkoutParts, lockBuild } from "../../../scripts/build.ts";
-import { compile } from "../../../scripts/compile.ts";
+import { checkoutParts, lockBuild } from "../../../scripts/build/build.ts";
+import { compile } from "../../../scripts/release/compile.ts";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 
@@ -51,7 +51,7 @@ Deno.test("compile() builds identical bytes from identical sources in a differen
       }).output();
     }
     const { code, stdout, stderr } = await new Deno.Command(Deno.execPath(), {
-      args: ["run", "-A", `${folder}/scripts/compile.ts`, "--lean", Deno.build.arch],
+      args: ["run", "-A", `${folder}/scripts/release/compile.ts`, "--lean", Deno.build.arch],
       cwd: folder,
       env: { NO_COLOR: "1" },
     }).output();

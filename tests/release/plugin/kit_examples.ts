@@ -2,8 +2,8 @@
 import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
-import { partsOfKit } from "../../../scripts/build_kits.ts";
-import { walkFiles } from "../../../scripts/walk.ts";
+import { partsOfKit } from "../../../scripts/build/kits.ts";
+import { walkFiles } from "../../../scripts/lib/walk_files.ts";
 import { type CompiledLanguage, toolchains } from "./toolchains.ts";
 
 const root = new URL("../../..", import.meta.url).pathname;

@@ -1,8 +1,8 @@
 /** Tests the kits of `plugin new`: the example of every kit must pass the same golden cases. */
 import assert from "node:assert/strict";
 import { ExtismRuntime } from "../../../core/platform/extism/mod.ts";
-import { partsOfKit } from "../../../scripts/build_kits.ts";
-import { kitTypes } from "../../../scripts/kit_types.ts";
+import { partsOfKit } from "../../../scripts/build/kits.ts";
+import { kitTypes } from "../../../scripts/codegen/kit_types.ts";
 import { testWith } from "../../support/needs.ts";
 import {
   assemblyscriptModule,
@@ -23,7 +23,7 @@ const words = (text: string) => text.replace(/[\s,]+/g, " ");
 Deno.test("the generated types in the kits match the plugin contract", async () => {
   for (const [path, text] of Object.entries(await kitTypes())) {
     const written = await Deno.readTextFile(new URL(path, root));
-    assert.ok(words(written) === words(text), "Run: deno run -A scripts/kit_types.ts");
+    assert.ok(words(written) === words(text), "Run: deno run -A scripts/codegen/kit_types.ts");
   }
 });
 

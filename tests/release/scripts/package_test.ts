@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { makeDeb } from "../../../scripts/package/deb.ts";
-import { addToRepository } from "../../../scripts/package/repository.ts";
-import { makeRpm } from "../../../scripts/package/rpm.ts";
-import type { PackageOptions } from "../../../scripts/package/tree.ts";
+import { makeDeb } from "../../../scripts/release/package/deb.ts";
+import { addToRepository } from "../../../scripts/release/package/repository.ts";
+import { makeRpm } from "../../../scripts/release/package/rpm.ts";
+import type { PackageOptions } from "../../../scripts/release/package/tree.ts";
 import { must } from "../../lab/command.ts";
 import { testWith } from "../../support/needs.ts";
 

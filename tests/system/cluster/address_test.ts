@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { HostView } from "../../../core/api/mod.ts";
-import { defaultAddress } from "../../../core/platform/world/mod.ts";
+import { defaultAddress } from "../../../core/platform/host/mod.ts";
 import { LocalFiles } from "../../../core/platform/mod.ts";
 import { eventually } from "../../support/eventually.ts";
 import { testWith } from "../../support/needs.ts";

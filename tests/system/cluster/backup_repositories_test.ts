@@ -5,7 +5,7 @@ import type { Repository } from "../../../core/agent/features/data/backups/repos
 import type { ProblemError } from "../../../core/base/mod.ts";
 import type { BackupRule, BackupTool } from "../../../core/plan/mod.ts";
 import { systemClock } from "../../../core/platform/clock.ts";
-import { SystemProcesses } from "../../../core/platform/processes.ts";
+import { SystemProcesses } from "../../../core/platform/processes/system_processes.ts";
 import { eventually } from "../../support/eventually.ts";
 import { testWith } from "../../support/needs.ts";
 

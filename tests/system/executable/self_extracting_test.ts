@@ -1,5 +1,8 @@
 import assert from "node:assert/strict";
-import { compressRuntime, selfExtracting } from "../../../scripts/executable/self_extracting.ts";
+import {
+  compressRuntime,
+  selfExtracting,
+} from "../../../scripts/release/executable/self_extracting.ts";
 import { testWith } from "../../support/needs.ts";
 
 /** A stand-in for Deno, which skips Deno's own flags and prints the program and its arguments. */
@@ -102,7 +105,7 @@ Deno.test("the executable suggests KHUTULUN_CACHE if its cache folder is not wri
   await withExecutable(await makeExecutable(fakeRuntime), async ({ executable, start }) => {
     const { code, stderr } = await start([], { KHUTULUN_CACHE: `${executable}/below-a-file` });
     assert.equal(code, 1);
-    assert.match(textOf(stderr), /PLATFORM_NO_CACHE[^]*cannot? ?be written|can be written/);
+    assert.match(textOf(stderr), /PLATFORM_NO_CACHE[^]*is not a writable folder that you own/);
     assert.match(textOf(stderr), /fix: {2}Set KHUTULUN_CACHE to a folder/);
   });
 });
@@ -128,7 +131,7 @@ testWith(
       const { code, stdout, stderr } = await start([]);
       assert.equal(textOf(stdout), "");
       assert.equal(code, 1);
-      assert.match(textOf(stderr), /is there, and not ours/);
+      assert.match(textOf(stderr), /exists, but belongs to another user/);
     });
   },
 );

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { smokeTestError } from "../../../scripts/executable/try_executable.ts";
+import { smokeTestError } from "../../../scripts/release/executable/try_executable.ts";
 import { bundledProgram } from "../../support/bundled_program.ts";
 
 Deno.test("the executable's smoke test accepts the real bundle and rejects broken programs", async () => {

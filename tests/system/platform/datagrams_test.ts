@@ -1,6 +1,6 @@
 /** Tests both UDP socket implementations on loopback. */
 import assert from "node:assert/strict";
-import { openByDeno, openByNode } from "../../../core/platform/datagrams.ts";
+import { openByDeno, openByNode } from "../../../core/platform/network/datagrams.ts";
 import type { Endpoint } from "../../../core/ports/mod.ts";
 import { eventually } from "../../support/eventually.ts";
 import { testWith } from "../../support/needs.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import type { JsonObject, ProblemCode, ProblemError } from "../../../core/base/mod.ts";
-import { sha256 } from "../../../core/store/sha256.ts";
+import { sha256 } from "../../../core/store/files/sha256.ts";
 import type { Item } from "../../../core/plugin/mod.ts";
 import type { FakeCommand } from "../../../core/sim/mod.ts";
 import { PluginHost, type PluginHostOptions } from "../../support/plugin_host.ts";

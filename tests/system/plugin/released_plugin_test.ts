@@ -1,6 +1,6 @@
 /** A plugin built with the kit of a released commit, from the example in that kit's documentation, still runs. */
 import { parse } from "yaml";
-import { compilePlugin } from "../../../scripts/build_plugins.ts";
+import { compilePlugin } from "../../../scripts/build/plugins.ts";
 import { must } from "../../lab/command.ts";
 import { releasedCommits, releaseName } from "../../lab/released.ts";
 import { testWith } from "../../support/needs.ts";

@@ -1,5 +1,5 @@
 import { deepEqual, ok } from "node:assert/strict";
-import { embeddedFiles } from "../../../scripts/embedded_files.ts";
+import { embeddedFiles } from "../../../scripts/build/embedded_files.ts";
 
 const root = new URL("../../..", import.meta.url).pathname;
 

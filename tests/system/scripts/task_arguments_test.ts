@@ -31,7 +31,7 @@ Deno.test("every script task rejects an unknown option before doing any work", a
     assert.deepEqual(await runScript(script, "--hlep"), {
       code: 2,
       stdout: "",
-      stderr: `deno task ${name}: there is no option "--hlep" (did you mean "--help"?); ` +
+      stderr: `deno task ${name}: unknown option "--hlep" (did you mean "--help"?); ` +
         `see deno task ${name} --help\n`,
     });
   }
@@ -40,22 +40,34 @@ Deno.test("every script task rejects an unknown option before doing any work", a
 Deno.test("tasks reject invalid arguments with a one-line error and exit code 2", async () => {
   const cases: readonly (readonly [script: string, args: string[], why: RegExp])[] = [
     [
-      "scripts/bench.ts",
+      "scripts/bench/runner/main.ts",
       ["store:", "strore"],
-      /: no row has "strore" in its name \(there is .*store/,
+      /: no benchmark has "strore" in its name \(topics: .*store/,
     ],
-    ["scripts/compile.ts", ["sparc"], /: there is no machine "sparc", but x86_64 and aarch64/],
-    ["scripts/package.ts", ["--key", "me"], /: option "--key" goes with "--repository" only/],
-    ["scripts/package.ts", ["--repository", "x", "--format", "rpm"], /: APT reads no \.rpm files/],
-    ["scripts/demo.ts", ["keep"], /: it does not know what "keep" is for/],
-    ["scripts/run_tests.ts", ["core/nowhere"], /: there is no test file at "core\/nowhere"/],
-    ["scripts/sim.ts", ["--minutes", "10"], /: option "--minutes" goes with "--hosts" only/],
+    [
+      "scripts/release/compile.ts",
+      ["sparc"],
+      /: unknown architecture "sparc" \(supported: x86_64, aarch64\)/,
+    ],
+    ["scripts/release/package.ts", ["--key", "me"], /: option "--key" requires "--repository"/],
+    [
+      "scripts/release/package.ts",
+      ["--repository", "x", "--format", "rpm"],
+      /: APT cannot read \.rpm files/,
+    ],
+    ["scripts/dev/demo.ts", ["keep"], /: unexpected argument "keep"/],
+    [
+      "scripts/test_run/run_tests.ts",
+      ["core/nowhere"],
+      /: there is no test file at "core\/nowhere"/,
+    ],
+    ["scripts/sim/sim.ts", ["--minutes", "10"], /: option "--minutes" requires "--hosts"/],
     ["tests/lab/lab.ts", ["cluster_lots"], /: no scenario .* "cluster_lots" .*mean "cluster_loss"/],
-    ["tests/lab/lab.ts", ["--debian", "11"], /: option "--debian" wants one of 12, 13, both, /],
+    ["tests/lab/lab.ts", ["--debian", "11"], /: option "--debian" requires one of 12, 13, both, /],
     ["tests/lab/lab.ts", ["--boot", "12"], /lab --boot: 1 to 5 hosts can be booted, not "12"/],
     ["tests/lab/lab.ts", ["--enter", "h1"], /lab --enter: which host\? RUN\/HOST/],
     ["tests/lab/lab.ts", ["--remove", "all"], /lab --remove: a run has a number, not "all"/],
-    ["tests/lab/lab.ts", ["--bench", "strore"], /lab --bench: no row has "strore"/],
+    ["tests/lab/lab.ts", ["--bench", "strore"], /lab --bench: no benchmark has "strore"/],
   ];
   for (const [script, args, why] of cases) {
     const { code, stdout, stderr } = await runScript(script, ...args);

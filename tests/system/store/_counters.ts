@@ -1,6 +1,6 @@
-import { contextOf } from "../../../core/store/_context.ts";
-import { plainCodec } from "../../../core/store/_document_text.ts";
-import { LinkedGenerations } from "../../../core/store/generations.ts";
+import { contextOf } from "../../../core/store/files/context.ts";
+import { plainCodec } from "../../../core/store/documents/serialization.ts";
+import { LinkedGenerations } from "../../../core/store/documents/generations.ts";
 import type { StoreOptions } from "../../../core/store/mod.ts";
 
 /** The shared document: one counter per writer. Each generation increments one counter. */

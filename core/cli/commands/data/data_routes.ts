@@ -1,6 +1,6 @@
 import { command, group } from "../../parser/command.ts";
-import type { BackupFlags, RestoreFlags } from "../backups.ts";
-import type { DataFlags, PurgeFlags } from "../data.ts";
+import type { BackupFlags, RestoreFlags } from "./backups.ts";
+import type { DataFlags, PurgeFlags } from "./data.ts";
 import type { ExportFlags } from "./export.ts";
 import {
   copiedDirectoryNames,
@@ -127,7 +127,7 @@ const backup = command<BackupFlags, [string, string?]>({
   brief: "Back up the data of a service now, according to its Backup policies",
   details:
     "Programs that use the data may be stopped during the backup. For the policy: khutulun type show Backup",
-  load: async () => (await import("../backups.ts")).createDataBackup,
+  load: async () => (await import("./backups.ts")).createDataBackup,
   parameters: {
     flags: {
       ...flags,
@@ -163,7 +163,7 @@ const purge = command<PurgeFlags, [string?, string?]>({
     "Without --confirm, the data is only listed. Give a service, a copy or an age; if you give several,",
     "all must match. Data in use is never deleted.",
   ].join(" "),
-  load: async () => (await import("../data.ts")).purgeData,
+  load: async () => (await import("./data.ts")).purgeData,
   parameters: {
     flags: {
       ...flags,
@@ -190,13 +190,13 @@ export const dataRoutes = group({
   routes: {
     list: command<DataFlags & WatchFlags, [string?]>({
       brief: "List the data of services with its host, state and path",
-      load: async () => (await import("../data.ts")).listData,
+      load: async () => (await import("./data.ts")).listData,
       parameters: listParameters,
     }),
     backup,
     backups: command<DataFlags & WatchFlags, [string?]>({
       brief: "List backups with their age, and when the next is due",
-      load: async () => (await import("../backups.ts")).listBackups,
+      load: async () => (await import("./backups.ts")).listBackups,
       parameters: listParameters,
     }),
     export: exportCommand,

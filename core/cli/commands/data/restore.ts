@@ -1,7 +1,7 @@
 import type { DeployAnswer, InputOf } from "../../../api/mod.ts";
 import { fail, formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
 import { commandLine } from "../../render/command_line.ts";
-import { restoreBackup, type RestoreFlags } from "../backups.ts";
+import { restoreBackup, type RestoreFlags } from "./backups.ts";
 import { awaitChange } from "../service/deploy.ts";
 import { exitCodes } from "../../exit_codes.ts";
 import { printProblems } from "../../render/problems.ts";

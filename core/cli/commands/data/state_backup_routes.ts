@@ -1,5 +1,5 @@
 import { command, group } from "../../parser/command.ts";
-import type { RestoreStateFlags, ScheduleFlags } from "../state_backups.ts";
+import type { RestoreStateFlags, ScheduleFlags } from "./state_backups.ts";
 import { argument, outputFlag, type OutputFlags, rootFlag, textFlag } from "../../parser/flags.ts";
 import type { AgentFlags } from "../../client/with_agent.ts";
 
@@ -17,14 +17,14 @@ export const stateBackupRoutes = group({
   routes: {
     create: command<AgentFlags & OutputFlags, [string]>({
       brief: "Back up the shared state now",
-      load: async () => (await import("../state_backups.ts")).createBackup,
+      load: async () => (await import("./state_backups.ts")).createBackup,
       parameters: { ...listed, positional: directory },
     }),
     schedule: command<ScheduleFlags, [string]>({
       brief: "Back up the shared state now and on a schedule",
       details: "Each host has its own schedule, and this command replaces the schedule of the " +
         "host whose agent runs it. A backup that fails raises an alert.",
-      load: async () => (await import("../state_backups.ts")).scheduleBackups,
+      load: async () => (await import("./state_backups.ts")).scheduleBackups,
       parameters: {
         ...listed,
         flags: {
@@ -37,12 +37,12 @@ export const stateBackupRoutes = group({
     }),
     list: command<AgentFlags & OutputFlags, []>({
       brief: "List the schedules, with their last backups",
-      load: async () => (await import("../state_backups.ts")).listSchedules,
+      load: async () => (await import("./state_backups.ts")).listSchedules,
       parameters: listed,
     }),
     unschedule: command<AgentFlags, [string]>({
       brief: "Remove the schedule of a host, and keep its backups",
-      load: async () => (await import("../state_backups.ts")).unscheduleBackups,
+      load: async () => (await import("./state_backups.ts")).unscheduleBackups,
       parameters: { flags: { root: rootFlag }, positional: argument("HOST", "Name of the host") },
     }),
   },
@@ -52,7 +52,7 @@ export const restoreStateCommand = command<RestoreStateFlags, [string]>({
   brief: "Restore the shared state to an empty directory",
   details: "Mount the new share on all hosts first, then run this command on one of them. " +
     "Services keep running, and each host adds its changes since the backup.",
-  load: async () => (await import("../state_backups.ts")).restoreState,
+  load: async () => (await import("./state_backups.ts")).restoreState,
   parameters: {
     flags: {
       root: rootFlag,

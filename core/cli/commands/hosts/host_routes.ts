@@ -116,7 +116,7 @@ export const hostRoutes = group({
   routes: {
     list: command<HostFlags & WatchFlags, []>({
       brief: "List hosts",
-      load: async () => (await import("../inventory.ts")).listHosts,
+      load: async () => (await import("../status/inventory.ts")).listHosts,
       parameters: {
         flags: { ...flags, watch: watchFlag },
         aliases: { ...aliases, w: "watch" },

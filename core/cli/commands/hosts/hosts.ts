@@ -1,7 +1,7 @@
 import { fail, formatDurationMs, formatServiceRef, livenessText } from "../../../base/mod.ts";
 import type { HostAnswer, HostChange, HostDetail } from "../../../api/mod.ts";
 import { printHostDryRun } from "../service/dry_run.ts";
-import { formatFacts, instanceListing, percent } from "../inventory.ts";
+import { formatFacts, instanceListing, percent } from "../status/inventory.ts";
 import { printPreview } from "./rehearse.ts";
 import { exitCodes } from "../../exit_codes.ts";
 import type { OutputFlags, WaitFlags } from "../../parser/flags.ts";

@@ -1,5 +1,5 @@
 import { command, group } from "../../parser/command.ts";
-import type { PackageFlags, PackageKind, RegisterFlags } from "../packages.ts";
+import type { PackageFlags, PackageKind, RegisterFlags } from "./packages.ts";
 import { packageNames } from "../../completion/live_names.ts";
 import {
   namespaceFlag,
@@ -10,7 +10,7 @@ import {
   watchFlag,
   type WatchFlags,
 } from "../../parser/flags.ts";
-import { authorRoutes } from "../../plugin_routes.ts";
+import { authorRoutes } from "./plugin_routes.ts";
 import type { AgentFlags } from "../../client/with_agent.ts";
 
 const briefs = {
@@ -32,7 +32,7 @@ export function packageRoutes(kind: PackageKind) {
       brief: `Name of the ${kind}`,
     }],
   } as const;
-  const actions = () => import("../packages.ts");
+  const actions = () => import("./packages.ts");
   return group({
     brief: briefs[kind],
     routes: {

@@ -1,5 +1,5 @@
 import { command, group } from "../../parser/command.ts";
-import type { ContextCreateFlags } from "../contexts.ts";
+import type { ContextCreateFlags } from "./contexts.ts";
 import type { SecretFlags, SecretSetFlags, SecretShowFlags } from "./secrets.ts";
 import type { TokenFlags } from "./tokens.ts";
 import {
@@ -122,7 +122,7 @@ export const contextRoutes = group({
         "Without --to, the context is added to the contexts of this user. With --to, copy the file to the " +
         "other machine as safely as a private key, and add it there: khutulun context add FILE. With --pem, " +
         "other programs such as Prometheus and curl can use it; existing files are replaced.",
-      load: async () => (await import("../contexts.ts")).createContext,
+      load: async () => (await import("./contexts.ts")).createContext,
       parameters: {
         flags: {
           root: rootFlag,
@@ -139,28 +139,28 @@ export const contextRoutes = group({
     }),
     add: command<Record<never, never>, [string]>({
       brief: "Add a context from a file of context create --to",
-      load: async () => (await import("../contexts.ts")).addContext,
+      load: async () => (await import("./contexts.ts")).addContext,
       parameters: { positional: argument("FILE", "File from context create --to") },
     }),
     list: command<OutputFlags & WatchFlags, []>({
       brief: "List this user's contexts",
-      load: async () => (await import("../contexts.ts")).listContexts,
+      load: async () => (await import("./contexts.ts")).listContexts,
       parameters: { flags: { output: outputFlag, watch: watchFlag }, aliases: watched.aliases },
     }),
     use: command<Record<never, never>, [string]>({
       brief: 'Use this context for all commands; "none" selects the agent of this host',
-      load: async () => (await import("../contexts.ts")).useContext,
+      load: async () => (await import("./contexts.ts")).useContext,
       parameters: { positional: argument("NAME", 'Name of the context, or "none"') },
     }),
     revoke: command<QueryFlags, [string]>({
       brief: "Revoke all contexts with this name, on all machines",
       details: "Contexts that you create with this name afterwards are valid.",
-      load: async () => (await import("../contexts.ts")).revokeContext,
+      load: async () => (await import("./contexts.ts")).revokeContext,
       parameters: { ...plain, positional: argument("NAME", "Name of the context") },
     }),
     remove: command<Record<never, never>, [string]>({
       brief: "Remove a context and its key from this machine",
-      load: async () => (await import("../contexts.ts")).removeContext,
+      load: async () => (await import("./contexts.ts")).removeContext,
       parameters: { positional: argument("NAME", "Name of the context") },
     }),
   },
@@ -241,7 +241,7 @@ export const auditCommand = command<QueryFlags & WatchFlags & { readonly limit: 
 
 const certificateRenew = command<ChangeFlags, [string, string?]>({
   brief: "Replace certificates and their keys now, or retry a failed order",
-  load: async () => (await import("../certificates.ts")).renewCertificates,
+  load: async () => (await import("./certificates.ts")).renewCertificates,
   parameters: {
     flags: { ...serviceOutputFlags, wait: waitFlag, timeout: timeoutFlag },
     aliases: serviceOutputAliases,
@@ -263,13 +263,13 @@ export const certificateRoutes = group({
   routes: {
     list: command<QueryFlags & WatchFlags & NamespaceFlags, [string?]>({
       brief: "List certificates with their names, expiry and next renewal",
-      load: async () => (await import("../certificates.ts")).listCertificates,
+      load: async () => (await import("./certificates.ts")).listCertificates,
       parameters: { ...watchedService, positional: optionalService },
     }),
     renew: certificateRenew,
     authority: command<AgentFlags, []>({
       brief: "Print the cluster's CA certificate, for clients to trust",
-      load: async () => (await import("../certificates.ts")).printAuthority,
+      load: async () => (await import("./certificates.ts")).printAuthority,
       parameters: { flags: { root: rootFlag } },
     }),
   },

@@ -1,6 +1,6 @@
 import { fail, formatDurationMs, formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
 import type { DeployAnswer, SavedPlan } from "../../../api/mod.ts";
-import { reportSetAsideData } from "../data.ts";
+import { reportSetAsideData } from "../data/data.ts";
 import { printDryRun } from "./dry_run.ts";
 import { fetchPlan, printPlan } from "./plan.ts";
 import { exitCodes } from "../../exit_codes.ts";

@@ -1,5 +1,5 @@
 import { command, group } from "../../parser/command.ts";
-import type { JobListFlags, RunJobFlags } from "../jobs.ts";
+import type { JobListFlags, RunJobFlags } from "./jobs.ts";
 import { jobNames } from "../../completion/live_names.ts";
 import { type OutputFlags, switchFlag, timeoutFlag, type WatchFlags } from "../../parser/flags.ts";
 import {
@@ -11,7 +11,7 @@ import {
   watchedService,
 } from "../../parser/service_flags.ts";
 
-const actions = () => import("../jobs.ts");
+const actions = () => import("./jobs.ts");
 
 const jobOfService = {
   kind: "tuple",

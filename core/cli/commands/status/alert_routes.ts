@@ -1,6 +1,6 @@
 import type { Receiver } from "../../../api/mod.ts";
 import { command, group } from "../../parser/command.ts";
-import type { AddAlertFlags } from "../alerts.ts";
+import type { AddAlertFlags } from "./alerts.ts";
 import {
   outputFlag,
   type OutputFlags,
@@ -26,7 +26,7 @@ const add = command<AddAlertFlags, [string]>({
     "alerts, so every host needs the command, sendmail or access to the webhook. A command gets the message on",
     "standard input, and its first line in KHUTULUN_SUBJECT.",
   ].join(" "),
-  load: async () => (await import("../alerts.ts")).addReceiver,
+  load: async () => (await import("./alerts.ts")).addReceiver,
   parameters: {
     ...listParameters,
     flags: {
@@ -65,17 +65,17 @@ export const alertRoutes = group({
     add,
     list: command<AgentFlags & OutputFlags, []>({
       brief: "List alert receivers and their delivery status",
-      load: async () => (await import("../alerts.ts")).listReceivers,
+      load: async () => (await import("./alerts.ts")).listReceivers,
       parameters: listParameters,
     }),
     test: command<AgentFlags, [string]>({
       brief: "Send a test message from this host",
-      load: async () => (await import("../alerts.ts")).testReceiver,
+      load: async () => (await import("./alerts.ts")).testReceiver,
       parameters: { flags: { root: rootFlag }, positional: receiverName },
     }),
     remove: command<AgentFlags, [string]>({
       brief: "Remove a receiver",
-      load: async () => (await import("../alerts.ts")).removeReceiver,
+      load: async () => (await import("./alerts.ts")).removeReceiver,
       parameters: { flags: { root: rootFlag }, positional: receiverName },
     }),
   },

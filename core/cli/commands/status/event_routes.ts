@@ -1,5 +1,5 @@
 import { command, group } from "../../parser/command.ts";
-import type { EventFlags } from "../events.ts";
+import type { EventFlags } from "./events.ts";
 import {
   namespaceFlag,
   type NamespaceFlags,
@@ -21,7 +21,7 @@ const eventList = command<
   [string?]
 >({
   brief: "List events, oldest first",
-  load: async () => (await import("../events.ts")).listEvents,
+  load: async () => (await import("./events.ts")).listEvents,
   parameters: {
     flags: {
       root: rootFlag,

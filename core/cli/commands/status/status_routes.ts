@@ -27,7 +27,7 @@ type WatchedFlags = QueryFlags & WatchFlags;
 
 const instanceList = command<WatchedFlags & NamespaceFlags, [string?]>({
   brief: "List instances with their host and phase",
-  load: async () => (await import("../inventory.ts")).listInstances,
+  load: async () => (await import("./inventory.ts")).listInstances,
   parameters: { ...watchedService, positional: optionalService },
 });
 
@@ -38,7 +38,7 @@ export const instanceRoutes = group({
 
 const connectionList = command<WatchedFlags & NamespaceFlags, [string?]>({
   brief: "List connections between instances",
-  load: async () => (await import("../inventory.ts")).listConnections,
+  load: async () => (await import("./inventory.ts")).listConnections,
   parameters: { ...watchedService, positional: optionalService },
 });
 
@@ -52,7 +52,7 @@ export const namespaceRoutes = group({
   routes: {
     list: command<WatchedFlags, []>({
       brief: "List namespaces",
-      load: async () => (await import("../inventory.ts")).listNamespaces,
+      load: async () => (await import("./inventory.ts")).listNamespaces,
       parameters: watchedFlags,
     }),
   },
@@ -60,7 +60,7 @@ export const namespaceRoutes = group({
 
 export const clusterStatusCommand = command<QueryFlags, []>({
   brief: "Show hosts, services and problems of the cluster",
-  load: async () => (await import("../cluster_status.ts")).showCluster,
+  load: async () => (await import("./cluster_status.ts")).showCluster,
   parameters: listFlags,
 });
 
@@ -92,6 +92,6 @@ export const topCommand = command<AgentFlags, []>({
   brief: "Show hosts, problems and services in this terminal, until q or Ctrl-C",
   details:
     "j and k or the arrow keys select a row, Enter explains it, and / filters by name, phase or host.",
-  load: async () => (await import("../top.ts")).top,
+  load: async () => (await import("../top/top.ts")).top,
   parameters: { flags: { root: rootFlag } },
 });

@@ -1,0 +1,134 @@
+import type { StateBackupOutcome } from "../../../api/mod.ts";
+import { fail } from "../../../base/mod.ts";
+import { showRows } from "../../client/show_rows.ts";
+import {
+  type AgentFlags,
+  explainOldAgent,
+  untilInterrupted,
+  withAgent,
+} from "../../client/with_agent.ts";
+import type { CliEnvironment } from "../../environment.ts";
+import { exitCodes } from "../../exit_codes.ts";
+import type { OutputFlags } from "../../parser/flags.ts";
+import { formatCount } from "../../render/count.ts";
+import { printData } from "../../render/output.ts";
+import { ago, soon } from "../../render/times.ts";
+
+export type ScheduleFlags = AgentFlags & OutputFlags & {
+  readonly at?: string;
+  readonly keep?: number;
+};
+
+export type RestoreStateFlags = AgentFlags & { readonly state?: string };
+
+const refuseOlder = explainOldAgent("back up the state");
+
+export async function createBackup(
+  env: CliEnvironment,
+  flags: AgentFlags & OutputFlags,
+  directory: string,
+): Promise<number> {
+  const outcome = await backUp(env, flags, absolute(env, directory));
+  if (outcome === undefined) return exitCodes.interrupted;
+  const { output } = flags;
+  if (output === "json" || output === "yaml") await printData(env, output, outcome);
+  else env.stdout.write(`${output === "name" ? outcome.path : describe(outcome)}\n`);
+  return exitCodes.ok;
+}
+
+export async function scheduleBackups(
+  env: CliEnvironment,
+  flags: ScheduleFlags,
+  directory: string,
+): Promise<number> {
+  const { at: schedule = "hourly", keep = 48, output } = flags;
+  const body = { to: absolute(env, directory), schedule, keep };
+  const view = await withAgent(env, flags, (client) => client.call("scheduleStateBackup", { body }))
+    .catch(refuseOlder);
+  const outcome = await backUp(env, flags, body.to);
+  if (outcome === undefined) return exitCodes.interrupted;
+  if (output === "json" || output === "yaml") await printData(env, output, view);
+  else if (output === "name") env.stdout.write(`${view.host}\n`);
+  else {env.stdout.write(
+      `${describe(outcome)}\nSchedule: ${schedule}; keeps ${formatCount(keep, "backup")}\n`,
+    );}
+  return exitCodes.ok;
+}
+
+export async function listSchedules(
+  env: CliEnvironment,
+  flags: AgentFlags & OutputFlags,
+): Promise<void> {
+  await showRows(env, flags, (client) => client.call("stateBackups", {}).catch(refuseOlder), {
+    plural: "schedules",
+    emptyHint: `To add one: ${env.program} cluster backup schedule DIR`,
+    name: (row) => row.host,
+    columns: [
+      { title: "HOST", of: (row) => row.host },
+      { title: "TO", of: (row) => row.to },
+      { title: "SCHEDULE", of: (row) => row.schedule },
+      { title: "KEEP", of: (row) => String(row.keep) },
+      { title: "LAST", of: (row) => row.last ? `${ago(row.last.at, env.nowMs())} ago` : "never" },
+      { title: "NEXT", of: (row) => row.next ? soon(row.next, env.nowMs()) : "never" },
+      { title: "FILE", wide: true, of: (row) => row.last?.path ?? "" },
+      { title: "WHY", sparse: true, of: (row) => row.why ?? "" },
+    ],
+  });
+}
+
+export async function unscheduleBackups(
+  env: CliEnvironment,
+  flags: AgentFlags,
+  host: string,
+): Promise<void> {
+  await withAgent(env, flags, (client) => client.call("unscheduleStateBackup", { path: { host } }))
+    .catch(refuseOlder);
+  env.stdout.write(`Host "${host}" no longer backs up the state. Its backups are kept\n`);
+}
+
+export async function restoreState(
+  env: CliEnvironment,
+  { root, state }: RestoreStateFlags,
+  file: string,
+): Promise<void> {
+  const kind = (await env.files.stat(file))?.kind;
+  if (kind !== "file") {
+    fail("CLI_USAGE", {
+      what: `Cannot restore "${file}": ${kind ? "it is a directory" : "there is no such file"}`,
+      fix: "Name the newest .tar.gz file in the directory of the backups",
+    });
+  }
+  const warn = (line: string): void => env.stderr.write(`warning: ${line}\n`);
+  const restored = await env.restoreState(file, { root, state }, warn);
+  env.stdout.write(
+    `Restored the state of cluster "${restored.cluster}" to "${restored.state}"\n` +
+      `The hosts now add their changes since the backup. To follow: ${env.program} cluster status\n`,
+  );
+}
+
+/** Backs up the shared state and waits for completion. Returns `undefined` after Ctrl-C. */
+async function backUp(
+  env: CliEnvironment,
+  flags: AgentFlags,
+  to: string,
+): Promise<StateBackupOutcome | undefined> {
+  const body = { id: crypto.randomUUID(), to };
+  let outcome: StateBackupOutcome | undefined;
+  await untilInterrupted(env, (signal) =>
+    withAgent(env, flags, async (client) => {
+      while (outcome?.path === undefined) {
+        outcome = await client.call("createStateBackup", { body }, signal).catch(refuseOlder);
+      }
+    }));
+  if (outcome?.path !== undefined) return outcome;
+  env.stderr.write("The backup continues in the agent\n");
+}
+
+function describe({ host, path }: StateBackupOutcome): string {
+  return `Backed up the state to "${path}" on host "${host}"`;
+}
+
+function absolute(env: CliEnvironment, directory: string): string {
+  const path = directory.startsWith("/") ? directory : `${env.directory()}/${directory}`;
+  return path.replace(/(?<=.)\/+$/, "");
+}

@@ -1,0 +1,128 @@
+import { commonNamespace, defaultNamespace } from "../../../base/mod.ts";
+import type { PackageView } from "../../../api/mod.ts";
+import type { NamespaceFlags, OutputFlags } from "../../parser/flags.ts";
+import { painter, tableColumnsMax } from "../../render/terminal/style.ts";
+import { type Listing, printData } from "../../render/output.ts";
+import { printProblems } from "../../render/problems.ts";
+import { table } from "../../render/table/table.ts";
+import { ago } from "../../render/times.ts";
+import { showRows } from "../../client/show_rows.ts";
+import type { CliEnvironment } from "../../environment.ts";
+import { uploadFolder, uploadPlugin, uploadTemplate } from "../../files/upload.ts";
+import { type AgentFlags, withAgent } from "../../client/with_agent.ts";
+import { withSources } from "../../client/with_upload.ts";
+
+export type PackageKind = "template" | "profile" | "plugin";
+
+export type PackageFlags = AgentFlags & NamespaceFlags & OutputFlags;
+
+export type RegisterFlags = PackageFlags & { readonly name?: string };
+
+/**
+ * Without `--namespace`, templates go to the default namespace, and profiles and plugins are shared by all namespaces.
+ */
+function namespaceOf(kind: PackageKind, flags: NamespaceFlags): string {
+  return flags.namespace ?? (kind === "template" ? defaultNamespace : commonNamespace);
+}
+
+const uploads = { template: uploadTemplate, profile: uploadFolder, plugin: uploadPlugin } as const;
+
+export function registerPackage(kind: PackageKind) {
+  return async (env: CliEnvironment, flags: RegisterFlags, path: string): Promise<void> => {
+    const source = await uploads[kind](env, path);
+    const input = {
+      path: { kind, namespace: namespaceOf(kind, flags) },
+      body: { upload: source.upload, name: flags.name ?? nameOf(kind, source.upload.entry) },
+    };
+    const answer = await withSources(
+      env,
+      flags,
+      source,
+      (client) => client.call("register", input),
+    );
+    await printProblems(env, answer.problems.map(source.toLocalPaths));
+    const { name, digest } = answer.package;
+    if (flags.output === "json" || flags.output === "yaml") {
+      return await printData(env, flags.output, answer);
+    }
+    if (flags.output === "name") return env.stdout.write(`${name}\n`);
+    env.stdout.write(
+      answer.changed
+        ? `Registered ${kind} "${name}" (${shortDigest(digest)})\n`
+        : `No changes: ${kind} "${name}" is up to date\n`,
+    );
+    for (const line of answer.reach ?? []) env.stdout.write(`  ${line}\n`);
+  };
+}
+
+/** Returns the default name of a template: its file name. Profiles and plugins declare their own names. */
+function nameOf(kind: PackageKind, entry: string | undefined): string | undefined {
+  return kind === "template" ? entry?.replace(/^.*\//, "").replace(/\.ya?ml$/, "") : undefined;
+}
+
+export function listPackages(kind: PackageKind) {
+  return async (env: CliEnvironment, flags: PackageFlags): Promise<void> => {
+    const input = { path: { kind }, query: { namespace: flags.namespace } };
+    await showRows(env, flags, (client) => client.call("packages", input), listing(env, kind));
+  };
+}
+
+export function showPackage(kind: PackageKind) {
+  return async (env: CliEnvironment, flags: PackageFlags, name: string): Promise<void> => {
+    const path = { kind, namespace: namespaceOf(kind, flags), name };
+    const detail = await withAgent(env, flags, (client) => client.call("package", { path }));
+    if (flags.output === "json" || flags.output === "yaml") {
+      return await printData(env, flags.output, detail);
+    }
+    if (flags.output === "name") return env.stdout.write(`${detail.name}\n`);
+    const paint = painter(env, env.stdout);
+    const users = detail.usedBy.length > 0 ? detail.usedBy.join(", ") : "no service";
+    env.stdout.write([
+      `${paint("bold", detail.name)} in namespace ${detail.namespace}\n`,
+      detail.description ? `${detail.description}\n` : "",
+      `digest      ${detail.digest}\n`,
+      `registered  ${detail.registered}\n`,
+      `used by     ${users}\n\n`,
+      table(
+        detail.files,
+        [
+          { title: "FILE", of: (file) => file.path },
+          { title: "BYTES", of: (file) => String(file.sizeBytes) },
+        ],
+        paint,
+        tableColumnsMax(env),
+      ),
+    ].join(""));
+  };
+}
+
+export function removePackage(kind: PackageKind) {
+  return async (
+    env: CliEnvironment,
+    flags: AgentFlags & NamespaceFlags,
+    name: string,
+  ): Promise<void> => {
+    const path = { kind, namespace: namespaceOf(kind, flags), name };
+    await withAgent(env, flags, (client) => client.call("removePackage", { path }));
+    env.stdout.write(`Removed ${kind} "${name}"\n`);
+  };
+}
+
+function listing(env: CliEnvironment, kind: PackageKind): Listing<PackageView> {
+  return {
+    plural: `${kind}s`,
+    name: (row) => row.name,
+    columns: [
+      { title: kind.toUpperCase(), of: (row) => row.name },
+      { title: "NAMESPACE", of: (row) => row.namespace },
+      { title: "DIGEST", of: (row) => shortDigest(row.digest) },
+      { title: "REGISTERED", of: (row) => ago(row.registered, env.nowMs()) },
+      { title: "USED BY", of: (row) => row.usedBy.join(", ") },
+      { title: "DESCRIPTION", wide: true, of: (row) => row.description ?? "" },
+    ],
+  };
+}
+
+function shortDigest(digest: string): string {
+  return digest.replace(/^sha256:/, "").slice(0, 12);
+}

@@ -1,0 +1,114 @@
+import { fail, formatDurationMs, formatServiceRef } from "../../../base/mod.ts";
+import type { NamespaceFlags, OutputFlags, WatchFlags } from "../../parser/flags.ts";
+import { pause } from "../../client/reconnect.ts";
+import { printData } from "../../render/output.ts";
+import { soon } from "../../render/times.ts";
+import type { ChangeFlags } from "../../parser/service_flags.ts";
+import { listScope, parseRef } from "../../parser/service_ref.ts";
+import { showRows } from "../../client/show_rows.ts";
+import type { CliEnvironment } from "../../environment.ts";
+import {
+  type AgentFlags,
+  explainOldAgent,
+  untilInterrupted,
+  withAgent,
+} from "../../client/with_agent.ts";
+
+const pollIntervalMs = 500;
+
+export async function listCertificates(
+  env: CliEnvironment,
+  flags: AgentFlags & NamespaceFlags & OutputFlags & WatchFlags,
+  service?: string,
+): Promise<void> {
+  const query = listScope(flags, service);
+  await showRows(env, flags, (client) => client.call("certificates", { query }), {
+    plural: "certificates",
+    emptyHint: `To create one, add a node to a template: ${env.program} type show Certificate`,
+    name: (row) => `${formatServiceRef(row.ref)} ${row.node}`,
+    comparable: ({ next: _, ...row }) => row,
+    columns: [
+      { title: "SERVICE", of: (row) => formatServiceRef(row.ref) },
+      { title: "NODE", of: (row) => row.node },
+      { title: "NAMES", of: (row) => row.names.join(" ") },
+      { title: "ISSUER", of: issuerOf },
+      { title: "STATE", of: (row) => row.state },
+      { title: "ENDS", of: (row) => row.state === "valid" ? soon(row.until!, env.nowMs()) : "" },
+      {
+        title: "IN USE",
+        sparse: true,
+        of: ({ previous }) =>
+          previous
+            ? `previous (${previous.names.join(" ")}), ends ${soon(previous.until, env.nowMs())}`
+            : "",
+      },
+      { title: "RENEWAL", of: (row) => row.next ? soon(row.next, env.nowMs()) : "" },
+      { title: "WHY", sparse: true, of: (row) => row.why ?? "" },
+    ],
+  });
+}
+
+export async function renewCertificates(
+  env: CliEnvironment,
+  flags: ChangeFlags,
+  service: string,
+  node?: string,
+): Promise<void> {
+  const ref = parseRef(service, flags.namespace);
+  const name = formatServiceRef(ref);
+  const path = { namespace: ref.namespace, name: ref.service };
+  let rows = await withAgent(
+    env,
+    flags,
+    (client) => client.call("renewCertificates", { path, body: { node } }),
+  ).catch(explainOldAgent("renew certificates"));
+  const pending = () => flags.wait ? rows.find(({ renewing }) => renewing) : undefined;
+  const deadlineMs = env.monotonicMs() + flags.timeout;
+  if (pending()) env.stderr.write(`Waiting for ${issuerOf(pending()!)} to issue the certificate\n`);
+  await untilInterrupted(env, async (signal) => {
+    while (pending() && !signal.aborted && env.monotonicMs() < deadlineMs) {
+      await pause(pollIntervalMs, signal);
+      const all = await withAgent(
+        env,
+        flags,
+        (client) => client.call("certificates", { query: ref }),
+      );
+      rows = all.filter((row) => node === undefined || row.node === node);
+    }
+  });
+  const [late, failed] = [pending(), rows.find(({ why }) => why)];
+  if (failed) {
+    fail("TRUST_ACME", {
+      what: `Cannot renew certificate "${failed.node}" of "${name}"`,
+      why: failed.why,
+      fix: "See: khutulun cluster status. The agents retry the order",
+    });
+  }
+  if (late) {
+    const isTimeout = env.monotonicMs() >= deadlineMs;
+    fail(isTimeout ? "CLI_TIMEOUT" : "CLI_INTERRUPTED", {
+      what: `Certificate "${late.node}" of "${name}" is not renewed ${
+        isTimeout ? `after ${formatDurationMs(flags.timeout)}` : "yet"
+      }`,
+      fix: `The renewal continues in the agents. See: khutulun certificate list ${name}`,
+    });
+  }
+  if (flags.output === "json" || flags.output === "yaml") {
+    return await printData(env, flags.output, rows);
+  }
+  for (const { node, renewing, until } of rows) {
+    const text = renewing
+      ? `Requested the renewal of certificate "${node}" of "${name}"`
+      : `Renewed certificate "${node}" of "${name}": it is valid until ${until}`;
+    env.stdout.write(`${flags.output === "name" ? `${name} ${node}` : text}\n`);
+  }
+}
+
+function issuerOf({ acme }: { readonly acme?: string }): string {
+  return URL.parse(acme ?? "")?.host ?? "this cluster";
+}
+
+export async function printAuthority(env: CliEnvironment, flags: AgentFlags): Promise<void> {
+  const answer = await withAgent(env, flags, (client) => client.call("certificateAuthority", {}));
+  env.stdout.write(answer.certificate);
+}

@@ -1,0 +1,193 @@
+import { didYouMean, fail, formatDurationMs } from "../../../base/mod.ts";
+import { showRows } from "../../client/show_rows.ts";
+import { type AgentFlags, withAgent } from "../../client/with_agent.ts";
+import { type Context, formatContext, isContextName, parseContext } from "../../context.ts";
+import type { CliEnvironment } from "../../environment.ts";
+import { awaitWrite, readFile } from "../../files/user_files.ts";
+import type { OutputFlags, QueryFlags, WatchFlags } from "../../parser/flags.ts";
+import { formatCount } from "../../render/count.ts";
+import { type Listing, printRows } from "../../render/output.ts";
+
+export type ContextCreateFlags = AgentFlags & {
+  readonly ttl: number;
+  readonly to?: string;
+  readonly readOnly?: boolean;
+  readonly pem?: string;
+};
+
+/** A context, with the access level and expiry from its certificate. */
+interface Row {
+  readonly name: string;
+  readonly cluster: string;
+  readonly endpoints: readonly string[];
+  readonly access: "full" | "read-only";
+  readonly expires: string;
+  readonly isCurrent: boolean;
+}
+
+export async function createContext(
+  env: CliEnvironment,
+  { pem, readOnly = false, to, ttl, ...flags }: ContextCreateFlags,
+  name: string,
+): Promise<void> {
+  checkName(name);
+  if (pem !== undefined && to !== undefined) {
+    fail("CLI_USAGE", {
+      what: "Cannot use --pem and --to together",
+      fix: "Use only one of these options",
+    });
+  }
+  // The private key never leaves this machine: the agent receives only a certificate signing request.
+  const { request, privateKey } = await env.makeContextKey(name, { isReader: readOnly });
+  const body = { request, ttlMs: ttl };
+  const answer = await withAgent(env, flags, (client) => client.call("createContext", { body }));
+  const context: Context = { format: 1, name, ...answer, privateKey };
+  const secret = `Keep ${pem === undefined ? "it" : "them"} secret: ` +
+    `${pem === undefined ? "it gives" : "they give"} ${readOnly ? "read-only" : "full"} ` +
+    `access to cluster "${context.cluster.name}"`;
+  if (pem !== undefined) {
+    await awaitWrite(pem, env.contexts.writeFolder(pem, pemFiles(context)));
+    return env.stdout.write(`Wrote ca.pem, cert.pem and key.pem to "${pem}". ${secret}\n`);
+  }
+  if (to === undefined) {
+    await env.contexts.write(name, formatContext(context));
+    env.stdout.write(
+      `Created context "${name}" for cluster "${context.cluster.name}". ` +
+        `To use it: khutulun --context ${name} …, or khutulun context use ${name}\n`,
+    );
+    return;
+  }
+  await awaitWrite(to, env.contexts.writeTo(to, formatContext(context)));
+  env.stdout.write(
+    `Wrote "${to}". ${secret}. On the other machine: khutulun context add FILE\n`,
+  );
+}
+
+/** Returns the context as PEM files with conventional names, for programs such as curl. */
+function pemFiles({ authority, certificate, privateKey }: Context): Record<string, string> {
+  return { "ca.pem": authority, "cert.pem": certificate, "key.pem": privateKey };
+}
+
+export async function addContext(
+  env: CliEnvironment,
+  _flags: Record<never, never>,
+  file: string,
+): Promise<void> {
+  const context = parseContext(new TextDecoder().decode(await readFile(env, file)), file);
+  await env.contexts.write(context.name, formatContext(context));
+  env.stdout.write(`Added context "${context.name}" for cluster "${context.cluster.name}"\n`);
+}
+
+export async function listContexts(
+  env: CliEnvironment,
+  flags: OutputFlags & WatchFlags,
+): Promise<void> {
+  if (flags.watch) return await showRows(env, flags, () => readRows(env), listing);
+  await printRows(env, flags.output, await readRows(env), listing);
+}
+
+async function readRows(env: CliEnvironment): Promise<Row[]> {
+  const current = await env.contexts.current();
+  const rows: Row[] = [];
+  for (const name of await env.contexts.list()) {
+    const context = await readContext(env, name);
+    const { notAfterMs, role } = await env.readCertificate(context.certificate);
+    rows.push({
+      name,
+      cluster: context.cluster.name,
+      endpoints: context.endpoints,
+      access: role === "reader" ? "read-only" : "full",
+      expires: formatExpiry(notAfterMs, env.nowMs()),
+      isCurrent: name === current,
+    });
+  }
+  return rows;
+}
+
+export async function useContext(
+  env: CliEnvironment,
+  _flags: Record<never, never>,
+  name: string,
+): Promise<void> {
+  if (name === "none") {
+    await env.contexts.use(undefined);
+    return env.stdout.write("Commands now use the agent of this host\n");
+  }
+  const context = await readContext(env, name);
+  await env.contexts.use(name);
+  env.stdout.write(
+    `Commands now use cluster "${context.cluster.name}". ` +
+      `To use the agent of this host again: khutulun context use none\n`,
+  );
+}
+
+export async function removeContext(
+  env: CliEnvironment,
+  _flags: Record<never, never>,
+  name: string,
+): Promise<void> {
+  await readContext(env, name);
+  await env.contexts.remove(name);
+  env.stdout.write(
+    `Removed context "${name}". Its certificate stays valid until it expires. ` +
+      `To revoke it: khutulun context revoke ${name}\n`,
+  );
+}
+
+export async function revokeContext(
+  env: CliEnvironment,
+  flags: QueryFlags,
+  name: string,
+): Promise<void> {
+  checkName(name);
+  const { hosts } = await withAgent(
+    env,
+    flags,
+    (client) => client.call("revokeContext", { path: { name } }),
+  );
+  const knowing = hosts.filter(({ generation }) => generation !== undefined).length;
+  const rest = knowing < hosts.length ? "; the others learn of it when they return" : "";
+  env.stdout.write(
+    `Revoked all contexts "${name}": ${knowing} of ${hosts.length} hosts know${rest}\n`,
+  );
+}
+
+async function readContext(env: CliEnvironment, name: string): Promise<Context> {
+  const text = await env.contexts.read(name);
+  if (text !== undefined) return parseContext(text, name);
+  const names = await env.contexts.list();
+  return fail("TRUST_CONTEXT_UNKNOWN", {
+    what: `There is no context "${name}"`,
+    fix: didYouMean(name, names) ?? "To list them: khutulun context list",
+  });
+}
+
+function checkName(name: string): void {
+  if (isContextName(name)) return;
+  fail("CLI_USAGE", {
+    what: `Invalid context name "${name}"`,
+    why: 'A name has letters, digits, dots and dashes, and is not "none"',
+  });
+}
+
+function formatExpiry(notAfterMs: number, nowMs: number): string {
+  const dayMs = 86_400_000;
+  const leftMs = notAfterMs - nowMs;
+  if (leftMs <= 0) return "expired";
+  return leftMs > dayMs
+    ? `in ${formatCount(Math.floor(leftMs / dayMs), "day")}`
+    : `in ${formatDurationMs(Math.ceil(leftMs / 60_000) * 60_000)}`;
+}
+
+const listing: Listing<Row> = {
+  plural: "contexts",
+  name: (row) => row.name,
+  columns: [
+    { title: "CONTEXT", of: (row) => row.name },
+    { title: "CLUSTER", of: (row) => row.cluster },
+    { title: "CURRENT", of: (row) => row.isCurrent ? "yes" : "" },
+    { title: "ACCESS", of: (row) => row.access },
+    { title: "EXPIRES", of: (row) => row.expires },
+    { title: "ENDPOINTS", of: (row) => row.endpoints.join(", ") },
+  ],
+};

@@ -1,0 +1,213 @@
+import { fail, formatDurationMs, formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
+import type { RunView } from "../../../api/mod.ts";
+import { exitCodes } from "../../exit_codes.ts";
+import type { InputFlags, WatchFlags } from "../../parser/flags.ts";
+import { showProgress } from "../../client/follow_change.ts";
+import { formatValue, type Listing, printData, printRows } from "../../render/output.ts";
+import { printProblems } from "../../render/problems.ts";
+import { ago } from "../../render/times.ts";
+import { readInputs } from "../../client/deploy_request.ts";
+import type { ChangeFlags, ServiceFlags } from "../../parser/service_flags.ts";
+import { parseRef } from "../../parser/service_ref.ts";
+import { showRows } from "../../client/show_rows.ts";
+import type { CliEnvironment } from "../../environment.ts";
+import { awaitResponse, withAgent } from "../../client/with_agent.ts";
+
+export type RunFlags = ChangeFlags & InputFlags & {
+  readonly parallel?: number;
+  readonly forget?: readonly string[];
+  readonly dryRun?: boolean;
+};
+
+export type RunsFlags = ServiceFlags & Pick<ChangeFlags, "output"> & WatchFlags & {
+  readonly cancel?: boolean;
+  readonly forget?: readonly string[];
+};
+
+/** Runs an operation or a workflow once, and waits for it to finish. */
+export async function runOperation(
+  env: CliEnvironment,
+  flags: RunFlags,
+  service: string,
+  name: string,
+  ...instances: readonly string[]
+): Promise<number> {
+  const ref = parseRef(service, flags.namespace);
+  const path = { namespace: ref.namespace, name: ref.service };
+  const inputs = await readInputs(env, flags);
+  const { forget, parallel, dryRun } = flags;
+  const body = {
+    name,
+    ...(instances.length > 0 && { instances: [...instances] }),
+    ...(Object.keys(inputs).length > 0 && { inputs }),
+    ...(parallel !== undefined && { parallel }),
+    ...(forget && { forget: [...forget] }),
+    ...(dryRun && { dryRun }),
+  };
+  const response = withAgent(env, flags, (client) => client.call("run", { path, body }));
+  if (dryRun) {
+    await showRun(env, flags, await response);
+    return exitCodes.ok;
+  }
+  const run = await awaitResponse(env, ref, response);
+  if (!flags.wait) return await reportRun(env, flags, run);
+  const ended = await followRun(env, flags, run);
+  if (ended === "interrupted") {
+    env.stderr.write(`The run continues in the agents. ${followHint(ref, run.id)}\n`);
+    env.stderr.write(`To cancel it: ${showRunCommand(ref, run.id)} --cancel\n`);
+    return exitCodes.interrupted;
+  }
+  return await reportRun(env, flags, ended);
+}
+
+/** Lists a service's runs or shows one run. `--cancel` and `--forget` modify the run. */
+export async function showRuns(
+  env: CliEnvironment,
+  flags: RunsFlags,
+  service: string,
+  id?: string,
+): Promise<void> {
+  const ref = parseRef(service, flags.namespace);
+  const path = { namespace: ref.namespace, name: ref.service };
+  const { cancel, forget } = flags;
+  if (id === undefined) {
+    if (cancel || forget) {
+      fail("CLI_USAGE", {
+        what: `Cannot use ${cancel ? "--cancel" : "--forget"} without a run`,
+        fix: `Add the run: khutulun service runs ${formatServiceRef(ref)} RUN`,
+      });
+    }
+    return await showRows(env, flags, (client) => client.call("runs", { path }), runListing(env));
+  }
+  const at = { ...path, id };
+  if (cancel || forget) {
+    const body = { ...(cancel && { cancel }), ...(forget && { forget: [...forget] }) };
+    await showRun(
+      env,
+      flags,
+      await awaitResponse(
+        env,
+        ref,
+        withAgent(env, flags, (client) => client.call("changeRun", { path: at, body })),
+      ),
+    );
+    return;
+  }
+  if (!flags.watch && flags.output !== "table" && flags.output !== "wide") {
+    const run = await withAgent(env, flags, (client) => client.call("runOf", { path: at }));
+    return await showRun(env, flags, run);
+  }
+  const fetch = (client: Parameters<Parameters<typeof withAgent>[2]>[0]) =>
+    client.call("runOf", { path: at }).then(({ tasks }) => tasks);
+  await showRows(env, flags, fetch, taskListing(env));
+}
+
+/** The run table of `service runs` and `service history`. */
+export function runListing(env: CliEnvironment): Listing<RunView> {
+  return {
+    plural: "runs",
+    name: (run) => run.id,
+    columns: [
+      { title: "RUN", of: (run) => run.id },
+      { title: "WHAT", of: (run) => run.name },
+      { title: "STATE", of: (run) => run.state },
+      { title: "DONE", of: formatDoneCount },
+      { title: "ASKED", of: (run) => ago(run.at, env.nowMs()) },
+      { title: "AT", wide: true, of: (run) => run.at },
+      { title: "BY", of: (run) => run.by },
+      { title: "INPUTS", wide: true, of: (run) => JSON.stringify(run.inputs) },
+      { title: "WHY", of: (run) => firstLine(run.problem?.why ?? run.problem?.what ?? run.why) },
+    ],
+  };
+}
+
+/** Prints a run: a table of its tasks, or the whole run as JSON or YAML. */
+async function showRun(
+  env: CliEnvironment,
+  { output }: Pick<RunFlags, "output">,
+  run: RunView,
+): Promise<void> {
+  if (output === "json" || output === "yaml") return await printData(env, output, run);
+  if (output === "name") return env.stdout.write(run.id === "" ? "" : `${run.id}\n`);
+  await printRows(env, output, run.tasks, taskListing(env));
+}
+
+function taskListing(env: CliEnvironment): Listing<RunView["tasks"][number]> {
+  return {
+    plural: "tasks",
+    name: (task) => task.id,
+    columns: [
+      { title: "TASK", wide: true, of: (task) => task.id },
+      { title: "INSTANCE", of: (task) => task.instance },
+      { title: "HOST", of: (task) => task.host },
+      { title: "WHAT", of: (task) => task.what },
+      { title: "STATE", of: (task) => task.state },
+      { title: "SINCE", of: (task) => ago(task.at, env.nowMs()) },
+      { title: "WHY", of: (task) => firstLine(task.why) },
+    ],
+  };
+}
+
+/** Prints a run's result and outputs. Returns the exit code. */
+async function reportRun(env: CliEnvironment, flags: RunFlags, run: RunView): Promise<number> {
+  const { id, name, state, ref, problem } = run;
+  if (flags.output !== "table" && flags.output !== "wide") await showRun(env, flags, run);
+  else if (state === "running") {
+    env.stdout.write(`The run continues in the agents. ${followHint(ref, id)}\n`);
+  } else if (state === "done") {
+    env.stdout.write(`"${name}" of "${formatServiceRef(ref)}" is done (run ${id})\n`);
+    for (const { instance, outputs = {} } of run.tasks) {
+      for (const [output, value] of Object.entries(outputs)) {
+        env.stdout.write(`  ${instance} ${output}: ${formatValue(value)}\n`);
+      }
+    }
+  }
+  if (state === "cancelled") env.stderr.write(`Run ${id} was cancelled\n`);
+  if (problem) await printProblems(env, [problem]);
+  return state === "done" || state === "running" ? exitCodes.ok : exitCodes.failed;
+}
+
+/** Shows a run's progress until it finishes, and returns the finished run. */
+async function followRun(
+  env: CliEnvironment,
+  flags: RunFlags,
+  { id, ref }: RunView,
+): Promise<RunView | "interrupted"> {
+  const path = { namespace: ref.namespace, name: ref.service, id };
+  const end = await showProgress(
+    env,
+    flags,
+    async ({ client, signal, markConnected: answered }, view) => {
+      for await (const progress of client.stream("followRun", { path }, signal, answered)) {
+        if (progress.kind === "step") view.show(progress);
+      }
+    },
+  );
+  if (end === "interrupted") return "interrupted";
+  if (end === "timeout") {
+    fail("CLI_TIMEOUT", {
+      what: `Run ${id} of service "${formatServiceRef(ref)}" has not finished after ${
+        formatDurationMs(flags.timeout)
+      }`,
+      fix: `The run continues in the agents. ${followHint(ref, id)}`,
+    });
+  }
+  return await withAgent(env, flags, (client) => client.call("runOf", { path }));
+}
+
+function formatDoneCount({ tasks }: RunView): string {
+  const open = tasks.filter(({ state }) => state === "waiting" || state === "running").length;
+  return `${tasks.length - open}/${tasks.length}`;
+}
+
+function firstLine(text = ""): string {
+  return text.split("\n")[0];
+}
+
+function followHint(ref: ServiceRef, id: string): string {
+  return `To follow it: ${showRunCommand(ref, id)} --watch`;
+}
+
+function showRunCommand(ref: ServiceRef, id: string): string {
+  return `khutulun service runs ${formatServiceRef(ref)} ${id}`;
+}

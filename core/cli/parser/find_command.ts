@@ -1,0 +1,27 @@
+import { routes } from "../routes.ts";
+
+/** A command found at the start of a command line. */
+export interface FoundCommand {
+  /** The number of words in the command's name: 2 for `service show`. */
+  readonly words: number;
+  /** Usage lines, such as `service show NAME`. */
+  readonly usages: readonly string[];
+}
+
+/** Returns the command that the leading words name, or `undefined` if they name none. */
+export function findCommand(words: readonly string[]): FoundCommand | undefined {
+  let map = routes;
+  for (const [at, word] of words.entries()) {
+    const target = map.getRoutingTargetForInput(word);
+    if (target === undefined) return undefined;
+    if ("getRoutingTargetForInput" in target) {
+      map = target;
+      continue;
+    }
+    // The `formatUsageLine` that `command()` defines reads only `prefix`.
+    const args = { prefix: words.slice(0, at + 1) } as never;
+    const usages = target.formatUsageLine(args).split("\n").map((line) => line.trim());
+    return { words: at + 1, usages };
+  }
+  return undefined;
+}

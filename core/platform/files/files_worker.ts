@@ -1,0 +1,95 @@
+/**
+ * The worker thread of `IsolatedFiles`. It receives batches of operations, runs them synchronously in order, and sends
+ * one reply per batch.
+ */
+import { FileError } from "../../ports/mod.ts";
+import { batchBudgetMs, type FileOperation, runFileOperation } from "./_sync_files.ts";
+import { tryLockSync } from "./_sync_locks.ts";
+
+/** One operation for the worker. */
+export interface FilesRequest {
+  readonly id: number;
+  readonly operation: FileOperation | "tryLock" | "release";
+  readonly args: readonly unknown[];
+}
+
+/** A batch. Before each request, the worker stores the request's index in `progress`, which is shared memory; at the end, -1. */
+export interface FilesMessage {
+  readonly requests: readonly FilesRequest[];
+  readonly progress: Int32Array;
+}
+
+/**
+ * The worker first sends `ready`, and then the results of each batch, in order. If a batch is slow or its results are
+ * large, the worker runs only the first requests, but always at least one.
+ */
+export type FilesAnswers = { readonly ready: true } | readonly FilesAnswer[];
+
+export type FilesAnswer =
+  | { readonly id: number; readonly value: unknown }
+  | {
+    readonly id: number;
+    readonly error: {
+      readonly code: FileError["code"];
+      readonly operation: string;
+      readonly path: string;
+      readonly detail: string;
+    };
+  };
+
+/** The worker ends a batch early once the text that it has read reaches this total length. */
+const answerCharactersMax = 4 * 1_024 * 1_024;
+
+const heldLocks = new Map<number, () => void>();
+
+function answerBatch({ requests, progress }: FilesMessage): readonly FilesAnswer[] {
+  const answers: FilesAnswer[] = [];
+  const endMs = performance.now() + batchBudgetMs;
+  let characters = 0;
+  for (const request of requests) {
+    Atomics.store(progress, 0, answers.length);
+    const done = answer(request);
+    answers.push(done);
+    if ("value" in done && typeof done.value === "string") characters += done.value.length;
+    if (characters >= answerCharactersMax || performance.now() >= endMs) break;
+  }
+  Atomics.store(progress, 0, -1);
+  return answers;
+}
+
+function answer({ id, operation, args }: FilesRequest): FilesAnswer {
+  try {
+    return { id, value: run({ id, operation, args }) };
+  } catch (error) {
+    if (!(error instanceof FileError)) throw error;
+    const { code, path, message } = error;
+    const detail = message.slice(`${code}: ${error.operation} "${path}": `.length);
+    return { id, error: { code, operation: error.operation, path, detail } };
+  }
+}
+
+function run({ id, operation, args }: FilesRequest): unknown {
+  if (operation === "tryLock") return takeLock(id, args[0] as string);
+  if (operation === "release") return releaseLock(args[0] as number);
+  return runFileOperation(operation, args);
+}
+
+/** The request's id identifies the lock, so that a release which reaches a later worker cannot release another lock. */
+function takeLock(id: number, path: string): number | undefined {
+  const release = tryLockSync(path);
+  if (!release) return undefined;
+  heldLocks.set(id, release);
+  return id;
+}
+
+function releaseLock(lock: number): void {
+  heldLocks.get(lock)?.();
+  heldLocks.delete(lock);
+}
+
+const scope = self as unknown as {
+  onmessage: ((event: MessageEvent<FilesMessage>) => void) | null;
+  postMessage(message: FilesAnswers): void;
+};
+scope.onmessage = (event) => scope.postMessage(answerBatch(event.data));
+scope.postMessage({ ready: true });

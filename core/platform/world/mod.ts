@@ -1,3 +1,0 @@
-/** Assembles the real implementations of all ports for an agent, and detects the host's facts and default address. */
-export { type HostPlatform, type HostPlatformOptions, openHostPlatform } from "./open_world.ts";
-export { defaultAddress, localAddresses } from "./default_address.ts";
