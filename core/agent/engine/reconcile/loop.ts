@@ -18,7 +18,7 @@ import type { Hint } from "../../runtime/members/membership.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { BootGate } from "./boot_gate.ts";
 import { servicesElsewhere } from "./elsewhere.ts";
-import { ServiceWorker, type WorkersDeployer } from "./service_worker.ts";
+import { ServiceWorker, type WorkersDeployer } from "./service_reconciler.ts";
 
 /** How many services are gone over at the same time. */
 const parallelMax = 4;
