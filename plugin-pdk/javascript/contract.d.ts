@@ -1,10 +1,10 @@
 // Written by scripts/codegen/kit_types.ts from plugin-pdk/contract/schema.json.
 
-/** A file of a package in the state directory; refused where its digest is another. */
+/** A package file in the state directory. The step fails if the file's digest differs. */
 export interface ArtifactSource {
   /** Absolute path in the state directory. */
   path: string;
-  /** `sha256:…` */
+  /** In the form `sha256:…`. */
   digest: string;
 }
 
@@ -35,11 +35,11 @@ export interface CallPluginInputRequest {
 /** What the host function `call_plugin` returns. */
 export type CallPluginOutput = Response;
 
-/** What a plugin asks of the placer for one instance (verb `place`). */
+/** A claim that a plugin requests for an instance, in its reply to the verb `place`. */
 export interface ClaimWanted {
   name: string;
   kind: string;
-  /** Exactly this key, or one number out of `range` (both ends included) that nobody holds. */
+  /** Either exactly this key, or any free number in the inclusive `range`. */
   want: any;
 }
 
@@ -337,9 +337,9 @@ export interface RelationOther {
 export interface RemoveFileInput {
   path: string;
   recursive?: boolean;
-  /** Keeps what a service has written: the directory is renamed to this path beside it, unless nothing is in it but files that were `brought`. */
+  /** Preserves data: the directory is renamed to this sibling path instead, unless it contains only the files in `brought`. */
   aside?: string;
-  /** Files in it that steps of ours have written. */
+  /** The files in the directory that earlier steps wrote. */
   brought?: string[];
   step: StepHeader;
 }
@@ -357,7 +357,7 @@ export interface Request {
   options?: Record<string, any>;
 }
 
-/** Something on a host that belongs to an instance: `unit:khutulun.shop.web-0.service`, `file:/…`, `claim:tcp/9001`. */
+/** A host resource that belongs to an instance: `unit:khutulun.shop.web-0.service`, `file:/…`, `claim:tcp/9001`. */
 export type ResourceId = string;
 
 /** A plugin's response. Steps are not part of it: the plugin adds steps by calling host functions. */
@@ -365,11 +365,11 @@ export interface Response {
   items: ItemResponse[];
 }
 
-/** A secret of the cluster. Its value is in no step: whoever carries the step out opens it. */
+/** A reference to a cluster secret. Steps never contain the value; the executor decrypts the secret. */
 export interface SecretSource {
   namespace: string;
   name: string;
-  /** The command that encrypts it, from its standard input to its output; it is written as it is where absent. */
+  /** A command that encrypts the value from stdin to stdout. If absent, the value is written as plain text. */
   through?: string[];
 }
 
@@ -394,9 +394,9 @@ export interface SpawnInput {
   env: Record<string, string>;
   cwd?: string;
   logPath: string;
-  /** Holds `PID STARTTICKS REVISION\n`; written after the start and before anything else. */
+  /** Contains `PID STARTTICKS REVISION` and a newline. Written immediately after the process starts. */
   pidPath: string;
-  /** Names what was started (a digest of its definition), to see later whether the running one is stale. */
+  /** A digest of the process definition, used to detect that the running process is outdated. */
   revision: string;
   step: StepHeader;
 }
@@ -408,7 +408,7 @@ export interface StepHeader {
   why: string;
   needs?: string[];
   owns?: ResourceId[];
-  /** `start`: held until every item that this one depends on is ready. `stop`: held until every item that depends on this one is stopped. Absent: runs as soon as its needs have. One of `start`, `stop`. */
+  /** `start` delays the step until the item's dependencies are ready. `stop` delays the step until the item's dependents have stopped. Without a gate, the step runs as soon as its `needs` have run. One of `start`, `stop`. */
   gate?: string;
   /** A shared resource. The step runs only if no other item on the host owns this resource. Since contract 2. */
   sole?: ResourceId;
@@ -423,20 +423,20 @@ export type TimedLines = string;
 /** The operation that a request asks of a plugin. `describe` returns a description of the plugin. `place` returns placement hints and claims before a host is chosen. `reconcile` brings the host to the desired state. `observe` reports the current state. `remove` deletes the items. `interact` and `logs` return the command to run for `exec` and `logs`. One of `describe`, `place`, `reconcile`, `observe`, `remove`, `interact`, `logs`. */
 export type Verb = string;
 
-/** What an instance should be doing. `absent` instances are tombstones, kept until their host has removed them. One of `running`, `stopped`, `absent`. */
+/** The desired state of an instance. An `absent` instance is a tombstone, which is kept until its host has removed the instance. One of `running`, `stopped`, `absent`. */
 export type Want = string;
 
 /** What the host function `write_file` takes. */
 export interface WriteFileInput {
   path: string;
-  /** As chmod(1) takes it: `0644`. */
+  /** In the octal form of chmod(1): `0644`. */
   mode: string;
-  /** `user[:group]`; the agent's own where absent. */
+  /** `user[:group]`. Defaults to the agent's user. */
   owner?: string;
   text?: string;
   artifact?: ArtifactSource;
   secret?: SecretSource;
-  /** A command that has to accept the new file first, else the old one stays; `%s` in it is the path of the new one. */
+  /** A command that must accept the new file before it replaces the old file. `%s` stands for the path of the new file. */
   check?: string[];
   step: StepHeader;
 }

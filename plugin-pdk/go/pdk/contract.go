@@ -8,11 +8,11 @@ type JSON = any
 // Object is an object of JSON.
 type Object = map[string]any
 
-// ArtifactSource: A file of a package in the state directory; refused where its digest is another.
+// ArtifactSource: A package file in the state directory. The step fails if the file's digest differs.
 type ArtifactSource struct {
 	// Absolute path in the state directory.
 	Path string `json:"path"`
-	// `sha256:…`
+	// In the form `sha256:…`.
 	Digest string `json:"digest"`
 }
 
@@ -48,11 +48,11 @@ type CallPluginInputRequest struct {
 // CallPluginOutput: What the host function `call_plugin` returns.
 type CallPluginOutput = Response
 
-// ClaimWanted: What a plugin asks of the placer for one instance (verb `place`).
+// ClaimWanted: A claim that a plugin requests for an instance, in its reply to the verb `place`.
 type ClaimWanted struct {
 	Name string `json:"name"`
 	Kind string `json:"kind"`
-	// Exactly this key, or one number out of `range` (both ends included) that nobody holds.
+	// Either exactly this key, or any free number in the inclusive `range`.
 	Want JSON `json:"want"`
 }
 
@@ -372,10 +372,10 @@ type RelationOther struct {
 type RemoveFileInput struct {
 	Path      string `json:"path"`
 	Recursive bool   `json:"recursive,omitzero"`
-	// Keeps what a service has written: the directory is renamed to this path beside it, unless nothing is in it but
-	// files that were `brought`.
+	// Preserves data: the directory is renamed to this sibling path instead, unless it contains only the files in
+	// `brought`.
 	Aside string `json:"aside,omitzero"`
-	// Files in it that steps of ours have written.
+	// The files in the directory that earlier steps wrote.
 	Brought []string   `json:"brought,omitzero"`
 	Step    StepHeader `json:"step"`
 }
@@ -398,7 +398,7 @@ type Request struct {
 	Options Object `json:"options,omitzero"`
 }
 
-// ResourceId: Something on a host that belongs to an instance: `unit:khutulun.shop.web-0.service`, `file:/…`,
+// ResourceId: A host resource that belongs to an instance: `unit:khutulun.shop.web-0.service`, `file:/…`,
 // `claim:tcp/9001`.
 type ResourceId = string
 
@@ -407,11 +407,12 @@ type Response struct {
 	Items []ItemResponse `json:"items"`
 }
 
-// SecretSource: A secret of the cluster. Its value is in no step: whoever carries the step out opens it.
+// SecretSource: A reference to a cluster secret. Steps never contain the value; the executor decrypts the
+// secret.
 type SecretSource struct {
 	Namespace string `json:"namespace"`
 	Name      string `json:"name"`
-	// The command that encrypts it, from its standard input to its output; it is written as it is where absent.
+	// A command that encrypts the value from stdin to stdout. If absent, the value is written as plain text.
 	Through []string `json:"through,omitzero"`
 }
 
@@ -437,9 +438,9 @@ type SpawnInput struct {
 	Env     map[string]string `json:"env"`
 	Cwd     string            `json:"cwd,omitzero"`
 	LogPath string            `json:"logPath"`
-	// Holds `PID STARTTICKS REVISION\n`; written after the start and before anything else.
+	// Contains `PID STARTTICKS REVISION` and a newline. Written immediately after the process starts.
 	PidPath string `json:"pidPath"`
-	// Names what was started (a digest of its definition), to see later whether the running one is stale.
+	// A digest of the process definition, used to detect that the running process is outdated.
 	Revision string     `json:"revision"`
 	Step     StepHeader `json:"step"`
 }
@@ -452,8 +453,9 @@ type StepHeader struct {
 	Why   string       `json:"why"`
 	Needs []string     `json:"needs,omitzero"`
 	Owns  []ResourceId `json:"owns,omitzero"`
-	// `start`: held until every item that this one depends on is ready. `stop`: held until every item that depends
-	// on this one is stopped. Absent: runs as soon as its needs have. One of `start`, `stop`.
+	// `start` delays the step until the item's dependencies are ready. `stop` delays the step until the item's
+	// dependents have stopped. Without a gate, the step runs as soon as its `needs` have run. One of `start`,
+	// `stop`.
 	Gate string `json:"gate,omitzero"`
 	// A shared resource. The step runs only if no other item on the host owns this resource. Since contract 2.
 	Sole ResourceId `json:"sole,omitzero"`
@@ -473,22 +475,22 @@ type TimedLines = string
 // run for `exec` and `logs`. One of `describe`, `place`, `reconcile`, `observe`, `remove`, `interact`, `logs`.
 type Verb = string
 
-// Want: What an instance should be doing. `absent` instances are tombstones, kept until their host has removed
-// them. One of `running`, `stopped`, `absent`.
+// Want: The desired state of an instance. An `absent` instance is a tombstone, which is kept until its host has
+// removed the instance. One of `running`, `stopped`, `absent`.
 type Want = string
 
 // WriteFileInput: What the host function `write_file` takes.
 type WriteFileInput struct {
 	Path string `json:"path"`
-	// As chmod(1) takes it: `0644`.
+	// In the octal form of chmod(1): `0644`.
 	Mode string `json:"mode"`
-	// `user[:group]`; the agent's own where absent.
+	// `user[:group]`. Defaults to the agent's user.
 	Owner    string          `json:"owner,omitzero"`
 	Text     *string         `json:"text,omitzero"`
 	Artifact *ArtifactSource `json:"artifact,omitzero"`
 	Secret   *SecretSource   `json:"secret,omitzero"`
-	// A command that has to accept the new file first, else the old one stays; `%s` in it is the path of the new
-	// one.
+	// A command that must accept the new file before it replaces the old file. `%s` stands for the path of the new
+	// file.
 	Check []string   `json:"check,omitzero"`
 	Step  StepHeader `json:"step"`
 }

@@ -3,11 +3,11 @@ use super::form::{messages, Form, Json, Object};
 use std::collections::BTreeMap;
 
 messages! {
-    /// A file of a package in the state directory; refused where its digest is another.
+    /// A package file in the state directory. The step fails if the file's digest differs.
     ArtifactSource {
         /// Absolute path in the state directory.
         "path" path: String,
-        /// `sha256:…`
+        /// In the form `sha256:…`.
         "digest" digest: String,
     }
 }
@@ -50,11 +50,11 @@ messages! {
 pub type CallPluginOutput = Response;
 
 messages! {
-    /// What a plugin asks of the placer for one instance (verb `place`).
+    /// A claim that a plugin requests for an instance, in its reply to the verb `place`.
     ClaimWanted {
         "name" name: String,
         "kind" kind: String,
-        /// Exactly this key, or one number out of `range` (both ends included) that nobody holds.
+        /// Either exactly this key, or any free number in the inclusive `range`.
         "want" want: Json,
     }
 }
@@ -427,10 +427,10 @@ messages! {
     RemoveFileInput {
         "path" path: String,
         "recursive" recursive: Option<bool>,
-        /// Keeps what a service has written: the directory is renamed to this path beside it, unless nothing is in it but
-        /// files that were `brought`.
+        /// Preserves data: the directory is renamed to this sibling path instead, unless it contains only the files in
+        /// `brought`.
         "aside" aside: Option<String>,
-        /// Files in it that steps of ours have written.
+        /// The files in the directory that earlier steps wrote.
         "brought" brought: Option<Vec<String>>,
         "step" step: StepHeader,
     }
@@ -456,8 +456,7 @@ messages! {
     }
 }
 
-/// Something on a host that belongs to an instance: `unit:khutulun.shop.web-0.service`, `file:/…`,
-/// `claim:tcp/9001`.
+/// A host resource that belongs to an instance: `unit:khutulun.shop.web-0.service`, `file:/…`, `claim:tcp/9001`.
 pub type ResourceId = String;
 
 messages! {
@@ -468,11 +467,11 @@ messages! {
 }
 
 messages! {
-    /// A secret of the cluster. Its value is in no step: whoever carries the step out opens it.
+    /// A reference to a cluster secret. Steps never contain the value; the executor decrypts the secret.
     SecretSource {
         "namespace" namespace: String,
         "name" name: String,
-        /// The command that encrypts it, from its standard input to its output; it is written as it is where absent.
+        /// A command that encrypts the value from stdin to stdout. If absent, the value is written as plain text.
         "through" through: Option<Vec<String>>,
     }
 }
@@ -502,9 +501,9 @@ messages! {
         "env" env: BTreeMap<String, String>,
         "cwd" cwd: Option<String>,
         "logPath" log_path: String,
-        /// Holds `PID STARTTICKS REVISION\n`; written after the start and before anything else.
+        /// Contains `PID STARTTICKS REVISION` and a newline. Written immediately after the process starts.
         "pidPath" pid_path: String,
-        /// Names what was started (a digest of its definition), to see later whether the running one is stale.
+        /// A digest of the process definition, used to detect that the running process is outdated.
         "revision" revision: String,
         "step" step: StepHeader,
     }
@@ -518,8 +517,9 @@ messages! {
         "why" why: String,
         "needs" needs: Option<Vec<String>>,
         "owns" owns: Option<Vec<ResourceId>>,
-        /// `start`: held until every item that this one depends on is ready. `stop`: held until every item that depends
-        /// on this one is stopped. Absent: runs as soon as its needs have. One of `start`, `stop`.
+        /// `start` delays the step until the item's dependencies are ready. `stop` delays the step until the item's
+        /// dependents have stopped. Without a gate, the step runs as soon as its `needs` have run. One of `start`,
+        /// `stop`.
         "gate" gate: Option<String>,
         /// A shared resource. The step runs only if no other item on the host owns this resource. Since contract 2.
         "sole" sole: Option<ResourceId>,
@@ -540,23 +540,23 @@ pub type TimedLines = String;
 /// run for `exec` and `logs`. One of `describe`, `place`, `reconcile`, `observe`, `remove`, `interact`, `logs`.
 pub type Verb = String;
 
-/// What an instance should be doing. `absent` instances are tombstones, kept until their host has removed them.
-/// One of `running`, `stopped`, `absent`.
+/// The desired state of an instance. An `absent` instance is a tombstone, which is kept until its host has
+/// removed the instance. One of `running`, `stopped`, `absent`.
 pub type Want = String;
 
 messages! {
     /// What the host function `write_file` takes.
     WriteFileInput {
         "path" path: String,
-        /// As chmod(1) takes it: `0644`.
+        /// In the octal form of chmod(1): `0644`.
         "mode" mode: String,
-        /// `user[:group]`; the agent's own where absent.
+        /// `user[:group]`. Defaults to the agent's user.
         "owner" owner: Option<String>,
         "text" text: Option<String>,
         "artifact" artifact: Option<ArtifactSource>,
         "secret" secret: Option<SecretSource>,
-        /// A command that has to accept the new file first, else the old one stays; `%s` in it is the path of the new
-        /// one.
+        /// A command that must accept the new file before it replaces the old file. `%s` stands for the path of the new
+        /// file.
         "check" check: Option<Vec<String>>,
         "step" step: StepHeader,
     }
