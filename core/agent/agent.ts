@@ -2,7 +2,7 @@ import type { AttachedProcess, Endpoint, TerminalOptions } from "../ports/mod.ts
 import type { AttachCommand } from "./runtime/members/attach.ts";
 import type { Membership } from "./runtime/members/membership.ts";
 import type { PeerUseCases } from "./runtime/members/peers.ts";
-import type { MeshUseCases } from "./features/mesh/mesh_use_cases.ts";
+import type { MeshUseCases } from "./features/mesh/mesh_api.ts";
 import type { UseCases } from "./use_cases.ts";
 
 /** An agent of one host. */

@@ -61,7 +61,7 @@ export {
   type TokenJoin,
 } from "./features/hosts/admin/join_by_token.ts";
 export { rejoinWithKeys } from "./features/hosts/admin/rejoin_with_keys.ts";
-export type * from "./features/security/trust/trust_use_cases.ts";
+export type * from "./features/security/trust/views.ts";
 export type { TypeDetail, TypeKind, TypeSummary, ValueDefinition } from "../tosca/mod.ts";
 export type * from "./use_cases.ts";
 export type * from "./service_use_cases.ts";
@@ -73,18 +73,18 @@ export type * from "./services/packages/package_use_cases.ts";
 export type { EventType } from "./runtime/context/happenings.ts";
 export type * from "./runtime/context/progress.ts";
 export type { HostControl } from "./runtime/context/host_control.ts";
-export type * from "./features/hosts/reboots/reboot_use_cases.ts";
+export type * from "./features/hosts/reboots/views.ts";
 export type * from "./engine/deploy/requests.ts";
 export type { FolderChange, FolderUseCases, FolderView } from "./engine/deploy/folders.ts";
-export type * from "./features/status/alerts/alert_use_cases.ts";
-export type * from "./features/data/backups/backup_use_cases.ts";
+export type * from "./features/status/alerts/views.ts";
+export type * from "./features/data/backups/views.ts";
 export type {
   CertificateUseCases,
   CertificateView,
 } from "./features/security/certificates/tell_certificates.ts";
 export type * from "./services/overview/views.ts";
 export { type RestoredState, restoreState } from "./features/recovery/restore_state.ts";
-export type * from "./features/recovery/state_backup_use_cases.ts";
+export type * from "./features/recovery/state_views.ts";
 export type * from "./features/hosts/admin/views.ts";
 export type * from "./features/hosts/admin/rehearsal_views.ts";
 export type * from "./features/status/inspect/views.ts";
@@ -97,7 +97,7 @@ export type {
 export type { MetricFamily } from "./runtime/context/metric_family.ts";
 export type { MetricsTargets } from "./features/status/metrics/targets.ts";
 export type { InstanceDoors, MakeDoors } from "./features/mesh/mesh_sockets.ts";
-export type * from "./features/mesh/mesh_use_cases.ts";
+export type * from "./features/mesh/mesh_api.ts";
 export { ProposalRefused } from "./engine/deploy/proposal_refused.ts";
 export type * from "./features/data/moves/requests.ts";
 export type * from "./services/packages/views.ts";

@@ -1,14 +1,14 @@
 import type { StateEvent } from "../store/mod.ts";
 import type { FolderUseCases } from "./engine/deploy/folders.ts";
-import type { BackupUseCases } from "./features/data/backups/backup_use_cases.ts";
+import type { BackupUseCases } from "./features/data/backups/views.ts";
 import type { DataUseCases } from "./features/data/moves/data_use_cases.ts";
 import type { HostUseCases } from "./features/hosts/admin/host_use_cases.ts";
 import type { ClusterStatus } from "./features/hosts/admin/views.ts";
-import type { RebootUseCases } from "./features/hosts/reboots/reboot_use_cases.ts";
-import type { StateBackupUseCases } from "./features/recovery/state_backup_use_cases.ts";
+import type { RebootUseCases } from "./features/hosts/reboots/views.ts";
+import type { StateBackupUseCases } from "./features/recovery/state_views.ts";
 import type { CertificateUseCases } from "./features/security/certificates/tell_certificates.ts";
-import type { TrustUseCases } from "./features/security/trust/trust_use_cases.ts";
-import type { AlertUseCases } from "./features/status/alerts/alert_use_cases.ts";
+import type { TrustUseCases } from "./features/security/trust/views.ts";
+import type { AlertUseCases } from "./features/status/alerts/views.ts";
 import type { StoryFilter, StoryView } from "./features/status/event_summaries/views.ts";
 import type {
   AgentStatus,

@@ -13,7 +13,7 @@ import { BackupDesk } from "./backups/backup_desk.ts";
 import { BackupKeeper } from "./backups/backup_keeper.ts";
 import { backupMetrics } from "./backups/backup_metrics.ts";
 import { BackupQueue } from "./backups/backup_queue.ts";
-import type { BackupUseCases } from "./backups/backup_use_cases.ts";
+import type { BackupUseCases } from "./backups/views.ts";
 import { backupAges, backupNotes, examineBackups, viewBackups } from "./backups/tell_backups.ts";
 import { Backups } from "./directories/backups.ts";
 import { Copies } from "./directories/copies.ts";

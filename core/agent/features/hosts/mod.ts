@@ -22,7 +22,7 @@ import { HostEncryption } from "./boot/host_encryption.ts";
 import { StartFiles } from "./boot/start_files.ts";
 import { RebootDesk } from "./reboots/reboot_desk.ts";
 import { RebootKeeper } from "./reboots/reboot_keeper.ts";
-import type { RebootUseCases } from "./reboots/reboot_use_cases.ts";
+import type { RebootUseCases } from "./reboots/views.ts";
 import { SystemdControl } from "./reboots/systemd_control.ts";
 
 interface HostsParts {

@@ -22,7 +22,7 @@ import type {
   MeshUseCases,
   ProposalAnswer,
   ProposalOptions,
-} from "./mesh_use_cases.ts";
+} from "./mesh_api.ts";
 import type { Reports } from "./reports.ts";
 import { Views } from "./views.ts";
 

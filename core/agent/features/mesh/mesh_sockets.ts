@@ -3,7 +3,7 @@ import type { Processes } from "../../../ports/mod.ts";
 import { findUser, type HostUser } from "../../runtime/context/find_user.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
 import { meshDirectory, type MeshSocket } from "../../services/items/mesh_socket.ts";
-import type { InstanceRef, MeshUseCases } from "./mesh_use_cases.ts";
+import type { InstanceRef, MeshUseCases } from "./mesh_api.ts";
 
 /** Where instances ask: whoever joins an agent to its host serves them there. */
 export interface InstanceDoors {

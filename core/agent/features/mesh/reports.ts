@@ -10,7 +10,7 @@ import type { EngineContext } from "../../engine/engine_context.ts";
 import type { Controller } from "../../runtime/controllers/controller.ts";
 import { WorkQueue } from "../../runtime/controllers/work_queue.ts";
 import { instancesOf, type ServiceState } from "../../services/state/service_state.ts";
-import type { InstanceRef } from "./mesh_use_cases.ts";
+import type { InstanceRef } from "./mesh_api.ts";
 
 /** How much an instance may tell of itself. */
 const namesMax = 32;

@@ -13,7 +13,7 @@ import type { Isolation } from "../../runtime/fencing/isolation.ts";
 import { currentSnapshot } from "../../services/items/current_snapshot.ts";
 import { knownService } from "../../services/items/known_service.ts";
 import { readServiceState } from "../../services/state/service_state.ts";
-import type { InstanceRef } from "./mesh_use_cases.ts";
+import type { InstanceRef } from "./mesh_api.ts";
 import type { Reports } from "./reports.ts";
 
 /** Of how many instances the last view is kept, for when the state does not answer. */

@@ -16,7 +16,7 @@ import type {
   StateBackupSchedule,
   StateBackupUseCases,
   StateBackupView,
-} from "./state_backup_use_cases.ts";
+} from "./state_views.ts";
 
 const retryMs = 5 * 60_000;
 

@@ -17,7 +17,7 @@ import { withoutRebooting } from "../hosts/reboots/round.ts";
 import type { SecurityFeature } from "../security/mod.ts";
 import { AlertDesk } from "./alerts/alert_desk.ts";
 import { AlertKeeper } from "./alerts/alert_keeper.ts";
-import type { AlertUseCases } from "./alerts/alert_use_cases.ts";
+import type { AlertUseCases } from "./alerts/views.ts";
 import { StoryDesk } from "./event_summaries/story_desk.ts";
 import type { StoryFilter } from "./event_summaries/views.ts";
 import { examine } from "./inspect/doctor.ts";

@@ -18,7 +18,7 @@ import type { DataContext } from "../directories/data_context.ts";
 import { restored } from "../moves/restored_data.ts";
 import type { BackupKeeper } from "./backup_keeper.ts";
 import { describeWait, readClaims } from "./backup_queue.ts";
-import type { BackupOptions, BackupOutcome } from "./backup_use_cases.ts";
+import type { BackupOptions, BackupOutcome } from "./views.ts";
 import { type Series, seriesOf } from "./series.ts";
 
 const purposes = { make: "backup", trial: "trial", fetch: "restore" } as const;

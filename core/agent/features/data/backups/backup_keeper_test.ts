@@ -4,7 +4,7 @@ import { SimulatedCluster } from "../../../../../tests/support/simulated_cluster
 import { deployAndFollow, helloRef } from "../../../../../tests/support/simulated_service.ts";
 import type { JsonObject } from "../../../../base/mod.ts";
 import { FakeBorg } from "../../../../sim/mod.ts";
-import type { BackupOptions, BackupOutcome } from "./backup_use_cases.ts";
+import type { BackupOptions, BackupOutcome } from "./views.ts";
 
 const policyOf = (type: string, target: string, properties: JsonObject = {}): JsonObject => ({
   name: type.toLowerCase(),

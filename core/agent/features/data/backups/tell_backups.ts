@@ -4,7 +4,7 @@ import { type AgentContext, timeText } from "../../../runtime/context/agent_cont
 import type { BackupAge } from "./backup_metrics.ts";
 import { readServiceStates, type ServiceState } from "../../../services/state/service_state.ts";
 import { describeWait, readClaims } from "./backup_queue.ts";
-import type { BackupView } from "./backup_use_cases.ts";
+import type { BackupView } from "./views.ts";
 import { withoutLogin } from "./repository.ts";
 import { dueMs, keyOf, madeAt, seriesOf } from "./series.ts";
 

@@ -12,7 +12,7 @@ import { forget } from "../../../runtime/context/forget.ts";
 import { HostTrust } from "../../security/trust/host_trust.ts";
 import type { TrustOwner } from "../../security/trust/trust_files.ts";
 import { proofPath, proofText } from "../../security/trust/proof.ts";
-import type { JoinAnswer, JoinRequest } from "../../security/trust/trust_use_cases.ts";
+import type { JoinAnswer, JoinRequest } from "../../security/trust/views.ts";
 import { checkJoin, type JoinPorts } from "./join.ts";
 import type { Seeded } from "./seed.ts";
 

@@ -2,7 +2,7 @@ import { formatServiceRef } from "../../../../base/mod.ts";
 import type { RebootSpec, RebootTurnSpec } from "../../../../store/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { CauseView } from "../../../services/overview/views.ts";
-import type { RebootView } from "./reboot_use_cases.ts";
+import type { RebootView } from "./views.ts";
 
 /** Names a round that has stopped among the failures of the upkeep. */
 export const failureKey = "reboot";

@@ -6,7 +6,7 @@ import { askUpkeep } from "../../../runtime/members/ask_peer.ts";
 import { otherHosts } from "../../../runtime/members/other_hosts.ts";
 import type { UpkeepRequest } from "../../../runtime/members/upkeep_requests.ts";
 import type { HostTrust } from "./host_trust.ts";
-import type { AuthorityView } from "./trust_use_cases.ts";
+import type { AuthorityView } from "./views.ts";
 
 const nextStage = { add: "use", use: "drop", drop: "done" } as const;
 const askedMax = 16;

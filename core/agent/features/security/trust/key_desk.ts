@@ -20,7 +20,7 @@ import {
   otherHosts,
 } from "../../../runtime/members/other_hosts.ts";
 import type { HostTrust } from "./host_trust.ts";
-import type { KeysView } from "./trust_use_cases.ts";
+import type { KeysView } from "./views.ts";
 
 /** A rotation has three rings; every further one comes of another rotation at the same time. */
 const ringsMax = 24;

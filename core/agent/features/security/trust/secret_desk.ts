@@ -18,7 +18,7 @@ import { outdatedInstances, runningReaders } from "../../../services/state/outda
 import { usersOfSecret } from "../../../services/state/secrets_read.ts";
 import { type HostKeys, HostSeals, reachOf } from "./host_seals.ts";
 import type { HostTrust } from "./host_trust.ts";
-import type { SecretRequest, SecretView } from "./trust_use_cases.ts";
+import type { SecretRequest, SecretView } from "./views.ts";
 
 /** Keeps secrets in the state, each sealed to the hosts that may have it. */
 export class SecretDesk {

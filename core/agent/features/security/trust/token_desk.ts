@@ -11,7 +11,7 @@ import {
 import { type AgentContext, timeText } from "../../../runtime/context/agent_context.ts";
 import { liveEndpoints, otherHosts } from "../../../runtime/members/other_hosts.ts";
 import type { HostTrust } from "./host_trust.ts";
-import type { TokenAnswer, TokenOptions, TokenView } from "./trust_use_cases.ts";
+import type { TokenAnswer, TokenOptions, TokenView } from "./views.ts";
 
 /** How many endpoints a token names. */
 const endpointsMax = 5;

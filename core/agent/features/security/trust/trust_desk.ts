@@ -38,7 +38,7 @@ import type {
   TokenOptions,
   TokenView,
   TrustUseCases,
-} from "./trust_use_cases.ts";
+} from "./views.ts";
 
 /** All that needs a host's trust, made once where it has some. */
 interface Desks {

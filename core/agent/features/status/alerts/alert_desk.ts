@@ -3,7 +3,7 @@ import { zoneNamed } from "../../../../plan/mod.ts";
 import { changeDocument, type OutboxSpec } from "../../../../store/mod.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import type { AlertKeeper } from "./alert_keeper.ts";
-import type { AlertUseCases, Receiver, ReceiverView } from "./alert_use_cases.ts";
+import type { AlertUseCases, Receiver, ReceiverView } from "./views.ts";
 
 const receiversMax = 32;
 
