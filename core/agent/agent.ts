@@ -3,7 +3,7 @@ import type { AttachCommand } from "./runtime/members/attach.ts";
 import type { Membership } from "./runtime/members/membership.ts";
 import type { PeerUseCases } from "./runtime/members/peers.ts";
 import type { MeshUseCases } from "./features/mesh/mesh_api.ts";
-import type { UseCases } from "./use_cases.ts";
+import type { UseCases } from "./operations.ts";
 
 /** An agent of one host. */
 export interface Agent {

@@ -1,6 +1,5 @@
 import type { HeldLock } from "../ports/mod.ts";
 import type { Agent } from "./agent.ts";
-import { kernelPeerUseCases, kernelUseCases, mergeHandlers } from "./agent_use_cases.ts";
 import type { Feature } from "./engine/feature.ts";
 import { createKernel, installHooks } from "./engine/mod.ts";
 import { Loop } from "./engine/reconcile/loop.ts";
@@ -18,6 +17,7 @@ import { findExec } from "./features/status/inspect/attach_commands.ts";
 import { attachAnywhere } from "./features/status/inspect/elsewhere.ts";
 import { statusFeature } from "./features/status/mod.ts";
 import { tasksFeature } from "./features/tasks/mod.ts";
+import { kernelHandlers, kernelPeerHandlers, mergeHandlers } from "./operations.ts";
 import type { AgentOptions, AgentPorts } from "./runtime/context/agent_ports.ts";
 import { ControllerRunner } from "./runtime/controllers/controller_runner.ts";
 import { heartbeatController } from "./runtime/fencing/heartbeat_controller.ts";
@@ -78,16 +78,16 @@ async function assemble(
   // Hooks run in this order, and status lines appear in this order.
   const reporting = [recovery, mesh, tasks, data, security, hosts] as const;
   const sources = reporting.flatMap((each: Feature) => each.status ?? []);
-  const features = [...reporting, statusFeature(kernel, { data, security, sources })] as const;
+  const features = [
+    ...reporting,
+    statusFeature(kernel, { data, security, sources, loop }),
+  ] as const;
   installHooks(kernel, features);
 
   return {
     membership,
-    useCases: {
-      ...kernelUseCases(kernel, { loop, moves: data.moves, runs: tasks.runs }),
-      ...mergeHandlers(features, "handlers"),
-    },
-    peer: { ...kernelPeerUseCases(kernel, features), ...mergeHandlers(features, "peerHandlers") },
+    useCases: mergeHandlers([...kernelHandlers(kernel), ...features], "handlers"),
+    peer: { ...kernelPeerHandlers(kernel, features), ...mergeHandlers(features, "peerHandlers") },
     mesh: mesh.mesh,
     apiBefore: entered.apiBefore,
     async announce({ api }) {

@@ -63,28 +63,19 @@ export {
 export { rejoinWithKeys } from "./features/hosts/admin/rejoin_with_keys.ts";
 export type * from "./features/security/trust/views.ts";
 export type { TypeDetail, TypeKind, TypeSummary, ValueDefinition } from "../tosca/mod.ts";
-export type * from "./use_cases.ts";
-export type * from "./service_use_cases.ts";
-export type * from "./features/hosts/admin/host_use_cases.ts";
-export type * from "./features/tasks/jobs/job_use_cases.ts";
 export type * from "./features/tasks/jobs/views.ts";
-export type * from "./features/data/moves/data_use_cases.ts";
-export type * from "./services/packages/package_use_cases.ts";
 export type { EventType } from "./runtime/context/happenings.ts";
 export type * from "./runtime/context/progress.ts";
 export type { HostControl } from "./runtime/context/host_control.ts";
 export type * from "./features/hosts/reboots/views.ts";
 export type * from "./engine/deploy/requests.ts";
-export type { FolderChange, FolderUseCases, FolderView } from "./engine/deploy/folders.ts";
+export type { FolderChange, FolderView } from "./engine/deploy/folders.ts";
 export type * from "./features/status/alerts/views.ts";
 export type * from "./features/data/backups/views.ts";
-export type {
-  CertificateUseCases,
-  CertificateView,
-} from "./features/security/certificates/tell_certificates.ts";
+export type { CertificateView } from "./features/security/certificates/tell_certificates.ts";
 export type * from "./services/overview/views.ts";
 export { type RestoredState, restoreState } from "./features/recovery/restore_state.ts";
-export type * from "./features/recovery/state_views.ts";
+export type * from "./features/recovery/views.ts";
 export type * from "./features/hosts/admin/views.ts";
 export type * from "./features/hosts/admin/rehearsal_views.ts";
 export type * from "./features/status/inspect/views.ts";
@@ -105,3 +96,8 @@ export type * from "./features/tasks/runs/requests.ts";
 export type * from "./services/state/views.ts";
 export type * from "./features/status/event_summaries/views.ts";
 export { checkShare } from "./features/hosts/admin/check_share.ts";
+export { declarations, type UseCases } from "./operations.ts";
+export type { AnyOperation, CallContext, RequestOf } from "./runtime/api/operation.ts";
+export { refOf } from "./runtime/api/operation.ts";
+export { failure, type Infer, jsonObject } from "./runtime/api/schemas.ts";
+export { copyRequest } from "./features/data/moves/requests.ts";

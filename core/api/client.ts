@@ -4,7 +4,7 @@ import { decodeFrame, encodeFrame, readTaken } from "./attach_frame.ts";
 import { FlowWindow, usualWindowBytes } from "./flow_window.ts";
 import { addressOf, type OperationName, operations, type OperationsOfKind } from "./operations.ts";
 import { ProblemsError } from "./problems_error.ts";
-import type { AnswerOf, InputOf } from "./server/contract.ts";
+import type { AnswerOf, InputOf } from "./operation_types.ts";
 
 /** A way to one agent: over a Unix socket, or in memory for tests. Failures to reach it are `ProblemError`s. */
 export interface Connection {

@@ -91,5 +91,5 @@ export {
 export { effectTexts } from "./effect_text.ts";
 export { exitCodeOf, type ProblemKind, problemKind, statusOf } from "./problem_kind.ts";
 export { ProblemsError, toProblems } from "./problems_error.ts";
-export type { AnswerOf, InputOf } from "./server/contract.ts";
+export type { AnswerOf, InputOf } from "./operation_types.ts";
 export { type LogLine, typeKinds } from "./views.ts";

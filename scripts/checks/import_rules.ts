@@ -107,7 +107,7 @@ export const packageUsers: ImportTable = {
   "@stricli/core": ["cli"],
   "preact": ["dashboard"],
   "hono": ["api"],
-  "zod": ["api"],
+  "zod": ["agent", "api"],
   "re2js": ["tosca"],
   "fflate": ["tosca"],
   "modern-tar": ["tosca"],

@@ -11,7 +11,6 @@ import type {
   RehearsalView,
   RunView,
   TokenView,
-  TrustUseCases,
   TypeDetail,
   UseCases,
 } from "../../core/agent/mod.ts";
@@ -282,7 +281,7 @@ export function fakeAgent(
     drained: false,
     load: { cpu: 0.07, memory: 0.31, disk: 0.625, at },
   };
-  const answers: UseCases = {
+  const answers = {
     status: () =>
       Promise.resolve({
         version: "0.1.0",
@@ -578,7 +577,7 @@ export function fakeAgent(
       authority: () => Promise.resolve({ certificate: "PEM\n" }),
     },
     trust: fakeTrust(),
-  };
+  } satisfies FakeAnswers;
   const record = <Answers extends object>(answers: Answers, noun = ""): Answers =>
     Object.fromEntries(
       Object.entries(answers).map(([verb, answer]) =>
@@ -619,7 +618,7 @@ export function fakeAgent(
     packages: record({ ...answers.packages, ...packages }, "packages."),
     trust: { ...answers.trust, ...trust },
     calls,
-  };
+  } as UseCases & { readonly calls: unknown[][] };
 }
 
 /** Leaves out who asks where that is whoever is on the host: it is so in nearly all tests. */
@@ -630,7 +629,7 @@ function withoutLocal(arg: unknown): unknown {
 }
 
 /** Answers for who may speak; `audited` gives what was written to the log. */
-export function fakeTrust(): TrustUseCases {
+function fakeTrust(): Partial<UseCases["trust"]> {
   const entries: AuditEntry[] = [];
   const token: TokenView = {
     id: "ab12cd34",
@@ -720,6 +719,7 @@ export function serveInMemory(
   options: {
     readonly bodyBytesMax?: number;
     readonly caller?: Caller;
+    readonly peer?: ApiServerOptions["peer"];
     readonly attach?: ApiServerOptions["attach"];
     readonly readPage?: ApiServerOptions["readPage"];
   } = {},

@@ -1,25 +1,39 @@
 import { Hono } from "hono";
 import type { Context } from "hono";
 import type { z } from "zod";
-import type { PeerUseCases, UseCases } from "../../agent/mod.ts";
+import {
+  type AnyOperation,
+  declarations,
+  type PeerUseCases,
+  refOf,
+  type UseCases,
+} from "../../agent/mod.ts";
 import { fail, hasErrors, type Problem, problem } from "../../base/mod.ts";
 import type { AttachedProcess, Logger, TerminalOptions } from "../../ports/mod.ts";
 import { type OperationName, operations, type OperationShape } from "../operations.ts";
+import type { InputOf } from "../operation_types.ts";
 import { statusOf } from "../problem_kind.ts";
 import { toProblems } from "../problems_error.ts";
-import { type Caller, checkAccess, formatCaller, localCaller } from "./caller.ts";
+import {
+  type Caller,
+  checkAccess,
+  checkPlanned,
+  formatCaller,
+  localCaller,
+  roleOf,
+} from "./caller.ts";
 import { attachSocket } from "./attach_socket.ts";
 import { compressed } from "./compress.ts";
-import { contract, type InputOf, type OperationSchemas } from "./contract.ts";
 import { copyProcess } from "./copy_process.ts";
-import { eventStream } from "./event_stream.ts";
+import { eventStream, WithId } from "./event_stream.ts";
 import { exportProcess } from "./export_process.ts";
-import { answerHandlers, askingOf, eventHandlers, peerOf, refOf } from "./handlers.ts";
 import type { Attach } from "./log_lines.ts";
 import { metricsAnswer } from "./metrics_text.ts";
 import { openApi } from "./openapi.ts";
 import { pageAnswer, pages, type ReadPage } from "./pages.ts";
 import { readBody } from "./read_body.ts";
+import { readLogs } from "./read_logs.ts";
+import { withStepTexts } from "./shown_plans.ts";
 
 /** How much one request may hold: uploads are base64 in JSON. */
 export const bodyBytesMax = 128 * 1024 * 1024;
@@ -29,11 +43,6 @@ const strangerBodyBytesMax = 16 * 1024;
 const copyWindowBytes = 16 * 1024 * 1024;
 /** How much of an address the audit log keeps. */
 const subjectCharactersMax = 200;
-
-/** What has changed nothing where its answer has errors. */
-const changing: ReadonlySet<OperationName> = new Set(
-  ["deploy", "delete", "restart", "start", "stop", "rollback", "restoreData", "register"] as const,
-);
 
 export interface ApiServerOptions {
   readonly agent: UseCases;
@@ -147,19 +156,17 @@ export class ApiServer {
     shape: OperationShape,
     context: ApiContext,
   ): Promise<Response> {
-    const { agent, attach, peer } = this.#options;
-    const input = await readInput(contract[name], context, this.#options);
+    const { agent } = this.#options;
+    const { caller } = context.env;
+    const declaration: AnyOperation = declarations[name];
+    const input = await readInput(declaration, context, this.#options);
     context.set("isDryRun", isDryRun(input));
     if (name === "join") context.set("host", (input as InputOf<"join">).body.host);
     if (shape.kind === "events") {
-      const handler = eventHandlers[name as keyof typeof eventHandlers];
-      return eventStream<unknown>(
-        (signal) => handler(agent, input as never, signal, attach),
-        {
-          doing: shape.summary.toLowerCase(),
-          closing: this.#closing.signal,
-        },
-      );
+      return eventStream((signal) => this.#events(name, input, signal), {
+        doing: shape.summary.toLowerCase(),
+        closing: this.#closing.signal,
+      });
     }
     if (name === "metrics") {
       const { query } = input as InputOf<"metrics">;
@@ -171,22 +178,46 @@ export class ApiServer {
       const options = {
         directory: path.directory,
         isRunning: query.running,
-        ...askingOf(context.env.caller),
+        by: formatCaller(caller),
       };
       const start = () => Promise.resolve(exportProcess(agent, refOf(path), options));
       return this.#attach(context.req.raw, start, copyWindowBytes);
     }
     if (name === "copyData") {
       const { id } = (input as InputOf<"copyData">).path;
-      const start = () => Promise.resolve(copyProcess(peerOf(peer), id));
+      const start = () => Promise.resolve(copyProcess(this.#peer(), id));
       return this.#attach(context.req.raw, start, copyWindowBytes);
     }
-    const handler = answerHandlers[name as keyof typeof answerHandlers];
-    const answer = await handler(agent, input as never, { caller: context.env.caller, peer });
-    const problems = changing.has(name)
-      ? (answer as { problems: readonly Problem[] }).problems
+    const response = await declaration.handle!(agent as never, input as never, {
+      by: formatCaller(caller),
+      role: roleOf(caller),
+      isLocal: caller.from === localCaller.from,
+      checkPlanAccess: (request) => checkPlanned(request, caller),
+      peer: () => this.#peer(),
+    });
+    const problems = declaration.failsOnErrors
+      ? (response as { problems: readonly Problem[] }).problems
       : [];
-    return hasErrors(problems) ? this.#refuse(problems) : context.json(answer as object | null);
+    if (hasErrors(problems)) return this.#refuse(problems);
+    return context.json(
+      declaration.hasPlans ? withStepTexts(response as object) : response as object | null,
+    );
+  }
+
+  #events(name: OperationName, input: unknown, signal: AbortSignal): AsyncIterable<unknown> {
+    const { agent, attach } = this.#options;
+    if (name === "logs") {
+      const { path, query } = input as InputOf<"logs">;
+      return readLogs(agent, refOf(path), query, attach, signal);
+    }
+    const declaration: AnyOperation = declarations[name];
+    const open = () => declaration.stream!(agent as never, input as never, signal);
+    return name === "watchEvents" ? withEventIds(open() as AsyncIterable<{ id: string }>) : open();
+  }
+
+  #peer(): PeerUseCases {
+    return this.#options.peer ??
+      fail("API_NOT_FOUND", { what: "This agent does not answer requests of other agents" });
   }
 
   #exec({ path, query }: InputOf<"exec">, request: Request): Response {
@@ -240,6 +271,11 @@ export class ApiServer {
   }
 }
 
+/** Uses each event's own id as its SSE id, so that a client can resume the stream. */
+async function* withEventIds(events: AsyncIterable<{ id: string }>): AsyncIterable<unknown> {
+  for await (const event of events) yield new WithId(event.id, event);
+}
+
 /** Whether a request only asks what a change would do. */
 function isDryRun(input: unknown): boolean {
   const { query, body } = input as Partial<Record<"query" | "body", { readonly dryRun?: boolean }>>;
@@ -273,7 +309,7 @@ async function problemsIn(response: Response): Promise<readonly Problem[]> {
 
 /** Returns what a request holds, checked; throws `API_BAD_REQUEST` or `API_BODY_TOO_LARGE`. */
 async function readInput(
-  schemas: OperationSchemas,
+  schemas: AnyOperation,
   context: ApiContext,
   options: ApiServerOptions,
 ): Promise<unknown> {
@@ -283,7 +319,7 @@ async function readInput(
     ) => [name, values.length === 1 ? values[0] : values]),
   );
   const lastEvent = context.req.header("last-event-id");
-  const isResumed = schemas === contract.watchEvents || schemas === contract.logs;
+  const isResumed = schemas === declarations.watchEvents || schemas === declarations.logs;
   if (lastEvent && isResumed) query.after ??= lastEvent;
   return {
     path: schemas.path && check(schemas.path, context.req.param(), "address"),

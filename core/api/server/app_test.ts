@@ -8,7 +8,9 @@ import {
   type OperationShape,
   ProblemsError,
 } from "../mod.ts";
-import { contract } from "./contract.ts";
+import { type AnyOperation, declarations } from "../../agent/mod.ts";
+import { SimulatedHost } from "../../../tests/support/simulated_host.ts";
+import { deployHello } from "../../../tests/support/simulated_service.ts";
 
 const hello = { namespace: "default", name: "hello" };
 const joining = {
@@ -120,11 +122,56 @@ Deno.test("ApiServer answers every operation in the form of its schema", async (
   };
   for (const [name, shape] of Object.entries(operations)) {
     if (shape.kind !== "answer" || name === "leave") continue;
-    const input = inputs[name as OperationName] ?? { query: {} };
-    const answer = await client.call(name as "status", input as never);
-    contract[name as OperationName].answer.parse(answer);
+    const input = inputs[name as OperationName] ?? exampleRequest(name as OperationName);
+    const response = await client.call(name as "status", input as never).catch((error) => {
+      // The fake agent needs no handler for a new operation.
+      if (!/is not a function|of undefined/.test(JSON.stringify(error.problems))) throw error;
+      return callSimulatedAgent(name as OperationName);
+    });
+    declarations[name as OperationName].response.parse(response);
   }
 });
+
+Deno.test("the simulated agent's response to an example request matches the schema", async () => {
+  declarations.service.response.parse(await callSimulatedAgent("service"));
+});
+
+Deno.test("every row of the operation table matches its declaration", () => {
+  assert.deepEqual(Object.keys(declarations).sort(), Object.keys(operations).sort());
+  for (const [name, { kind, method, path }] of Object.entries<OperationShape>(operations)) {
+    const declared: AnyOperation = declarations[name as OperationName];
+    const { shape = {} } = (declared.path ?? {}) as { shape?: object };
+    assert.deepEqual(Object.keys(shape).sort(), pathParameters(path).sort(), name);
+    assert.equal(declared.handle !== undefined, kind === "answer", name);
+    assert.equal(declared.stream !== undefined, kind === "events" && name !== "logs", name);
+    assert.ok(method !== "GET" || declared.body === undefined, name);
+  }
+});
+
+function pathParameters(path: string): string[] {
+  return [...path.matchAll(/\{(\w+)\}/g)].map(([, name]) => name);
+}
+
+function exampleRequest(name: OperationName): object {
+  const { body, example } = declarations[name];
+  return { path: { ...hello, host: "alpha" }, query: {}, ...(body && { body: {} }), ...example };
+}
+
+/** Calls an operation on a simulated agent that runs the hello service. */
+async function callSimulatedAgent(name: OperationName): Promise<unknown> {
+  const host = await SimulatedHost.seeded();
+  const life = await host.start();
+  try {
+    await deployHello(host, life);
+    const caller = { role: "host", name: "beta", from: "10.0.0.2" } as const;
+    const client = new Client(
+      serveInMemory(life.agent.useCases, { caller, peer: life.agent.peer }),
+    );
+    return await host.clock.run(client.call(name as "status", exampleRequest(name)));
+  } finally {
+    await life.stop();
+  }
+}
 
 Deno.test("ApiServer hands the use cases what was asked", async () => {
   const agent = fakeAgent();

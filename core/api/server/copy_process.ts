@@ -1,7 +1,6 @@
-import type { CopyRequest, PeerUseCases } from "../../agent/mod.ts";
+import { type CopyRequest, copyRequest, type PeerUseCases } from "../../agent/mod.ts";
 import { fail } from "../../base/mod.ts";
 import type { AttachedProcess } from "../../ports/mod.ts";
-import { copyRequest } from "./data_schemas.ts";
 
 /** How much may be asked for at once: names of thousands of files. */
 const requestBytesMax = 64 * 1024 * 1024;

@@ -1,11 +1,15 @@
 import { z } from "zod";
-import { type InstanceRef, type MeshUseCases, ProposalRefused } from "../../agent/mod.ts";
+import {
+  type InstanceRef,
+  jsonObject,
+  type MeshUseCases,
+  ProposalRefused,
+} from "../../agent/mod.ts";
 import { fail, problem } from "../../base/mod.ts";
 import { statusOf } from "../problem_kind.ts";
 import { toProblems } from "../problems_error.ts";
 import { eventStream } from "./event_stream.ts";
 import { readBody } from "./read_body.ts";
-import { jsonObject } from "./schemas.ts";
 
 /** How much a proposal may hold. */
 const bodyBytesMax = 64 * 1024;

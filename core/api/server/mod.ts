@@ -3,8 +3,6 @@
  */
 export { ApiServer, type ApiServerOptions, bodyBytesMax } from "./app.ts";
 export { type Caller, callerOnHost, formatCaller, localCaller } from "./caller.ts";
-export type { AnswerOf, InputOf } from "./contract.ts";
-export { contract } from "./contract.ts";
 export type { Attach } from "./log_lines.ts";
 export { MeshApp } from "./mesh_app.ts";
 export { openApi } from "./openapi.ts";

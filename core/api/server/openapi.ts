@@ -1,12 +1,11 @@
 import { z } from "zod";
+import { type AnyOperation, declarations, failure } from "../../agent/mod.ts";
 import {
   type OperationKind,
   type OperationName,
   operations,
   type OperationShape,
 } from "../operations.ts";
-import { contract, type OperationSchemas } from "./contract.ts";
-import { failure } from "./schemas.ts";
 
 /** Returns the OpenAPI 3.1 document of the API, made from the schemas that the server checks by. */
 export function openApi(version: string): Record<string, unknown> {
@@ -16,7 +15,7 @@ export function openApi(version: string): Record<string, unknown> {
     (paths[shape.path] ??= {})[shape.method.toLowerCase()] = describe(
       name,
       shape,
-      contract[name],
+      declarations[name],
       components,
     );
   }
@@ -36,7 +35,7 @@ const mediaTypes: Partial<Record<OperationKind, string>> = {
 function describe(
   name: string,
   shape: OperationShape,
-  schemas: OperationSchemas,
+  schemas: AnyOperation,
   components: Record<string, unknown>,
 ): Record<string, unknown> {
   const mediaType = mediaTypes[shape.kind] ?? "application/json";
@@ -45,7 +44,7 @@ function describe(
     : {
       "200": {
         description: shape.kind === "events" ? "Events, each with JSON as its data" : "Done",
-        content: { [mediaType]: { schema: jsonSchema(schemas.answer, "output", components) } },
+        content: { [mediaType]: { schema: jsonSchema(schemas.response, "output", components) } },
       },
     };
   return {

@@ -3,7 +3,7 @@ import type { AttachCommand, LogPlaces, UseCases } from "../../agent/mod.ts";
 import type { ServiceRef } from "../../base/mod.ts";
 import { formatLogPlaces, LogReading, readLogPlaces } from "../log_places.ts";
 import type { LogLine } from "../views.ts";
-import type { InputOf } from "./contract.ts";
+import type { InputOf } from "../operation_types.ts";
 import { WithId } from "./event_stream.ts";
 import { type Attach, logLines } from "./log_lines.ts";
 

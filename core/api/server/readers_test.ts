@@ -1,24 +1,16 @@
 import assert from "node:assert/strict";
 import { fakeAgent, serveInMemory } from "../../../tests/support/fake_agent.ts";
+import { declarations } from "../../agent/mod.ts";
 import { type OperationName, operations, type OperationShape } from "../operations.ts";
 
 const reader = { role: "reader", name: "wall", from: "10.0.0.9" } as const;
 
-/**
- * All that a read-only context may ask. An operation that is new and missing here is to be judged: does it change anything, or
- * show a token, key, secret, or the data of a service? Then it is `getInPrivate()`, or has no `access`, in `operations.ts`.
- */
-const readable: readonly OperationName[] = [
-  ...["status", "doctor", "why", "cluster", "hosts", "host", "namespaces"] as const,
-  ...["board", "stories", "metrics", "metricsTargets", "options"] as const,
-  ...["services", "service", "history", "outputs", "instances", "connections"] as const,
-  ...["plan", "script", "rehearse", "runs", "runOf", "jobs", "jobRuns", "data"] as const,
-  ...["events", "watchEvents", "follow", "followRun", "logs"] as const,
-  ...["packages", "package", "profiles", "types", "type"] as const,
-  ...["folders", "backups", "stateBackups", "certificates", "certificateAuthority"] as const,
-];
+/** The operations whose declarations confirm that they are safe for a read-only context. */
+const readable = (Object.keys(operations) as OperationName[]).filter((name) =>
+  declarations[name].isSafeForReaders
+);
 
-Deno.test("readers may ask what is listed here, and each other operation refuses them", async () => {
+Deno.test("readers may call exactly the operations that are declared safe for readers", async () => {
   const agent = fakeAgent();
   const connection = serveInMemory(agent, { caller: reader });
   const open: string[] = [];

@@ -1,8 +1,8 @@
 import type { PlanView } from "../../agent/mod.ts";
 import { effectTexts } from "../effect_text.ts";
 
-/** Adds to the steps of a plan what they do in words, so that no client has to know every kind of effect. */
-export function shownPlan(plan: PlanView): PlanView {
+/** Adds a readable command line to each step, so that clients need not know every kind of effect. */
+function shownPlan(plan: PlanView): PlanView {
   const hosts = plan.hosts.map((host) => ({
     ...host,
     steps: host.steps.map((step) => ({ ...step, text: effectTexts(step.do).join("\n") })),
@@ -10,10 +10,15 @@ export function shownPlan(plan: PlanView): PlanView {
   return { ...plan, hosts };
 }
 
-/** Does the same with the plan of an answer, where it has one. */
-export async function withShownPlan<T extends { readonly plan?: PlanView }>(
-  answering: Promise<T>,
-): Promise<T> {
-  const answer = await answering;
-  return answer.plan === undefined ? answer : { ...answer, plan: shownPlan(answer.plan) };
+type WithPlans = PlanView | { readonly plan?: PlanView; readonly plans?: readonly PlanView[] };
+
+/** Adds step texts to a response that is a plan or contains plans. */
+export function withStepTexts(response: WithPlans): WithPlans {
+  if ("saved" in response) return shownPlan(response);
+  const { plan, plans } = response;
+  return {
+    ...response,
+    ...(plan && { plan: shownPlan(plan) }),
+    ...(plans && { plans: plans.map(shownPlan) }),
+  };
 }

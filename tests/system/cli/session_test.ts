@@ -1,7 +1,7 @@
 /** Tests a service's life cycle through the command line, with a real agent and real processes. */
 import assert from "node:assert/strict";
 import { Client } from "../../../core/api/mod.ts";
-import { contract } from "../../../core/api/server/mod.ts";
+import { declarations } from "../../../core/agent/mod.ts";
 import { connectToSocket } from "../../../core/platform/http/mod.ts";
 import { eventually } from "../../support/eventually.ts";
 import { RealAgent } from "../../support/real_agent.ts";
@@ -173,7 +173,7 @@ async function checkAnswers(agent: RealAgent): Promise<void> {
   } as const;
   for (const [name, input] of Object.entries(asked)) {
     const answer = await client.call(name as "status", input as never);
-    const parsed = contract[name as "status"].answer.safeParse(answer);
+    const parsed = declarations[name as "status"].response.safeParse(answer);
     assert.ok(parsed.success, `${name}: ${parsed.error}`);
   }
   client.close();

@@ -140,7 +140,7 @@ export class Deployer {
     return this.change(ref, { action: "start" }, (state) => toStart(state, instances), asking);
   }
 
-  /** Restores data that was set aside; see `DataUseCases.restore`. */
+  /** Restores data that was set aside. */
   restoreData(
     ref: ServiceRef,
     choose: (state: ServiceState) => readonly RestoredData[],

@@ -1,25 +1,26 @@
+import { z } from "zod";
 import { compareStrings, sameJson } from "../../../base/mod.ts";
 import { changeDocument, type Store } from "../../../store/mod.ts";
+import type { Infer } from "../../runtime/api/schemas.ts";
 
-/** A folder that was applied, with the services that it has deployed. */
-export interface FolderView {
-  readonly name: string;
-  /** By `NAMESPACE/NAME`: `changed` of the service as the folder has left it; empty until it is deployed. */
-  readonly services: Readonly<Record<string, string>>;
-  /** By `NAMESPACE/NAME`: the file that describes the service, relative to the folder. */
-  readonly files?: Readonly<Record<string, string>>;
-}
+export const folderView = z.strictObject({
+  name: z.string(),
+  /** By `NAMESPACE/NAME`: the service's `changed` time after the last apply; empty until it is deployed. */
+  services: z.record(z.string(), z.string()),
+  /** By `NAMESPACE/NAME`: the service's file, relative to the folder. */
+  files: z.record(z.string(), z.string()).optional(),
+}).meta({ id: "Folder", description: "A folder that was applied, with its services" });
+export type FolderView = Infer<typeof folderView>;
 
-/** What is to be different about a folder's services; null for one that is no longer of it. */
-export type FolderChange = Readonly<
-  Record<string, string | { readonly changed: string; readonly file: string } | null>
->;
-
-/** Which services belong to which folder: so a service that leaves its folder is noticed. */
-export interface FolderUseCases {
-  list(): Promise<FolderView[]>;
-  change(name: string, change: FolderChange): Promise<FolderView>;
-}
+/** `null` removes a service from the folder. */
+export const folderChange = z.record(
+  z.string().regex(/^[a-z0-9-]{1,63}\/[a-z0-9-]{1,63}$/, "is not NAMESPACE/NAME"),
+  z.union([
+    z.string().max(64),
+    z.strictObject({ changed: z.string().max(64), file: z.string().max(4_096) }),
+  ]).nullable(),
+).meta({ id: "FolderChange" });
+export type FolderChange = Infer<typeof folderChange>;
 
 /** Returns the folders that have services. */
 export async function listFolders({ maintenance: upkeep }: Store): Promise<FolderView[]> {

@@ -1,140 +1,277 @@
-import type { Json, JsonObject, Problem, ServiceRef } from "../../../base/mod.ts";
-import type { HostPlan, ServicePlan, Step } from "../../../plan/mod.ts";
-import type { UpdateSpec } from "../../../store/mod.ts";
-import type { Upload } from "../../services/packages/views.ts";
+/** Schemas of the requests that change a service, and of their plans. */
 
-export interface DeployRequest {
-  readonly ref: ServiceRef;
-  /** A registered template, an upload, or neither for "the same template again". */
-  readonly template?: { readonly name: string } | { readonly upload: Upload };
-  /** Input texts as given (`--input name=value` is parsed as YAML by TOSCA's rules for the input's type). */
-  readonly inputs?: Readonly<Record<string, Json>>;
-  /** How many instances there are to be, in place of what the template says, by node template. */
-  readonly scale?: Readonly<Record<string, number>>;
-  /**
-   * Set where a service that is there is to be updated, its instances in turn: earlier inputs and counts stay where no others
-   * are given. What is in it takes the place of what the template's Update policies say.
-   */
-  readonly update?: Partial<UpdateSpec>;
-  /**
-   * How instances that run change, in place of what the template's Update policies say; inputs and counts are taken as without it.
-   * It wins over `update`.
-   */
-  readonly turns?: Partial<UpdateSpec>;
-}
+import { z } from "zod";
+import type { HostPlan, ResourceId, ServicePlan } from "../../../plan/mod.ts";
+import {
+  type Infer,
+  instanceSchema,
+  jsonObject,
+  problems,
+  reasonCode,
+  repeatable,
+  serviceRef,
+  texts,
+} from "../../runtime/api/schemas.ts";
+import { upload } from "../../services/packages/views.ts";
 
-/** A plan as it is shown, and as `--plan FILE` takes it back. */
-export interface PlanView {
-  readonly service: ServicePlan;
-  readonly hosts: readonly ShownHostPlan[];
-  readonly problems: readonly Problem[];
-  /** Set where a deploy of the request would change nothing. */
-  readonly isUpToDate?: true;
-  /** Refused when it is not the same on deploy. */
-  readonly saved: SavedPlan;
-}
+const template = z.union([
+  z.strictObject({ name: z.string() }),
+  z.strictObject({ upload }),
+]);
 
-export interface ShownHostPlan extends Omit<HostPlan, "steps" | "files"> {
-  readonly steps: readonly ShownStep[];
-}
+const count = z.number().int().min(0).max(1_000_000);
 
-/** A step with what helps people to judge it. Agents of the first version answer neither. */
-export interface ShownStep extends Step {
-  /** The command as it would be typed, or a sentence for what has none. The content of a file is not in it. */
-  readonly text?: string;
-  /** What is in a file now that is written: absent where there is none, or where it may not be seen. */
-  readonly before?: string;
-}
+const turns = z.strictObject({
+  parallel: z.number().int().min(1).max(1_000_000).optional(),
+  pauseMs: z.number().int().min(0).optional(),
+  minUptimeMs: z.number().int().min(0).optional(),
+  rollback: z.boolean().optional(),
+});
 
-/** How a change is looked at first, and made as it was shown. */
-export interface PlannedChange {
-  /** Only answers the plan. */
-  readonly dryRun?: boolean;
-  /** A plan that was answered before: refused when the change would do something else by now. */
-  readonly plan?: SavedPlan;
-}
+const requestFields = {
+  /** If absent, the service keeps its template. */
+  template: template.optional(),
+  inputs: jsonObject.optional(),
+  /** Instance counts by node template. They override the template. */
+  scale: z.record(z.string(), count).optional(),
+  /** Marks an update, which keeps earlier inputs and counts. Overrides the template's Update policies. */
+  update: turns.optional(),
+  /** Overrides the Update policies and `update`, without keeping earlier inputs and counts. */
+  turns: turns.optional(),
+};
 
-export interface Confirmation {
-  /** Makes the change even if it leaves an instance without its data. */
-  readonly confirm?: boolean;
-}
+export const deployBody = z.strictObject(requestFields);
 
-export interface SavedPlan {
-  readonly ref: ServiceRef;
-  readonly baseGeneration: number;
-  /** The request that the plan was made from, upload included. */
-  readonly request: DeployRequest;
-  /** Digest over instances, claims and steps. */
-  readonly digest: string;
-}
+export const deployRequest = z.strictObject({ ref: serviceRef, ...requestFields });
 
-export interface DeployAnswer {
-  readonly generation: number;
-  /** False where there is nothing to do. */
-  readonly changed: boolean;
-  /** Of a restore from a backup: it is still read, and nothing has changed yet. */
-  readonly underway?: true;
-  /** Of a rollback: the earlier request that is deployed again. */
-  readonly request?: number;
-  readonly plan?: PlanView;
-  readonly problems: readonly Problem[];
-}
+export const savedPlan = z.strictObject({
+  ref: serviceRef,
+  baseGeneration: z.number(),
+  request: deployRequest,
+  /** Covers instances, claims and steps. A change is rejected if its plan has a different digest. */
+  digest: z.string(),
+}).meta({ id: "SavedPlan" });
+export type SavedPlan = Infer<typeof savedPlan>;
 
-export interface DeleteOptions extends PlannedChange {
-  /** Hosts that do not come back: they are not waited for. */
-  readonly forget?: readonly string[];
-  /** Deletes what the service has written too, at once. */
-  readonly purge?: boolean;
-  /** Deletes it though other services connect to it. */
-  readonly confirm?: boolean;
-}
+const servicePlan: z.ZodType<ServicePlan> = z.strictObject({
+  ref: serviceRef,
+  baseGeneration: z.number(),
+  instances: z.array(instanceSchema),
+  changes: z.array(z.strictObject({
+    id: z.string(),
+    change: z.enum(["create", "update", "move", "remove", "unchanged"]),
+    host: z.string(),
+    reasons: texts,
+    away: z.enum(["only", "together"]).optional(),
+  })),
+  problems,
+}).meta({ id: "ServicePlan" });
 
-export interface EjectOptions {
-  /** Ejects it though other services connect to it. */
-  readonly confirm?: boolean;
-  /** Only answers what would be left. */
-  readonly dryRun?: boolean;
-}
+const artifactSource = z.strictObject({ path: z.string(), digest: z.string() });
 
-/** What a host keeps of a service that was ejected. */
-export interface LeftView {
-  readonly host: string;
-  /** It is down, and lets go of the service once it is back. */
-  readonly isAway: boolean;
-  readonly units: readonly string[];
-  /** Directories that the service has used. */
-  readonly paths: readonly string[];
-  /** `tcp/80` */
-  readonly ports: readonly string[];
-}
+const environment = z.record(z.string(), z.string());
 
-export interface EjectAnswer extends Omit<DeployAnswer, "plan"> {
-  readonly left: readonly LeftView[];
-}
+const effect = z.union([
+  z.strictObject({
+    exec: z.strictObject({
+      argv: texts,
+      env: environment.optional(),
+      cwd: z.string().optional(),
+      stdin: z.string().optional(),
+      okExit: z.array(z.number()).optional(),
+      joinable: z.boolean().optional(),
+      lasting: z.boolean().optional(),
+      whole: z.boolean().optional(),
+    }),
+  }),
+  z.strictObject({
+    write: z.strictObject({
+      path: z.string(),
+      mode: z.string(),
+      owner: z.string().optional(),
+      text: z.string().optional(),
+      artifact: artifactSource.optional(),
+      secret: z.strictObject({
+        namespace: z.string(),
+        name: z.string(),
+        through: texts.optional(),
+      }).optional(),
+      check: texts.optional(),
+    }),
+  }),
+  z.strictObject({
+    remove: z.strictObject({
+      path: z.string(),
+      recursive: z.boolean().optional(),
+      aside: z.string().optional(),
+      brought: texts.optional(),
+    }),
+  }),
+  z.strictObject({
+    spawn: z.strictObject({
+      argv: texts,
+      env: environment,
+      cwd: z.string().optional(),
+      logPath: z.string(),
+      pidPath: z.string(),
+      revision: z.string(),
+    }),
+  }),
+  z.strictObject({ end: z.strictObject({ pidPath: z.string(), graceMs: z.number() }) }),
+]).meta({ id: "Effect", description: "One effect on a host" });
 
-export interface StopOptions extends PlannedChange {
-  /** All that the service runs where there is none. */
-  readonly instances?: readonly string[];
-}
+const resource = z.custom<ResourceId>((value) => typeof value === "string")
+  .meta({ type: "string" });
 
-export interface RollbackOptions extends PlannedChange, Confirmation {
-  /** The request to return to; if absent, the newest one that differs from the current request. */
-  readonly to?: number;
-}
+const stepFields = {
+  key: z.string(),
+  item: z.string(),
+  why: z.string(),
+  needs: texts,
+  owns: z.array(resource),
+  gate: z.enum(["start", "stop"]).optional(),
+  sole: resource.optional(),
+  fix: z.string().optional(),
+  besides: texts.optional(),
+  timeoutMs: z.number(),
+  do: effect,
+};
 
-/** One generation of what was asked for a service. */
-export interface GenerationView {
-  readonly generation: number;
-  readonly at: string;
-  readonly by: string;
-  /** The reason that an instance gave. */
-  readonly why?: string;
-  readonly template: { readonly name: string; readonly digest: string };
-  readonly inputs: JsonObject;
-  /** What is different from the generation before, a sentence each. */
-  readonly changes: readonly string[];
-  /** Whether it is what the hosts make true. */
-  readonly isCurrent: boolean;
-  /** Set where deletion was asked. */
-  readonly deleting?: boolean;
-}
+const shownStep = z.strictObject({
+  ...stepFields,
+  /** The step as a command line or a sentence, without file content. */
+  text: z.string().optional(),
+  /** The current content of the file that the step writes, if it exists and may be shown. */
+  before: z.string().optional(),
+}).meta({ id: "Step" });
+export type ShownStep = Infer<typeof shownStep>;
+
+const hostPlanFields = {
+  host: z.string(),
+  ref: serviceRef,
+  waits: z.array(
+    z.strictObject({ item: z.string(), gate: z.enum(["start", "stop"]), for: texts }),
+  ),
+  later: z.array(
+    z.strictObject({ item: z.string(), why: z.string(), code: reasonCode.optional() }),
+  ),
+  stays: z.array(z.strictObject({ item: z.string(), path: z.string(), why: z.string() }))
+    .optional(),
+  problems,
+};
+
+const shownHostPlan = z.strictObject({
+  ...hostPlanFields,
+  steps: z.array(shownStep),
+}).meta({ id: "HostPlan" });
+export type ShownHostPlan = Infer<typeof shownHostPlan>;
+
+/** The plan that one agent returns to another. */
+export const hostPlan: z.ZodType<HostPlan> = z.strictObject({
+  ...hostPlanFields,
+  steps: z.array(z.strictObject(stepFields)),
+  files: z.record(z.string(), z.string()).optional(),
+});
+
+export const planView = z.strictObject({
+  service: servicePlan,
+  hosts: z.array(shownHostPlan),
+  problems,
+  isUpToDate: z.literal(true).optional(),
+  saved: savedPlan,
+}).meta({ id: "Plan" });
+export type PlanView = Infer<typeof planView>;
+
+export const deployAnswer = z.strictObject({
+  generation: z.number(),
+  changed: z.boolean(),
+  /** A restore is still reading the backup, and nothing has changed yet. */
+  underway: z.literal(true).optional(),
+  /** The earlier request that a rollback deploys. */
+  request: z.number().optional(),
+  plan: planView.optional(),
+  problems,
+}).meta({ id: "DeployAnswer" });
+export type DeployAnswer = Infer<typeof deployAnswer>;
+
+export const ejectAnswer = z.strictObject({
+  generation: z.number(),
+  changed: z.boolean(),
+  underway: z.literal(true).optional(),
+  request: z.number().optional(),
+  problems,
+  left: z.array(z.strictObject({
+    host: z.string(),
+    /** The host is down, and releases the service when it returns. */
+    isAway: z.boolean(),
+    units: texts,
+    paths: texts,
+    ports: texts,
+  })),
+}).meta({ id: "EjectAnswer" });
+export type EjectAnswer = Infer<typeof ejectAnswer>;
+
+const plannedFields = { dryRun: z.boolean().optional(), plan: savedPlan.optional() };
+
+/** If absent, all instances. */
+const instances = z.array(z.string().min(1)).optional();
+
+export const restartOptions = z.strictObject({
+  instances: z.array(z.string()).optional(),
+  ...plannedFields,
+});
+
+export const stopOptions = z.strictObject({ instances, ...plannedFields })
+  .meta({ id: "StopOptions" });
+export type StopOptions = Infer<typeof stopOptions>;
+
+export const rollbackOptions = z.strictObject({
+  /** Defaults to the newest request that differs from the current request. */
+  to: z.number().int().min(1).optional(),
+  /** Makes the change even if an instance loses its data. */
+  confirm: z.boolean().optional(),
+  ...plannedFields,
+});
+export type RollbackOptions = Infer<typeof rollbackOptions>;
+
+/** A saved plan as JSON, for a request that has no body. */
+const planInQuery: z.ZodType<SavedPlan> = z.preprocess((value, context) => {
+  try {
+    return typeof value === "string" ? JSON.parse(value) : value;
+  } catch {
+    context.addIssue("is not JSON");
+    return z.NEVER;
+  }
+}, savedPlan).meta({ type: "string", description: "A SavedPlan, as JSON" });
+
+export const deleteQuery = z.strictObject({
+  /** Hosts that will not return and are not waited for. */
+  forget: repeatable.optional(),
+  /** Also deletes the service's data. */
+  purge: z.stringbool().optional(),
+  /** Deletes the service even if other services connect to it. */
+  confirm: z.stringbool().optional(),
+  dryRun: z.stringbool().optional(),
+  plan: planInQuery.optional(),
+});
+
+export const generationView = z.strictObject({
+  generation: z.number(),
+  at: z.string(),
+  by: z.string(),
+  why: z.string().optional(),
+  template: z.strictObject({ name: z.string(), digest: z.string() }),
+  inputs: jsonObject,
+  /** Differences from the previous generation, one sentence each. */
+  changes: texts,
+  isCurrent: z.boolean(),
+  deleting: z.boolean().optional(),
+}).meta({ id: "Generation", description: "A request for a service" });
+export type GenerationView = Infer<typeof generationView>;
+
+export type DeployRequest = Infer<typeof deployRequest>;
+export type PlannedChange = Pick<StopOptions, "dryRun" | "plan">;
+export type Confirmation = Pick<RollbackOptions, "confirm">;
+export type DeleteOptions = Infer<typeof deleteQuery>;
+export type EjectOptions = Pick<RollbackOptions, "confirm" | "dryRun">;
+export type LeftView = EjectAnswer["left"][number];

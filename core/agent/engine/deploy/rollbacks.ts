@@ -63,7 +63,7 @@ export async function rollBackFailedUpdate(
   return found;
 }
 
-/** Restores the request of an earlier generation; see `ServiceUseCases.rollback`. */
+/** Restores the request of an earlier generation. */
 export async function rollBackTo(
   context: RollbackContext,
   deployer: Pick<Deployer, "change">,

@@ -3,18 +3,15 @@
  * (`backups/`). Its hooks keep an instance from starting without its data, and keep steps from deleting data.
  */
 
-import { ProblemError } from "../../../base/mod.ts";
 import type { Feature } from "../../engine/feature.ts";
 import type { Kernel } from "../../engine/mod.ts";
-import { readServices, viewEachService } from "../../services/state/read_services.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import type { BackupContext } from "./backups/backup_context.ts";
 import { BackupDesk } from "./backups/backup_desk.ts";
 import { BackupKeeper } from "./backups/backup_keeper.ts";
 import { backupMetrics } from "./backups/backup_metrics.ts";
 import { BackupQueue } from "./backups/backup_queue.ts";
-import type { BackupUseCases } from "./backups/views.ts";
-import { backupAges, backupNotes, examineBackups, viewBackups } from "./backups/tell_backups.ts";
+import { backupAges, backupNotes, examineBackups } from "./backups/tell_backups.ts";
 import { Backups } from "./directories/backups.ts";
 import { Copies } from "./directories/copies.ts";
 import { copyParts } from "./directories/copy_parts.ts";
@@ -25,9 +22,9 @@ import { StaleScriptFolders } from "./directories/stale_script_folders.ts";
 import { directoryHooks } from "./hooks.ts";
 import { DataDesk } from "./moves/data_desk.ts";
 import { DataExports } from "./moves/data_exports.ts";
-import type { DataUseCases } from "./moves/data_use_cases.ts";
 import { IncomingMoves } from "./moves/incoming_moves.ts";
 import { MoveDesk } from "./moves/move_desk.ts";
+import { dataHandlers } from "./operations.ts";
 
 export type DataFeature = Awaited<ReturnType<typeof dataFeature>>;
 
@@ -35,7 +32,7 @@ export async function dataFeature(
   kernel: Kernel,
   parts: Pick<BackupContext, "openSecret" | "inside">,
 ) {
-  const { bus, clock, deployer, isolation, options: { paths }, random } = kernel;
+  const { bus, clock, deployer, options: { paths }, random } = kernel;
   const disks = new DataDisks(kernel);
   await disks.remember(paths.data);
   const copies = new Copies(kernel);
@@ -77,25 +74,7 @@ export async function dataFeature(
         for (const each of [incoming, exports, backups]) each.see(state);
       },
     },
-    handlers: {
-      data: {
-        ...isolation.guardAll<Omit<DataUseCases, "export">>({
-          list: async (filter) => data.list(await readServices(context, filter), filter),
-          restore: (ref, options) => data.restore(ref, options),
-          purge: (filter) => data.purge(filter),
-        }),
-        async *export(ref, options, signal) {
-          if (isolation.problem) throw new ProblemError(isolation.problem);
-          yield* exports.read(ref, options, signal);
-        },
-      } satisfies DataUseCases,
-      backups: isolation.guardAll<BackupUseCases>({
-        list: (filter) => viewEachService(context, filter, (state) => viewBackups(context, state)),
-        make: (ref, options) => backupDesk.make(ref, options),
-        trial: (ref, options) => backupDesk.trial(ref, options),
-        restore: (ref, options) => backupDesk.restore(ref, options),
-      }),
-    },
+    handlers: dataHandlers(context, { data, moves, exports, backups: backupDesk }),
     peerHandlers,
     peerRequests: { backup: async ({ task }) => ({ backups: await backups.answer(task) }) },
     status: {

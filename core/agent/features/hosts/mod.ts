@@ -13,16 +13,14 @@ import type { SecurityFeature } from "../security/mod.ts";
 import { absenceController } from "./admin/absences.ts";
 import { failoverController } from "./admin/failover.ts";
 import { HostAdmin } from "./admin/host_admin.ts";
-import type { HostUseCases } from "./admin/host_use_cases.ts";
 import { listHosts } from "./admin/list_hosts.ts";
 import { memoryUsedHere } from "./admin/memory_used.ts";
 import { desiredStateController } from "./admin/own_wish.ts";
-import { rehearse } from "./admin/rehearse.ts";
 import { HostEncryption } from "./boot/host_encryption.ts";
 import { StartFiles } from "./boot/start_files.ts";
+import { hostHandlers } from "./operations.ts";
 import { RebootDesk } from "./reboots/reboot_desk.ts";
 import { RebootKeeper } from "./reboots/reboot_keeper.ts";
-import type { RebootUseCases } from "./reboots/views.ts";
 import { SystemdControl } from "./reboots/systemd_control.ts";
 
 interface HostsParts {
@@ -55,21 +53,7 @@ export async function hostsFeature(
       keeper.controller(),
     ],
     hooks: await bootHooks(data.context),
-    handlers: {
-      hosts: isolation.guardAll<HostUseCases>({
-        list: () => listHosts(kernel),
-        get: (host) => admin.show(host),
-        change: (host, change) => admin.change(host, change),
-        lose: (host, asking) => admin.lose(host, asking),
-        remove: (host, asking) => admin.remove(host, asking),
-        rehearse: (request) => rehearse(kernel, request),
-      }),
-      reboots: isolation.guardAll<RebootUseCases>({
-        begin: (request) => reboots.begin(request),
-        get: () => reboots.get(),
-        cancel: (asking) => reboots.cancel(asking),
-      }),
-    },
+    handlers: hostHandlers(kernel, { admin, reboots }),
     peerHandlers: { memoryUsed: () => memoryUsedHere(kernel) },
     peerRequests: {
       look: () => keeper.look(),

@@ -6,6 +6,7 @@
 import type { Feature } from "../../engine/feature.ts";
 import type { Kernel } from "../../engine/mod.ts";
 import { Mirror } from "./mirror.ts";
+import { recoveryHandlers } from "./operations.ts";
 import { RestoreController } from "./restore_controller.ts";
 import { StateBackupController } from "./state_backup_controller.ts";
 
@@ -21,7 +22,7 @@ export async function recoveryFeature(kernel: Kernel, publishHost: () => Promise
   return {
     controllers: [mirror.controller(checkRestore), restore.controller(), stateBackups.controller()],
     hooks: { verifyState: (state) => restore.verify(state) },
-    handlers: { stateBackups },
+    handlers: recoveryHandlers(stateBackups),
     peerRequests: { look: () => isolation.problem ? undefined : checkRestore() },
   } satisfies Feature;
 }

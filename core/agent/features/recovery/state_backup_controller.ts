@@ -11,19 +11,14 @@ import type { Isolation } from "../../runtime/fencing/isolation.ts";
 import { noteFailure } from "../../services/overview/failures.ts";
 import { dueMs } from "../data/backups/series.ts";
 import { StateArchives } from "./state_archive.ts";
-import type {
-  StateBackupOutcome,
-  StateBackupSchedule,
-  StateBackupUseCases,
-  StateBackupView,
-} from "./state_views.ts";
+import type { StateBackupOutcome, StateBackupSchedule, StateBackupView } from "./views.ts";
 
 const retryMs = 5 * 60_000;
 
 /** The controller wakes up this often to notice a change of the wall clock. */
 const sleepMsMax = 15 * 60_000;
 
-export class StateBackupController implements StateBackupUseCases {
+export class StateBackupController {
   readonly #context: AgentContext;
   readonly #isolation: Pick<Isolation, "guard" | "onLifted">;
   readonly #tasks: LongTasks<string>;

@@ -1,32 +1,37 @@
-/** When and where a host backs up the shared state. */
-export interface StateBackupSchedule {
-  /** An absolute path on that host. */
-  readonly to: string;
-  /** A calendar expression, as in a `Backup` policy. */
-  readonly schedule: string;
-  readonly keep: number;
-}
+/** Schemas of backups of the shared state. */
 
-export interface StateBackupView extends StateBackupSchedule {
-  readonly host: string;
-  /** The path and the time of the newest backup. */
-  readonly last?: { readonly path: string; readonly at: string };
-  readonly next?: string;
-  /** The reason for the failure of the last attempt. */
-  readonly why?: string;
-}
+import { z } from "zod";
+import type { Infer } from "../../runtime/api/schemas.ts";
 
-export interface StateBackupOutcome {
-  readonly host: string;
-  /** Absent while the backup is in progress. The client then repeats the request with the same id. */
-  readonly path?: string;
-}
+const absolutePath = z.string().max(4_096).regex(/^\/[^\0\n]*$/, "is not an absolute path");
 
-/** Backups of the shared state. The host that receives a request makes the backups. */
-export interface StateBackupUseCases {
-  list(): Promise<StateBackupView[]>;
-  create(request: { readonly id: string; readonly to: string }): Promise<StateBackupOutcome>;
-  /** Sets or replaces this host's schedule. */
-  schedule(schedule: StateBackupSchedule): Promise<StateBackupView>;
-  unschedule(host: string): Promise<void>;
-}
+const scheduled = z.strictObject({
+  to: absolutePath,
+  schedule: z.string().max(255),
+  keep: z.number().int().min(1).max(10_000),
+});
+
+export const stateBackupSchedule = scheduled
+  .meta({ id: "StateBackupSchedule" });
+export type StateBackupSchedule = Infer<typeof stateBackupSchedule>;
+
+export const stateBackupView = scheduled.extend({
+  host: z.string(),
+  last: z.strictObject({ path: z.string(), at: z.string() }).optional(),
+  next: z.string().optional(),
+  why: z.string().optional(),
+}).meta({ id: "StateBackups", description: "A host's schedule for backups of the shared state" });
+export type StateBackupView = Infer<typeof stateBackupView>;
+
+export const stateBackupRequest = z
+  .strictObject({ id: z.string().min(1).max(64), to: absolutePath })
+  .meta({ id: "StateBackupRequest" });
+
+export const stateBackupOutcome = z.strictObject({
+  host: z.string(),
+  path: z.string().optional(),
+}).meta({
+  id: "StateBackupOutcome",
+  description: "If path is absent, the backup is in progress: repeat the request with the same id",
+});
+export type StateBackupOutcome = Infer<typeof stateBackupOutcome>;

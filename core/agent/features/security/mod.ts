@@ -8,18 +8,13 @@ import type { Feature } from "../../engine/feature.ts";
 import type { ReconcileHooks } from "../../engine/hooks.ts";
 import type { Kernel } from "../../engine/mod.ts";
 import type { GossipMembership } from "../../runtime/members/gossip_membership.ts";
-import { viewEachService } from "../../services/state/read_services.ts";
 import { CertificateKeeper } from "./certificates/certificate_keeper.ts";
 import { certificateMetrics } from "./certificates/certificate_metrics.ts";
 import { ChallengeServer } from "./certificates/challenge_server.ts";
-import { renewCertificates } from "./certificates/renew_certificates.ts";
 import { isOver } from "./certificates/renewal.ts";
 import { SealedKeys } from "./certificates/sealed_keys.ts";
-import {
-  certificateNotes,
-  type CertificateUseCases,
-  viewCertificates,
-} from "./certificates/tell_certificates.ts";
+import { certificateNotes } from "./certificates/tell_certificates.ts";
+import { securityHandlers } from "./operations.ts";
 import { auditOfGossip } from "./trust/audit_trail.ts";
 import { DataAccess } from "./trust/data_access.ts";
 import { findHolding } from "./trust/find_holding.ts";
@@ -38,7 +33,7 @@ export async function securityFeature(
   hostTrust: HostTrust | undefined,
   gossip: Pick<GossipMembership, "onRefusal">,
 ) {
-  const { clock, host, isolation, membership, ports, random, shutdown } = kernel;
+  const { clock, host, membership, ports, random, shutdown } = kernel;
   const trust = new TrustDesk(kernel, hostTrust, random, () => shutdown.abort());
   const openSecret = (ref: SecretRef) => trust.openSecret(ref);
   const keys = new SealedKeys(kernel, () => trust.seals());
@@ -59,15 +54,7 @@ export async function securityFeature(
       ...hostTrust ? [trustController(kernel, maintain)] : [],
     ],
     hooks: await securityHooks(kernel, trust, certificates),
-    handlers: {
-      trust,
-      certificates: isolation.guardAll<CertificateUseCases>({
-        list: (filter) =>
-          viewEachService(kernel, filter, (state) => viewCertificates(kernel, state)),
-        renew: (ref, { node }) => renewCertificates(kernel, certificates, ref, node),
-        authority: async () => ({ certificate: (await keys.authority()).certificate }),
-      }),
-    },
+    handlers: securityHandlers(kernel, { trust, certificates, keys }),
     peerHandlers: { ring: () => trust.ring(), offerRing: (ring) => trust.ring(ring) },
     peerRequests: {
       challenges: ({ challenges }) => server.change(challenges),

@@ -3,11 +3,10 @@
 import type { Feature } from "../../engine/feature.ts";
 import type { ServiceHooks } from "../../engine/hooks.ts";
 import type { Kernel } from "../../engine/mod.ts";
-import { readNamedServices } from "../../services/state/read_services.ts";
 import { JobDesk } from "./jobs/job_desk.ts";
 import { JobKeeper } from "./jobs/job_keeper.ts";
-import type { JobUseCases } from "./jobs/job_use_cases.ts";
 import { plannedJobs } from "./jobs/planned_jobs.ts";
+import { taskHandlers } from "./operations.ts";
 import { Leavings } from "./runs/leavings.ts";
 import { RunDesk } from "./runs/run_desk.ts";
 import { Runner } from "./runs/runner.ts";
@@ -15,14 +14,13 @@ import { TaskRunner } from "./runs/task_runner.ts";
 import { Triggers } from "./runs/triggers.ts";
 
 export function tasksFeature(kernel: Kernel) {
-  const { isolation, random, store } = kernel;
+  const { random, store } = kernel;
   const jobs = new JobDesk(kernel, random);
   const runs = new RunDesk(kernel, random);
   const leavings = new Leavings(kernel);
   const runner = new Runner(kernel, new TaskRunner(kernel, leavings));
   const triggers = new Triggers(kernel, runs, leavings);
   return {
-    runs,
     controllers: [...runner.controllers(), triggers.controller()],
     hooks: {
       forService: (ref) => jobHooks(new JobKeeper(kernel, ref)),
@@ -32,14 +30,7 @@ export function tasksFeature(kernel: Kernel) {
         triggers.see(state);
       },
     },
-    handlers: {
-      jobs: isolation.guardAll<JobUseCases>({
-        list: async (filter) => jobs.list(await readNamedServices(kernel, filter)),
-        history: (ref, job) => jobs.history(ref, job),
-        run: (ref, job, by) => jobs.run(ref, job, by),
-        cancel: (ref, job, by) => jobs.cancel(ref, job, by),
-      }),
-    },
+    handlers: taskHandlers(kernel, { jobs, runs }),
     status: { why: (state) => runs.notes(state) },
   } satisfies Feature & Record<string, unknown>;
 }

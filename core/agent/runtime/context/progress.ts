@@ -1,18 +1,18 @@
-import type { Problem } from "../../../base/mod.ts";
+import { z } from "zod";
+import { type Infer, problem } from "../api/schemas.ts";
 
-export interface Progress {
-  readonly at: string;
-  readonly kind: "step" | "phase" | "settled" | "failed";
-  readonly item?: string;
-  /** Of a step: its key in the plan. */
-  readonly step?: string;
-  /** Of a phase: the one that the item is in now. */
-  readonly phase?: string;
-  readonly message: string;
-  readonly problem?: Problem;
-  readonly done: number;
-  readonly total: number;
-}
+export const progress = z.strictObject({
+  at: z.string(),
+  kind: z.enum(["step", "phase", "settled", "failed"]),
+  item: z.string().optional(),
+  step: z.string().optional(),
+  phase: z.string().optional(),
+  message: z.string(),
+  problem: problem.optional(),
+  done: z.number(),
+  total: z.number(),
+}).meta({ id: "Progress" });
+export type Progress = Infer<typeof progress>;
 
 /** Who has asked for something, as the audit log names it; absent where the agent does it of its own accord. */
 export interface Asking {

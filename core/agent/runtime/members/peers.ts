@@ -1,8 +1,17 @@
-import { type Json, problem, ProblemError, type ServiceRef } from "../../../base/mod.ts";
+import { z } from "zod";
+import { problem, ProblemError } from "../../../base/mod.ts";
 import type { CopyRequest } from "../../../copy/mod.ts";
-import type { HostPlan, Instance } from "../../../plan/mod.ts";
+import type { HostPlan } from "../../../plan/mod.ts";
 import type { AttachedProcess, TerminalOptions } from "../../../ports/mod.ts";
-import type { PackageRef } from "../../../store/mod.ts";
+import {
+  type Infer,
+  instanceSchema,
+  json,
+  packageRef,
+  type ServiceFilter,
+  serviceRef,
+  texts,
+} from "../api/schemas.ts";
 import type { AttachElsewhere } from "./attach.ts";
 import type { PeerAddress } from "./membership.ts";
 import type { UpkeepAnswer, UpkeepRequest } from "./upkeep_requests.ts";
@@ -43,88 +52,6 @@ export interface PeerUseCases {
   offerRing(ring: string): Promise<string>;
 }
 
-/** Of which services; of all where both are absent. */
-export interface OwnedWanted {
-  readonly namespace?: string;
-  readonly service?: string;
-}
-
-/** What an instance has on a host: `unit:khutulun.shop.web-0.service`. */
-export interface OwnedThere {
-  readonly ref: ServiceRef;
-  readonly instance: string;
-  readonly owned: readonly string[];
-}
-
-/** How much memory an instance has used at most, or uses now where systemd does not know more. */
-export interface UsedMemory {
-  readonly ref: ServiceRef;
-  readonly instance: string;
-  readonly bytes: number;
-}
-
-/** Asked again and again until the answer names a copy. */
-export interface BackupRequest {
-  /** The same each time. */
-  readonly id: string;
-  readonly ref: ServiceRef;
-  /** The instance that it is for: `data-0`. */
-  readonly directory: string;
-  /** A folder or a tar file: its whole path. */
-  readonly from: string;
-}
-
-/** The copy that was made, which is set aside on that host; nothing while it is being made. */
-export interface BackupAnswer {
-  readonly copy?: string;
-  readonly at?: string;
-}
-
-/** What a host that copies data asks of the one that has it. */
-export interface MoveStep {
-  readonly ref: ServiceRef;
-  readonly instance: string;
-  /** The move's id. */
-  readonly move: string;
-  /**
-   * `stop`: the instance is to be stopped for the last difference. It is asked again and again, as an instance starts anew that
-   * nobody asks for. `finish`: the copy is complete, and counts from now on. `release`: it may start again.
-   */
-  readonly step: "stop" | "finish" | "release";
-  /** For `finish`: what `stop` answered before the last difference was copied. */
-  readonly hold?: string;
-}
-
-export interface MoveAnswer {
-  /** Whether nothing writes to the data any more. */
-  readonly isStopped: boolean;
-  /** Names the time since when it is stopped without a pause. */
-  readonly hold?: string;
-  /** In which the instance is on its new host. */
-  readonly generation?: number;
-}
-
-/** A service as it would be, all of it plain data. */
-export interface HostPlanRequest {
-  readonly ref: ServiceRef;
-  /** The graph, as `cloutToJson` gives it. */
-  readonly clout: Json;
-  readonly instances: readonly Instance[];
-  /** Digest of each plugin that the service is or would be pinned to, by name. */
-  readonly plugins: Readonly<Record<string, string>>;
-  /** The service's package; it need not be stored yet. */
-  readonly template: PackageRef;
-  /** Digests of the package's files, by path in it. */
-  readonly artifacts: Readonly<Record<string, string>>;
-  /**
-   * Texts of those that are rendered and of the files of modules, by path, where the package is not stored yet. Hosts of older
-   * versions know the field by this name.
-   */
-  readonly jinja?: Readonly<Record<string, string>>;
-  /** Plans as if nothing of the service were on the host yet. */
-  readonly isFresh?: boolean;
-}
-
 /** The peers of an agent that has no way to ask them. */
 export const unreachablePeers: Peers = {
   of({ id }) {
@@ -149,3 +76,72 @@ export const unreachablePeers: Peers = {
     };
   },
 };
+
+export const hostPlanRequest = z.strictObject({
+  ref: serviceRef,
+  clout: json,
+  instances: z.array(instanceSchema),
+  /** Plugin digests by name. */
+  plugins: z.record(z.string(), z.string()),
+  template: packageRef,
+  /** Digests of the package's files by path. */
+  artifacts: z.record(z.string(), z.string()),
+  /** Texts of rendered files and module files by path, if the package is not stored yet. */
+  jinja: z.record(z.string(), z.string()).optional(),
+  /** Plans as if the host had no part of the service. */
+  isFresh: z.boolean().optional(),
+});
+export type HostPlanRequest = Infer<typeof hostPlanRequest>;
+
+export const copyName = z.string().min(1).max(255);
+
+/** Repeated with the same `id` until the response names a copy. */
+export const backupRequest = z.strictObject({
+  id: z.string().min(1).max(255),
+  ref: serviceRef,
+  directory: z.string().min(1),
+  /** The absolute path of a folder or tar file. */
+  from: z.string().startsWith("/"),
+}).meta({ id: "BackupRequest" });
+export type BackupRequest = Infer<typeof backupRequest>;
+
+export const backupAnswer = z.strictObject({
+  copy: copyName.optional(),
+  at: z.string().optional(),
+}).meta({ id: "BackupAnswer" });
+export type BackupAnswer = Infer<typeof backupAnswer>;
+
+/** A request from the target host of a move to the source host. */
+export const moveStep = z.strictObject({
+  ref: serviceRef,
+  instance: z.string().min(1),
+  move: z.string().min(1),
+  /** `stop`: stop the instance for the final sync; it restarts unless the request is repeated. `finish`: commit the copy. `release`: let the instance start. */
+  step: z.enum(["stop", "finish", "release"]),
+  /** For `finish`: the `hold` that `stop` returned before the final sync. */
+  hold: z.string().min(1).optional(),
+}).meta({ id: "MoveStep" });
+export type MoveStep = Infer<typeof moveStep>;
+
+export const ownedThere = z.array(
+  z.strictObject({ ref: serviceRef, instance: z.string(), owned: texts }),
+);
+
+/** Peak memory per instance, or current memory if systemd has no peak. */
+export const usedMemory = z.array(
+  z.strictObject({ ref: serviceRef, instance: z.string(), bytes: z.number() }),
+);
+
+export const moveAnswer = z.strictObject({
+  /** No process writes to the data. */
+  isStopped: z.boolean(),
+  /** Identifies the current uninterrupted stop. */
+  hold: z.string().optional(),
+  /** The generation that places the instance on its new host. */
+  generation: z.number().optional(),
+});
+
+export type OwnedWanted = ServiceFilter;
+export type OwnedThere = Infer<typeof ownedThere>[number];
+export type UsedMemory = Infer<typeof usedMemory>[number];
+export type MoveAnswer = Infer<typeof moveAnswer>;

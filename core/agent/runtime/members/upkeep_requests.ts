@@ -1,63 +1,67 @@
-import type { ServiceRef } from "../../../base/mod.ts";
+/** Maintenance requests between agents. */
 
-/** What agents ask of each other so that their cluster looks after itself. */
-export type UpkeepRequest =
-  /** A document of the upkeep has changed: it is to be read now, not within a minute. */
-  | { readonly ask: "look" }
-  | { readonly ask: "state" }
-  /** Fails if the host cannot be rebooted. An older agent, which would leave its data in place, rejects `withData`. */
-  | { readonly ask: "reboot"; readonly withData?: true }
-  | { readonly ask: "challenges"; readonly challenges: Challenges }
-  /** Takes a new authority (PEM), and does with it what the state says of its rotation. */
-  | { readonly ask: "authority"; readonly certificate: string; readonly privateKey: string }
-  | { readonly ask: "backup"; readonly task: BackupTask };
+import { z } from "zod";
+import { type Infer, serviceRef, shortText, texts } from "../api/schemas.ts";
 
-/** What a host is to answer an ACME server for a few minutes. */
-export interface Challenges {
-  readonly port: number;
-  /** By token; null for one that is over. */
-  readonly answers: Readonly<Record<string, string | null>>;
-}
+export const backupResult = z.strictObject({
+  directory: z.string(),
+  host: z.string(),
+  backup: z.string(),
+  made: z.string(),
+  to: z.string(),
+  tookMs: z.number(),
+  isOnSameDisk: z.literal(true).optional(),
+  warning: z.string().optional(),
+  sizeBytes: z.number().optional(),
+  /** The last output line of a trial's check. */
+  checked: z.string().optional(),
+  copy: z.strictObject({ copy: z.string(), at: z.string() }).optional(),
+}).meta({ id: "BackupResult", description: "A backup that was made or read" });
+export type BackupResult = Infer<typeof backupResult>;
 
-/** Asked again and again, with the same `id`, until the answer has results. */
-export interface BackupTask {
-  readonly id: string;
-  /** `fetch` makes a directory of a backup, among those that the host has set aside. */
-  readonly do: "make" | "trial" | "fetch";
-  readonly ref: ServiceRef;
-  readonly policy: string;
-  readonly directories: readonly string[];
-  /** A name, or `latest`. */
-  readonly backup?: string;
-  readonly by?: string;
-  readonly newRepository?: boolean;
-}
+/** Repeated with the same `id` until the response has results. */
+const backupTask = z.strictObject({
+  id: z.string().min(1),
+  /** `fetch` extracts a backup as set-aside data. */
+  do: z.enum(["make", "trial", "fetch"]),
+  ref: serviceRef,
+  policy: shortText,
+  directories: texts,
+  backup: shortText.optional(),
+  by: z.string().optional(),
+  newRepository: z.boolean().optional(),
+});
 
-/** A backup that was made or read. */
-export interface BackupResult {
-  readonly directory: string;
-  readonly host: string;
-  readonly backup: string;
-  /** When it was made, RFC 3339. */
-  readonly made: string;
-  readonly to: string;
-  readonly tookMs: number;
-  readonly isOnSameDisk?: true;
-  /** A fault of the repository that did not prevent the backup. */
-  readonly warning?: string;
-  /** Of a trial: how much it has, and the last line of the check, where there is one. */
-  readonly sizeBytes?: number;
-  readonly checked?: string;
-  /** Of one that was fetched. */
-  readonly copy?: { readonly copy: string; readonly at: string };
-}
+const challenges = z.strictObject({
+  port: z.number().int().min(1).max(65_535),
+  /** ACME responses by token; `null` removes one. */
+  answers: z.record(shortText, shortText.nullable()),
+});
 
-/** Each request has its own fields of this. */
-export interface UpkeepAnswer {
-  /** Of `state`: the host cannot write the shared state … */
-  readonly hasLostState?: boolean;
-  /** … and has tried in vain to tell receivers of it. */
-  readonly cannotSend?: boolean;
-  readonly needsReboot?: boolean;
-  readonly backups?: readonly BackupResult[];
-}
+/** `look`: reread the maintenance documents. `reboot`: fail if the host cannot reboot. `authority`: install a new CA (PEM). */
+export const upkeepRequest = z.discriminatedUnion("ask", [
+  z.strictObject({ ask: z.literal("look") }),
+  z.strictObject({ ask: z.literal("state") }),
+  z.strictObject({ ask: z.literal("reboot"), withData: z.literal(true).optional() }),
+  z.strictObject({ ask: z.literal("challenges"), challenges }),
+  z.strictObject({
+    ask: z.literal("authority"),
+    certificate: z.string().max(8_192),
+    privateKey: z.string().max(8_192),
+  }),
+  z.strictObject({ ask: z.literal("backup"), task: backupTask }),
+]).meta({ id: "UpkeepRequest" });
+export type UpkeepRequest = Infer<typeof upkeepRequest>;
+
+export const upkeepAnswer = z.strictObject({
+  /** The host cannot write to shared storage. */
+  hasLostState: z.boolean().optional(),
+  /** The host also failed to send the alert about that. */
+  cannotSend: z.boolean().optional(),
+  needsReboot: z.boolean().optional(),
+  backups: z.array(backupResult).optional(),
+}).meta({ id: "UpkeepAnswer" });
+export type UpkeepAnswer = Infer<typeof upkeepAnswer>;
+
+export type Challenges = Infer<typeof challenges>;
+export type BackupTask = Infer<typeof backupTask>;

@@ -1,86 +1,76 @@
-import type { JsonObject, ServiceRef } from "../../../base/mod.ts";
+/** Schemas of services, instances and connections. */
 
-/** How something is, in one of five words: what a person has to tell apart at a glance. */
-export type State = "ready" | "waits" | "failed" | "stopped" | "moved";
+import { z } from "zod";
+import { type Infer, jsonObject, serviceRef, texts } from "../../runtime/api/schemas.ts";
 
-/** Why something has failed, in parts: `why` has them as one text. */
-export interface FailureParts {
-  /** In one or two sentences, without its log. */
-  readonly reason?: string;
-  /** What its program ended with. */
-  readonly exitCode?: number;
-  /** The last lines that it wrote before that, oldest first. */
-  readonly log?: readonly string[];
-  /** What to do about it. */
-  readonly fix?: string;
-}
+export const serviceFields = {
+  ref: serviceRef,
+  template: z.string(),
+  generation: z.number(),
+  phase: z.string(),
+  ready: z.number(),
+  wanted: z.number(),
+  changed: z.string(),
+  /** The parent service, and its instance that deployed this service. */
+  parent: z.strictObject({ service: z.string(), by: z.string() }).optional(),
+  stopped: z.array(z.strictObject({ instance: z.string(), at: z.string(), by: z.string() }))
+    .optional(),
+  eachHost: z.array(z.strictObject({ node: z.string(), ready: z.number(), wanted: z.number() }))
+    .optional(),
+  /** The reason that the service is not ready. */
+  why: z.string().optional(),
+};
 
-export interface ServiceView {
-  readonly ref: ServiceRef;
-  readonly template: string;
-  readonly generation: number;
-  readonly phase: string;
-  readonly ready: number;
-  readonly wanted: number;
-  readonly changed: string;
-  /** The service whose child it is, and the instance of that which has deployed it. */
-  readonly parent?: { readonly service: string; readonly by: string };
-  /** What somebody has stopped; absent where nothing is. */
-  readonly stopped?: readonly StoppedView[];
-  /** The nodes that have one instance on each host; absent where there are none. */
-  readonly eachHost?: readonly EachHostView[];
-  /** What keeps it from being ready, in one line. */
-  readonly why?: string;
-}
+export const serviceView = z.strictObject(serviceFields)
+  .meta({ id: "Service" });
+export type ServiceView = Infer<typeof serviceView>;
 
-/** A node that has one instance on each host: on how many it is to be, and is ready. */
-export interface EachHostView {
-  readonly node: string;
-  readonly ready: number;
-  readonly wanted: number;
-}
+export const failureParts = {
+  reason: z.string().optional(),
+  exitCode: z.number().optional(),
+  /** The last log lines before the failure, oldest first. */
+  log: texts.optional(),
+  fix: z.string().optional(),
+};
 
-/** An instance that somebody has stopped. */
-export interface StoppedView {
-  readonly instance: string;
-  /** When that was asked, RFC 3339, and by whom. */
-  readonly at: string;
-  readonly by: string;
-}
+export const instanceView = z.strictObject({
+  ref: serviceRef,
+  id: z.string(),
+  node: z.string().optional(),
+  /** The instance is a program, not a resource such as a port. */
+  runs: z.literal(true).optional(),
+  type: z.string(),
+  host: z.string(),
+  want: z.string(),
+  phase: z.string(),
+  state: z.enum(["ready", "waits", "failed", "stopped", "moved"]),
+  why: z.string().optional(),
+  ...failureParts,
+  restarts: z.number().optional(),
+  /** A problem code, possibly of a newer version. */
+  code: z.string().optional(),
+  since: z.string().optional(),
+  plugin: z.string(),
+  claims: texts,
+  owned: texts,
+  attributes: jsonObject,
+}).meta({ id: "InstanceView" });
+export type InstanceView = Infer<typeof instanceView>;
 
-export interface InstanceView extends FailureParts {
-  readonly ref: ServiceRef;
-  readonly id: string;
-  /** The name of its node template: `web` for `web-0`. */
-  readonly node?: string;
-  /** It is a program, which is counted as ready or not; absent for what programs hold, such as ports. */
-  readonly runs?: true;
-  readonly type: string;
-  readonly host: string;
-  readonly want: string;
-  readonly phase: string;
-  readonly state: State;
-  readonly why?: string;
-  /** How often it was started again since it was started for what is asked now; absent where it was not. */
-  readonly restarts?: number;
-  /** The code of what is wrong with it, where something is: those of problems, also of a newer version. */
-  readonly code?: string;
-  readonly since?: string;
-  readonly plugin: string;
-  readonly claims: readonly string[];
-  readonly owned: readonly string[];
-  readonly attributes: JsonObject;
-}
+export const connectionView = z.strictObject({
+  ref: serviceRef,
+  id: z.string(),
+  type: z.string(),
+  source: z.string(),
+  target: z.string(),
+  /** The target's phase, or the connection's own phase if the target is ready. */
+  phase: z.string(),
+  since: z.string().optional(),
+  why: z.string().optional(),
+  attributes: jsonObject,
+}).meta({ id: "Connection" });
+export type ConnectionView = Infer<typeof connectionView>;
 
-export interface ConnectionView {
-  readonly ref: ServiceRef;
-  readonly id: string;
-  readonly type: string;
-  readonly source: string;
-  readonly target: string;
-  /** How its target is, or where that is ready how it is itself. */
-  readonly phase: string;
-  readonly since?: string;
-  readonly why?: string;
-  readonly attributes: JsonObject;
-}
+export type State = InstanceView["state"];
+export type FailureParts = Pick<InstanceView, keyof typeof failureParts>;
+export type EachHostView = NonNullable<ServiceView["eachHost"]>[number];

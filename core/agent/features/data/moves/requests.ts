@@ -1,52 +1,98 @@
-import type { Problem, ServiceRef } from "../../../../base/mod.ts";
+/** Schemas for listing, restoring, moving and purging data. */
 
-/** A directory that a service uses or has used. */
-export interface DataView {
-  readonly ref: ServiceRef;
-  /** The instance of the directory: `data-0`; of files beside a program, that of the program. */
-  readonly directory: string;
-  readonly host: string;
-  /** Where it is now; absent where its host has not said so. */
-  readonly path?: string;
-  /**
-   * `used` by instances of the service; `rest`: in its place, for instances that may come back; `left` on a host that does not live,
-   * or on a disk that is not mounted, and to be set aside when that returns; `aside`: kept under another name until it is restored,
-   * purged or old; `purging`: being deleted.
-   */
-  readonly state: "used" | "rest" | "left" | "aside" | "purging";
-  /** The instances that use it, or did. */
-  readonly usedBy: readonly string[];
-  /** Names data that was set aside among all of its host. */
-  readonly copy?: string;
-  /** When it was set aside, RFC 3339. */
-  readonly at?: string;
-  /** For how many hours the agent of its host has run since, at least: its age for `olderThanMs` and `until`. */
-  readonly ageHours?: number;
-  /** The day on which it is deleted at the earliest: `2027-01-17`. */
-  readonly until?: string;
-  /** Of what was set aside, once it is measured. */
-  readonly sizeBytes?: number;
-  /** Where its disk belongs, while that is not mounted: `/srv/disk`. */
-  readonly unmounted?: string;
-}
+import { z } from "zod";
+import type { CopyRequest } from "../../../../copy/mod.ts";
+import { dnsLabel, type Infer, problems, serviceRef, texts } from "../../../runtime/api/schemas.ts";
+import { copyName } from "../../../runtime/members/peers.ts";
 
-export interface RestoreDataOptions {
-  /** All that the service has set aside where absent. */
-  readonly directory?: string;
-  /** Which of several; needed only where there are. */
-  readonly copy?: string;
-  /** Begins without data: what there is is set aside, or left where its host is down. It wants a `directory`. */
-  readonly empty?: true;
-  /** On this host, by id or name; where the directory is now where absent. */
-  readonly to?: string;
-  /** Takes a folder or a tar file on that host. It wants a `directory`. */
-  readonly from?: {
-    /** Its whole path. */
-    readonly path: string;
-    /** Any text, the same each time: it is asked again while the answer says `underway`. */
-    readonly id: string;
-  };
-}
+export const dataView = z.strictObject({
+  ref: serviceRef,
+  /** The directory's instance, such as `data-0`. */
+  directory: z.string(),
+  host: z.string(),
+  path: z.string().optional(),
+  /** `rest`: in place but unused. `left`: on a dead host or an unmounted disk. `aside`: renamed and kept until restored, purged or expired. */
+  state: z.enum(["used", "rest", "left", "aside", "purging"]),
+  usedBy: texts,
+  /** Identifies set-aside data on its host. */
+  copy: z.string().optional(),
+  at: z.string().optional(),
+  /** Hours that the host's agent has run since the data was set aside. */
+  ageHours: z.number().optional(),
+  /** The earliest date of automatic deletion. */
+  until: z.string().optional(),
+  sizeBytes: z.number().optional(),
+  /** The mount point of the data's disk, while the disk is not mounted. */
+  unmounted: z.string().optional(),
+}).meta({ id: "Data", description: "A directory that a service uses or has used" });
+export type DataView = Infer<typeof dataView>;
+
+export const restoreDataOptions = z.strictObject({
+  directory: z.string().min(1).optional(),
+  copy: copyName.optional(),
+  /** Starts with an empty `directory`, and sets the existing data aside. */
+  empty: z.literal(true).optional(),
+  /** A host id or name. Defaults to the directory's current host. */
+  to: z.string().min(1).optional(),
+  /** A folder or tar file on that host. Repeat the request with the same `id` while the response is `underway`. */
+  from: z.strictObject({
+    path: z.string().startsWith("/", "is not an absolute path"),
+    id: z.string().min(1).max(255),
+  }).optional(),
+}).meta({ id: "RestoreDataOptions" });
+export type RestoreDataOptions = Infer<typeof restoreDataOptions>;
+
+export const moveOptions = z.strictObject({
+  instance: z.string().min(1),
+  /** A host id or name. Defaults to any other host with capacity. */
+  to: z.string().min(1).optional(),
+  bytesPerSecond: z.number().int().min(1).optional(),
+  /** Compares all content after the copy, regardless of size. */
+  isThorough: z.literal(true).optional(),
+}).meta({ id: "MoveOptions" });
+export type MoveOptions = Infer<typeof moveOptions>;
+
+/** Rejects an empty filter, which would select all set-aside data. */
+export const purgeDataFilter = z.strictObject({
+  namespace: dnsLabel.optional(),
+  service: dnsLabel.optional(),
+  directory: z.string().min(1).optional(),
+  copy: copyName.optional(),
+  olderThanMs: z.number().int().min(1).optional(),
+}).refine(
+  ({ service, copy, olderThanMs }) => (service ?? copy ?? olderThanMs) !== undefined,
+  'needs "service", "copy" or "olderThanMs"',
+).meta({ id: "PurgeDataFilter", description: "Select data that matches all of these" });
+export type PurgeDataFilter = Infer<typeof purgeDataFilter>;
+
+export const purgeDataAnswer = z.strictObject({
+  purged: z.array(dataView),
+  /** Unreachable hosts, which keep their data. */
+  problems,
+}).meta({ id: "PurgeDataAnswer" });
+export type PurgeDataAnswer = Infer<typeof purgeDataAnswer>;
+
+const owners = z.array(z.tuple([z.number().int().min(0), z.number().int().min(0)]));
+
+const pieceNumber = z.number().int().min(0);
+
+/** A request from the agent that copies a directory. File names have one character per byte. */
+export const copyRequest: z.ZodType<CopyRequest> = z.discriminatedUnion("ask", [
+  z.strictObject({ ask: z.literal("list"), users: texts, groups: texts }),
+  z.strictObject({
+    ask: z.literal("files"),
+    names: texts,
+    owners: z.strictObject({ users: owners, groups: owners }).optional(),
+  }),
+  z.strictObject({ ask: z.literal("digests"), names: texts }),
+  z.strictObject({
+    ask: z.literal("pieces"),
+    name: z.string(),
+    run: z.strictObject({ first: pieceNumber, count: pieceNumber }),
+  }),
+  z.strictObject({ ask: z.literal("archive") }),
+  z.strictObject({ ask: z.literal("size") }),
+]).meta({ id: "CopyRequest" });
 
 export interface ExportOptions {
   /** As `data-0`. */
@@ -55,31 +101,4 @@ export interface ExportOptions {
   readonly isRunning?: boolean;
   /** Is told what is done, in sentences. */
   readonly tell: (line: string) => void;
-}
-
-/** All that is given has to be true of what is deleted. */
-export interface PurgeDataFilter {
-  readonly namespace?: string;
-  readonly service?: string;
-  readonly directory?: string;
-  readonly copy?: string;
-  /** Set aside at least so long ago, by `ageHours`. */
-  readonly olderThanMs?: number;
-}
-
-export interface PurgeDataAnswer {
-  /** Gone from every list; its disk space is freed in the background. */
-  readonly purged: readonly DataView[];
-  /** Hosts that could not be asked: what they have stays. */
-  readonly problems: readonly Problem[];
-}
-
-export interface MoveOptions {
-  readonly instance: string;
-  /** A host, by id or name; where there is room for it elsewhere where absent. */
-  readonly to?: string;
-  /** How much is copied in a second at most. */
-  readonly bytesPerSecond?: number;
-  /** Whether all content is compared in the end, however large it is. */
-  readonly isThorough?: true;
 }

@@ -1,82 +1,76 @@
-import type { Problem, ServiceRef } from "../../../../base/mod.ts";
-import type { DeployRequest } from "../../../engine/deploy/requests.ts";
+/** Schemas of rehearsals, which predict the effect of losing, draining or adding hosts. */
 
-/** What is to be tried out. Hosts are given by id or name. */
-export interface RehearsalRequest {
-  /** They lose their power. */
-  readonly lose?: readonly string[];
-  /** Of those: they will not return, as after `host lost`. */
-  readonly isGivenUp?: boolean;
-  readonly drain?: readonly string[];
+import { z } from "zod";
+import { deployRequest } from "../../../engine/deploy/requests.ts";
+import { dnsLabel, type Infer, problems, serviceRef, texts } from "../../../runtime/api/schemas.ts";
+import { hostLabel } from "./views.ts";
+
+const hostsMax = 1_000;
+
+export const hosts = z.array(dnsLabel).max(hostsMax);
+
+const amount = z.number().positive();
+
+export const rehearsalRequest = z.strictObject({
+  lose: hosts.optional(),
+  /** The lost hosts will not return, as after `host lost`. */
+  isGivenUp: z.boolean().optional(),
+  drain: hosts.optional(),
   /** The drained hosts then reboot, so instances that stay on them are down. */
-  readonly reboot?: boolean;
-  /** Data on drained hosts moves with its users. */
-  readonly withData?: boolean;
-  readonly add?: readonly AddedHost[];
-  /** It is deployed first. */
-  readonly service?: DeployRequest;
-  /** What programs have used at most counts as their memory where templates are silent. */
-  readonly memory?: boolean;
-  /** Hosts are asked for their steps: they tell what they lack. */
-  readonly ask?: boolean;
-  /** It is given up where it takes longer: then there is only a problem that says so. */
-  readonly withinMs?: number;
-}
+  reboot: z.boolean().optional(),
+  withData: z.boolean().optional(),
+  /** New hosts. Capacity is unlimited by default. */
+  add: z.array(z.strictObject({
+    name: dnsLabel,
+    labels: z.record(hostLabel, z.string().max(253)).optional(),
+    cpus: amount.optional(),
+    memoryBytes: amount.optional(),
+  })).max(hostsMax).optional(),
+  /** A service to deploy first. */
+  service: deployRequest.optional(),
+  /** Uses measured peak memory if a template declares none. */
+  memory: z.boolean().optional(),
+  /** Requests a plan from each host, to find missing prerequisites. */
+  ask: z.boolean().optional(),
+  withinMs: z.int().positive().optional(),
+}).meta({ id: "RehearsalRequest" });
+export type RehearsalRequest = Infer<typeof rehearsalRequest>;
 
-/** A host that would join. It has room for everything where nothing is said of that. */
-export interface AddedHost {
-  readonly name: string;
-  readonly labels?: Readonly<Record<string, string>>;
-  readonly cpus?: number;
-  readonly memoryBytes?: number;
-}
+const room = z.strictObject({ cpus: z.number().optional(), memoryBytes: z.number().optional() });
 
-/** What would become of services. */
-export interface RehearsalView {
-  readonly instances: readonly RehearsedInstance[];
-  readonly hosts: readonly RehearsedHost[];
-  /** What would do for services that find no place. */
-  readonly shortages: readonly {
-    readonly ref: ServiceRef;
-    readonly host: string;
-    readonly cpus: number;
-    readonly memoryBytes: number;
-  }[];
-  /** What keeps the service that was given from being deployed, and what hosts lack. */
-  readonly problems: readonly Problem[];
-}
+export const rehearsalView = z.strictObject({
+  instances: z.array(z.strictObject({
+    ref: serviceRef,
+    instance: z.string(),
+    from: z.string().optional(),
+    /** Several hosts if the result depends on timing; empty if the instance cannot be placed. */
+    to: texts,
+    /** `waits`: the instance may not be placed. `spare`: it is not placed, and the service does not need it. */
+    fate: z.enum(["moves", "waits", "spare"]),
+    /** The expected downtime. Absent if it lasts until the host returns. */
+    awayMs: z.number().optional(),
+    why: z.string(),
+    isHeldByData: z.literal(true).optional(),
+    dependents: z.array(z.strictObject({ ref: serviceRef, node: z.string() })).optional(),
+  })),
+  hosts: z.array(z.strictObject({
+    name: z.string(),
+    change: z.enum(["lost", "drained", "added"]).optional(),
+    capacity: room,
+    before: room,
+    after: room.optional(),
+  })),
+  /** The extra capacity that unplaced services need. */
+  shortages: z.array(z.strictObject({
+    ref: serviceRef,
+    host: z.string(),
+    cpus: z.number(),
+    memoryBytes: z.number(),
+  })),
+  problems,
+}).meta({ id: "Rehearsal" });
+export type RehearsalView = Infer<typeof rehearsalView>;
 
-export interface RehearsedInstance {
-  readonly ref: ServiceRef;
-  readonly instance: string;
-  /** Absent where it is new. */
-  readonly from?: string;
-  /** Several where that depends on which host is faster; none where no host takes it. */
-  readonly to: readonly string[];
-  /**
-   * `moves`, or `waits` where it finds no place or may find none; `spare` where it finds none, and the service can do without it.
-   */
-  readonly fate: "moves" | "waits" | "spare";
-  /** For how long no other instance serves in its place; absent if that lasts until its host is back. */
-  readonly awayMs?: number;
-  readonly why: string;
-  /** Set where its data keeps it on its host. */
-  readonly isHeldByData?: true;
-  /** The nodes that depend on it, directly or indirectly. Present only if it has downtime. */
-  readonly dependents?: readonly { readonly ref: ServiceRef; readonly node: string }[];
-}
-
-/** What instances ask for on a host, and what there is. */
-export interface RehearsedHost {
-  readonly name: string;
-  readonly change?: "lost" | "drained" | "added";
-  readonly capacity: HostRoom;
-  readonly before: HostRoom;
-  /** Absent where the host is lost. */
-  readonly after?: HostRoom;
-}
-
-export interface HostRoom {
-  readonly cpus?: number;
-  readonly memoryBytes?: number;
-}
+export type AddedHost = NonNullable<RehearsalRequest["add"]>[number];
+export type RehearsedInstance = RehearsalView["instances"][number];
+export type RehearsedHost = RehearsalView["hosts"][number];

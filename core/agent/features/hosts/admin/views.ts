@@ -1,70 +1,100 @@
-import type { Problem, ServiceRef } from "../../../../base/mod.ts";
-import type { HostSpec } from "../../../../store/mod.ts";
-import type { CauseView } from "../../../services/overview/views.ts";
-import type { PlanView, SavedPlan } from "../../../engine/deploy/requests.ts";
-import type { ToldLoad } from "../../../runtime/members/host_load.ts";
-import type { InstanceView, ServiceView } from "../../../services/state/views.ts";
+/** Schemas of hosts and of the cluster status. */
 
-export interface HostView extends HostSpec {
-  readonly liveness: "alive" | "suspect" | "dead" | "left";
-  /** Its agent has said that it restarts, and is waited for: its programs run on there. */
-  readonly restarting?: boolean;
-  readonly instances: number;
-  readonly claims: readonly { readonly claim: string; readonly holder: string }[];
-  readonly labels: Readonly<Record<string, string>>;
-  readonly cordoned: boolean;
-  readonly drained: boolean;
-  readonly lost?: boolean;
-  /** How busy it is; absent where it is down, or does not say it, as hosts of earlier versions. */
-  readonly load?: ToldLoad;
-}
+import { z } from "zod";
+import { planView, savedPlan } from "../../../engine/deploy/requests.ts";
+import {
+  type Infer,
+  jsonObject,
+  problems,
+  serviceRef,
+  texts,
+} from "../../../runtime/api/schemas.ts";
+import { causeView } from "../../../services/overview/views.ts";
+import { instanceView, serviceView } from "../../../services/state/views.ts";
 
-export interface HostDetail extends HostView {
-  /** What runs there, or is to run or to go. */
-  readonly placed: readonly InstanceView[];
-}
+const hostFields = {
+  id: z.string(),
+  name: z.string(),
+  address: z.string(),
+  gossip: z.string(),
+  api: z.string(),
+  mode: z.enum(["system", "user"]),
+  systemd: z.enum(["system", "user", "none"]),
+  version: z.string(),
+  formats: z.array(z.number()),
+  boot: z.string(),
+  facts: jsonObject,
+  liveness: z.enum(["alive", "suspect", "dead", "left"]),
+  /** The agent announced a restart; its instances keep running. */
+  restarting: z.boolean().optional(),
+  instances: z.number(),
+  claims: z.array(z.strictObject({ claim: z.string(), holder: z.string() })),
+  labels: z.record(z.string(), z.string()),
+  cordoned: z.boolean(),
+  drained: z.boolean(),
+  lost: z.boolean().optional(),
+  /** Absent if the host is down or runs an older version. */
+  load: z.strictObject({
+    cpu: z.number(),
+    memory: z.number(),
+    disk: z.number(),
+    at: z.string(),
+  }).optional(),
+};
 
-/** What is to be different about a host; what is absent stays. A label that is null is taken away. */
-export interface HostChange {
-  readonly labels?: Readonly<Record<string, string | null>>;
-  readonly cordoned?: boolean;
-  readonly drained?: boolean;
-  /** Of a drain: instances with data move with it, or stay with it. Where absent they stay, and the answer says so. */
-  readonly data?: "move" | "leave";
-  /** Only answers what would become of services. */
-  readonly dryRun?: boolean;
-  /** Plans that were answered before: refused when the change would do something else to services by now. */
-  readonly plans?: readonly SavedPlan[];
-}
+export const hostView = z.strictObject(hostFields).meta({ id: "Host" });
+export type HostView = Infer<typeof hostView>;
 
-export interface HostAnswer {
-  readonly changed: boolean;
-  readonly host: HostView;
-  /** The services whose instances were placed again because of the change. */
-  readonly services: readonly {
-    readonly ref: ServiceRef;
-    readonly generation: number;
-    readonly changed: boolean;
-    readonly problems: readonly Problem[];
-  }[];
-  /** Of a change that is only planned: what would become of each of these services. */
-  readonly plans?: readonly PlanView[];
-}
+export const hostDetail = z.strictObject({
+  ...hostFields,
+  placed: z.array(instanceView),
+}).meta({ id: "HostDetail" });
+export type HostDetail = Infer<typeof hostDetail>;
 
-/** The cluster as a whole. */
-export interface ClusterStatus {
-  readonly id: string;
-  readonly name: string;
-  readonly mode: "system" | "user";
-  readonly created: string;
-  /** Degraded where a host or a service is not as it should be. */
-  readonly phase: "ready" | "degraded";
-  readonly hosts: readonly HostView[];
-  readonly services: readonly ServiceView[];
-  /** What is not as it should be, in sentences. */
-  readonly notes: readonly string[];
-  /** What a person has to fix, worst and newest first: of all that fails for the same reason one. */
-  readonly causes: readonly CauseView[];
-  /** Of the notes those that no cause explains. */
-  readonly remarks: readonly string[];
-}
+export const hostLabel = z.string()
+  .regex(/^[A-Za-z0-9]([A-Za-z0-9._/-]{0,62})$/, "is not the name of a label");
+
+/** Absent fields stay unchanged. A `null` label is removed. */
+export const hostChange = z.strictObject({
+  labels: z.record(
+    hostLabel,
+    z.string().max(253).nullable(),
+  ).optional(),
+  cordoned: z.boolean().optional(),
+  drained: z.boolean().optional(),
+  /** Whether a drain moves instances with their data. By default they stay. */
+  data: z.enum(["move", "leave"]).optional(),
+  dryRun: z.boolean().optional(),
+  /** Plans from a dry run. The change is rejected if its plans differ. */
+  plans: z.array(savedPlan).optional(),
+}).meta({ id: "HostChange" });
+export type HostChange = Infer<typeof hostChange>;
+
+export const hostAnswer = z.strictObject({
+  changed: z.boolean(),
+  host: hostView,
+  /** The services that were placed again. */
+  services: z.array(z.strictObject({
+    ref: serviceRef,
+    generation: z.number(),
+    changed: z.boolean(),
+    problems,
+  })),
+  plans: z.array(planView).optional(),
+}).meta({ id: "HostAnswer" });
+export type HostAnswer = Infer<typeof hostAnswer>;
+
+export const clusterStatus = z.strictObject({
+  id: z.string(),
+  name: z.string(),
+  mode: z.enum(["system", "user"]),
+  created: z.string(),
+  phase: z.enum(["ready", "degraded"]),
+  hosts: z.array(hostView),
+  services: z.array(serviceView),
+  notes: texts,
+  causes: z.array(causeView),
+  /** The notes that no cause explains. */
+  remarks: texts,
+}).meta({ id: "ClusterStatus" });
+export type ClusterStatus = Infer<typeof clusterStatus>;

@@ -10,7 +10,7 @@ import { noteFailure } from "../../../services/overview/failures.ts";
 import { findHost } from "../admin/find_host.ts";
 import { listHosts } from "../admin/list_hosts.ts";
 import type { RebootKeeper } from "./reboot_keeper.ts";
-import type { RebootRequest, RebootUseCases, RebootView } from "./views.ts";
+import type { RebootRequest, RebootView } from "./views.ts";
 import { failureKey, findUnwell, hostsAround, turnNow, viewOf } from "./round.ts";
 
 const waitMsDefault = 20 * 60_000;
@@ -23,7 +23,7 @@ interface DeskParts {
 }
 
 /** Begins, shows and cancels rounds of reboots, as users ask. */
-export class RebootDesk implements RebootUseCases {
+export class RebootDesk {
   readonly #context: EngineContext;
   readonly #parts: DeskParts;
 

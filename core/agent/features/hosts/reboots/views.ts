@@ -1,34 +1,36 @@
-import type { RebootSpec, RebootTurnSpec } from "../../../../store/mod.ts";
-import type { Asking } from "../../../runtime/context/progress.ts";
+/** Schemas of rolling reboots. */
 
-export interface RebootRequest {
-  /** By id or name, in their order; all where absent. */
-  readonly hosts?: readonly string[];
-  /** A line for the shell, for each host once it is drained. */
-  readonly run?: string;
-  /** Only hosts reboot that need it. */
-  readonly ifNeeded?: boolean;
-  /** Instances with data move with their data, instead of being down during the reboot. */
-  readonly withData?: boolean;
-  /** How long each stage of a host may take. */
-  readonly waitMs?: number;
-  /** Only answers the round. */
-  readonly dryRun?: boolean;
-}
+import { z } from "zod";
+import { type Infer, shortText, texts } from "../../../runtime/api/schemas.ts";
 
-/** A round of reboots. */
-export interface RebootView extends Omit<RebootSpec, "hosts"> {
-  readonly hosts: readonly Pick<RebootTurnSpec, "host" | "stage" | "note">[];
-  /** What to do where it has stopped. */
-  readonly fix?: string;
-}
+export const rebootRequest = z.strictObject({
+  hosts: z.array(shortText).min(1).optional(),
+  /** A shell command to run on each host after it is drained. */
+  run: z.string().min(1).max(4_096).optional(),
+  ifNeeded: z.boolean().optional(),
+  withData: z.boolean().optional(),
+  /** The timeout for each stage of a host. */
+  waitMs: z.number().min(1).optional(),
+  dryRun: z.boolean().optional(),
+}).meta({ id: "RebootRequest" });
+export type RebootRequest = Infer<typeof rebootRequest>;
 
-/** What an agent does on patch day. */
-export interface RebootUseCases {
-  /** Begins a round, which the hosts carry out by themselves. */
-  begin(request: RebootRequest & Asking): Promise<RebootView>;
-  /** The last round. */
-  get(): Promise<RebootView>;
-  /** Ends the round. The host whose turn it is gets back what was wanted of it. */
-  cancel(asking: Asking): Promise<RebootView>;
-}
+export const rebootView = z.strictObject({
+  id: z.string(),
+  at: z.string(),
+  by: z.string(),
+  run: z.string().optional(),
+  ifNeeded: z.literal(true).optional(),
+  withData: z.literal(true).optional(),
+  waitMs: z.number(),
+  unwell: texts,
+  hosts: z.array(z.strictObject({
+    host: z.string(),
+    stage: z.enum(["waiting", "draining", "running", "rebooting", "returning", "done"]),
+    note: z.string().optional(),
+  })),
+  state: z.enum(["running", "done", "stopped", "canceled"]),
+  why: z.string().optional(),
+  fix: z.string().optional(),
+}).meta({ id: "Reboot", description: "A round of reboots, one host after the other" });
+export type RebootView = Infer<typeof rebootView>;

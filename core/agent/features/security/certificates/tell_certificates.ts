@@ -1,39 +1,27 @@
-import type { ServiceRef } from "../../../../base/mod.ts";
+import { z } from "zod";
 import { certificatesIn } from "../../../../plan/mod.ts";
+import { type Infer, serviceRef, texts } from "../../../runtime/api/schemas.ts";
 import { type AgentContext, timeText } from "../../../runtime/context/agent_context.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import { type CertificateNode, findPrevious } from "./previous_certificate.ts";
 import { endMs, keyName, orderDueMs } from "./renewal.ts";
 
-/** A Certificate node. Times are RFC 3339. */
-export interface CertificateView {
-  readonly ref: ServiceRef;
-  readonly node: string;
-  readonly names: readonly string[];
-  /** Its ACME server; absent where the cluster's own authority issues it. */
-  readonly acme?: string;
-  /** `waiting` for its first certificate; its programs have the `previous` one meanwhile, or else one from the cluster's own CA. */
-  readonly state: "valid" | "waiting" | "expired";
-  readonly until?: string;
-  /** The earlier certificate that programs use until this one is issued. */
-  readonly previous?: { readonly names: readonly string[]; readonly until: string };
-  /** A requested renewal has neither succeeded nor failed yet. */
-  readonly renewing?: true;
-  /** When the next one is asked for. */
-  readonly next?: string;
-  /** Why the last order has failed. */
-  readonly why?: string;
-}
-
-export interface CertificateUseCases {
-  list(
-    filter: { readonly namespace?: string; readonly service?: string },
-  ): Promise<CertificateView[]>;
-  /** Requests the renewal of one certificate of a service, or of all. Returns these certificates without waiting. */
-  renew(ref: ServiceRef, options: { readonly node?: string }): Promise<CertificateView[]>;
-  /** Returns the certificate (PEM) of the cluster's own authority for such nodes, which clients are to trust. */
-  authority(): Promise<{ readonly certificate: string }>;
-}
+export const certificateView = z.strictObject({
+  ref: serviceRef,
+  node: z.string(),
+  names: texts,
+  /** The ACME server. Absent if the cluster's CA issues the certificate. */
+  acme: z.string().optional(),
+  /** While `waiting`, programs use the `previous` certificate, or else one from the cluster's CA. */
+  state: z.enum(["valid", "waiting", "expired"]),
+  until: z.string().optional(),
+  previous: z.strictObject({ names: texts, until: z.string() }).optional(),
+  renewing: z.literal(true).optional(),
+  /** The time of the next order. */
+  next: z.string().optional(),
+  why: z.string().optional(),
+}).meta({ id: "Certificate", description: "A certificate that programs show to their clients" });
+export type CertificateView = Infer<typeof certificateView>;
 
 export function certificateNodes({ ref, graph }: ServiceState): CertificateNode[] {
   return certificatesIn(graph?.spec.clout).map((each) => ({ ref, ...each }));

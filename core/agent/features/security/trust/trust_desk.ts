@@ -37,7 +37,6 @@ import type {
   TokenAnswer,
   TokenOptions,
   TokenView,
-  TrustUseCases,
 } from "./views.ts";
 
 /** All that needs a host's trust, made once where it has some. */
@@ -51,7 +50,7 @@ interface Desks {
 }
 
 /** What an agent does about who may speak in its cluster. An agent without trust (in a simulation) refuses all of it. */
-export class TrustDesk implements TrustUseCases {
+export class TrustDesk {
   readonly #context: ServicesContext;
   readonly #audit: AuditTrail;
   readonly #desks: Desks | undefined;

@@ -1,139 +1,124 @@
-import type { AuditEntry, SecretRef } from "../../../../store/mod.ts";
-import type { Asking } from "../../../runtime/context/progress.ts";
+/** Schemas of joins, tokens, keys, contexts, secrets and the audit log. */
 
-/** What an agent does about who may speak in its cluster. */
-export interface TrustUseCases {
-  /** Admits a host that shows a token. */
-  join(request: JoinRequest): Promise<JoinAnswer>;
-  /** Takes this host out of its cluster; nothing may be placed on it any more. The agent ends afterwards. */
-  leave(asking?: Asking): Promise<void>;
+import { z } from "zod";
+import type { AuditEntry } from "../../../../store/mod.ts";
+import { dnsLabel, type Infer, texts } from "../../../runtime/api/schemas.ts";
 
-  createToken(options: TokenOptions, by: string): Promise<TokenAnswer>;
-  tokens(): Promise<TokenView[]>;
-  revokeToken(id: string): Promise<TokenView>;
+/** All fields are bounded, because the caller is not authenticated. */
+export const joinRequest = z.strictObject({
+  token: z.string().max(64),
+  secret: z.string().max(128),
+  host: dnsLabel,
+  cluster: z.string().max(64),
+  /** Identifies a file that the host wrote to shared storage, to prove that both hosts see the same storage. */
+  proof: z.string().max(64),
+  nowMs: z.number(),
+}).meta({ id: "JoinRequest" });
+export type JoinRequest = Infer<typeof joinRequest>;
 
-  keys(): Promise<KeysView>;
-  /** Replaces the key of the gossip everywhere; goes on with what was cut short. */
-  rotateKeys(): Promise<KeysView>;
-  /** Replaces the authority of the cluster everywhere, and then the key of the gossip. Contexts and tokens of before are refused. */
-  rotateAuthority(): Promise<AuthorityView>;
+export const joinAnswer = z.strictObject({
+  authorityCertificate: z.string(),
+  authorityKey: z.string(),
+  ring: z.string(),
+  by: z.string(),
+}).meta({ id: "JoinAnswer" });
+export type JoinAnswer = Infer<typeof joinAnswer>;
 
-  /** Certifies the key of a context: of an administrator, or of somebody who may only read. */
-  createContext(request: ContextRequest): Promise<ContextAnswer>;
-  /** Makes all certificates useless that were made until now for contexts of this name. */
-  revokeContext(name: string): Promise<KeysView>;
+const yearMs = 365 * 24 * 60 * 60 * 1_000;
 
-  setSecret(ref: SecretRef, request: SecretRequest, by: string): Promise<SecretView>;
-  secrets(namespace?: string): Promise<SecretView[]>;
-  /** Returns the value, as base64. */
-  revealSecret(ref: SecretRef): Promise<{ readonly base64: string }>;
-  removeSecret(ref: SecretRef): Promise<void>;
+export const tokenOptions = z.strictObject({
+  ttlMs: z.number().int().min(1_000).max(yearMs),
+  isSingleUse: z.boolean(),
+});
+export type TokenOptions = Infer<typeof tokenOptions>;
 
-  /** Writes who did what. A log that cannot be written does not stop what was asked, but is said in the agent's own. */
-  audit(entry: Omit<AuditEntry, "at" | "host">): Promise<void>;
-  audited(limit: number): Promise<AuditEntry[]>;
-}
+export const tokenView = z.strictObject({
+  id: z.string(),
+  state: z.enum(["usable", "expired", "revoked", "used"]),
+  created: z.string(),
+  expires: z.string(),
+  isSingleUse: z.boolean(),
+  by: z.string(),
+  /** The hosts that joined with the token. */
+  uses: texts,
+}).meta({ id: "Token" });
+export type TokenView = Infer<typeof tokenView>;
 
-export interface JoinRequest {
-  readonly token: string;
-  readonly secret: string;
-  readonly host: string;
-  /** The cluster that the host sees in the state. */
-  readonly cluster: string;
-  /** Of a file that the host has written into the state: both sides must see the same one. */
-  readonly proof: string;
-  /** What the host's clock says. */
-  readonly nowMs: number;
-}
+export const tokenAnswer = z.strictObject({
+  /** Shown only once. */
+  token: z.string(),
+  view: tokenView,
+}).meta({ id: "TokenAnswer" });
+export type TokenAnswer = Infer<typeof tokenAnswer>;
 
-export interface JoinAnswer {
-  readonly authorityCertificate: string;
-  readonly authorityKey: string;
-  /** As `formatRing` writes it. */
-  readonly ring: string;
-  /** The host that answered. */
-  readonly by: string;
-}
+export const keysView = z.strictObject({
+  rotation: z.enum(["none", "added", "used"]),
+  keys: z.array(z.strictObject({ id: z.string(), isPrimary: z.boolean() })),
+  /** Certificates of these names are invalid if issued before the given time. */
+  revoked: z.array(z.strictObject({
+    role: z.enum(["host", "admin"]),
+    name: z.string(),
+    before: z.string(),
+  })),
+  hosts: z.array(z.strictObject({
+    host: z.string(),
+    generation: z.number().optional(),
+    why: z.string().optional(),
+  })),
+}).meta({ id: "Keys" });
+export type KeysView = Infer<typeof keysView>;
 
-export interface TokenOptions {
-  readonly ttlMs: number;
-  readonly isSingleUse: boolean;
-}
+export const contextRequest = z.strictObject({
+  /** A certificate signing request (PEM). */
+  request: z.string().max(8_192),
+  ttlMs: z.number().int().min(1_000).max(yearMs).optional(),
+});
+export type ContextRequest = Infer<typeof contextRequest>;
 
-export interface TokenAnswer {
-  /** The word to join by; it is told this once. */
-  readonly token: string;
-  readonly view: TokenView;
-}
+export const contextAnswer = z.strictObject({
+  certificate: z.string(),
+  authority: z.string(),
+  cluster: z.strictObject({ id: z.string(), name: z.string() }),
+  endpoints: texts,
+}).meta({ id: "Context" });
+export type ContextAnswer = Infer<typeof contextAnswer>;
 
-export interface TokenView {
-  readonly id: string;
-  readonly state: "usable" | "expired" | "revoked" | "used";
-  readonly created: string;
-  readonly expires: string;
-  readonly isSingleUse: boolean;
-  readonly by: string;
-  /** Hosts that have joined by it. */
-  readonly uses: readonly string[];
-}
+export const secretRequest = z.strictObject({
+  base64: z.base64().max(128 * 1_024),
+  /** The hosts that may read the secret. Defaults to all. */
+  only: texts.optional(),
+});
+export type SecretRequest = Infer<typeof secretRequest>;
 
-/** The keys of the gossip, never the keys themselves. */
-export interface KeysView {
-  readonly rotation: "none" | "added" | "used";
-  readonly keys: readonly { readonly id: string; readonly isPrimary: boolean }[];
-  /** Whose certificates are good no longer, where they were issued before that time; oldest first. */
-  readonly revoked: readonly {
-    readonly role: "host" | "admin";
-    readonly name: string;
-    readonly before: string;
-  }[];
-  /** Which keys each host has; nothing of hosts that do not answer. */
-  readonly hosts: readonly {
-    readonly host: string;
-    readonly generation?: number;
-    readonly why?: string;
-  }[];
-}
+export const secretView = z.strictObject({
+  namespace: z.string(),
+  name: z.string(),
+  generation: z.number(),
+  at: z.string(),
+  by: z.string(),
+  hosts: texts,
+  /** Instances that started with an earlier value. */
+  outdated: z.array(z.strictObject({ service: z.string(), instances: texts })).optional(),
+}).meta({ id: "Secret" });
+export type SecretView = Infer<typeof secretView>;
 
-export interface ContextRequest {
-  /** PEM: signed by the key that the context will have. */
-  readonly request: string;
-  readonly ttlMs?: number;
-}
+export const auditEntry: z.ZodType<AuditEntry> = z.strictObject({
+  at: z.string(),
+  host: z.string(),
+  who: z.string(),
+  from: z.string(),
+  what: z.string(),
+  subject: z.string().optional(),
+  outcome: z.enum(["done", "refused", "failed"]),
+  code: z.string().optional(),
+}).meta({ id: "AuditEntry" });
 
-export interface ContextAnswer {
-  readonly certificate: string;
-  readonly authority: string;
-  readonly cluster: { readonly id: string; readonly name: string };
-  /** `address:port` of the hosts' APIs. */
-  readonly endpoints: readonly string[];
-}
+export const authorityView = z.strictObject({
+  /** SHA-256 of the CA certificate. */
+  fingerprint: z.string(),
+  until: z.string(),
+});
 
-export interface SecretRequest {
-  readonly base64: string;
-  /** Hosts that may have it; all where absent. */
-  readonly only?: readonly string[];
-}
-
-export interface SecretView extends SecretRef {
-  readonly generation: number;
-  readonly at: string;
-  readonly by: string;
-  /** Hosts that can open it. */
-  readonly hosts: readonly string[];
-  /** Instances that started with an earlier value; absent if there are none. */
-  readonly outdated?: readonly {
-    readonly service: string;
-    readonly instances: readonly string[];
-  }[];
-}
+export type AuthorityView = Infer<typeof authorityView>;
 
 export type { AuditEntry } from "../../../../store/mod.ts";
-
-/** The authority of a cluster. */
-export interface AuthorityView {
-  /** SHA-256 of its certificate. */
-  readonly fingerprint: string;
-  /** RFC 3339. */
-  readonly until: string;
-}

@@ -3,12 +3,12 @@ import { zoneNamed } from "../../../../plan/mod.ts";
 import { changeDocument, type OutboxSpec } from "../../../../store/mod.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import type { AlertKeeper } from "./alert_keeper.ts";
-import type { AlertUseCases, Receiver, ReceiverView } from "./views.ts";
+import type { Receiver, ReceiverView } from "./views.ts";
 
 const receiversMax = 32;
 
 /** Keeps the receivers of alerts, as users ask. */
-export class AlertDesk implements AlertUseCases {
+export class AlertDesk {
   readonly #context: AgentContext;
   readonly #keeper: Pick<AlertKeeper, "changed" | "send">;
 

@@ -1,23 +1,34 @@
+/** Schemas of alert receivers. */
+
+import { z } from "zod";
 import type { ReceiverSpec } from "../../../../store/mod.ts";
+import { dnsLabel, type Infer } from "../../../runtime/api/schemas.ts";
+
+const minuteOfDay = z.number().int().min(0).max(24 * 60 - 1);
+
+const receiverFields = z.strictObject({
+  command: z.string().min(1).max(4_096).optional(),
+  mail: z.array(z.string().max(255)).min(1).max(32).optional(),
+  from: z.string().max(255).optional(),
+  webhook: z.string().max(4_096).optional(),
+  webhookSecret: dnsLabel.optional(),
+  form: z.enum(["json", "slack", "ntfy", "alertmanager"]).optional(),
+  tokenSecret: dnsLabel.optional(),
+  tokenHeader: z.string().max(255).optional(),
+  quiet: z.strictObject({ from: minuteOfDay, to: minuteOfDay, zone: z.string().max(64) })
+    .optional(),
+});
+
+export const receiver = receiverFields.meta({ id: "ReceiverOptions" });
+
+export const receiverView = receiverFields.extend({
+  name: z.string(),
+  /** The number of unsent notifications. */
+  waiting: z.number(),
+  sent: z.string().optional(),
+  why: z.string().optional(),
+}).meta({ id: "Receiver", description: "Who gets alerts, and how" });
+export type ReceiverView = Infer<typeof receiverView>;
 
 /** Who is told of causes, and how. */
 export type Receiver = ReceiverSpec;
-
-export interface ReceiverView extends Receiver {
-  /** How many news it is still to be told. */
-  readonly waiting: number;
-  /** When it got its last message, RFC 3339. */
-  readonly sent?: string;
-  /** Why the last attempt to send has failed. */
-  readonly why?: string;
-}
-
-/** What an agent does to tell people of what they have to fix. */
-export interface AlertUseCases {
-  list(): Promise<ReceiverView[]>;
-  /** Adds a receiver, or replaces the one of its name. */
-  add(receiver: Receiver): Promise<ReceiverView>;
-  remove(name: string): Promise<void>;
-  /** Sends a message from this host at once, and fails where that does. */
-  test(name: string): Promise<void>;
-}

@@ -1,26 +1,24 @@
-import type { ServiceRef } from "../../../../base/mod.ts";
-import type { State } from "../../../services/state/views.ts";
+/** Schemas of event summaries. */
 
-/** Events of one cause, told in a sentence or a few. */
-export interface StoryView {
-  /** Of its first event: the same as long as that is known. */
-  readonly id: string;
-  /** When it began, RFC 3339 … */
-  readonly at: string;
-  /** … and ended; absent where it is a matter of a moment, or not over. */
-  readonly until?: string;
-  /** How what it is about is now, or was left. */
-  readonly state: State;
-  /** "charlie was away for 26 min" */
-  readonly title: string;
-  /** What belongs to it: "shop/web-0 moved to alpha" */
-  readonly more: readonly string[];
-  readonly ref?: ServiceRef;
-  readonly item?: string;
-  readonly host?: string;
-  /** The person or program that has asked for it, as the audit log names it. */
-  readonly by?: string;
-}
+import { z } from "zod";
+import type { ServiceRef } from "../../../../base/mod.ts";
+import { type Infer, serviceRef, texts } from "../../../runtime/api/schemas.ts";
+
+export const story = z.strictObject({
+  /** The id of the first event. */
+  id: z.string(),
+  at: z.string(),
+  /** Absent if the summary covers a single moment or is not finished. */
+  until: z.string().optional(),
+  state: z.enum(["ready", "waits", "failed", "stopped", "moved"]),
+  title: z.string(),
+  more: texts,
+  ref: serviceRef.optional(),
+  item: z.string().optional(),
+  host: z.string().optional(),
+  by: z.string().optional(),
+}).meta({ id: "Story", description: "Events of one cause in a few sentences" });
+export type StoryView = Infer<typeof story>;
 
 export interface StoryFilter {
   readonly namespace?: string;

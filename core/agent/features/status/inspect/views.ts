@@ -1,69 +1,128 @@
-import type { Json, JsonObject, Problem, ServiceRef } from "../../../../base/mod.ts";
-import type { ScalableNode } from "../../../../plan/mod.ts";
+/** Schemas of status, events, logs and `why`. */
+
+import { z } from "zod";
+import type { ServiceRef } from "../../../../base/mod.ts";
 import type { StateEvent } from "../../../../store/mod.ts";
-import type { InputDefinition } from "../../../../tosca/mod.ts";
-import type {
-  ConnectionView,
-  FailureParts,
-  InstanceView,
-  ServiceView,
+import {
+  type Infer,
+  json,
+  jsonObject,
+  problem,
+  problems,
+  serviceRef,
+  texts,
+} from "../../../runtime/api/schemas.ts";
+import { valueFields } from "../../../services/packages/views.ts";
+import {
+  connectionView,
+  failureParts,
+  instanceView,
+  serviceFields,
 } from "../../../services/state/views.ts";
 
-export interface AgentStatus {
-  readonly version: string;
-  readonly host: string;
-  readonly cluster: {
-    readonly id: string;
-    readonly name: string;
-    readonly mode: "system" | "user";
-  };
-  /** What whoever asks may do; older agents do not say it, and let only administrators ask. */
-  readonly role?: "administrator" | "reader";
-  readonly state: string;
-  readonly systemd: "system" | "user" | "none";
-  /** Said when the shared state does not answer. */
-  readonly isolated?: Problem;
-  readonly plugins: readonly {
-    readonly name: string;
-    readonly version: string;
-    readonly digest: string;
-  }[];
-}
+export const serviceOptions = z.strictObject({
+  inputs: z.array(
+    z.strictObject({ ...valueFields, allowed: z.array(json).optional(), value: json.optional() }),
+  ),
+  scalable: z.array(z.strictObject({
+    node: z.string(),
+    count: z.number(),
+    min: z.number().optional(),
+    why: z.string().optional(),
+  })),
+}).meta({ id: "ServiceOptions" });
+export type ServiceOptions = Infer<typeof serviceOptions>;
 
-export interface ServiceDetail extends ServiceView {
-  readonly inputs: JsonObject;
-  readonly outputs: JsonObject;
-  /** What outputs without a value yet wait for, by their names. */
-  readonly waitingOutputs?: Readonly<Record<string, string>>;
-  readonly instances: readonly InstanceView[];
-  readonly connections: readonly ConnectionView[];
-  readonly history: readonly {
-    readonly generation: number;
-    readonly at: string;
-    readonly by: string;
-  }[];
-  readonly problems: readonly Problem[];
-}
+export const serviceDetail = z.strictObject({
+  ...serviceFields,
+  inputs: jsonObject,
+  outputs: jsonObject,
+  /** For each output without a value, the reason. */
+  waitingOutputs: z.record(z.string(), z.string()).optional(),
+  instances: z.array(instanceView),
+  connections: z.array(connectionView),
+  history: z.array(z.strictObject({ generation: z.number(), at: z.string(), by: z.string() })),
+  problems,
+}).meta({ id: "ServiceDetail" });
+export type ServiceDetail = Infer<typeof serviceDetail>;
 
-/** What can be changed about a service without another template. */
-export interface ServiceOptions {
-  /** In the order of the template. */
-  readonly inputs: readonly ServiceInput[];
-  readonly scalable: readonly ScalableNode[];
-}
+const eventFields = {
+  id: z.string(),
+  at: z.string(),
+  host: z.string(),
+  namespace: z.string().optional(),
+  service: z.string().optional(),
+  item: z.string().optional(),
+  type: z.string(),
+  message: z.string(),
+  data: jsonObject.optional(),
+};
 
-export interface ServiceInput extends InputDefinition {
-  /** What it is now, whoever has said so; absent where it has no value. */
-  readonly value?: Json;
-}
+export const stateEvent: z.ZodType<StateEvent> = z.strictObject(eventFields).meta({ id: "Event" });
 
-export interface NamespaceView {
-  readonly name: string;
-  readonly services: number;
-  readonly templates: number;
-  readonly profiles: number;
-  readonly plugins: number;
-}
+/** A unit or container that belongs to no service. */
+export const foundService = z.strictObject({
+  host: z.string(),
+  unit: z.string().optional(),
+  container: z.string().optional(),
+  /** The OS package that installed the unit. */
+  package: z.string().optional(),
+  pid: z.number(),
+  since: z.string(),
+  ports: texts,
+}).meta({ id: "FoundService" });
+export type FoundService = Infer<typeof foundService>;
+
+export const explanation = z.strictObject({
+  subject: z.string(),
+  phase: z.string(),
+  lines: texts,
+  ...failureParts,
+  /** The chain of instances that the subject waits for, nearest first. */
+  waitsFor: z.array(z.strictObject({ ref: serviceRef, id: z.string() })).optional(),
+  events: z.array(z.strictObject({
+    ...eventFields,
+    /** The number of identical events that this entry represents, if more than one. */
+    times: z.number().optional(),
+    firstAt: z.string().optional(),
+  })),
+}).meta({ id: "Explanation" });
+export type Explanation = Infer<typeof explanation>;
+
+export const logLine = z.strictObject({
+  instance: z.string(),
+  stream: z.enum(["stdout", "stderr"]),
+  text: z.string(),
+  at: z.string().optional(),
+}).meta({ id: "LogLine" });
+
+export const agentStatus = z.strictObject({
+  version: z.string(),
+  host: z.string(),
+  cluster: z.strictObject({ id: z.string(), name: z.string(), mode: z.enum(["system", "user"]) }),
+  /** The caller's role. Older agents omit it and accept only administrators. */
+  role: z.enum(["administrator", "reader"]).optional(),
+  state: z.string(),
+  systemd: z.enum(["system", "user", "none"]),
+  /** Set while shared storage is unreachable. */
+  isolated: problem.optional(),
+  plugins: z.array(
+    z.strictObject({ name: z.string(), version: z.string(), digest: z.string() }),
+  ),
+}).meta({ id: "AgentStatus" });
+export type AgentStatus = Infer<typeof agentStatus>;
+
+export const namespaceView = z.strictObject({
+  name: z.string(),
+  services: z.number(),
+  templates: z.number(),
+  profiles: z.number(),
+  plugins: z.number(),
+}).meta({ id: "Namespace" });
+export type NamespaceView = Infer<typeof namespaceView>;
+
+export type ServiceInput = ServiceOptions["inputs"][number];
+export type ToldEvent = Explanation["events"][number];
 
 export interface EventFilter {
   readonly ref?: ServiceRef;
@@ -71,36 +130,4 @@ export interface EventFilter {
   readonly item?: string;
   readonly limit?: number;
   readonly after?: string;
-}
-
-/** What runs on a host and belongs to no service: a unit, or a container that was started by hand. */
-export interface FoundService {
-  readonly host: string;
-  readonly unit?: string;
-  readonly container?: string;
-  /** The package that has brought the unit; absent if a person has written it. */
-  readonly package?: string;
-  readonly pid: number;
-  /** When it was started, RFC 3339. */
-  readonly since: string;
-  /** On which ports of its host it is reached: `tcp/80`. */
-  readonly ports: readonly string[];
-}
-
-/** A chain from what is seen to its cause, and one fix. */
-export interface Explanation extends FailureParts {
-  readonly subject: string;
-  readonly phase: string;
-  readonly lines: readonly string[];
-  /** What it waits for, also in other services: the nearest first. */
-  readonly waitsFor?: readonly { readonly ref: ServiceRef; readonly id: string }[];
-  readonly events: readonly ToldEvent[];
-}
-
-/** An event that may stand for others that said the same before. */
-export interface ToldEvent extends StateEvent {
-  /** How often it was there, where that was more than once. */
-  readonly times?: number;
-  /** When it was there first, RFC 3339. */
-  readonly firstAt?: string;
 }

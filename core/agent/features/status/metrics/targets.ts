@@ -1,15 +1,20 @@
+import { z } from "zod";
 import { formatEndpoint } from "../../../../base/mod.ts";
+import { type Infer, texts } from "../../../runtime/api/schemas.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import type { ServiceSummaries } from "../../../services/state/summaries.ts";
 
+export const metricsTargets = z.strictObject({
+  targets: texts,
+  labels: z.record(z.string(), z.string()),
+}).meta({
+  id: "MetricsTargets",
+  description: "Targets of Prometheus, as http_sd_config takes them",
+});
+export type MetricsTargets = Infer<typeof metricsTargets>;
+
 /** Whose metrics are looked for. */
 export type TargetKind = "services" | "agents";
-
-/** A target with its labels, as Prometheus takes them from a service that it asks (`http_sd_config`). */
-export interface MetricsTargets {
-  readonly targets: readonly string[];
-  readonly labels: Readonly<Record<string, string>>;
-}
 
 interface TargetsContext extends Pick<AgentContext, "store"> {
   readonly summaries: Pick<ServiceSummaries, "all">;

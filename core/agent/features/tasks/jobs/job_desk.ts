@@ -17,7 +17,6 @@ import {
 } from "../../../../store/mod.ts";
 import { type AgentContext, timeText } from "../../../runtime/context/agent_context.ts";
 import { requireService, type ServiceState } from "../../../services/state/service_state.ts";
-import type { JobUseCases } from "./job_use_cases.ts";
 import { runsMax } from "./note_runs.ts";
 import { readJobs, runsOf } from "./read_jobs.ts";
 import type { JobAnswer, JobRunView, JobView } from "./views.ts";
@@ -31,7 +30,7 @@ const requestsMax = 100;
 const contractNeeded = 2;
 
 /** Answers what people ask of jobs. What is to be done is written to the state, where the job's host finds it. */
-export class JobDesk implements Omit<JobUseCases, "list"> {
+export class JobDesk {
   readonly #context: AgentContext;
   readonly #random: Random;
 

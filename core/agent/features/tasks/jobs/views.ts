@@ -1,33 +1,42 @@
-import type { ServiceRef } from "../../../../base/mod.ts";
-import type { JobRunSpec } from "../../../../store/mod.ts";
+/** Schemas of jobs and their runs. */
 
-/** A job: an instance that is to end, and runs when it is due or asked for. */
-export interface JobView {
-  readonly ref: ServiceRef;
-  /** Its instance. */
-  readonly job: string;
-  readonly host: string;
-  /** `once`, `by-hand`, or when it is due. */
-  readonly schedule: string;
-  /** When it runs next, RFC 3339; absent where nobody knows, or where it is stopped. */
-  readonly next?: string;
-  readonly isStopped?: true;
-  readonly last?: JobRunView;
-}
+import { z } from "zod";
+import { type Infer, serviceRef } from "../../../runtime/api/schemas.ts";
 
-/** One run of a job. */
-export interface JobRunView
-  extends Omit<JobRunSpec, "boot" | "version" | "invocation" | "result" | "request"> {
-  readonly host: string;
-  readonly result: string;
-  /** The request that it carries out, as `run` answers it. */
-  readonly request?: string;
-}
+export const jobRunView = z.strictObject({
+  number: z.number(),
+  host: z.string(),
+  due: z.string().optional(),
+  begun: z.string(),
+  ended: z.string().optional(),
+  result: z.string(),
+  exit: z.number().optional(),
+  signal: z.string().optional(),
+  by: z.string(),
+  why: z.string().optional(),
+  leftOut: z.number().optional(),
+  repeats: z.number().optional(),
+  /** The request id that `runJob` returned. */
+  request: z.string().optional(),
+  canceledBy: z.string().optional(),
+}).meta({ id: "JobRun", description: "One run of a job" });
+export type JobRunView = Infer<typeof jobRunView>;
 
-/** What becomes of a request for a run. */
-export interface JobAnswer {
-  readonly job: string;
-  readonly host: string;
-  /** Names the request, until its run has begun. */
-  readonly request: string;
-}
+export const jobView = z.strictObject({
+  ref: serviceRef,
+  job: z.string(),
+  host: z.string(),
+  /** `once`, `by-hand`, or a calendar expression. */
+  schedule: z.string(),
+  next: z.string().optional(),
+  isStopped: z.literal(true).optional(),
+  last: jobRunView.optional(),
+}).meta({ id: "Job", description: "An instance that is to end, and runs when it is due" });
+export type JobView = Infer<typeof jobView>;
+
+export const jobAnswer = z.strictObject({
+  job: z.string(),
+  host: z.string(),
+  request: z.string(),
+}).meta({ id: "JobAnswer" });
+export type JobAnswer = Infer<typeof jobAnswer>;

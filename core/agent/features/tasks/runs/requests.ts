@@ -1,59 +1,55 @@
-import type { Json, JsonObject, Problem, ServiceRef } from "../../../../base/mod.ts";
+/** Schemas of runs of operations and workflows. */
 
-/** Asks to carry out something once. */
-export interface RunRequest {
-  /** An operation as `INTERFACE.OPERATION`, or the name of a workflow. */
-  readonly name: string;
-  /** Whose operation it is; all instances that have it where absent. */
-  readonly instances?: readonly string[];
-  readonly inputs?: Readonly<Record<string, Json>>;
-  /** At how many instances at a time; at all of them where absent. */
-  readonly parallel?: number;
+import { z } from "zod";
+import { type Infer, json, jsonObject, problem, serviceRef } from "../../../runtime/api/schemas.ts";
+
+const names = z.array(z.string().min(1).max(255)).max(10_000);
+
+export const runRequest = z.strictObject({
+  /** `INTERFACE.OPERATION`, or the name of a workflow. */
+  name: z.string().min(1).max(255),
+  instances: names.optional(),
+  inputs: z.record(z.string(), json).optional(),
+  parallel: z.number().int().min(1).optional(),
   /** Hosts, by id or name, that are not waited for. */
-  readonly forget?: readonly string[];
-  /** Only answers what it would do. */
-  readonly dryRun?: boolean;
-}
+  forget: names.optional(),
+  dryRun: z.boolean().optional(),
+}).meta({ id: "RunRequest" });
+export type RunRequest = Infer<typeof runRequest>;
 
-/** What is to be different about a run that is under way. */
-export interface RunChange {
-  /** Hosts, by id or name, that do not come back: what they were to do is skipped. */
-  readonly forget?: readonly string[];
-  /** Begins nothing more of it. */
-  readonly cancel?: boolean;
-}
+export const runChange = z.strictObject({
+  /** Hosts whose tasks are skipped. */
+  forget: names.optional(),
+  cancel: z.boolean().optional(),
+}).meta({ id: "RunChange" });
+export type RunChange = Infer<typeof runChange>;
 
-/** Something that was carried out once, or is being carried out. */
-export interface RunView {
-  /** Empty where it was not begun. */
-  readonly id: string;
-  readonly ref: ServiceRef;
-  readonly name: string;
-  readonly state: "planned" | "running" | "done" | "failed" | "cancelled";
-  /** When it was asked for, RFC 3339, and by whom. */
-  readonly at: string;
-  readonly by: string;
-  /** What has set it off, where nobody has asked for it. */
-  readonly why?: string;
-  readonly inputs: JsonObject;
-  readonly tasks: readonly RunTaskView[];
-  /** Why it has failed. */
-  readonly problem?: Problem;
-}
+const runTask = z.strictObject({
+  id: z.string(),
+  instance: z.string(),
+  host: z.string(),
+  what: z.string(),
+  state: z.enum(["waiting", "running", "done", "failed", "skipped"]),
+  at: z.string().optional(),
+  tookMs: z.number().optional(),
+  why: z.string().optional(),
+  outputs: jsonObject.optional(),
+}).meta({ id: "RunTask" });
 
-/** What a host does for an instance in a run. */
-export interface RunTaskView {
-  /** Names it in its run. */
-  readonly id: string;
-  readonly instance: string;
-  readonly host: string;
-  /** `standard.modify`; `state is NAME`; of a condition what it is. */
-  readonly what: string;
-  readonly state: "waiting" | "running" | "done" | "failed" | "skipped";
-  /** Since when it is so, RFC 3339. */
-  readonly at?: string;
-  readonly tookMs?: number;
-  /** What it waits for, why it was skipped, or why it has failed. */
-  readonly why?: string;
-  readonly outputs?: JsonObject;
-}
+export const runView = z.strictObject({
+  /** Empty for a dry run. */
+  id: z.string(),
+  ref: serviceRef,
+  name: z.string(),
+  state: z.enum(["planned", "running", "done", "failed", "cancelled"]),
+  at: z.string(),
+  by: z.string(),
+  /** The trigger, if no user requested the run. */
+  why: z.string().optional(),
+  inputs: jsonObject,
+  tasks: z.array(runTask),
+  problem: problem.optional(),
+}).meta({ id: "Run", description: "An operation or workflow that is carried out once" });
+export type RunView = Infer<typeof runView>;
+
+export type RunTaskView = Infer<typeof runTask>;

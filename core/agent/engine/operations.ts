@@ -1,0 +1,188 @@
+/** API operations that plan and change services, and the kernel's peer operations. */
+
+import { z } from "zod";
+import { ProblemError, type ServiceRef } from "../../base/mod.ts";
+import { bindMethods, operationFactory, refOf } from "../runtime/api/operation.ts";
+import { namePath, namespaceQuery, servicePath, serviceQuery } from "../runtime/api/schemas.ts";
+import type { Asking } from "../runtime/context/progress.ts";
+import { hostPlanRequest, ownedThere } from "../runtime/members/peers.ts";
+import { upkeepAnswer, upkeepRequest } from "../runtime/members/upkeep_requests.ts";
+import { serviceView } from "../services/state/views.ts";
+import { ejectService } from "./deploy/eject.ts";
+import {
+  changeFolder,
+  type FolderChange,
+  folderChange,
+  folderView,
+  listFolders,
+} from "./deploy/folders.ts";
+import { readHistory } from "./deploy/history.ts";
+import {
+  deleteQuery,
+  deployAnswer,
+  deployBody,
+  type DeployRequest,
+  ejectAnswer,
+  type EjectOptions,
+  generationView,
+  hostPlan,
+  planView,
+  restartOptions,
+  type RollbackOptions,
+  rollbackOptions,
+  savedPlan,
+  stopOptions,
+} from "./deploy/requests.ts";
+import { rollBackTo } from "./deploy/rollbacks.ts";
+import { renderScript } from "./deploy/script.ts";
+import type { Kernel } from "./mod.ts";
+
+export function engineHandlers(kernel: Kernel) {
+  const { deployer, isolation, store, summaries } = kernel;
+  return {
+    services: isolation.guardAll({
+      ...bindMethods(deployer, "plan", "deploy", "delete", "restart", "stop", "start"),
+      list: async (namespace?: string) => (await summaries.all(namespace)).map(({ view }) => view),
+      async script(request: DeployRequest) {
+        const { hosts, problems } = await deployer.planFresh(request);
+        const error = problems.find((each) => each.severity === "error");
+        if (error) throw new ProblemError(error);
+        return { script: renderScript(hosts) };
+      },
+      eject: (ref: ServiceRef, options: EjectOptions & Asking) =>
+        ejectService(kernel, deployer, ref, options),
+      history: (ref: ServiceRef) => readHistory(store, ref),
+      rollback: (ref: ServiceRef, options: RollbackOptions & Asking) =>
+        rollBackTo(kernel, deployer, ref, options),
+    }),
+    folders: isolation.guardAll({
+      list: () => listFolders(store),
+      change: (name: string, change: FolderChange) => changeFolder(store, name, change),
+    }),
+  };
+}
+
+const operation = operationFactory<ReturnType<typeof engineHandlers>>();
+
+export const engineOperations = {
+  services: operation({
+    query: namespaceQuery,
+    response: z.array(serviceView),
+    isSafeForReaders: true,
+    handle: (agent, { query }) => agent.services.list(query.namespace),
+  }),
+  deploy: operation({
+    path: servicePath,
+    body: deployBody.extend({
+      plan: savedPlan.optional(),
+      confirm: z.boolean().optional(),
+    }),
+    response: deployAnswer,
+    hasPlans: true,
+    failsOnErrors: true,
+    handle: (agent, { path, body }, { by }) =>
+      agent.services.deploy({ ref: refOf(path), ...body, by }),
+  }),
+  delete: operation({
+    path: servicePath,
+    query: deleteQuery,
+    response: deployAnswer,
+    hasPlans: true,
+    failsOnErrors: true,
+    handle: (agent, { path, query }, { by }) =>
+      agent.services.delete(refOf(path), { ...query, by }),
+  }),
+  eject: operation({
+    path: servicePath,
+    body: z.strictObject({ confirm: z.boolean().optional(), dryRun: z.boolean().optional() }),
+    response: ejectAnswer,
+    handle: (agent, { path, body }, { by }) => agent.services.eject(refOf(path), { ...body, by }),
+  }),
+  plan: operation({
+    path: servicePath,
+    body: deployBody,
+    response: planView,
+    isSafeForReaders: true,
+    hasPlans: true,
+    handle(agent, { path, body }, { checkPlanAccess }) {
+      checkPlanAccess(body);
+      return agent.services.plan({ ref: refOf(path), ...body });
+    },
+  }),
+  script: operation({
+    path: servicePath,
+    body: deployBody,
+    response: z.strictObject({ script: z.string() }),
+    isSafeForReaders: true,
+    handle(agent, { path, body }, { checkPlanAccess }) {
+      checkPlanAccess(body);
+      return agent.services.script({ ref: refOf(path), ...body });
+    },
+  }),
+  history: operation({
+    path: servicePath,
+    response: z.array(generationView),
+    isSafeForReaders: true,
+    handle: (agent, { path }) => agent.services.history(refOf(path)),
+  }),
+  rollback: operation({
+    path: servicePath,
+    body: rollbackOptions,
+    response: deployAnswer,
+    hasPlans: true,
+    failsOnErrors: true,
+    handle: (agent, { path, body }, { by }) =>
+      agent.services.rollback(refOf(path), { ...body, by }),
+  }),
+  restart: operation({
+    path: servicePath,
+    body: restartOptions,
+    response: deployAnswer,
+    hasPlans: true,
+    failsOnErrors: true,
+    handle: (agent, { path, body: { instances = [], ...planned } }, { by }) =>
+      agent.services.restart(refOf(path), instances, { ...planned, by }),
+  }),
+  stop: operation({
+    path: servicePath,
+    body: stopOptions,
+    response: deployAnswer,
+    hasPlans: true,
+    failsOnErrors: true,
+    handle: (agent, { path, body }, { by }) => agent.services.stop(refOf(path), { ...body, by }),
+  }),
+  start: operation({
+    path: servicePath,
+    body: stopOptions,
+    response: deployAnswer,
+    hasPlans: true,
+    failsOnErrors: true,
+    handle: (agent, { path, body }, { by }) => agent.services.start(refOf(path), { ...body, by }),
+  }),
+  folders: operation({
+    response: z.array(folderView),
+    isSafeForReaders: true,
+    handle: (agent) => agent.folders.list(),
+  }),
+  changeFolder: operation({
+    path: namePath,
+    body: folderChange,
+    response: folderView,
+    handle: (agent, { path, body }) => agent.folders.change(path.name, body),
+  }),
+  hostPlan: operation({
+    body: hostPlanRequest,
+    response: hostPlan,
+    handle: (_, { body }, { peer }) => peer().hostPlan(body),
+  }),
+  owned: operation({
+    query: serviceQuery,
+    response: ownedThere,
+    handle: (_, { query }, { peer }) => peer().owned(query),
+  }),
+  upkeep: operation({
+    body: upkeepRequest,
+    response: upkeepAnswer,
+    handle: (_, { body }, { peer }) => peer().upkeep(body),
+  }),
+};

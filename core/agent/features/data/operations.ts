@@ -1,0 +1,144 @@
+/** API operations on the data of services: moves, restores, exports and backups. */
+
+import { z } from "zod";
+import { ProblemError } from "../../../base/mod.ts";
+import { deployAnswer } from "../../engine/deploy/requests.ts";
+import { bindMethods, operationFactory, refOf } from "../../runtime/api/operation.ts";
+import {
+  dnsLabel,
+  type ServiceFilter,
+  servicePath,
+  serviceQuery,
+  texts,
+} from "../../runtime/api/schemas.ts";
+import {
+  backupAnswer,
+  backupRequest,
+  copyName,
+  moveAnswer,
+  moveStep,
+} from "../../runtime/members/peers.ts";
+import { readServices, viewEachService } from "../../services/state/read_services.ts";
+import type { BackupDesk } from "./backups/backup_desk.ts";
+import { viewBackups } from "./backups/tell_backups.ts";
+import { backupOptions, backupOutcome, backupView } from "./backups/views.ts";
+import type { DataContext } from "./directories/data_context.ts";
+import type { DataDesk } from "./moves/data_desk.ts";
+import type { DataExports } from "./moves/data_exports.ts";
+import type { MoveDesk } from "./moves/move_desk.ts";
+import {
+  dataView,
+  moveOptions,
+  purgeDataAnswer,
+  purgeDataFilter,
+  restoreDataOptions,
+} from "./moves/requests.ts";
+
+export function dataHandlers(context: DataContext, { data, moves, exports, backups }: {
+  readonly data: DataDesk;
+  readonly moves: MoveDesk;
+  readonly exports: DataExports;
+  readonly backups: BackupDesk;
+}) {
+  const { isolation } = context;
+  return {
+    services: isolation.guardAll(bindMethods(moves, "move")),
+    data: {
+      ...isolation.guardAll({
+        ...bindMethods(data, "restore", "purge"),
+        list: async (filter: ServiceFilter) =>
+          data.list(await readServices(context, filter), filter),
+      }),
+      async *export(...request: Parameters<DataExports["read"]>): AsyncGenerator<Uint8Array> {
+        if (isolation.problem) throw new ProblemError(isolation.problem);
+        yield* exports.read(...request);
+      },
+    },
+    backups: isolation.guardAll({
+      ...bindMethods(backups, "make", "trial", "restore"),
+      list: (filter: ServiceFilter) =>
+        viewEachService(context, filter, (state) => viewBackups(context, state)),
+    }),
+  };
+}
+
+const operation = operationFactory<ReturnType<typeof dataHandlers>>();
+
+export const dataOperations = {
+  move: operation({
+    path: servicePath,
+    body: moveOptions,
+    response: deployAnswer,
+    handle: (agent, { path, body }, { by }) => agent.services.move(refOf(path), { ...body, by }),
+  }),
+  restoreData: operation({
+    path: servicePath,
+    body: restoreDataOptions,
+    response: deployAnswer,
+    failsOnErrors: true,
+    handle: (agent, { path, body }, { by }) => agent.data.restore(refOf(path), { ...body, by }),
+  }),
+  exportData: operation({
+    path: z.strictObject({
+      namespace: dnsLabel,
+      name: dnsLabel,
+      directory: z.string().min(1).max(255),
+    }),
+    query: z.strictObject({ running: z.stringbool().optional() }),
+    response: z.never(),
+  }),
+  data: operation({
+    query: serviceQuery,
+    response: z.array(dataView),
+    isSafeForReaders: true,
+    handle: (agent, { query }) => agent.data.list(query),
+  }),
+  purgeData: operation({
+    body: purgeDataFilter,
+    response: purgeDataAnswer,
+    handle: (agent, { body }) => agent.data.purge(body),
+  }),
+  backups: operation({
+    query: serviceQuery,
+    response: z.array(backupView),
+    isSafeForReaders: true,
+    handle: ({ backups }, { query }) => backups.list(query),
+  }),
+  makeBackup: operation({
+    path: servicePath,
+    body: backupOptions,
+    response: backupOutcome,
+    handle: ({ backups }, { path, body }, { by }) => backups.make(refOf(path), { ...body, by }),
+  }),
+  tryBackup: operation({
+    path: servicePath,
+    body: backupOptions,
+    response: backupOutcome,
+    handle: ({ backups }, { path, body }) => backups.trial(refOf(path), body),
+  }),
+  restoreBackup: operation({
+    path: servicePath,
+    body: backupOptions,
+    response: backupOutcome,
+    handle: ({ backups }, { path, body }, { by }) => backups.restore(refOf(path), { ...body, by }),
+  }),
+  purgeCopies: operation({
+    body: z.strictObject({ copies: z.array(copyName) }),
+    response: z.strictObject({ purged: texts }),
+    handle: async (_, { body }, { peer }) => ({ purged: await peer().purgeData(body.copies) }),
+  }),
+  takeBackup: operation({
+    body: backupRequest,
+    response: backupAnswer,
+    handle: (_, { body }, { peer }) => peer().takeBackup(body),
+  }),
+  moveStep: operation({
+    body: moveStep,
+    response: moveAnswer,
+    handle: (_, { body }, { peer }) => peer().moveStep(body),
+  }),
+  copyData: operation({
+    path: z.strictObject({ id: z.string().min(1).max(255) }),
+    response: z.never(),
+  }),
+};

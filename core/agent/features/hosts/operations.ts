@@ -1,0 +1,93 @@
+/** API operations on hosts and rolling reboots. */
+
+import { z } from "zod";
+import type { Kernel } from "../../engine/mod.ts";
+import { bindMethods, operationFactory } from "../../runtime/api/operation.ts";
+import { dnsLabel } from "../../runtime/api/schemas.ts";
+import { usedMemory } from "../../runtime/members/peers.ts";
+import type { HostAdmin } from "./admin/host_admin.ts";
+import { listHosts } from "./admin/list_hosts.ts";
+import { type RehearsalRequest, rehearsalRequest, rehearsalView } from "./admin/rehearsal_views.ts";
+import { rehearse } from "./admin/rehearse.ts";
+import { hostAnswer, hostChange, hostDetail, hostView } from "./admin/views.ts";
+import type { RebootDesk } from "./reboots/reboot_desk.ts";
+import { rebootRequest, rebootView } from "./reboots/views.ts";
+
+export function hostHandlers(
+  kernel: Kernel,
+  { admin, reboots }: { readonly admin: HostAdmin; readonly reboots: RebootDesk },
+) {
+  return {
+    hosts: kernel.isolation.guardAll({
+      ...bindMethods(admin, "change", "lose", "remove"),
+      list: () => listHosts(kernel),
+      get: (host: string) => admin.show(host),
+      rehearse: (request: RehearsalRequest) => rehearse(kernel, request),
+    }),
+    reboots: kernel.isolation.guardAll(bindMethods(reboots, "begin", "get", "cancel")),
+  };
+}
+
+const hostPath = z.strictObject({ host: dnsLabel });
+
+const operation = operationFactory<ReturnType<typeof hostHandlers>>();
+
+export const hostOperations = {
+  hosts: operation({
+    response: z.array(hostView),
+    isSafeForReaders: true,
+    handle: (agent) => agent.hosts.list(),
+  }),
+  host: operation({
+    path: hostPath,
+    response: hostDetail,
+    isSafeForReaders: true,
+    handle: (agent, { path }) => agent.hosts.get(path.host),
+  }),
+  changeHost: operation({
+    path: hostPath,
+    body: hostChange,
+    response: hostAnswer,
+    hasPlans: true,
+    handle: (agent, { path, body }, { by }) => agent.hosts.change(path.host, { ...body, by }),
+  }),
+  loseHost: operation({
+    path: hostPath,
+    response: hostAnswer,
+    handle: (agent, { path }, { by }) => agent.hosts.lose(path.host, { by }),
+  }),
+  removeHost: operation({
+    path: hostPath,
+    response: z.null(),
+    handle: async (agent, { path }, { by }) => {
+      await agent.hosts.remove(path.host, { by });
+      return null;
+    },
+  }),
+  reboot: operation({
+    response: rebootView,
+    handle: ({ reboots }) => reboots.get(),
+  }),
+  beginReboot: operation({
+    body: rebootRequest,
+    response: rebootView,
+    handle: ({ reboots }, { body }, { by }) => reboots.begin({ ...body, by }),
+  }),
+  cancelReboot: operation({
+    response: rebootView,
+    handle: ({ reboots }, _, { by }) => reboots.cancel({ by }),
+  }),
+  rehearse: operation({
+    body: rehearsalRequest,
+    response: rehearsalView,
+    isSafeForReaders: true,
+    handle(agent, { body }, { checkPlanAccess }) {
+      if (body.service) checkPlanAccess(body.service);
+      return agent.hosts.rehearse(body);
+    },
+  }),
+  memoryUsed: operation({
+    response: usedMemory,
+    handle: (_, _input, { peer }) => peer().memoryUsed(),
+  }),
+};

@@ -1,0 +1,40 @@
+/** API operations on backups of the shared state. The host that receives a request makes the backups. */
+
+import { z } from "zod";
+import { bindMethods, operationFactory } from "../../runtime/api/operation.ts";
+import type { StateBackupController } from "./state_backup_controller.ts";
+import {
+  stateBackupOutcome,
+  stateBackupRequest,
+  stateBackupSchedule,
+  stateBackupView,
+} from "./views.ts";
+
+export function recoveryHandlers(backups: StateBackupController) {
+  return { stateBackups: bindMethods(backups, "list", "create", "schedule", "unschedule") };
+}
+
+const operation = operationFactory<ReturnType<typeof recoveryHandlers>>();
+
+export const recoveryOperations = {
+  stateBackups: operation({
+    response: z.array(stateBackupView),
+    isSafeForReaders: true,
+    handle: ({ stateBackups }) => stateBackups.list(),
+  }),
+  createStateBackup: operation({
+    body: stateBackupRequest,
+    response: stateBackupOutcome,
+    handle: ({ stateBackups }, { body }) => stateBackups.create(body),
+  }),
+  scheduleStateBackup: operation({
+    body: stateBackupSchedule,
+    response: stateBackupView,
+    handle: ({ stateBackups }, { body }) => stateBackups.schedule(body),
+  }),
+  unscheduleStateBackup: operation({
+    path: z.strictObject({ host: z.string() }),
+    response: z.null(),
+    handle: ({ stateBackups }, { path }) => stateBackups.unschedule(path.host).then(() => null),
+  }),
+};

@@ -1,0 +1,334 @@
+/** API operations that report on the cluster, and those on alert receivers. */
+
+import { z } from "zod";
+import { commonNamespace, type ServiceRef } from "../../../base/mod.ts";
+import type { StateEvent } from "../../../store/mod.ts";
+import type { StatusSource } from "../../engine/feature.ts";
+import { HookChain } from "../../engine/hook_chain.ts";
+import type { Kernel } from "../../engine/mod.ts";
+import type { Loop } from "../../engine/reconcile/loop.ts";
+import { bindMethods, operationFactory, refOf } from "../../runtime/api/operation.ts";
+import {
+  dnsLabel,
+  jsonObject,
+  namePath,
+  repeatable,
+  type ServiceFilter,
+  servicePath,
+  serviceQuery,
+} from "../../runtime/api/schemas.ts";
+import { type Progress, progress } from "../../runtime/context/progress.ts";
+import type { ExecOptions, LogOptions } from "../../runtime/members/attach.ts";
+import type { FoundElsewhere } from "../../services/items/built_item.ts";
+import { boardView, doctorFinding } from "../../services/overview/views.ts";
+import { closedElsewhere } from "../../services/state/ports_elsewhere.ts";
+import { readNamedServices } from "../../services/state/read_services.ts";
+import type { ServiceState } from "../../services/state/service_state.ts";
+import { connectionView, instanceView } from "../../services/state/views.ts";
+import type { DataFeature } from "../data/mod.ts";
+import { listHosts } from "../hosts/admin/list_hosts.ts";
+import { tellCluster } from "../hosts/admin/tell_cluster.ts";
+import { clusterStatus } from "../hosts/admin/views.ts";
+import type { SecurityFeature } from "../security/mod.ts";
+import type { AlertDesk } from "./alerts/alert_desk.ts";
+import { receiver, receiverView } from "./alerts/views.ts";
+import type { StoryDesk } from "./event_summaries/story_desk.ts";
+import { story, type StoryFilter } from "./event_summaries/views.ts";
+import { findExec } from "./inspect/attach_commands.ts";
+import { readConnections } from "./inspect/connections_elsewhere.ts";
+import { examine } from "./inspect/doctor.ts";
+import { explainByName } from "./inspect/explain_by_name.ts";
+import { findLogs } from "./inspect/find_logs.ts";
+import { follow } from "./inspect/follow.ts";
+import { findService } from "./inspect/found_service.ts";
+import { listNamespaces } from "./inspect/list_namespaces.ts";
+import { isWanted, readEvents } from "./inspect/read_events.ts";
+import { readOutputs, showInstances, showService } from "./inspect/service_detail.ts";
+import { readOptions } from "./inspect/service_options.ts";
+import {
+  type AgentStatus,
+  agentStatus,
+  type EventFilter,
+  explanation,
+  foundService,
+  logLine,
+  namespaceView,
+  serviceDetail,
+  serviceOptions,
+  stateEvent,
+} from "./inspect/views.ts";
+import { watchEvents } from "./inspect/watch_events.ts";
+import type { MetricsDesk, MetricsOptions } from "./metrics/metrics_desk.ts";
+import { findTargets, metricsTargets, type TargetKind } from "./metrics/targets.ts";
+import type { BoardDesk } from "./overview/board_desk.ts";
+
+interface StatusSources {
+  readonly data: DataFeature;
+  readonly security: SecurityFeature;
+  readonly sources: readonly StatusSource[];
+  readonly loop: Pick<Loop, "hasReconciled">;
+  readonly board: BoardDesk;
+  readonly alerts: AlertDesk;
+  readonly metrics: MetricsDesk;
+  readonly stories: StoryDesk;
+}
+
+/** Handlers outside `guardAll` also work while shared storage is unreachable. */
+export function statusHandlers(kernel: Kernel, parts: StatusSources) {
+  const { data, security, sources, loop, board, alerts, metrics, stories } = parts;
+  const { deployer, isolation, ports, store, summaries } = kernel;
+  return {
+    services: {
+      follow: (ref: ServiceRef, generation: number, signal: AbortSignal): AsyncIterable<Progress> =>
+        follow(kernel, loop, { ref, generation }, signal),
+      ...isolation.guardAll({
+        get: (ref: ServiceRef) => showService(kernel, ref),
+        outputs: (ref: ServiceRef) => readOutputs(kernel, ref),
+        options: (ref: ServiceRef) => readOptions(kernel, ref),
+        instances: async (filter: ServiceFilter) =>
+          showInstances(kernel, await readNamedServices(kernel, filter), filter),
+        async connections(filter: ServiceFilter) {
+          const states = await readNamedServices(kernel, filter);
+          return (await Promise.all(states.map((each) => readConnections(kernel, each)))).flat();
+        },
+        logs: (ref: ServiceRef, instance: string | undefined, options: LogOptions) =>
+          findLogs(kernel, ref, instance, options),
+        exec: (ref: ServiceRef, instance: string, argv: readonly string[], options?: ExecOptions) =>
+          findExec(kernel, ref, instance, argv, options),
+      }),
+    },
+    alerts: isolation.guardAll(bindMethods(alerts, "list", "add", "remove", "test")),
+    status: () => readAgentStatus(kernel),
+    async doctor() {
+      const findings = await examine(data.context, {
+        isolation,
+        ports,
+        trust: security.trust.host,
+      });
+      const others = isolation.problem ? [] : await new HookChain(sources).run("doctor");
+      return [...findings, ...others.flat()];
+    },
+    board: () => board.board(),
+    metrics: (options: MetricsOptions) => metrics.metrics(options),
+    found: (name: string) => findService(kernel, name),
+    watchEvents: (filter: EventFilter, signal: AbortSignal): AsyncIterable<StateEvent> =>
+      watchEvents(kernel, (event) => isWanted(event, filter), signal, filter.after),
+    ...isolation.guardAll({
+      cluster: async () =>
+        tellCluster(kernel, {
+          hosts: await listHosts(kernel),
+          services: (await summaries.all()).map(({ view }) => view),
+          causes: await board.causes(),
+        }),
+      metricsTargets: (kind: TargetKind) => findTargets(kernel, kind),
+      namespaces: () => listNamespaces(store),
+      why: (name: string, namespace: string) =>
+        explainByName(kernel, name, namespace, {
+          refusals: (ref) => deployer.refusals(ref),
+          data: data.locate,
+          elsewhere: (state) => findRemoteNodes(kernel, state),
+          features: sources,
+        }),
+      events: (filter: EventFilter) => readEvents(kernel, filter),
+      stories: (filter: StoryFilter) => stories.read(filter),
+    }),
+  };
+}
+
+async function findRemoteNodes(kernel: Kernel, state: ServiceState): Promise<FoundElsewhere> {
+  const { ref, graph } = state;
+  if (graph === undefined) return { copies: new Map(), openedBy: new Map(), problems: [] };
+  const found = await kernel.snapshots.elsewhere({ ref, ...graph.spec });
+  const closed = await closedElsewhere(kernel, state, found.openedBy);
+  return { ...found, problems: [...found.problems, ...closed] };
+}
+
+async function readAgentStatus(
+  { options, host, cluster, catalog, isolation }: Kernel,
+): Promise<AgentStatus> {
+  const isolated = isolation.problem;
+  const plugins = isolated ? [] : (await catalog.current(commonNamespace)).all;
+  return {
+    version: options.version,
+    host,
+    cluster: { id: cluster.id, name: cluster.name, mode: cluster.mode },
+    state: options.state,
+    systemd: options.systemd,
+    ...(isolated && { isolated }),
+    plugins: plugins.map(({ manifest: { name, version }, digest }) => ({ name, version, digest })),
+  };
+}
+
+/** Combines a query's `namespace` and `service` into a `ref`. */
+function toFilter<Query extends ServiceFilter>({ namespace, service, ...rest }: Query) {
+  return namespace !== undefined && service !== undefined
+    ? { ...rest, ref: { namespace, service } }
+    : { ...rest, namespace };
+}
+
+const eventQuery = serviceQuery.extend({
+  item: z.string().optional(),
+  limit: z.coerce.number().int().min(0).max(10_000).optional(),
+  after: z.string().optional(),
+});
+
+/** Rows or columns. If a request has both, the command gets a terminal. The maximum equals `charactersMax` of the client. */
+const terminalSize = z.coerce.number().int().min(1).max(10_000);
+
+const operation = operationFactory<ReturnType<typeof statusHandlers>>();
+
+export const statusOperations = {
+  status: operation({
+    response: agentStatus,
+    isSafeForReaders: true,
+    handle: async (agent, _, { role }) => ({ ...await agent.status(), role }),
+  }),
+  doctor: operation({
+    response: z.array(doctorFinding),
+    isSafeForReaders: true,
+    handle: (agent) => agent.doctor(),
+  }),
+  why: operation({
+    path: z.strictObject({ namespace: dnsLabel, name: z.string() }),
+    response: explanation,
+    isSafeForReaders: true,
+    handle: (agent, { path }) => agent.why(path.name, path.namespace),
+  }),
+  found: operation({
+    path: z.strictObject({ name: z.string().max(255) }),
+    response: foundService,
+    handle: (agent, { path }) => agent.found(path.name),
+  }),
+  service: operation({
+    path: servicePath,
+    response: serviceDetail,
+    isSafeForReaders: true,
+    handle: (agent, { path }) => agent.services.get(refOf(path)),
+  }),
+  options: operation({
+    path: servicePath,
+    response: serviceOptions,
+    isSafeForReaders: true,
+    handle: (agent, { path }) => agent.services.options(refOf(path)),
+  }),
+  outputs: operation({
+    path: servicePath,
+    response: jsonObject,
+    isSafeForReaders: true,
+    handle: (agent, { path }) => agent.services.outputs(refOf(path)),
+  }),
+  follow: operation({
+    path: servicePath,
+    query: z.strictObject({ generation: z.coerce.number().int().min(0) }),
+    response: progress,
+    isSafeForReaders: true,
+    stream: (agent, { path, query }, signal) =>
+      agent.services.follow(refOf(path), query.generation, signal),
+  }),
+  logs: operation({
+    path: servicePath,
+    query: z.strictObject({
+      instance: z.string().optional(),
+      lines: z.coerce.number().int().min(0).max(100_000).optional(),
+      since: z.iso.datetime({ offset: true }).optional(),
+      follow: z.stringbool().optional(),
+      run: z.coerce.number().int().min(1).optional(),
+      here: z.stringbool().optional(),
+      after: z.string().max(16_384).optional(),
+    }),
+    response: logLine,
+    isSafeForReaders: true,
+  }),
+  exec: operation({
+    path: servicePath,
+    query: z.strictObject({
+      instance: z.string(),
+      argv: repeatable,
+      here: z.stringbool().optional(),
+      rows: terminalSize.optional(),
+      columns: terminalSize.optional(),
+      term: z.string().regex(/^[\w+.-]{1,64}$/, "is not the name of a terminal").optional(),
+    }),
+    response: z.never(),
+  }),
+  instances: operation({
+    query: serviceQuery,
+    response: z.array(instanceView),
+    isSafeForReaders: true,
+    handle: (agent, { query }) => agent.services.instances(query),
+  }),
+  connections: operation({
+    query: serviceQuery,
+    response: z.array(connectionView),
+    isSafeForReaders: true,
+    handle: (agent, { query }) => agent.services.connections(query),
+  }),
+  cluster: operation({
+    response: clusterStatus,
+    isSafeForReaders: true,
+    handle: (agent) => agent.cluster(),
+  }),
+  board: operation({
+    response: boardView,
+    isSafeForReaders: true,
+    handle: async (agent, _, { role }) => ({ ...await agent.board(), role }),
+  }),
+  metrics: operation({
+    query: z.strictObject({ services: z.stringbool().optional() }),
+    response: z.string(),
+    isSafeForReaders: true,
+  }),
+  metricsTargets: operation({
+    query: z.strictObject({ of: z.enum(["services", "agents"]).optional() }),
+    response: z.array(metricsTargets),
+    isSafeForReaders: true,
+    handle: (agent, { query }) => agent.metricsTargets(query.of ?? "services"),
+  }),
+  namespaces: operation({
+    response: z.array(namespaceView),
+    isSafeForReaders: true,
+    handle: (agent) => agent.namespaces(),
+  }),
+  events: operation({
+    query: eventQuery,
+    response: z.array(stateEvent),
+    isSafeForReaders: true,
+    handle: (agent, { query }) => agent.events(toFilter(query)),
+  }),
+  watchEvents: operation({
+    query: eventQuery,
+    response: stateEvent,
+    isSafeForReaders: true,
+    stream: (agent, { query }, signal) => agent.watchEvents(toFilter(query), signal),
+  }),
+  stories: operation({
+    query: serviceQuery.extend({
+      host: dnsLabel.optional(),
+      after: z.iso.datetime({ offset: true }).optional(),
+      limit: z.coerce.number().int().min(0).max(1_000).optional(),
+    }),
+    response: z.array(story),
+    isSafeForReaders: true,
+    handle: (agent, { query }) => agent.stories(toFilter(query)),
+  }),
+  receivers: operation({
+    response: z.array(receiverView),
+    handle: ({ alerts }) => alerts.list(),
+  }),
+  addReceiver: operation({
+    path: namePath,
+    body: receiver,
+    response: receiverView,
+    handle: ({ alerts }, { path, body }) => alerts.add({ ...path, ...body }),
+  }),
+  removeReceiver: operation({
+    path: namePath,
+    response: z.null(),
+    handle: ({ alerts }, { path }) => alerts.remove(path.name).then(() => null),
+  }),
+  testReceiver: operation({
+    path: namePath,
+    response: z.null(),
+    handle: ({ alerts }, { path }) => alerts.test(path.name).then(() => null),
+  }),
+};

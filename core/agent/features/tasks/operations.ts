@@ -1,0 +1,101 @@
+/** API operations on jobs and runs. */
+
+import { z } from "zod";
+import type { ServiceRef } from "../../../base/mod.ts";
+import type { Kernel } from "../../engine/mod.ts";
+import { bindMethods, operationFactory, refOf } from "../../runtime/api/operation.ts";
+import {
+  type ServiceFilter,
+  servicePath,
+  serviceQuery,
+  shortText,
+} from "../../runtime/api/schemas.ts";
+import { type Progress, progress } from "../../runtime/context/progress.ts";
+import { readNamedServices } from "../../services/state/read_services.ts";
+import type { JobDesk } from "./jobs/job_desk.ts";
+import { jobAnswer, jobRunView, jobView } from "./jobs/views.ts";
+import { runChange, runRequest, runView } from "./runs/requests.ts";
+import type { RunDesk } from "./runs/run_desk.ts";
+
+export function taskHandlers(
+  kernel: Kernel,
+  { jobs, runs }: { readonly jobs: JobDesk; readonly runs: RunDesk },
+) {
+  return {
+    services: {
+      followRun: (ref: ServiceRef, id: string, signal: AbortSignal): AsyncIterable<Progress> =>
+        runs.follow(ref, id, signal),
+      ...kernel.isolation.guardAll({
+        run: runs.begin.bind(runs),
+        runs: runs.list.bind(runs),
+        runOf: runs.get.bind(runs),
+        changeRun: runs.change.bind(runs),
+      }),
+    },
+    jobs: kernel.isolation.guardAll({
+      ...bindMethods(jobs, "history", "run", "cancel"),
+      list: async (filter: ServiceFilter) => jobs.list(await readNamedServices(kernel, filter)),
+    }),
+  };
+}
+
+const jobPath = servicePath.extend({ job: shortText });
+const runPath = servicePath.extend({ id: z.string().min(1).max(64) });
+
+const operation = operationFactory<ReturnType<typeof taskHandlers>>();
+
+export const taskOperations = {
+  run: operation({
+    path: servicePath,
+    body: runRequest,
+    response: runView,
+    handle: (agent, { path, body }, { by }) => agent.services.run(refOf(path), { ...body, by }),
+  }),
+  runs: operation({
+    path: servicePath,
+    response: z.array(runView),
+    isSafeForReaders: true,
+    handle: (agent, { path }) => agent.services.runs(refOf(path)),
+  }),
+  runOf: operation({
+    path: runPath,
+    response: runView,
+    isSafeForReaders: true,
+    handle: (agent, { path }) => agent.services.runOf(refOf(path), path.id),
+  }),
+  changeRun: operation({
+    path: runPath,
+    body: runChange,
+    response: runView,
+    handle: (agent, { path, body }, { by }) =>
+      agent.services.changeRun(refOf(path), path.id, { ...body, by }),
+  }),
+  followRun: operation({
+    path: runPath,
+    response: progress,
+    isSafeForReaders: true,
+    stream: (agent, { path }, signal) => agent.services.followRun(refOf(path), path.id, signal),
+  }),
+  jobs: operation({
+    query: serviceQuery,
+    response: z.array(jobView),
+    isSafeForReaders: true,
+    handle: (agent, { query }) => agent.jobs.list(query),
+  }),
+  jobRuns: operation({
+    path: jobPath,
+    response: z.array(jobRunView),
+    isSafeForReaders: true,
+    handle: (agent, { path }) => agent.jobs.history(refOf(path), path.job),
+  }),
+  runJob: operation({
+    path: jobPath,
+    response: jobAnswer,
+    handle: (agent, { path }, { by }) => agent.jobs.run(refOf(path), path.job, by),
+  }),
+  cancelJob: operation({
+    path: jobPath,
+    response: jobRunView,
+    handle: (agent, { path }, { by }) => agent.jobs.cancel(refOf(path), path.job, by),
+  }),
+};

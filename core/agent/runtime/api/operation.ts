@@ -1,0 +1,86 @@
+/** The declaration of an API operation. Its method, path and access level are in `core/api/operations.ts`. */
+
+import type { z } from "zod";
+import type { ServiceRef } from "../../../base/mod.ts";
+import type { PeerUseCases } from "../members/peers.ts";
+import type { Infer } from "./schemas.ts";
+
+/** Information about the caller, which the API server passes to each handler. */
+export interface CallContext {
+  /** The caller's name in the audit log, such as `admin:root`. */
+  readonly by: string;
+  readonly role: "administrator" | "reader";
+  /** The request arrived on the agent's Unix socket. */
+  readonly isLocal: boolean;
+  /** Throws if a reader supplies a template or inputs, because the plan could reveal files on hosts. */
+  checkPlanAccess(request: { readonly template?: unknown; readonly inputs?: unknown }): void;
+  /** Returns the handlers for requests from other agents. */
+  peer(): PeerUseCases;
+}
+
+type Part<Key extends string, Schema> = Schema extends z.ZodType
+  ? { readonly [K in Key]: Infer<Schema> }
+  : unknown;
+type Request<Path, Query, Body> = Part<"path", Path> & Part<"query", Query> & Part<"body", Body>;
+
+/** Logs, metrics and WebSocket operations have neither `handle` nor `stream`: the API server adapts them to their transports. */
+interface Operation<Handlers, Path, Query, Body, Response, Input = Request<Path, Query, Body>> {
+  readonly path?: Path;
+  readonly query?: Query;
+  readonly body?: Body;
+  /** The response, or each event of a stream. */
+  readonly response: Response;
+  /** Confirms `access: "readers"`: the operation changes nothing and reveals no token, key, secret or service data. */
+  readonly isSafeForReaders?: true;
+  /** The response contains plans. The server adds a readable text to each step. */
+  readonly hasPlans?: true;
+  /** An error in the response's `problems` means that nothing was changed, so the server sends an error status. */
+  readonly failsOnErrors?: true;
+  /** A valid request for the API tests. Required only if the default path parameters and an empty body are not valid. */
+  readonly example?: object;
+  readonly handle?: (
+    handlers: Handlers,
+    request: Input,
+    call: CallContext,
+  ) => Promise<NoInfer<Infer<Response>>>;
+  readonly stream?: (
+    handlers: Handlers,
+    request: Input,
+    signal: AbortSignal,
+  ) => AsyncIterable<NoInfer<Infer<Response>>>;
+}
+
+type Schema = z.ZodType | undefined;
+export type AnyOperation = Operation<never, Schema, Schema, Schema, z.ZodType, never>;
+
+/** The validated request of a declared operation. */
+export type RequestOf<Declared extends AnyOperation> = Parameters<
+  NonNullable<Declared["handle"]>
+>[1];
+
+/** Returns a function that declares an operation on `Handlers`, and infers the handler's types from the schemas. */
+export function operationFactory<Handlers>() {
+  return <
+    Response extends z.ZodType,
+    Path extends Schema = undefined,
+    Query extends Schema = undefined,
+    Body extends Schema = undefined,
+  >(
+    operation: Operation<Handlers, Path, Query, Body, Response>,
+  ): Operation<Handlers, Path, Query, Body, Response> => operation;
+}
+
+/** Returns the named methods as a plain object of bound functions. */
+export function bindMethods<Owner extends Record<Name, CallableFunction>, Name extends keyof Owner>(
+  owner: Owner,
+  ...names: Name[]
+): Pick<Owner, Name> {
+  const entries = names.map((
+    name,
+  ) => [name, (owner[name] as unknown as () => unknown).bind(owner)]);
+  return Object.fromEntries(entries);
+}
+
+export function refOf(path: { readonly namespace: string; readonly name: string }): ServiceRef {
+  return { namespace: path.namespace, service: path.name };
+}

@@ -1,0 +1,109 @@
+/** API operations on templates, profiles, plugins and their types. */
+
+import { z } from "zod";
+import { defaultNamespace } from "../../../base/mod.ts";
+import type { FilePart } from "../../../store/mod.ts";
+import { bindMethods, operationFactory } from "../../runtime/api/operation.ts";
+import { dnsLabel, namespaceQuery, packageKind } from "../../runtime/api/schemas.ts";
+import { PackageDesk } from "./package_desk.ts";
+import { asRegistered } from "./profiles.ts";
+import { listTypes, showType } from "./types.ts";
+import {
+  fileDigest,
+  filePart,
+  packageDetail,
+  packageView,
+  registerAnswer,
+  registeredProfile,
+  typeDetail,
+  type TypeFilter,
+  typeFilter,
+  typeSummary,
+  upload,
+} from "./views.ts";
+
+export function packageHandlers(...[context, runtime]: ConstructorParameters<typeof PackageDesk>) {
+  const packages = new PackageDesk(context, runtime);
+  return {
+    packages: context.isolation.guardAll({
+      ...bindMethods(packages, "list", "register", "remove"),
+      get: packages.show.bind(packages),
+      takePart: (part: FilePart) => context.store.packages.takePart(part),
+      profiles: async (namespace: string = defaultNamespace) =>
+        (await context.profiles.of(namespace)).map(asRegistered),
+      types: (filter: TypeFilter) => listTypes(context, filter),
+      type: (name: string, filter: TypeFilter) => showType(context, name, filter),
+    }),
+  };
+}
+
+const packagePath = z.strictObject({ kind: packageKind, namespace: dnsLabel, name: z.string() });
+
+const operation = operationFactory<ReturnType<typeof packageHandlers>>();
+
+export const packageOperations = {
+  packages: operation({
+    path: z.strictObject({ kind: packageKind }),
+    query: namespaceQuery,
+    response: z.array(packageView),
+    isSafeForReaders: true,
+    handle: (agent, { path, query }) => agent.packages.list(path.kind, query.namespace),
+  }),
+  package: operation({
+    path: packagePath,
+    response: packageDetail,
+    isSafeForReaders: true,
+    handle: (agent, { path }) => agent.packages.get(path.kind, path.name, path.namespace),
+  }),
+  register: operation({
+    path: z.strictObject({ kind: packageKind, namespace: dnsLabel }),
+    body: z.strictObject({ upload: upload, name: z.string().optional() }),
+    response: registerAnswer,
+    failsOnErrors: true,
+    handle: (agent, { path, body }, { by }) =>
+      agent.packages.register(path.kind, body.upload, {
+        namespace: path.namespace,
+        name: body.name,
+        by,
+      }),
+  }),
+  sendFile: operation({
+    path: z.strictObject({ digest: fileDigest }),
+    body: filePart,
+    response: z.strictObject({ receivedBytes: z.number() }),
+    handle: async (agent, { path, body: { base64, ...part } }) => ({
+      receivedBytes: await agent.packages.takePart({
+        ...part,
+        digest: path.digest,
+        bytes: Uint8Array.fromBase64(base64),
+      }),
+    }),
+  }),
+  removePackage: operation({
+    path: packagePath,
+    response: z.null(),
+    handle: async (agent, { path }, { by }) => {
+      await agent.packages.remove(path.kind, path.name, path.namespace, { by });
+      return null;
+    },
+  }),
+  profiles: operation({
+    query: namespaceQuery,
+    response: z.array(registeredProfile),
+    isSafeForReaders: true,
+    handle: (agent, { query }) => agent.packages.profiles(query.namespace),
+  }),
+  types: operation({
+    query: typeFilter,
+    response: z.array(typeSummary),
+    isSafeForReaders: true,
+    handle: (agent, { query }) => agent.packages.types(query),
+  }),
+  type: operation({
+    path: z.strictObject({ name: z.string() }),
+    query: typeFilter,
+    response: typeDetail,
+    isSafeForReaders: true,
+    handle: (agent, { path, query }) => agent.packages.type(path.name, query),
+  }),
+};
