@@ -1,11 +1,7 @@
 /**
- * How an agent is spoken to: the operations, their typed client, and what problems mean for whoever asked.
+ * The API client: the operation table, the typed client, and the mapping from problems to HTTP statuses and exit codes.
  *
- * The serving side has a door of its own, `server/mod.ts`, because it loads what a client does not need. Neither side
- * opens a socket: `platform/` does.
- *
- *     const client = new Client(connection);
- *     const services = await client.call("services", { query: {} });
+ * The server is in `server/mod.ts`, because a client must not load its dependencies. Sockets are opened by `platform/`.
  */
 export type {
   AddedHost,

@@ -1,14 +1,14 @@
 /**
- * What the API can do, as data without dependencies: the client needs no more of it than this to make a request.
- * The schemas of each operation are in `server/contract.ts`.
+ * The operation table. It has no dependencies, because the client loads it at every start. The schemas and the handler
+ * of each operation are in an `operations.ts` of `core/agent`.
  */
 
-/** How an operation is spoken to: one answer as JSON or as text, a stream of events, or bytes both ways. */
+/** The transport: one JSON or text response, server-sent events, or a WebSocket. */
 export type OperationKind = "answer" | "text" | "events" | "duplex";
 
 /**
- * Who may ask: a host that joins is nobody yet; readers have a read-only context, and see neither tokens, keys, secrets nor the
- * data of services; agents ask some things of each other alone.
+ * The required role. `anyone` includes a joining host, which has no certificate yet. `readers` have a read-only context
+ * and cannot see tokens, keys, secrets or service data. `hosts` is for requests between agents.
  */
 export type Access = "anyone" | "readers" | "administrators" | "hosts";
 
@@ -18,9 +18,9 @@ export interface OperationShape {
   /** With parameters in braces. */
   readonly path: string;
   readonly summary: string;
-  /** `administrators` where absent. */
+  /** Defaults to `administrators`. */
   readonly access?: Access;
-  /** Not written to the audit log though its method could change something. */
+  /** The operation is not audited, although its method is not GET. */
   readonly isReading?: true;
 }
 
@@ -500,17 +500,17 @@ export function addressOf(
   return search.size > 0 ? `${filled}?${search}` : filled;
 }
 
-/** What readers may see too. */
+/** A GET operation that readers may call. */
 function get<const Path extends string>(path: Path, summary: string) {
   return { kind: "answer", method: "GET", path, summary, access: "readers" } as const;
 }
 
-/** What administrators alone may see. */
+/** A GET operation for administrators only. */
 function getInPrivate<const Path extends string>(path: Path, summary: string) {
   return { kind: "answer", method: "GET", path, summary, access: "administrators" } as const;
 }
 
-/** Events that readers may see too. */
+/** An event stream that readers may open. */
 function events<const Path extends string>(path: Path, summary: string) {
   return { kind: "events", method: "GET", path, summary, access: "readers" } as const;
 }

@@ -35,11 +35,11 @@ import { readBody } from "./read_body.ts";
 import { readLogs } from "./read_logs.ts";
 import { withStepTexts } from "./shown_plans.ts";
 
-/** How much one request may hold: uploads are base64 in JSON. */
+/** The maximum request body size. Uploads are base64 in JSON. */
 export const bodyBytesMax = 128 * 1024 * 1024;
-/** How much a request of somebody unknown may hold: what a host that joins sends. */
+/** The maximum body size for an unauthenticated caller, enough for a join request. */
 const strangerBodyBytesMax = 16 * 1024;
-/** How much of a copy may be under way: 100 MB/s to a host that is 100 ms away, and so it is between hosts that are busy. */
+/** The flow-control window of a copy: enough for 100 MB/s at 100 ms of latency. */
 const copyWindowBytes = 16 * 1024 * 1024;
 /** How much of an address the audit log keeps. */
 const subjectCharactersMax = 200;
@@ -60,7 +60,7 @@ export interface ApiServerOptions {
   readonly bodyBytesMax?: number;
 }
 
-/** The API of one agent: requests in, answers out. It listens to nothing by itself. */
+/** The agent's HTTP API as a request handler. It opens no socket. */
 export class ApiServer {
   readonly #options: ApiServerOptions;
   readonly #app = new Hono<ApiEnvironment>();
@@ -110,7 +110,7 @@ export class ApiServer {
     for (const socket of this.#sockets) socket.close(1001);
   }
 
-  /** Answers one request, and writes who has asked for what where it may change something. */
+  /** Handles a request, and audits it if it is a change or access is denied. */
   async #serve(name: OperationName, shape: OperationShape, context: ApiContext): Promise<Response> {
     const { caller } = context.env;
     const isChange = !shape.isReading && (shape.kind === "duplex" || shape.method !== "GET");
@@ -132,7 +132,7 @@ export class ApiServer {
     }
   }
 
-  /** A request that somebody unknown makes in vain was refused; that of somebody known has failed. */
+  /** Writes an audit entry. Unauthenticated and unauthorised requests count as refused, other errors as failed. */
   async #audit(
     caller: Caller,
     what: string,

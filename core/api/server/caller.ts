@@ -55,7 +55,7 @@ export function checkPlanned(
   });
 }
 
-/** Refuses who may not do what is asked. Every host is a master: what administrators may, hosts may. */
+/** Throws if the caller's role may not call the operation. Hosts have all permissions of administrators. */
 export function checkAccess(
   { access = "administrators", summary }: OperationShape,
   caller: Caller,

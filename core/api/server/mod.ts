@@ -1,6 +1,4 @@
-/**
- * The serving side of the API. It loads hono and zod: only an agent should.
- */
+/** The API server. It loads hono and zod, so only the agent should import it. */
 export { ApiServer, type ApiServerOptions, bodyBytesMax } from "./app.ts";
 export { type Caller, callerOnHost, formatCaller, localCaller } from "./caller.ts";
 export type { Attach } from "./log_lines.ts";
