@@ -451,3 +451,18 @@ Deno.test("ApiServer answers plans with words for each step, and takes them back
     await rejectsWithCode("API_BAD_REQUEST", asking);
   }
 });
+
+Deno.test("an event filter with a service but no namespace uses the default namespace", async () => {
+  const agent = fakeAgent();
+  const client = new Client(serveInMemory(agent));
+  const query = { service: "hello" };
+  await client.call("events", { query });
+  await client.call("stories", { query });
+  for await (const _ of client.stream("watchEvents", { query })) break;
+  const filter = { ref: { namespace: "default", service: "hello" } };
+  assert.deepEqual(agent.calls.slice(0, 3), [
+    ["events", filter],
+    ["stories", filter],
+    ["watchEvents", filter],
+  ]);
+});

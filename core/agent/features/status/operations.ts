@@ -1,7 +1,7 @@
 /** API operations that report on the cluster, and those on alert receivers. */
 
 import { z } from "zod";
-import { commonNamespace, type ServiceRef } from "../../../base/mod.ts";
+import { commonNamespace, defaultNamespace, type ServiceRef } from "../../../base/mod.ts";
 import type { StateEvent } from "../../../store/mod.ts";
 import type { StatusSource } from "../../engine/feature.ts";
 import { HookChain } from "../../engine/hook_chain.ts";
@@ -161,8 +161,8 @@ async function readAgentStatus(
 
 /** Combines a query's `namespace` and `service` into a `ref`. */
 function toFilter<Query extends ServiceFilter>({ namespace, service, ...rest }: Query) {
-  return namespace !== undefined && service !== undefined
-    ? { ...rest, ref: { namespace, service } }
+  return service !== undefined
+    ? { ...rest, ref: { namespace: namespace ?? defaultNamespace, service } }
     : { ...rest, namespace };
 }
 
