@@ -1,8 +1,8 @@
-/** Where an agent has its things. All paths are absolute. */
+/** The agent's directories and socket. All paths are absolute. */
 export interface AgentPaths {
-  /** The state that all hosts share, where nothing else is said. */
+  /** The default path of shared storage. */
   readonly state: string;
-  /** The host's own: its ledger, last placements. */
+  /** Local state, such as the ledger and the last placements. */
   readonly own: string;
   readonly config: string;
   /** Unit files. */
@@ -32,7 +32,7 @@ export interface AgentPathOptions {
   readonly env: (name: string) => string | undefined;
 }
 
-/** Returns the paths of an agent: below one directory, the system's usual places, or a user's (XDG base directories). */
+/** Returns the agent's paths: under `--root`, in the system directories, or in the user's XDG base directories. */
 export function agentPaths(options: AgentPathOptions): AgentPaths {
   if (options.root !== undefined) return relocated(options.root);
   return options.mode === "system" ? systemPaths : userPaths(options);

@@ -39,7 +39,7 @@ export function readTaken(payload: Uint8Array): number {
   return Number(new TextDecoder().decode(payload));
 }
 
-/** Returns what a message says; nothing where it is none of ours. */
+/** Decodes a frame. Returns `undefined` if the data is not a valid frame. */
 export function decodeFrame(data: unknown): { kind: FrameKind; payload: Uint8Array } | undefined {
   if (!(data instanceof ArrayBuffer) || data.byteLength === 0) return undefined;
   const bytes = new Uint8Array(data);

@@ -42,7 +42,7 @@ function showLogs(
       }
     };
     try {
-      // An agent of an earlier version knows of no places, or not even of times: it refuses what it does not know.
+      // An older agent rejects the `after` parameter, and possibly `since` too.
       const [known] = after?.of.values() ?? [];
       const sinceUs = known && "atUs" in known ? known.atUs : after?.newestUs;
       const from = sinceUs ? new Date(sinceUs / 1_000).toISOString() : since;
@@ -67,7 +67,7 @@ function showLogs(
   };
 }
 
-/** Asks in another way where an agent does not understand the first. */
+/** Falls back to the second request if the agent rejects the first. */
 async function unlessRefused(ask: () => Promise<void>, other: () => Promise<void>): Promise<void> {
   try {
     await ask();
@@ -134,7 +134,7 @@ function runCommand(
   };
 }
 
-/** Says of problems on which host they are: whoever reads them is at another one. */
+/** Adds the remote host's name to each problem. */
 function ofHost({ problems }: ProblemsError, host: string): ProblemsError {
   return new ProblemsError(problems.map((each) =>
     each.code === "API_CONNECTION_LOST"

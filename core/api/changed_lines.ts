@@ -11,7 +11,7 @@ export interface ChangedLine {
   readonly text: string;
 }
 
-/** Returns the lines that differ between two texts, and those beside them; nothing where nearly all do. */
+/** Returns the changed lines with context, or `undefined` if the texts differ too much. */
 export function changedLines(before: string, after: string): readonly ChangedLine[] | undefined {
   const options = { context, maxEditLength: editsMax };
   const patch = structuredPatch("", "", before, after, undefined, undefined, options);

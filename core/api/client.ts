@@ -6,7 +6,7 @@ import { addressOf, type OperationName, operations, type OperationsOfKind } from
 import { ProblemsError } from "./problems_error.ts";
 import type { AnswerOf, InputOf } from "./operation_types.ts";
 
-/** A way to one agent: over a Unix socket, or in memory for tests. Failures to reach it are `ProblemError`s. */
+/** A connection to one agent. Transport failures are `ProblemError`s. */
 export interface Connection {
   fetch(address: string, init: RequestInit): Promise<Response>;
   /** The handlers are there before anything can come. */
@@ -23,14 +23,14 @@ export interface SocketHandlers {
 export interface ExecStreams {
   /** Absent, the command's input stays open and empty: a terminal at which nobody types. */
   readonly stdin?: ReadableStream<Uint8Array>;
-  /** What is returned is waited for before much more is asked for: who reads slowly has it come slowly. */
+  /** A returned promise applies backpressure. */
   readonly stdout: (bytes: Uint8Array) => unknown;
   readonly stderr: (bytes: Uint8Array) => unknown;
   /** Calls back when the terminal that is typed at has another size, until what is returned is called. */
   readonly onResize?: (callback: (size: TerminalSize) => void) => () => void;
 }
 
-/** How much is taken before the other side is told: a part of what may be under way, since each word costs time at both. */
+/** Received bytes are acknowledged in batches of this size. */
 const tellBytes = usualWindowBytes / 4;
 
 interface AnyInput {
@@ -39,11 +39,7 @@ interface AnyInput {
   readonly body?: unknown;
 }
 
-/**
- * Speaks to an agent; typed by the schemas that the server checks by, without loading them.
- *
- * What the agent refuses is thrown as a `ProblemsError`.
- */
+/** The typed API client. It throws the agent's error responses as `ProblemsError`. */
 export class Client {
   readonly #connection: Connection;
 

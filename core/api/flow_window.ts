@@ -1,9 +1,9 @@
-/** How many bytes may be under way that the other side has not taken yet, where nobody says more. */
+/** The default limit on unacknowledged bytes. */
 export const usualWindowBytes = 1024 * 1024;
 
 /**
- * How much of a stream is under way to the other end of a WebSocket: who sends waits while that is more than a window, so that
- * nobody has to keep what a slow reader leaves. A side that never says what it takes (an older version) is not waited for.
+ * Flow control for a WebSocket: the sender waits while more than one window is unacknowledged. An older peer that never
+ * acknowledges is not waited for.
  */
 export class FlowWindow {
   #sent = 0;
@@ -28,7 +28,7 @@ export class FlowWindow {
     this.#wake?.();
   }
 
-  /** Resolves when there is room for more, or nobody is there any more. */
+  /** Resolves when the window has space or the connection is closed. */
   async room(): Promise<void> {
     while (!this.#isClosed && this.#taken !== undefined && this.#waiting > this.#bytesMax) {
       await new Promise<void>((resolve) => this.#wake = resolve);

@@ -9,8 +9,8 @@ const disorderMs = 2_000;
 const linesShown = 100;
 
 /**
- * What was given out of a log that is followed, so that it goes on where it was when it is read again. Of lines that do not tell their
- * times the last ones of each instance come again, whatever is asked for.
+ * Deduplicates the lines of a followed log after a reconnect. Lines without timestamps are always sent again by the
+ * agent.
  */
 export class LogMemory {
   readonly #timelessMax: number;

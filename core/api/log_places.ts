@@ -68,7 +68,7 @@ export function readLogPlace(text: string): LogPlace | undefined {
   return at === undefined ? undefined : { atUs: parseInt(at, 36), lines: parseInt(lines, 36) };
 }
 
-/** Up to where the logs of a stream were given out. */
+/** Tracks the read position of each log in a stream. */
 export class LogReading {
   /** Lines without places: where their logs are read again, they come again. */
   readonly #placeless: LogMemory;
@@ -124,7 +124,7 @@ export class LogReading {
   }
 }
 
-/** Finds the places of lines that tell their times, and leaves out those that were read before. */
+/** Computes the positions of timestamped lines, and skips lines that were already read. */
 export class LogSieve {
   readonly #after: { readonly atUs: number; readonly lines: number } | undefined;
   #atUs = NaN;

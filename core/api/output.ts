@@ -1,7 +1,7 @@
 /** How much may wait here for who reads it slowly before those who write wait too. */
 const waitingBytesMax = 1024 * 1024;
 
-/** A stream that is written to as bytes come, and read as fast as its reader can. */
+/** A buffered byte stream with backpressure. */
 export class Output {
   readonly stream: ReadableStream<Uint8Array>;
   readonly #chunks: Uint8Array[] = [];

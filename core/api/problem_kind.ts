@@ -1,13 +1,13 @@
 import type { Problem, ProblemCode } from "../base/mod.ts";
 
-/** What a problem means for whoever asked: HTTP statuses and exit codes are made from this alone. */
+/** The category of a problem. It determines the HTTP status and the exit code. */
 export type ProblemKind =
   /** The command line or request is not of a form that we take. */
   | "usage"
   /** What was given is wrong: mend it and ask again. */
   | "input"
   | "not-found"
-  /** Somebody changed it meanwhile, or holds it: look again and decide anew. */
+  /** A concurrent change or a lock: reload and retry. */
   | "conflict"
   /** The host is of no cluster, and would have to join the one that is there. */
   | "not-member"
@@ -16,7 +16,7 @@ export type ProblemKind =
   | "forbidden"
   /** It was changed a moment ago: ask again later. */
   | "too-soon"
-  /** The shared state does not answer, or takes nothing. */
+  /** Shared storage is unreachable or not writable. */
   | "unavailable"
   | "timeout"
   /** Ctrl-C; the agents complete what they have started. */

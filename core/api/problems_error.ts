@@ -1,6 +1,6 @@
 import { type Problem, ProblemError, toProblem } from "../base/mod.ts";
 
-/** Carries several problems up the stack: what an API answer can say at once. */
+/** An error with several problems, as in an API response. */
 export class ProblemsError extends Error {
   override readonly name = "ProblemsError";
 

@@ -10,25 +10,25 @@ import type { Site } from "./site.ts";
 /** How much a page sends at most: a plan of a large cluster, which it gives back to have it executed. */
 const bodyBytesMax = 32 * 1024 * 1024;
 
-/** What is told to the agent of a request; above all no cookie. */
+/** The request headers that are forwarded to the agent. Cookies are never forwarded. */
 const passedOn = [
   ...["accept", "accept-encoding", "content-type"],
   ...["if-none-match", "last-event-id"],
 ];
-/** What is about one connection alone (RFC 9110, section 7.6.1). */
+/** Hop-by-hop headers (RFC 9110, section 7.6.1), and cookies. */
 const heldBack = ["connection", "keep-alive", "transfer-encoding", "set-cookie"];
 
 export interface BrowserDoorOptions {
   /** A way to the agent. */
   readonly connection: Connection;
   readonly site: Site;
-  /** Returns a word that cannot be guessed, of letters and digits. */
+  /** Returns a random alphanumeric token. */
   readonly newWord: () => string;
   /** Called when a browser has used its word. */
   readonly onEntered?: () => void;
 }
 
-/** Lets browsers in that bring a word, and passes on what they ask afterwards. It listens to nothing by itself. */
+/** An authenticating proxy: signs a browser in with a one-time token, then forwards its requests to the agent. */
 export class BrowserDoor {
   readonly #options: BrowserDoorOptions;
   readonly #cookie: { readonly name: string; readonly value: string; readonly rest: string };
@@ -47,7 +47,7 @@ export class BrowserDoor {
     };
   }
 
-  /** Returns an address that lets one browser in; the one before it is good no longer. */
+  /** Returns a one-time sign-in URL, and invalidates the previous URL. */
   invite(): string {
     this.#word = this.#options.newWord();
     return `${this.#options.site.url}/enter/${this.#word}`;
@@ -82,7 +82,7 @@ export class BrowserDoor {
     return await this.#passOn(request, `${pathname}${search}`);
   }
 
-  /** Refuses names that somebody else has pointed here, and changes that a page of somebody else asks for. */
+  /** Rejects unknown host names (DNS rebinding) and cross-origin changes (CSRF). */
   #checkSite({ headers, method }: Request): void {
     const host = headers.get("host") ?? "";
     const own = this.#options.site.originOf(host);

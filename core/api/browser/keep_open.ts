@@ -3,7 +3,7 @@ const silentMsMax = 25_000;
 
 const comment = new TextEncoder().encode(":\n\n");
 
-/** Returns a stream of events that is never silent for long: between two events there may be comments, which say nothing. */
+/** Inserts keep-alive comments between server-sent events. */
 export function keepOpen(
   events: ReadableStream<Uint8Array>,
   everyMs = silentMsMax,

@@ -1,6 +1,6 @@
 /**
- * How a browser gets to an agent: through a command of a person who may ask that agent, and by a word that is good once. The
- * browser never has a key or certificate; the command speaks for it, for as long as it runs.
+ * Browser access to an agent through the `dashboard` command. The browser signs in with a one-time token and never
+ * holds a key or certificate.
  */
 export { BrowserDoor, type BrowserDoorOptions } from "./browser_door.ts";
 export { loopbackSite, proxiedSite, type Site } from "./site.ts";

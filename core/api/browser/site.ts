@@ -1,4 +1,4 @@
-/** Under which names a browser may reach us: others are names that somebody else has pointed here. */
+/** The host names under which a browser may reach the dashboard. */
 export interface Site {
   /** The address of a page as people open it. */
   readonly url: string;

@@ -8,8 +8,8 @@ import { toProblems } from "../problems_error.ts";
 const catchUpMs = 5;
 
 /**
- * Joins a process to a WebSocket by the messages of `attach_frame.ts`, until either ends: a client that goes away hangs up
- * the process. `windowBytes` is how much output may wait for a client that reads slowly before the command waits too.
+ * Connects a process to a WebSocket with the frames of `attach_frame.ts`. A client disconnect hangs up the process.
+ * `windowBytes` limits unacknowledged output.
  */
 export function attachSocket(
   socket: WebSocket,

@@ -1,7 +1,7 @@
 import { fail, type Problem, ProblemError } from "../../base/mod.ts";
 import type { Access, OperationShape } from "../operations.ts";
 
-/** Who asks. */
+/** The identity of the sender of a request. */
 export interface Caller {
   readonly role: "admin" | "host" | "reader" | "none";
   /** A person's or a host's name; empty where nobody knows. */
@@ -19,8 +19,8 @@ export const localCaller: Caller = { role: "admin", name: "local", from: "socket
 export const userHeader = "khutulun-user";
 
 /**
- * Returns who asks through the agent's own socket: by `sudo` it was a person, who is named. Whoever can open it could say anything, and
- * could do anything else: the name is for people who wonder, and decides nothing.
+ * Returns the caller on the Unix socket, with the `sudo` user's name if known. The name is unverified and is never used
+ * for authorisation.
  */
 export function callerOnHost(request: Request, host: string): Caller {
   const user = request.headers.get(userHeader) ?? "";
@@ -39,10 +39,7 @@ export function roleOf({ role }: Caller): "administrator" | "reader" {
   return role === "admin" || role === "host" ? "administrator" : "reader";
 }
 
-/**
- * Refuses a template or inputs of a reader's own: to plan them, hosts look at whatever they name, and the plan tells what is
- * there.
- */
+/** Rejects a reader's own template or inputs, because the plan could reveal files on hosts. */
 export function checkPlanned(
   { template, inputs }: { readonly template?: unknown; readonly inputs?: unknown },
   caller: Caller,

@@ -4,7 +4,7 @@ const smallBytesMax = 1_024;
 /** What becomes smaller. An event has to leave when it happens, so that their streams stay as they are. */
 const compressible = /^(?:application\/json|image\/svg\+xml|text\/(?!event-stream))/;
 
-/** Returns an answer compressed, where whoever asks takes that and gains by it. */
+/** Compresses a response if the client accepts gzip and the response is large enough. */
 export async function compressed(request: Request, response: Response): Promise<Response> {
   const { headers, status } = response;
   const isText = compressible.test(headers.get("content-type") ?? "");

@@ -5,7 +5,7 @@ import type { AttachedProcess } from "../../ports/mod.ts";
 /** How much may be asked for at once: names of thousands of files. */
 const requestBytesMax = 64 * 1024 * 1024;
 
-/** Returns the answer to another host's agent that copies a directory as if a command gave it: what is asked is its input. */
+/** Adapts a peer's copy request to a process: the request is stdin, and the data is stdout. */
 export function copyProcess(peer: PeerUseCases, id: string): AttachedProcess {
   const input = new TransformStream<Uint8Array, Uint8Array>();
   const ended = Promise.withResolvers<number>();

@@ -5,7 +5,7 @@ import { Output } from "../output.ts";
 
 type Options = Omit<Parameters<UseCases["data"]["export"]>[1], "tell">;
 
-/** Returns an archive as if a command wrote it, and said on standard error what it does. It ends when nobody reads it. */
+/** Adapts an export to a process: the archive is stdout, and progress is stderr. */
 export function exportProcess(agent: UseCases, ref: ServiceRef, options: Options): AttachedProcess {
   const stop = new AbortController();
   const words = new Output();

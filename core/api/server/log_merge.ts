@@ -29,10 +29,8 @@ interface Source<Line> {
 }
 
 /**
- * Puts the lines of several logs in the order of their times, each log's own order kept.
- *
- * A log in which nothing happens says nothing, so that the others would wait for ever: they do for as long as `LogPatience`
- * says. Lines that come later than that are out of order, and none is lost.
+ * Merges several logs by timestamp, keeping each log's own order. An idle log is waited for only as long as
+ * `LogPatience` allows; later lines are out of order but not lost.
  */
 export class LogMerge<Line extends Timed = LogLine> {
   readonly #sources: readonly Source<Line>[];

@@ -38,8 +38,8 @@ const addresses = "GET /v1/self, GET /v1/self/watch, PUT /v1/self/attributes, PO
   "GET /v1/services, PUT and DELETE /v1/services/NAME";
 
 /**
- * What an instance can ask of its host's agent, and nothing else: its own view, and changes of its own service and of the
- * child services that this has. Who asks is known by the socket.
+ * The API on an instance's socket: the instance's view, and changes to its service and child services. The socket
+ * identifies the caller.
  */
 export class MeshApp {
   readonly #mesh: () => MeshUseCases;

@@ -1,9 +1,6 @@
 import { fail } from "../../base/mod.ts";
 
-/**
- * How much more of a body that is too large is read, and thrown away, before it is refused: who is hung up on while it still
- * sends may never see why.
- */
+/** The number of excess bytes to drain before rejecting a body, so that the client can still read the error. */
 const discardedBytesMax = 1024 * 1024;
 
 /**

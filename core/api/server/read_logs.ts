@@ -16,8 +16,8 @@ const againAfterMsMax = 10_000;
 type Query = InputOf<"logs">["query"];
 
 /**
- * Yields the lines of a service's logs, each with an id after which the next stream goes on: nothing is lost, and nothing comes
- * twice. What is followed is followed to other hosts, and past the end of their agents.
+ * Yields a service's log lines, each with an id from which a stream resumes without loss or duplicates. Following
+ * continues across moves and agent restarts.
  */
 export async function* readLogs(
   agent: UseCases,
@@ -155,7 +155,7 @@ async function untilFound(
   }
 }
 
-/** Why a log cannot be shown is said once, however often that is tried. */
+/** Suppresses repeated errors about an unavailable log. */
 class Complaints {
   readonly #last = new Map<string, string>();
 
