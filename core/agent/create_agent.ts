@@ -3,7 +3,8 @@ import type { Agent } from "./agent.ts";
 import type { Feature } from "./engine/feature.ts";
 import { createKernel, installHooks } from "./engine/mod.ts";
 import { Loop } from "./engine/reconcile/loop.ts";
-import { firewallController } from "./engine/reconcile/lost_tables.ts";
+import { driftController } from "./engine/reconcile/drift.ts";
+import { HostCheckPlugins } from "./services/packages/host_check_plugins.ts";
 import { enterCluster } from "./enter_cluster.ts";
 import { dataFeature } from "./features/data/mod.ts";
 import { lockHost } from "./features/hosts/admin/lock_host.ts";
@@ -135,7 +136,7 @@ async function runAgent(
     builtInController(kernel),
     listenersController(kernel),
     claimReviewController(kernel, kernel.deployer),
-    firewallController(kernel),
+    driftController(kernel, new HostCheckPlugins(kernel, ports.pluginRuntime)),
     ...features.flatMap((each) => each.controllers ?? []),
   ];
   try {

@@ -44,6 +44,18 @@ export interface Manifest {
   /** The node whose instance on the calling host serves the plugin, instead of `plugin.wasm`. Since contract 2. */
   readonly servedBy?: { readonly ref: ServiceRef; readonly node: string };
   readonly limits: { readonly deadlineMs: number; readonly memoryBytesMax: number };
+  readonly hostChecks?: HostChecks;
+}
+
+/** The optional verbs that a plugin implements. They check the host as a whole instead of one service's items. */
+export interface HostChecks {
+  /** `programs` are looked up in the agent's `PATH` before the call. */
+  readonly doctor?: { readonly programs: readonly string[] };
+  /**
+   * While the host owns resources that start with `resources`, the agent runs the observing command `probe` periodically.
+   * The plugin is called only if the output or the resources have changed, so an idle host starts no plugin thread.
+   */
+  readonly checkDrift?: { readonly resources: string; readonly probe: readonly string[] };
 }
 
 /**

@@ -17,8 +17,8 @@ import {
   ShapeError,
 } from "./_shape.ts";
 import { type ContractVersion, contractVersions } from "./contract.ts";
-import { wordProblem } from "./classify_command.ts";
-import { commandKinds, type CommandRule, type Manifest } from "./manifest.ts";
+import { classifyCommand, wordProblem } from "./classify_command.ts";
+import { commandKinds, type CommandRule, type HostChecks, type Manifest } from "./manifest.ts";
 import { patternProblem } from "./path_patterns.ts";
 
 /** The limits that apply if the manifest sets none. */
@@ -74,7 +74,9 @@ export function readManifest(value: unknown, file: string): Outcome<Manifest | u
       { servedBy: collect(() => readServer(map.served_by, contract), undefined) }),
     limits: collect(() => readLimits(map.limits), defaultLimits),
   };
-  return { value: problems.length > 0 ? undefined : manifest, problems };
+  const hostChecks = map.host_checks !== undefined &&
+    { hostChecks: collect(() => readHostChecks(map.host_checks, manifest.commands), undefined) };
+  return { value: problems.length > 0 ? undefined : { ...manifest, ...hostChecks }, problems };
 }
 
 /** An example of each manifest key for error messages, because the user may not have the documentation at hand. */
@@ -93,6 +95,7 @@ const examples = {
   sees: "sees: service",
   served_by: "served_by: { service: notes, node: plugin }",
   limits: "limits: { deadline: 5 s, memory: 16 MiB }",
+  host_checks: "host_checks: { doctor: { programs: [git] } }",
 } as const;
 
 const keys = Object.keys(examples);
@@ -139,6 +142,24 @@ function readCommands(value: unknown): CommandRule[] {
     });
     return { kind, words };
   });
+}
+
+function readHostChecks(value: unknown, commands: readonly CommandRule[]): HostChecks {
+  const map = readMap(value, "host_checks", ["doctor", "checkDrift"]);
+  return {
+    doctor: optional(map.doctor, "host_checks.doctor", (each, path) => {
+      const { programs } = readMap(each, path, ["programs"]);
+      return { programs: optional(programs, `${path}.programs`, readTexts) ?? [] };
+    }),
+    checkDrift: optional(map.checkDrift, "host_checks.checkDrift", (each, path) => {
+      const drift = readMap(each, path, ["resources", "probe"]);
+      const probe = readTexts(drift.probe, `${path}.probe`);
+      if (classifyCommand(probe, commands) !== "observe") {
+        throw new ShapeError(`${path}.probe`, 'must match an "observe" rule under "commands"');
+      }
+      return { resources: readText(drift.resources, `${path}.resources`), probe };
+    }),
+  };
 }
 
 function checkedPattern(pattern: string, path: string, contract: ContractVersion): string {

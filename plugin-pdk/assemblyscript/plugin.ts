@@ -1,3 +1,4 @@
+import { Finding } from "./finding";
 import { Json } from "./json";
 import { parseJson } from "./json_parser";
 import { readInput, writeOutput } from "./kernel";
@@ -46,6 +47,16 @@ export abstract class Plugin {
   logs(request: Request): Answer[] {
     return [];
   }
+
+  /** Checks whether the host can run the plugin's node types. Needs `host_checks.doctor` in the manifest. */
+  doctor(request: Request): Finding[] {
+    return [];
+  }
+
+  /** Returns the `resources` that are lost, given the probe's output. Needs `host_checks.checkDrift` in the manifest. */
+  checkDrift(resources: string[], output: string): string[] {
+    return [];
+  }
 }
 
 /** Reads the request, dispatches it to the plugin, and writes the response. */
@@ -66,6 +77,17 @@ function answer(plugin: Plugin, request: Request): Answer[] {
   if (verb == "remove") return plugin.remove(request);
   if (verb == "interact") return plugin.interact(request);
   if (verb == "logs") return plugin.logs(request);
+  if (verb == "doctor") {
+    const found = plugin.doctor(request);
+    const findings = Json.list();
+    for (let i = 0; i < found.length; i++) findings.push(found[i].json);
+    return [new Answer("host").data(Json.object().set("findings", findings))];
+  }
+  if (verb == "checkDrift") {
+    const options = request.options;
+    const lost = plugin.checkDrift(options.textsOr("resources", []), options.textOr("output", ""));
+    return [new Answer("host").data(Json.object().set("lost", Json.texts(lost)))];
+  }
   if (verb != "describe") panic(`the plugin does not support the verb "${verb}"`);
   const answers: Answer[] = [];
   for (let i = 0; i < request.items.length; i++) {

@@ -353,7 +353,7 @@ export interface Request {
   items: Item[];
   /** The number of this call, from 0. It increases each time the plugin answers `again`. */
   round: number;
-  /** Options of the verb. For `interact`: `argv` is the command, `check` marks a recurring health check, and `terminal` (since contract 2) requests a terminal. The command always has a standard input, which may be empty. For `logs`: `lines` is the number of lines, `follow` streams new lines, and `own` omits the service manager's messages. `sinceMs` is the start time in milliseconds since 1970, and `all` requests every line since then instead of the last `lines`. `times` requests timestamps in the format that `command.lines` names. A plugin may ignore these options. For a call from another plugin: any options that the caller passes. */
+  /** Options of the verb. For `interact`: `argv` is the command, `check` marks a recurring health check, and `terminal` (since contract 2) requests a terminal. The command always has a standard input, which may be empty. For `logs`: `lines` is the number of lines, `follow` streams new lines, and `own` omits the service manager's messages. `sinceMs` is the start time in milliseconds since 1970, and `all` requests every line since then instead of the last `lines`. `times` requests timestamps in the format that `command.lines` names. A plugin may ignore these options. For `doctor`: `programs` maps each installed program that the manifest lists to its path. `instances` has the `name` and `types` of each instance of the plugin's node types that should run on the host. For `checkDrift`: `resources` lists the owned resources to check, and `output` is the probe's standard output. For a call from another plugin: any options that the caller passes. */
   options?: Record<string, any>;
 }
 
@@ -420,7 +420,7 @@ export interface StepHeader {
 /** The timestamp format of log lines. With `timed`, each line starts with an RFC 3339 time (or `-` if unknown) and a space, as in `docker logs --timestamps`. `journal` is the output of `journalctl --output=json`. One of `timed`, `journal`. */
 export type TimedLines = string;
 
-/** The operation that a request asks of a plugin. `describe` returns a description of the plugin. `place` returns placement hints and claims before a host is chosen. `reconcile` brings the host to the desired state. `observe` reports the current state. `remove` deletes the items. `interact` and `logs` return the command to run for `exec` and `logs`. One of `describe`, `place`, `reconcile`, `observe`, `remove`, `interact`, `logs`. */
+/** The operation that a request asks of a plugin. `describe` returns a description of the plugin. `place` returns placement hints and claims before a host is chosen. `reconcile` brings the host to the desired state. `observe` reports the current state. `remove` deletes the items. `interact` and `logs` return the command to run for `exec` and `logs`. `doctor` and `checkDrift` are sent only if the manifest declares them under `host_checks`. Their request has one item, `host`, and the result is the `data` of its answer: `{findings: [{check, status, message, fix}]}` for `doctor`, and `{lost: [resource]}` for `checkDrift`. One of `describe`, `place`, `reconcile`, `observe`, `remove`, `interact`, `logs`, `doctor`, `checkDrift`. */
 export type Verb = string;
 
 /** The desired state of an instance. An `absent` instance is a tombstone, which is kept until its host has removed the instance. One of `running`, `stopped`, `absent`. */

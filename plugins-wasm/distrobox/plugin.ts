@@ -2,14 +2,17 @@
 import {
   Answer,
   exec,
+  Finding,
   Host,
   Item,
   Json,
   listDirectory,
   panic,
+  Request,
   serve,
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
+import { MissingPackages, needsSystemd } from "../_shared/doctor";
 import { durationMs } from "../_shared/duration";
 import { folderPath, runCommand, ScriptFolder } from "../_shared/script_folder";
 import { stopInvocationScript } from "../_shared/stop_invocation";
@@ -30,6 +33,16 @@ const kind = "a box";
 class Distrobox extends UnitPlugin {
   describe(): string {
     return "Creates Distrobox containers";
+  }
+
+  override doctor(request: Request): Finding[] {
+    const missing = new MissingPackages(request).need("distrobox", "distrobox").need(
+      "podman",
+      "podman",
+    );
+    return [
+      new Finding("boxes", "ok", request.host.systemd == "none" ? needsSystemd : missing.summary),
+    ];
   }
 
   placeOne(item: Item, host: Host, answer: Answer): void {

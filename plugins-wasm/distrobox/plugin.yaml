@@ -17,3 +17,5 @@ writes:
   - "{data}/{name}.box/*"
 calls: [process]
 limits: { deadline: 30 s, memory: 128 MiB }
+host_checks:
+  doctor: { programs: [distrobox, podman] }

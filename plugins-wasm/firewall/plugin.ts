@@ -26,6 +26,21 @@ class Firewall extends Plugin {
     return "Enforces the open_to property of ports";
   }
 
+  /** Finds tables that are missing from `nft list tables`, as after `nft flush ruleset`. */
+  override checkDrift(resources: string[], output: string): string[] {
+    const present = new Set<string>();
+    const lines = output.split("\n");
+    for (let i = 0; i < lines.length; i++) {
+      const line = lines[i].trim();
+      present.add(tableMark + line.slice(line.lastIndexOf(" ") + 1));
+    }
+    const lost: string[] = [];
+    for (let i = 0; i < resources.length; i++) {
+      if (!present.has(resources[i])) lost.push(resources[i]);
+    }
+    return lost;
+  }
+
   override reconcile(request: Request): Answer[] {
     const firewalls = new PortFirewalls(request);
     firewalls.change();

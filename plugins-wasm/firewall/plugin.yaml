@@ -4,6 +4,7 @@ contract: 2
 description: Allows the clients in a port's open_to, and blocks all others
 commands:
   - observe: [nft, list, chains]
+  - observe: [nft, list, tables]
   - observe: [nft, list, table, "/ip|ip6|inet/", "*"]
   - observe: [systemctl, is-active, --quiet, firewalld.service]
   - observe: [firewall-cmd, --list-all]
@@ -22,3 +23,5 @@ reads:
   - /etc/ufw/ufw.conf
 calls: [systemd]
 limits: { deadline: 5 s, memory: 32 MiB }
+host_checks:
+  checkDrift: { resources: "rule:nftables:", probe: [nft, list, tables] }

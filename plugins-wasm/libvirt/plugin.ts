@@ -5,13 +5,16 @@
 import {
   Answer,
   exec,
+  Finding,
   Host,
   Item,
   Json,
   panic,
   readFile,
+  Request,
   serve,
 } from "../../plugin-pdk/assemblyscript/mod";
+import { checkLibvirt } from "./doctor";
 import { durationMs } from "../_shared/duration";
 import { ScriptFolder } from "../_shared/script_folder";
 import {
@@ -38,6 +41,10 @@ const sectorBytes: f64 = 512;
 class Libvirt extends UnitPlugin {
   describe(): string {
     return "Runs virtual machines with libvirt";
+  }
+
+  override doctor(request: Request): Finding[] {
+    return [checkLibvirt(request)];
   }
 
   placeOne(item: Item, host: Host, answer: Answer): void {

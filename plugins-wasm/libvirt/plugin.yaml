@@ -8,6 +8,7 @@ commands:
   - observe: [cat, --, "/\\/.*\\.disk\\/image/"]
   - observe: [test, "/-[rw]/", "/\\/.*/"]
   - observe: [virsh, --version]
+  - observe: [virsh, -c, "qemu:///system", uri]
   - change: [/bin/sh, "/\\/.+\\.libvirt\\/run/", "/make|remove/"]
   - attach: ["**"] # the console, the journal, and health checks, which run on the host
 reads:
@@ -18,3 +19,5 @@ writes:
   - "{data}/{name}.libvirt/*"
 calls: [process]
 limits: { deadline: 30 s, memory: 128 MiB }
+host_checks:
+  doctor: { programs: [virsh, qemu-img, genisoimage, passt] }

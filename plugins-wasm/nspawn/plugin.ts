@@ -4,13 +4,16 @@
  */
 import {
   Answer,
+  Finding,
   Host,
   Item,
   Json,
   panic,
   quoteArgument,
+  Request,
   serve,
 } from "../../plugin-pdk/assemblyscript/mod";
+import { MissingPackages, needsSystemd } from "../_shared/doctor";
 import { folderPath, runCommand, ScriptFolder } from "../_shared/script_folder";
 import {
   directoriesOf,
@@ -33,6 +36,17 @@ const rebootExit = 133;
 class Nspawn extends UnitPlugin {
   describe(): string {
     return "Runs system containers with systemd-nspawn";
+  }
+
+  override doctor(request: Request): Finding[] {
+    const missing = new MissingPackages(request).need("systemd-nspawn", "systemd-container").need(
+      "machinectl",
+      "systemd-container",
+    );
+    const message = request.host.systemd == "system"
+      ? missing.summary
+      : `${needsSystemd}, and an agent that runs as root`;
+    return [new Finding("system containers", "ok", message)];
   }
 
   placeOne(item: Item, host: Host, answer: Answer): void {

@@ -15,3 +15,5 @@ writes:
   - "{data}/{name}.nspawn/*"
 calls: [process]
 limits: { deadline: 30 s, memory: 128 MiB }
+host_checks:
+  doctor: { programs: [systemd-nspawn, machinectl] }

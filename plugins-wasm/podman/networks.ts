@@ -1,5 +1,13 @@
-import { Answer, callPlugin, Json, Plugin, Request } from "../../plugin-pdk/assemblyscript/mod";
+import {
+  Answer,
+  callPlugin,
+  Finding,
+  Json,
+  Plugin,
+  Request,
+} from "../../plugin-pdk/assemblyscript/mod";
 import { podmanName } from "./container";
+import { checkPodman } from "./doctor";
 import { Network, networkPrefix } from "./podman_network";
 import { networkType } from "./network";
 
@@ -14,6 +22,10 @@ export class WithNetworks extends Plugin {
 
   describe(): string {
     return this.inner.describe();
+  }
+
+  override doctor(request: Request): Finding[] {
+    return checkPodman(request);
   }
 
   override place(request: Request): Answer[] {

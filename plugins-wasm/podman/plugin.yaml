@@ -78,6 +78,10 @@ commands:
   - change: [podman, stop, "/[^-].*/"]
   - change: [podman, update, --restart=no, "/[^-].*/"]
   - change: [podman, rename, "/[^-].*/", "/.+\\.before/"]
+  - observe: [id, -un]
+  - observe: [cat, "/\\/etc\\/sub[ug]id/"]
+  - observe: [df, --block-size=1, --output=avail, "*"]
+  - observe: [systemctl, is-active, firewalld, netavark-firewalld-reload]
   - attach: [podman, exec, "**"]
   - attach: [journalctl, "**"]
 reads:
@@ -92,3 +96,5 @@ writes:
 calls: [process, systemd]
 sees: service
 limits: { deadline: 60 s, memory: 128 MiB }
+host_checks:
+  doctor: { programs: [podman, newuidmap] }

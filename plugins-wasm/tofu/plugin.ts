@@ -5,6 +5,7 @@
 import {
   Answer,
   exec,
+  Finding,
   Host,
   Item,
   Json,
@@ -16,6 +17,7 @@ import {
   serve,
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
+import { programPath } from "../_shared/doctor";
 import { folderPath, runCommand, ScriptFolder } from "../_shared/script_folder";
 import { rejectProgramFeatures, rejectSettings } from "../_shared/requirements";
 import { digestOf } from "../_shared/texts";
@@ -34,6 +36,14 @@ const failedFix =
 class Tofu extends Plugin {
   describe(): string {
     return "Applies modules of OpenTofu and Terraform";
+  }
+
+  override doctor(request: Request): Finding[] {
+    const path = programPath(request, "tofu");
+    const message = path == ""
+      ? "Cannot run here yet: put tofu 1.8 or newer (opentofu.org) into /usr/local/bin"
+      : `Can run, with ${path}`;
+    return [new Finding("modules", "ok", message)];
   }
 
   override place(request: Request): Answer[] {

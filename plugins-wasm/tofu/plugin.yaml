@@ -14,3 +14,5 @@ writes:
   - "{data}/{name}.module"
   - "{data}/{name}.module/*"
 limits: { deadline: 60 s, memory: 128 MiB }
+host_checks:
+  doctor: { programs: [tofu] }

@@ -15,8 +15,8 @@ export function removedDirectories({ do: effect }: Step): readonly string[] {
   if ("remove" in effect) return effect.remove.recursive ? [effect.remove.path] : [];
   if (!("exec" in effect)) return [];
   const { argv: whole } = effect.exec;
-  // Files of rootless containers are deleted through `podman unshare`.
-  const argv = whole[0] === "podman" && whole[1] === "unshare" ? whole.slice(2) : whole;
+  // Files of rootless containers are deleted through the runtime's `unshare` subcommand.
+  const argv = whole[1] === "unshare" ? whole.slice(2) : whole;
   if (argv.length === 0) return [];
   if (argv[0].slice(argv[0].lastIndexOf("/") + 1) !== "rm") return [];
   const end = argv.indexOf("--");

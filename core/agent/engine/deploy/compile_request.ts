@@ -1,3 +1,4 @@
+import { hasTrait } from "../../../plugin/mod.ts";
 import { hasErrors, type JsonObject, privateFilesName, type Problem } from "../../../base/mod.ts";
 import { type Artifact, type Clout, flatten, hasType, type Vertex } from "../../../clout/mod.ts";
 import { withStorage } from "../../../plan/mod.ts";
@@ -73,7 +74,7 @@ function withPrivateArtifacts(
   const modeOf = (vertex: Vertex, name: string, artifact: Artifact): string | undefined => {
     if (artifact.properties.has("mode") || isRendered(artifact) || isUnpacked(artifact)) return;
     const isProcess = hasType(vertex, `${profile}Process`);
-    if (!isProcess && !hasType(vertex, `${profile}Container`)) return;
+    if (!isProcess && !hasTrait(vertex, "mountsFiles")) return;
     const mounted = vertex.properties.get("files");
     const isMounted = mounted instanceof Map && [...mounted.values()].includes(name);
     const variableFiles = vertex.properties.get("environment_files");

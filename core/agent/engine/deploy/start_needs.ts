@@ -1,7 +1,7 @@
 import { type Problem, problem } from "../../../base/mod.ts";
 import { hasType } from "../../../clout/mod.ts";
 import type { Step } from "../../../plan/mod.ts";
-import type { Item } from "../../../plugin/mod.ts";
+import { hasTrait, type Item } from "../../../plugin/mod.ts";
 import type { EngineContext } from "../engine_context.ts";
 
 type Parts = Pick<EngineContext, "files" | "host" | "options" | "processes">;
@@ -27,7 +27,7 @@ export async function unmetStartNeeds(
 ): Promise<Problem[]> {
   const busy = new Set(steps.map(({ item }) => item));
   // A package may bring all of them.
-  if (items.some((each) => busy.has(each.id) && hasType(each, typed("Package")))) return [];
+  if (items.some((each) => busy.has(each.id) && hasTrait(each, "preparesHost"))) return [];
   const starting = new Set(steps.filter(({ gate }) => gate === "start").map(({ item }) => item));
   const programs = items.filter((each) => starting.has(each.id) && isOnHost(each));
   const made = items.filter((each) => hasType(each, typed("Directory")))

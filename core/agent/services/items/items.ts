@@ -1,5 +1,4 @@
 import { compareStrings, type JsonObject } from "../../../base/mod.ts";
-import { hasType } from "../../../clout/mod.ts";
 import {
   type Instance,
   isInside,
@@ -9,10 +8,10 @@ import {
   scheduleOf,
   targetsAllReplicas,
 } from "../../../plan/mod.ts";
-import type { HostFacts, Item, SeenInstance } from "../../../plugin/mod.ts";
+import { hasTrait, type HostFacts, type Item, type SeenInstance } from "../../../plugin/mod.ts";
 import { type Callers, callersOf } from "../state/open_ports.ts";
 import { valuesFile } from "../state/secret_values.ts";
-import { containerType, secretPath, secretsOf } from "../state/secrets_read.ts";
+import { secretPath, secretsOf } from "../state/secrets_read.ts";
 import type { BuiltItem, ServiceSnapshot } from "./built_item.ts";
 import { edgeItems } from "./edge_items.ts";
 import { toldOfTrusted, trustedObstacle, trustedOf } from "./find_trusted.ts";
@@ -196,5 +195,5 @@ function mayAsk(known: ItemValues, instance: Instance): boolean {
 }
 
 function isContainer(known: ItemValues, instance: Instance): boolean {
-  return hasType({ types: known.parts(instance).vertex?.types ?? [] }, containerType);
+  return hasTrait({ types: known.parts(instance).vertex?.types ?? [] }, "mountsFiles");
 }

@@ -1,8 +1,7 @@
 import type { JsonObject } from "../../../base/mod.ts";
 import { hasType } from "../../../clout/mod.ts";
-import type { Item } from "../../../plugin/mod.ts";
+import { hasTrait, type Item } from "../../../plugin/mod.ts";
 import { bytesDigest } from "../../../store/mod.ts";
-import { containerType } from "../state/secrets_read.ts";
 
 /** The variable that tells a program where its socket is. */
 export const meshVariable = "KHUTULUN_MESH";
@@ -31,7 +30,7 @@ export function hasMeshSocket(
   { types, properties, own }: Pick<Item, "types" | "properties" | "own">,
 ): boolean {
   return properties.mesh === true && !own?.includes("mesh") &&
-    (hasType({ types }, "org.khutulun:1.0::Process") || hasType({ types }, containerType));
+    (hasType({ types }, "org.khutulun:1.0::Process") || hasTrait({ types }, "mountsFiles"));
 }
 
 /** Returns what a plugin is told of an item that has a socket: its program finds that by a variable. */

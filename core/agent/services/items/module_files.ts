@@ -1,9 +1,7 @@
 import type { JsonObject } from "../../../base/mod.ts";
-import { type Clout, hasType } from "../../../clout/mod.ts";
-import type { Item } from "../../../plugin/mod.ts";
+import type { Clout } from "../../../clout/mod.ts";
+import { hasTrait, type Item } from "../../../plugin/mod.ts";
 import type { PackageFiles } from "../packages/upload.ts";
-
-export const moduleType = "org.khutulun:1.0::Module";
 
 /** In base64 such a file still is an argument that Linux takes (128 KiB). */
 const fileBytesMax = 96_000;
@@ -11,7 +9,7 @@ const allBytesMax = 600_000;
 
 /** Returns the files of modules in base64, by name: a plan stores nothing, and its host has to show what the module would do. */
 export function moduleFilesIn({ vertexes }: Clout, files: PackageFiles): Record<string, string> {
-  const modules = [...vertexes.values()].filter((each) => hasType(each, moduleType));
+  const modules = [...vertexes.values()].filter((each) => hasTrait(each, "previewsArtifacts"));
   const found: Record<string, string> = {};
   let leftBytes = allBytesMax;
   for (const { file } of modules.flatMap(({ artifacts }) => [...artifacts.values()])) {
@@ -28,7 +26,7 @@ export function previewOf(
   { types, artifacts }: Pick<Item, "types" | "artifacts">,
   unstored: ReadonlyMap<string, string> | undefined,
 ): JsonObject {
-  if (unstored === undefined || !types.includes(moduleType)) return {};
+  if (unstored === undefined || !hasTrait({ types }, "previewsArtifacts")) return {};
   const paths = Object.values(artifacts).map(({ path }) => path).filter((it) => unstored.has(it));
   return { preview: Object.fromEntries(paths.map((path) => [path, unstored.get(path)!])) };
 }

@@ -12,7 +12,7 @@ import type { Embedded } from "../../runtime/context/agent_ports.ts";
 import { eventText } from "../../runtime/context/event_text.ts";
 import type { Controller } from "../../runtime/controllers/controller.ts";
 import type { ServicesContext } from "../services_context.ts";
-import { manifestOf } from "./plugin_catalog.ts";
+import { manifestFile, manifestOf } from "./plugin_catalog.ts";
 import type { PackageFiles } from "./upload.ts";
 
 /** How often an agent looks for what others have brought, and for hosts that were upgraded. */
@@ -88,9 +88,19 @@ export async function hostsOfOtherVersions(
 
 /** Refuses a plugin that not every host of the cluster could call: the agent there could use no service any more. */
 export async function refuseUnknownContract(
-  { name, contract }: Pick<Manifest, "name" | "contract">,
-  context: Pick<ServicesContext, "membership" | "store">,
+  { name, contract, hostChecks }: Pick<Manifest, "name" | "contract" | "hostChecks">,
+  context: Pick<ServicesContext, "membership" | "options" | "store">,
 ): Promise<void> {
+  const [other] = hostChecks ? await hostsOfOtherVersions(context) : [];
+  if (other !== undefined) {
+    fail("AGENT_HOST_OLDER", {
+      what: `Cannot register plugin "${name}" yet`,
+      where: { host: other },
+      why:
+        `Host "${other}" runs another version, which may not support "host_checks" in a manifest`,
+      fix: "Run khutulun install with the same version on every host",
+    });
+  }
   const older = await hostsThat((spec) => !knowsContract(spec, contract), context);
   if (older.length === 0) return;
   const hosts = older.map((each) => `"${each}"`).join(", ");
@@ -183,7 +193,7 @@ function packagesOf({ profiles, plugins }: Embedded): BuiltInPackage[] {
       facts: { entry: "profile.yaml" },
     })),
     ...[...plugins].map(([name, files]) => {
-      const contents = packageOf(files);
+      const contents = packageOf(withoutHostChecks(files));
       const { version, description } = manifestOf(contents, name);
       return {
         where: { namespace: commonNamespace, kind: "plugin", name } as const,
@@ -194,6 +204,15 @@ function packagesOf({ profiles, plugins }: Embedded): BuiltInPackage[] {
   ];
 }
 
-function packageOf(files: ReadonlyMap<string, Uint8Array>): PackageFiles {
+export function packageOf(files: ReadonlyMap<string, Uint8Array>): PackageFiles {
   return new Map([...files].map(([path, bytes]) => [path, { bytes, executable: false }]));
+}
+
+/**
+ * Removes `host_checks`, the last key of a built-in manifest, before registration. An older agent that joins or is rolled
+ * back would reject the key, and agents read it from their own executable.
+ */
+function withoutHostChecks(files: ReadonlyMap<string, Uint8Array>): Map<string, Uint8Array> {
+  const [text] = new TextDecoder().decode(files.get(manifestFile)).split(/^host_checks:/m);
+  return new Map(files).set(manifestFile, new TextEncoder().encode(text));
 }

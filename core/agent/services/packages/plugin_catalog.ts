@@ -35,6 +35,7 @@ export class PluginCatalog implements PluginSource {
   #successors: ReadonlyMap<string, PackageRef> = new Map();
   /** Those plugins with the code of their successors. */
   readonly #mended = new Map<string, CataloguedPlugin>();
+  readonly #driftCheckers = new Map<string, CataloguedPlugin>();
 
   /** Looks at the plugins of `common` are counted as they begin: one that ends late tells nothing. */
   #looksBegun = 0;
@@ -44,6 +45,11 @@ export class PluginCatalog implements PluginSource {
   /** Without `servers` no plugin that is a program can be called. */
   constructor(store: Store, readonly servers?: PluginServers) {
     this.#store = store;
+  }
+
+  /** The plugins with `checkDrift` that this agent has loaded. They include the plugins of all services on this host. */
+  get driftCheckers(): readonly CataloguedPlugin[] {
+    return [...this.#driftCheckers.values()];
   }
 
   /** Looks which plugins agents have brought since. Returns whether any service has another one now. */
@@ -169,6 +175,7 @@ export class PluginCatalog implements PluginSource {
     const code = files.get(moduleFile);
     const plugin = { manifest, digest, ref, moduleDigest: code ? sha256(code.bytes) : digest };
     this.#byDigest.set(digest, plugin);
+    if (manifest.hostChecks?.checkDrift) this.#driftCheckers.set(digest, plugin);
     return plugin;
   }
 }

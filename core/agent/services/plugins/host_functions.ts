@@ -33,7 +33,15 @@ const observeTimeoutMs = 10_000;
 const stepTimeoutMs = 30_000;
 
 /** Verbs whose answers change nothing: a step is refused. */
-const readOnlyVerbs: readonly Verb[] = ["describe", "place", "observe", "interact", "logs"];
+const readOnlyVerbs: readonly Verb[] = [
+  "describe",
+  "place",
+  "observe",
+  "interact",
+  "logs",
+  "doctor",
+  "checkDrift",
+];
 
 /** What host functions are served with. */
 export interface HostFunctionPorts {

@@ -1,23 +1,8 @@
 import { didYouMean, type Problem, problem, type ServiceRef } from "../../../base/mod.ts";
-import { type Clout, hasType } from "../../../clout/mod.ts";
+import type { Clout } from "../../../clout/mod.ts";
 import { isCertificate, isWorkload, readBackups } from "../../../plan/mod.ts";
-import type { Item } from "../../../plugin/mod.ts";
+import { hasTrait, type Item, pluginSecretOf } from "../../../plugin/mod.ts";
 import type { SecretRef, Store } from "../../../store/mod.ts";
-
-/** The type whose programs run as users that its host does not know, and whose images may need a login. */
-export const containerType = "org.khutulun:1.0::Container";
-
-const systemContainerType = "org.khutulun:1.0::SystemContainer";
-
-/** Returns the secret that the plugin of a workload reads for it: the login for a registry, the key of a module's state. */
-function pluginSecretOf(
-  it: { readonly types: readonly string[] },
-  get: (property: string) => unknown,
-): unknown {
-  if (hasType(it, containerType)) return get("registry_login");
-  const isTerraform = /(^|\/)terraform[^/]*$/.test(String(get("program")));
-  return hasType(it, "org.khutulun:1.0::Module") && !isTerraform ? get("state_key") : undefined;
-}
 
 /** Properties of a workload that name secrets: its variables have the paths of files with the values, or the values themselves. */
 const properties = ["secrets", "secret_values"] as const;
@@ -60,7 +45,7 @@ export interface SecretReader {
 export function secretReaderOf(
   { types, properties }: Pick<Item, "types" | "properties">,
 ): SecretReader {
-  if (types.includes(containerType) || types.includes(systemContainerType)) return { mode: 0o444 };
+  if (hasTrait({ types }, "foreignUsers")) return { mode: 0o444 };
   const { user } = properties;
   return { ...(typeof user === "string" && { user }), mode: 0o400 };
 }

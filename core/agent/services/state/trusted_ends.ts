@@ -1,3 +1,4 @@
+import { hasTrait } from "../../../plugin/mod.ts";
 import {
   Call,
   type Clout,
@@ -17,11 +18,9 @@ import {
   isOpenToServices,
   isWorkload,
 } from "../../../plan/mod.ts";
-import { containerType } from "./secrets_read.ts";
 
 const trustedType = "org.khutulun:1.0::Trusted";
 const presentsType = "org.khutulun:1.0::Presents";
-const podType = "org.khutulun:1.0::Pod";
 
 /** The files of one end of a connection, by what templates call them. */
 export const trustedFileNames = {
@@ -114,7 +113,7 @@ export function trustedEndsOf(
 
 /** Returns why a program cannot have files for its connections; nothing where it can. */
 export function whyNoFiles({ types, edges }: Vertex): string | undefined {
-  if (hasType({ types }, podType)) {
+  if (hasTrait({ types }, "groupsWorkloads")) {
     return "a Pod has no files of certificates: let its containers have them";
   }
   return edges.some(isInside)
@@ -175,7 +174,7 @@ export function trustedPlaceOf(
   { name, types }: { readonly name: string; readonly types: readonly string[] },
 ): TrustedPlace {
   const directory = `${trustedDirectory(data, name)}/files`;
-  return { directory, seenAt: hasType({ types }, containerType) ? directoryInside : directory };
+  return { directory, seenAt: hasTrait({ types }, "mountsFiles") ? directoryInside : directory };
 }
 
 /** Returns the directory of an item, which keeps others from its files; that of all items where none is named. */

@@ -1,3 +1,4 @@
+import { removalWrappers } from "../../../../plugin/mod.ts";
 import { ProblemError, type ServiceRef, toProblem } from "../../../../base/mod.ts";
 import type { RemoveEffect } from "../../../../plan/mod.ts";
 import {
@@ -355,10 +356,10 @@ export class Copies {
       if (!await files.stat(aside)) continue;
       const argv = ["rm", "-rf", "--one-file-system", "--", aside];
       await processes.run({ argv, timeoutMs: purgeMsMax }, signal);
-      if (await files.stat(aside)) {
-        // What a user's container has written belongs to users that only podman can become.
-        const unshared = ["podman", "unshare", ...argv];
-        await processes.run({ argv: unshared, timeoutMs: purgeMsMax }, signal);
+      // Files that a rootless container wrote belong to users of its user namespace.
+      for (const wrapper of removalWrappers) {
+        if (!await files.stat(aside)) break;
+        await processes.run({ argv: [...wrapper, ...argv], timeoutMs: purgeMsMax }, signal);
       }
       if (await files.stat(aside)) continue;
       await this.#records.remove(copy);

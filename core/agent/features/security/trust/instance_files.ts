@@ -1,8 +1,7 @@
 /** Restricts the files that a template brings for a process or container, so that the users of other workloads cannot read them. */
-import type { Item } from "../../../../plugin/mod.ts";
+import { hasTrait, type Item } from "../../../../plugin/mod.ts";
 import type { Files, Processes } from "../../../../ports/mod.ts";
 import { findUser, type HostUser } from "../../../runtime/context/find_user.ts";
-import { containerType } from "../../../services/state/secrets_read.ts";
 import { hasDynamicUser, userOf } from "./workload_users.ts";
 
 interface FilePorts {
@@ -32,7 +31,7 @@ export async function restrictInstanceFiles(
   siblings: readonly Item[],
 ): Promise<void> {
   const { files } = ports;
-  const isContainer = item.types.includes(containerType);
+  const isContainer = hasTrait(item, "mountsFiles");
   if (!isContainer && !item.types.includes(processType)) return;
   const path = `${data}/${item.name}`;
   const directory = Object.keys(item.artifacts).length > 0 ? await files.stat(path) : undefined;
@@ -63,7 +62,7 @@ export async function setArtifactModes(
 ): Promise<void> {
   const { files } = ports;
   const isProcess = item.types.includes(processType);
-  if (!isProcess && !item.types.includes(containerType)) return;
+  if (!isProcess && !hasTrait(item, "mountsFiles")) return;
   for (const artifact of Object.values(item.artifacts)) {
     const { hostPath, properties: { mode: text } } = artifact;
     // The default of a rendered file must not widen a mode that was set by hand.

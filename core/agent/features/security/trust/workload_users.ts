@@ -1,6 +1,6 @@
 /** Finds the users of a host that workloads run as. */
 import { isWorkload } from "../../../../plan/mod.ts";
-import type { Item } from "../../../../plugin/mod.ts";
+import { hasTrait, type Item } from "../../../../plugin/mod.ts";
 import { FileError, type Files, type Processes } from "../../../../ports/mod.ts";
 import { findUser } from "../../../runtime/context/find_user.ts";
 
@@ -13,10 +13,6 @@ interface UserPorts {
   readonly files: Pick<Files, "list" | "readText">;
   readonly processes: Pick<Processes, "run">;
 }
-
-/** Types whose files are opened or mounted by the agent's own user. */
-const isolatedTypes = ["Container", "Pod", "SystemContainer", "Module"]
-  .map((name) => `org.khutulun:1.0::${name}`);
 
 /** The ids of login users (`UID_MIN` and `UID_MAX` in login.defs(5)). Above them are `nobody` and Debian's `libvirt-qemu`. */
 const loginUids = { min: 1_000, max: 60_000 };
@@ -32,9 +28,7 @@ export async function usersOfService(
   items: readonly UserItem[],
 ): Promise<HostUsers> {
   const wanted = items.filter(({ want }) => want !== "absent");
-  const programs = wanted.filter((item) =>
-    isWorkload(item) && !item.types.some((type) => isolatedTypes.includes(type))
-  );
+  const programs = wanted.filter((item) => isWorkload(item) && !hasTrait(item, "isolated"));
   if (programs.some(hasDynamicUser)) return "any";
   const names = programs.flatMap((item) => userOf(item) ?? []);
   const uids: number[] = [];

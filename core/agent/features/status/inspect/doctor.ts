@@ -6,11 +6,11 @@ import { refusedLog } from "../../../runtime/context/refused_log.ts";
 import type { Isolation } from "../../../runtime/fencing/isolation.ts";
 import type { DoctorFinding } from "../../../services/overview/views.ts";
 import { hostsOfOtherVersions, otherVersionsText } from "../../../services/packages/built_in.ts";
+import { HostCheckPlugins } from "../../../services/packages/host_check_plugins.ts";
 import { readServiceState } from "../../../services/state/service_state.ts";
 import type { DataContext } from "../../data/directories/data_context.ts";
 import type { HostTrust } from "../../security/trust/host_trust.ts";
-import { examineContainers } from "./examine_containers.ts";
-import { examineMachines } from "./examine_machines.ts";
+import { examinePlugins } from "./examine_plugins.ts";
 import { examineShareServer } from "./examine_share.ts";
 import { examineSystem } from "./examine_system.ts";
 import { examineTrust } from "./examine_trust.ts";
@@ -54,8 +54,9 @@ export async function examine(context: DataContext, { isolation, ports, trust }:
   findings.push(...await examineTrust(context, trust));
   findings.push(...await examineVersions(context));
   findings.push(await examineCommands(context));
-  findings.push(...await examineContainers(context));
-  findings.push(...await examineMachines(context));
+  findings.push(
+    ...await examinePlugins(context, new HostCheckPlugins(context, ports.pluginRuntime)),
+  );
   findings.push(...await examineLogs(context));
   findings.push(...await examineHandEdits(context));
   findings.push(...await examineServices(context));

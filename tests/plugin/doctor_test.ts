@@ -1,13 +1,14 @@
 import assert from "node:assert/strict";
+import type { EngineContext } from "../../core/agent/engine/engine_context.ts";
+import { examinePlugins } from "../../core/agent/features/status/inspect/examine_plugins.ts";
 import {
   FakeMachine,
   FakeProcesses,
   Faults,
   MemoryFiles,
   VirtualClock,
-} from "../../../../sim/mod.ts";
-import type { EngineContext } from "../../../engine/engine_context.ts";
-import { examineContainers, firstFreeId } from "./examine_containers.ts";
+} from "../../core/sim/mod.ts";
+import { hostCheckPlugins } from "./host_checks.ts";
 
 interface Machine {
   readonly systemd?: "system" | "user" | "none";
@@ -23,6 +24,10 @@ interface Machine {
   readonly distribution?: string;
   /** Types of what is wanted on this host. */
   readonly wanted?: readonly string[];
+  /** The content of /etc/subuid. */
+  readonly subuid?: string;
+  /** Other installed programs. Each prints a version. */
+  readonly programs?: readonly string[];
 }
 
 const generator = "/usr/lib/systemd/system-generators/podman-system-generator";
@@ -39,14 +44,15 @@ async function examine(
     firewall = ["inactive", "inactive"],
     distribution = "debian",
     wanted = [],
+    subuid = "bob:100000:65536\n",
+    programs = [],
   }: Machine,
+  plugins: readonly string[] = ["podman"],
 ) {
   const clock = new VirtualClock();
   const machine = new FakeMachine({ clock, systemd });
-  for (const [path, text] of [[generator, ""], ["/etc/subuid", "bob:100000:65536\n"]]) {
-    machine.disk.makeDirectory(path.slice(0, path.lastIndexOf("/")), 0o755, true);
-    machine.disk.writeNew(path, new TextEncoder().encode(text), 0o755);
-  }
+  machine.disk.makeDirectory(generator.slice(0, generator.lastIndexOf("/")), 0o755, true);
+  machine.disk.writeNew(generator, new Uint8Array(), 0o755);
   const map = [{ size: 1 }, ...ids > 0 ? [{ size: ids }] : []];
   const info = {
     version: { Version: version },
@@ -56,6 +62,8 @@ async function examine(
   const processes = new FakeProcesses(machine, new Faults(), {
     ...version !== undefined && { podman: () => ({ stdout: JSON.stringify(info) }) },
     ...!lacksNewuidmap && { newuidmap: () => ({}) },
+    ...Object.fromEntries(programs.map((name) => [name, () => ({ stdout: "9.0.0\n" })])),
+    cat: () => ({ stdout: subuid }),
     id: () => ({ stdout: "alice\n" }),
     df: () => ({ stdout: `Avail\n${freeBytes}\n` }),
     systemctl: () => ({ stdout: `${firewall.join("\n")}\n`, exit: 3 }),
@@ -77,14 +85,17 @@ async function examine(
   const parts = {
     host: "h1",
     files: new MemoryFiles(machine.disk),
-    options: { systemd, facts: { distribution }, paths: { quadlets: "/etc/containers/systemd" } },
+    options: { systemd, facts: { distribution } },
     processes,
     store: {
+      namespaces: () => Promise.resolve([]),
+      packages: { currents: () => Promise.resolve([]) },
       services: () => Promise.resolve([ref]),
       graph: () => ({ listed: () => Promise.resolve({ spec }) }),
     },
-  };
-  const findings = await clock.run(examineContainers(parts as unknown as EngineContext));
+  } as unknown as EngineContext;
+  const checks = await hostCheckPlugins(parts, plugins);
+  const findings = await examinePlugins(parts, checks);
   return findings.map(({ check, status, message, fix }) =>
     `${check} ${status} ${message}${fix ? ` > ${fix}` : ""}`
   );
@@ -155,10 +166,14 @@ Deno.test("doctor tells a user without subuids which are free, and the command",
   ]);
 });
 
-Deno.test("firstFreeId() passes over all ranges", () => {
-  assert.equal(firstFreeId(""), 100_000);
-  assert.equal(firstFreeId("alice:1000:5\n"), 100_000);
-  assert.equal(firstFreeId("# a\nbob:231072:65536\nalice:100000:65536"), 296_608);
+Deno.test("doctor suggests subuids after all existing ranges", async () => {
+  const firstFreeId = async (subuid: string) => {
+    const lines = await examine({ systemd: "user", version: "5.4.2", ids: 0, subuid });
+    return Number(/--add-subuids (\d+)/.exec(lines.join())?.[1]);
+  };
+  assert.equal(await firstFreeId(""), 100_000);
+  assert.equal(await firstFreeId("alice:1000:5\n"), 100_000);
+  assert.equal(await firstFreeId("# a\nbob:231072:65536\nalice:100000:65536"), 296_608);
 });
 
 Deno.test("doctor warns where images have no room, and tells what a firewall lets in", async () => {
@@ -180,4 +195,32 @@ Deno.test("doctor warns where images have no room, and tells what a firewall let
     (await told({ systemd: "user", firewall: ["active", "active"] }))[1],
     /only where a rule opens its port$/,
   );
+});
+
+Deno.test("doctor lists the packages that machines, boxes and modules need", async () => {
+  const plugins = ["nspawn", "libvirt", "distrobox", "tofu"];
+  const install = "ok Cannot run here yet: run, as root: apt-get install";
+  assert.deepEqual(await examine({}, plugins), [
+    `system containers ${install} systemd-container`,
+    `virtual machines ${install} libvirt-daemon-system libvirt-clients qemu-utils qemu-system-x86`,
+    `boxes ${install} distrobox podman`,
+    "modules ok Cannot run here yet: put tofu 1.8 or newer (opentofu.org) into /usr/local/bin",
+  ]);
+  const programs = [
+    "systemd-nspawn",
+    "machinectl",
+    "virsh",
+    "qemu-img",
+    "test",
+    "distrobox",
+    "podman",
+    "tofu",
+  ];
+  assert.deepEqual(await examine({ programs }, plugins), [
+    "system containers ok Can run",
+    "virtual machines ok Can run, with libvirt 9.0.0; ports of the host need libvirt 9.2; " +
+    "for cloud-init and ports, run, as root: apt-get install genisoimage",
+    "boxes ok Can run",
+    "modules ok Can run, with /usr/bin/tofu",
+  ]);
 });

@@ -1,0 +1,79 @@
+/** The `doctor` checks that plugins contribute. */
+import { commonNamespace, formatServiceRef, toProblem } from "../../../../base/mod.ts";
+import { optional, readList, readMap, readOneOf, readText } from "../../../../plugin/mod.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
+import type { DoctorFinding } from "../../../services/overview/views.ts";
+import type { HostCheckPlugins } from "../../../services/packages/host_check_plugins.ts";
+import type { PinnedPlugin } from "../../../services/packages/realisers.ts";
+import { instancesOf } from "../../../services/state/service_state.ts";
+
+type Parts = Pick<EngineContext, "catalog" | "host" | "processes" | "store">;
+
+type WantedInstance = { readonly name: string; readonly types: string[] };
+
+/** Calls each plugin that declares `doctor`. A plugin that fails yields a warning. */
+export async function examinePlugins(
+  parts: Parts,
+  plugins: HostCheckPlugins,
+): Promise<DoctorFinding[]> {
+  const wanted = await wantedInstances(parts);
+  const findings: DoctorFinding[] = [];
+  for (const plugin of [...await plugins.builtIn(), ...await registeredPlugins(parts)]) {
+    const { hostChecks, name, realises } = plugin.manifest;
+    if (hostChecks?.doctor === undefined) continue;
+    const programs: Record<string, string> = {};
+    for (const program of hostChecks.doctor.programs) {
+      const path = await parts.processes.which(program);
+      if (path !== undefined) programs[program] = path;
+    }
+    const instances = wanted.filter(({ types }) => types.some((t) => realises.nodes.includes(t)));
+    try {
+      findings.push(...readFindings(await plugins.call(plugin, "doctor", { programs, instances })));
+    } catch (error) {
+      const { what, why, fix } = toProblem(error, `run the checks of plugin "${name}"`);
+      const message = why ? `${what}: ${why}` : what;
+      findings.push({ check: `plugin ${name}`, status: "warning", message, ...(fix && { fix }) });
+    }
+  }
+  return findings;
+}
+
+/** Returns the plugins of all namespaces. Unreadable packages are skipped, so that `doctor` works on damaged state. */
+async function registeredPlugins({ catalog, store }: Parts): Promise<PinnedPlugin[]> {
+  const found = new Map<string, PinnedPlugin>();
+  for (const namespace of new Set([commonNamespace, ...await store.namespaces()])) {
+    for (const ref of await store.packages.currents(namespace, "plugin").catch(() => [])) {
+      const plugin = await catalog.read(ref).catch(() => undefined);
+      if (plugin) found.set(plugin.digest, plugin);
+    }
+  }
+  return [...found.values()];
+}
+
+/** Returns the instances that should run on this host. Another check reports unreadable services. */
+async function wantedInstances({ host, store }: Parts): Promise<WantedInstance[]> {
+  const found: WantedInstance[] = [];
+  for (const ref of await store.services()) {
+    const graph = await store.graph(ref).listed().catch(() => undefined);
+    for (const { id, host: on, vertex, want } of instancesOf(graph)) {
+      const node = graph!.spec.clout.vertexes.get(vertex);
+      if (on !== host || want !== "running" || !node) continue;
+      found.push({ name: `${formatServiceRef(ref)}/${id}`, types: [...node.types] });
+    }
+  }
+  return found;
+}
+
+function readFindings(data: unknown): DoctorFinding[] {
+  return readList(readMap(data, "data").findings, "data.findings").map((each, index) => {
+    const path = `data.findings[${index}]`;
+    const map = readMap(each, path, ["check", "status", "message", "fix"]);
+    const fix = optional(map.fix, `${path}.fix`, readText);
+    return {
+      check: readText(map.check, `${path}.check`),
+      status: readOneOf(map.status, `${path}.status`, ["ok", "warning", "failed", "skipped"]),
+      message: readText(map.message, `${path}.message`),
+      ...(fix && { fix }),
+    };
+  });
+}

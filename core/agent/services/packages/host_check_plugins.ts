@@ -1,0 +1,83 @@
+/**
+ * Finds and calls the plugins that implement the host checks `doctor` and `checkDrift`.
+ *
+ * Built-in plugins are loaded from the executable, because during an upgrade the cluster still has the previous version's.
+ */
+import { commonNamespace, type JsonObject } from "../../../base/mod.ts";
+import type { HostFacts, Item, Manifest } from "../../../plugin/mod.ts";
+import type { PluginRuntime } from "../../../ports/mod.ts";
+import { sha256 } from "../../../store/mod.ts";
+import { type LoadedPlugin, PluginInvoker } from "../plugins/mod.ts";
+import type { ServicesContext } from "../services_context.ts";
+import { packageOf } from "./built_in.ts";
+import { manifestOf, moduleFile } from "./plugin_catalog.ts";
+import type { PinnedPlugin } from "./realisers.ts";
+
+/** The only item of a host check's request. */
+const hostItem: Item = {
+  id: "host",
+  kind: "instance",
+  name: "khutulun.host",
+  namespace: commonNamespace,
+  service: "host",
+  epoch: 0,
+  types: [],
+  want: "running",
+  revision: 0,
+  properties: {},
+  attributes: {},
+  claims: {},
+  capabilities: {},
+  artifacts: {},
+  relations: [],
+  owned: [],
+};
+
+export class HostCheckPlugins {
+  readonly #context: ServicesContext;
+  readonly #runtime: PluginRuntime;
+  #builtIn: readonly LoadedPlugin[] | undefined;
+
+  constructor(context: ServicesContext, runtime: PluginRuntime) {
+    this.#context = context;
+    this.#runtime = runtime;
+  }
+
+  /** Returns the built-in plugins that have host checks. Their code is not held in memory. */
+  async builtIn(): Promise<readonly LoadedPlugin[]> {
+    const { builtIn } = this.#context.options;
+    if (builtIn === undefined) return [];
+    return this.#builtIn ??= [...(await builtIn.read()).plugins].flatMap(([name, files]) => {
+      const manifest = manifestOf(packageOf(files), name);
+      if (manifest.hostChecks === undefined) return [];
+      const digest = sha256(files.get(moduleFile)!);
+      return [{ manifest, digest, module: { name, digest, load: this.#loader(name) } }];
+    });
+  }
+
+  /** Calls a host check, and returns the `data` of the answer. */
+  async call(
+    plugin: PinnedPlugin | LoadedPlugin,
+    verb: keyof NonNullable<Manifest["hostChecks"]>,
+    options: JsonObject,
+  ): Promise<unknown> {
+    const { catalog, files, logger, processes } = this.#context;
+    const { manifest: { name }, digest } = plugin;
+    const resolve = async (wanted: string, pinned?: string) =>
+      wanted === name && "module" in plugin ? plugin : await catalog.resolve(wanted, pinned);
+    const invoker = new PluginInvoker(files, processes, this.#runtime, logger, { resolve });
+    const request = { verb, host: await this.#hostFacts(), items: [hostItem], round: 0, options };
+    return (await invoker.call({ name, digest }, request)).response.items[0]?.data;
+  }
+
+  #loader(name: string): () => Promise<Uint8Array> {
+    return async () =>
+      (await this.#context.options.builtIn!.read()).plugins.get(name)!.get(moduleFile)!;
+  }
+
+  async #hostFacts(): Promise<HostFacts> {
+    const { host: id, options: { facts, mode, paths, systemd }, store } = this.#context;
+    const address = (await store.host(id).read())?.address ?? "";
+    return { id, mode, systemd, address, paths, facts };
+  }
+}

@@ -1,0 +1,52 @@
+/**
+ * Traits of the built-in plugins' node types. The agent asks for a trait instead of naming a type. Subtypes inherit traits.
+ *
+ * `profiles/traits.json` is compiled into the executable instead of being registered with the profile, because a service
+ * keeps the profile that it was deployed with, and its secrets must be handled in the same way after an upgrade.
+ */
+import declared from "../../profiles/traits.json" with { type: "json" };
+
+type Trait =
+  /** The instance has its own file system, into which its artifacts, certificates and mesh socket are mounted. */
+  | "mountsFiles"
+  /** The instance's programs run as users that the host does not know. */
+  | "foreignUsers"
+  /** The agent's own user opens or mounts the instance's files. */
+  | "isolated"
+  /** The instance only groups other workloads, and has no program of its own. */
+  | "groupsWorkloads"
+  /** The plugin needs the artifacts' content to show a plan, before the artifacts are stored. */
+  | "previewsArtifacts"
+  /** Applying the instance may create users, groups and directories on the host. */
+  | "preparesHost";
+
+interface NodeTraits {
+  readonly traits: readonly string[];
+  /** The property that names a secret which the plugin reads, unless another property matches a regular expression. */
+  readonly readsSecret?: {
+    readonly property: string;
+    readonly unless?: { readonly property: string; readonly matches: string };
+  };
+}
+
+interface Typed {
+  readonly types: readonly string[];
+}
+
+const byType = new Map<string, NodeTraits>(Object.entries(declared.nodeTypes));
+
+/** Command prefixes that run `rm` with access to files that a workload wrote in a user namespace. */
+export const removalWrappers: readonly (readonly string[])[] = declared.removalWrappers;
+
+export function hasTrait({ types }: Typed, trait: Trait): boolean {
+  return types.some((type) => byType.get(type)?.traits.includes(trait));
+}
+
+/** Returns the name of the secret that a node's plugin reads, such as a registry login. `get` returns a property's value. */
+export function pluginSecretOf({ types }: Typed, get: (property: string) => unknown): unknown {
+  const secret = types.map((type) => byType.get(type)?.readsSecret).find(Boolean);
+  if (secret === undefined) return undefined;
+  const { property, unless } = secret;
+  const isUnused = unless && new RegExp(unless.matches).test(String(get(unless.property)));
+  return isUnused ? undefined : get(property);
+}

@@ -1,0 +1,176 @@
+/** The `doctor` checks for containers. */
+import {
+  exec,
+  Finding,
+  Host,
+  Json,
+  listDirectory,
+  parseJson,
+  Request,
+} from "../../plugin-pdk/assemblyscript/mod";
+import { isBefore, MissingPackages, programPath } from "../_shared/doctor";
+
+const generators = "/usr/lib/systemd/system-generators";
+const quadletGenerator = "podman-system-generator";
+/** Many images do not fit into less space. */
+const freeBytesMin: f64 = 1_000_000_000;
+/** The number of subordinate ids that podman needs per user, and the lowest such id (login.defs(5)). */
+const subordinateIds: i64 = 65_536;
+const firstSubordinateId: i64 = 100_000;
+
+export function checkPodman(request: Request): Finding[] {
+  const host = request.host;
+  if (programPath(request, "podman") == "") return [checkAbsence(request)];
+  if (host.systemd == "none") {
+    return [new Finding("podman", "ok", "Not used: containers need systemd")];
+  }
+  const isUser = host.systemd == "user";
+  const missing = new MissingPackages(request).need("newuidmap", "uidmap", "shadow-utils");
+  if (isUser && !missing.isEmpty) {
+    const message = "It cannot run containers of a user: the command newuidmap is missing";
+    return [new Finding("podman", "warning", message, missing.fix)];
+  }
+  const result = exec(["podman", "info", "--format", "json"], 30_000);
+  if (!result.isOk) {
+    const error = lastLine(result.stderr);
+    const why = error == "" ? "podman info does not answer" : error;
+    const fix = "Fix what it says; to see it again: podman info";
+    return [new Finding("podman", "warning", `It cannot run containers: ${why}`, fix)];
+  }
+  const info = parseJson(result.stdout);
+  const findings = checkVersion(host, info.at("version").at("Version").asText());
+  if (isUser) findings.push(checkIds(info.at("host").at("idMappings")));
+  findings.push(checkStorage(info.at("store")));
+  findings.push(new Finding("firewalld", "ok", describeFirewall(isUser)));
+  return findings;
+}
+
+/** A missing podman is a failure only if containers should run on this host. */
+function checkAbsence(request: Request): Finding {
+  const list = request.options.find("instances");
+  const instances: Json[] = list === null ? [] : list.asList();
+  const waiting: string[] = [];
+  for (let i = 0; i < instances.length; i++) {
+    if (!instances[i].at("types").asTexts().includes("org.khutulun:1.0::Container")) continue;
+    waiting.push(instances[i].at("name").asText());
+  }
+  if (waiting.length == 0) {
+    return new Finding("podman", "ok", "Not installed: only containers need it");
+  }
+  const fix = new MissingPackages(request).need("podman", "podman").fix;
+  return new Finding("podman", "failed", `Not installed: ${waiting.join(", ")} cannot start`, fix);
+}
+
+/** 4.3 is the oldest tested release, and 4.6 is the first whose quadlets have all required settings. */
+function checkVersion(host: Host, version: string): Finding[] {
+  if (isBefore(version, 4, 3)) {
+    const message = `podman ${version} is too old: containers may not start`;
+    const fix = "Upgrade the distribution to one with podman 4.3 or newer";
+    return [new Finding("podman", "warning", message, fix)];
+  }
+  const isOld = isBefore(version, 4, 6);
+  const limits = isOld && host.systemd == "user"
+    ? "; before 4.6, limits of memory and processors do not hold containers"
+    : "";
+  const reason = isOld ? "before podman 4.6" : whyNoQuadlets(host);
+  const message = reason == ""
+    ? `Containers are files in ${host.quadlets}`
+    : `Containers are units with "podman run" ${reason}`;
+  return [
+    new Finding("podman", "ok", `podman ${version}${limits}`),
+    new Finding("quadlets", "ok", message),
+  ];
+}
+
+function whyNoQuadlets(host: Host): string {
+  if (host.quadlets == "") return "where the agent has --root";
+  const names = listDirectory(generators);
+  return names !== null && names.includes(quadletGenerator)
+    ? ""
+    : `without ${generators}/${quadletGenerator}`;
+}
+
+/** Rootless containers need subordinate user and group ids. */
+function checkIds(mappings: Json): Finding {
+  const check = "subuids, subgids";
+  const uids = countIds(mappings.find("uidmap"));
+  const gids = countIds(mappings.find("gidmap"));
+  if (uids > 0 && gids > 0) {
+    return new Finding(check, "ok", `${min(uids, gids)} of each, for users in containers`);
+  }
+  const user = exec(["id", "-un"]).stdout.trim();
+  const first = max(firstFreeId("/etc/subuid"), firstFreeId("/etc/subgid"));
+  const range = `${first}-${first + subordinateIds - 1}`;
+  const options = (uids > 0 ? "" : `--add-subuids ${range} `) +
+    (gids > 0 ? "" : `--add-subgids ${range} `);
+  return new Finding(
+    check,
+    "warning",
+    `User "${user}" has none: podman cannot unpack images with files of several users`,
+    `Run, as root: usermod ${options}${user}; then, as ${user}, while no container runs: podman system migrate`,
+  );
+}
+
+function countIds(map: Json | null): i64 {
+  if (map === null || map.isNull) return 0;
+  const ranges = map.asList();
+  let count: i64 = 0;
+  // The first range is the user's own id.
+  for (let i = 1; i < ranges.length; i++) count += ranges[i].at("size").asInteger();
+  return count;
+}
+
+/** Returns the first id after all `USER:FIRST:COUNT` ranges in a file. Users who share ids could change each other's files. */
+function firstFreeId(path: string): i64 {
+  const lines = exec(["cat", path]).stdout.split("\n");
+  let first = firstSubordinateId;
+  for (let i = 0; i < lines.length; i++) {
+    const fields = lines[i].split(":");
+    if (fields.length != 3) continue;
+    const end = parseInt(fields[1]) + parseInt(fields[2]);
+    if (end > (first as f64)) first = end as i64;
+  }
+  return first;
+}
+
+function checkStorage(store: Json): Finding {
+  const check = "container storage";
+  const driver = store.at("graphDriverName").asText();
+  const path = store.at("graphRoot").asText();
+  const bytes = parseInt(lastLine(exec(["df", "--block-size=1", "--output=avail", path]).stdout));
+  const free = isNaN(bytes) ? "" : `${formatBytes(bytes)} free `;
+  const copies = driver == "vfs" ? "; each container takes the room of its whole image" : "";
+  const message = `${driver}, ${free}in "${path}"${copies}`;
+  if (!(bytes < freeBytesMin)) return new Finding(check, "ok", message);
+  const fix = "Make room there; this deletes images that have no name any more: podman image prune";
+  return new Finding(check, "warning", `${message}: new images may not fit`, fix);
+}
+
+/** podman opens ports in firewalld only if it runs as root. */
+function describeFirewall(isUser: bool): string {
+  const states = exec(["systemctl", "is-active", "firewalld", "netavark-firewalld-reload"]).stdout;
+  if (!states.startsWith("active\n")) return "Not running";
+  if (isUser) return "Running: other hosts reach a container only where a rule opens its port";
+  const reload = lastLine(states) == "active"
+    ? ""
+    : "; after firewall-cmd --reload they are closed until podman network reload --all";
+  return `Running: its rules do not guard ports of containers, open_to in a template does${reload}`;
+}
+
+/** Formats a size in decimal units: `300 MB`, `8.0 GB`. */
+function formatBytes(bytes: f64): string {
+  if (bytes < 1000) return `${bytes as i64} ${bytes == 1 ? "byte" : "bytes"}`;
+  const units = ["kB", "MB", "GB", "TB", "PB"];
+  let amount = bytes / 1000;
+  let unit = 0;
+  for (; amount >= 999.5 && unit < units.length - 1; unit++) amount /= 1000;
+  const tenths = Math.round(amount * 10) as i64;
+  return tenths < 100
+    ? `${tenths / 10}.${tenths % 10} ${units[unit]}`
+    : `${Math.round(amount) as i64} ${units[unit]}`;
+}
+
+function lastLine(text: string): string {
+  const trimmed = text.trim();
+  return trimmed.slice(trimmed.lastIndexOf("\n") + 1);
+}
