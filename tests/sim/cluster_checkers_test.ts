@@ -1,4 +1,7 @@
-/** The checkers of the cluster's stories: each finds what it is there for, and nothing in a cluster that is well. */
+/**
+ * Tests the invariant checkers of the cluster simulation: each checker detects its violation, and reports none in a
+ * healthy cluster.
+ */
 import assert from "node:assert/strict";
 import { encodePacketMessage, labelBytes, sealPacket } from "../../core/gossip/codec/mod.ts";
 import { SimulatedCluster } from "../../core/sim/cluster/mod.ts";
@@ -14,7 +17,7 @@ import { DataClient } from "../support/cluster/data_client.ts";
 import { disagreements, IncarnationWatch } from "../support/cluster/membership_checkers.ts";
 import { StateWitness } from "../support/cluster/state_witness.ts";
 
-/** A cluster of two that runs one service, with all that watches it. */
+/** Starts a two-host cluster with one service and all checkers. */
 async function watched(parts: ServiceParts = {}) {
   const cluster = await SimulatedCluster.formed({
     seed: 1,
@@ -35,7 +38,7 @@ async function watched(parts: ServiceParts = {}) {
   return { cluster, witness, processes, incarnations, client };
 }
 
-Deno.test("nothing is found in a cluster that is well", async () => {
+Deno.test("the checkers report no violation in a healthy cluster", async () => {
   const { cluster, witness, processes, incarnations } = await watched();
   assert.deepEqual(settlementFindings(cluster, witness), []);
   assert.deepEqual(disagreements(cluster), []);
@@ -43,7 +46,7 @@ Deno.test("nothing is found in a cluster that is well", async () => {
   assert.ok(incarnations.seen > 0);
 });
 
-Deno.test("settlementFindings() names what runs unwanted, what does not run, and claims too many or too few", async () => {
+Deno.test("settlementFindings() reports stray processes, missing processes, and extra or missing claims", async () => {
   const { cluster, witness } = await watched();
   const found = () => settlementFindings(cluster, witness).join("\n");
   const [{ machine }] = cluster.hosts;
@@ -74,7 +77,7 @@ Deno.test("settlementFindings() names what runs unwanted, what does not run, and
   assert.match(found(), /alpha\/web-\d \(epoch 1\) on h1 does not run/);
 });
 
-Deno.test("StateWitness tells whether what somebody asked was written", async () => {
+Deno.test("StateWitness reports whether a requested change was written", async () => {
   const { cluster, witness } = await watched();
   assert.equal(witness.hasWritten("alpha", "h1", 0), true);
   assert.equal(witness.hasWritten("alpha", "h2", 0), false, "another has asked");
@@ -82,7 +85,7 @@ Deno.test("StateWitness tells whether what somebody asked was written", async ()
   assert.equal(witness.hasWritten("bravo", "h1", 0), false);
 });
 
-Deno.test("ProcessWatch names what is started twice, on one host or on two", async () => {
+Deno.test("ProcessWatch reports a process that is started twice, on one host or on two", async () => {
   const { cluster, processes } = await watched();
   const [one, other] = cluster.hosts;
   const web = { argv: ["web"], env: { SERVICE: "only-one" }, unit: "khutulun.only-one.web-0" };
@@ -97,7 +100,7 @@ Deno.test("ProcessWatch names what is started twice, on one host or on two", asy
   assert.match(processes.findings.join(), /other on h1 takes tcp\/\d+ which khutulun.alpha/);
 });
 
-Deno.test("ProcessWatch lets what stood still go on shortly, and not for long", async () => {
+Deno.test("ProcessWatch tolerates a duplicate process on a resumed host only for a grace period", async () => {
   const { cluster, processes } = await watched();
   const [one, other] = cluster.hosts;
   const web = { argv: ["web"], env: { SERVICE: "only-one" }, unit: "khutulun.only-one.web-0" };
@@ -113,7 +116,7 @@ Deno.test("ProcessWatch lets what stood still go on shortly, and not for long", 
   assert.match(processes.findings.join(), /goes on on h1 while it runs on h2 for 15 s/);
 });
 
-Deno.test("IncarnationWatch names who goes back to an earlier incarnation", async () => {
+Deno.test("IncarnationWatch reports a host whose incarnation number decreases", async () => {
   const { cluster, incarnations } = await watched();
   const [from, to] = cluster.hosts;
   const say = (incarnation: number) => {
@@ -135,13 +138,13 @@ Deno.test("IncarnationWatch names who goes back to an earlier incarnation", asyn
   assert.match(incarnations.findings.join(), /h1 goes back from incarnation 9 to 8/);
 });
 
-Deno.test("disagreements() names who believes what is not so", async () => {
+Deno.test("disagreements() reports an agent whose membership list is wrong", async () => {
   const { cluster } = await watched();
   cluster.hosts[1].powerOff();
   assert.match(disagreements(cluster).join(), /h1 believes h2, which has no power, alive/);
 });
 
-Deno.test("dataFindings() finds what was acknowledged under any name, and names what is gone", async () => {
+Deno.test("dataFindings() finds acknowledged writes in renamed directories, and reports lost writes", async () => {
   const { cluster, witness, client } = await watched({ content: "data" });
   const found = (mayLose = false) =>
     dataFindings(cluster, client.acknowledged, () => mayLose).join("\n");

@@ -1,4 +1,4 @@
-/** What stories of clusters have found, told again each by itself. */
+/** Regression tests for bugs that the cluster simulation found, each reduced to one scenario. */
 import assert from "node:assert/strict";
 import type { HostChange } from "../../core/agent/mod.ts";
 import { type ClusterHost, SimulatedCluster } from "../../core/sim/cluster/mod.ts";
@@ -25,7 +25,7 @@ function claimsIn(cluster: SimulatedCluster): string[] {
   );
 }
 
-Deno.test("a claim that a deploy left is freed on a host that never had anything of its service", async () => {
+Deno.test("a claim leaked by a deploy is released on a host that never ran the service", async () => {
   const cluster = await clusterOf(2);
   await cluster.clock.run(
     useCases(cluster, 0).services.deploy(wholeRequest("alpha", { version: "v1", count: 1 })),
@@ -45,7 +45,7 @@ Deno.test("a claim that a deploy left is freed on a host that never had anything
   assert.deepEqual(claimsIn(cluster), [held]);
 });
 
-Deno.test("a service that is deleted between its first wish and its first graph has both in the end", async () => {
+Deno.test("a service that is deleted between writing its first desired state and its first graph ends up with both documents", async () => {
   const cluster = await clusterOf(2);
   const directory = "/namespaces/default/service/alpha";
   const lift = cluster.hosts[0].afflict({ subject: /\/state/, fault: { delayMs: 400 } });
@@ -55,7 +55,7 @@ Deno.test("a service that is deleted between its first wish and its first graph 
   for (let look = 0; look < 600 && !cluster.shared.find(`${directory}/service.1`); look++) {
     await cluster.clock.advance(100);
   }
-  await cluster.clock.advance(4_000); // it has looked at the state once more, and takes its claims
+  await cluster.clock.advance(4_000); // the deploy has reread the state and is acquiring its claims
   assert.equal(cluster.shared.find(`${directory}/clout.1`), undefined);
   await cluster.clock.run(useCases(cluster, 1).services.delete(refOf("alpha"), {}));
   const { generation } = await cluster.clock.run(deployed);
@@ -67,7 +67,7 @@ Deno.test("a service that is deleted between its first wish and its first graph 
   assert.deepEqual(running.map(({ env }) => env.VERSION), ["v1", "v1"]);
 });
 
-Deno.test("a host with a stale listing frees no claim of a graph that it does not see yet", async () => {
+Deno.test("a host with a stale directory listing does not release the claims of a graph that it cannot see yet", async () => {
   const cluster = await clusterOf(2);
   const deploy = (host: number, inputs: { readonly version: string; readonly count: number }) =>
     cluster.clock.run(useCases(cluster, host).services.deploy(wholeRequest("alpha", inputs)));
@@ -80,7 +80,8 @@ Deno.test("a host with a stale listing frees no claim of a graph that it does no
   });
   await cluster.clock.advance(1_000);
   await deploy(0, { version: "v1", count: 2 });
-  // The same once more: it takes the same claims, meets a newer graph, and sees it the next time.
+  // Repeat the deploy: the host acquires the same claims, conflicts with a newer graph, and sees that graph on the
+  // retry.
   await deploy(1, { version: "v1", count: 2 });
   lift();
   await cluster.clock.advance(30_000);
@@ -89,7 +90,7 @@ Deno.test("a host with a stale listing frees no claim of a graph that it does no
   assert.equal(running.length, 2);
 });
 
-Deno.test("a host that gives up a deploy does not free the claims of another that deploys the same", async () => {
+Deno.test("a host that aborts a deploy does not release the claims of another host that deploys the same service", async () => {
   const cluster = await clusterOf(2);
   const graph = /\/service\/alpha\/\.?clout\.1/;
   const deploy = (host: number) =>
@@ -116,14 +117,14 @@ Deno.test("a host that gives up a deploy does not free the claims of another tha
   );
 });
 
-Deno.test("a host that sees a new graph and only an old wish does not take the old one up again", async () => {
+Deno.test("a host that sees a new graph but only an old desired state does not reapply the old desired state", async () => {
   const cluster = await clusterOf(3);
   const deploy = (host: number, inputs: { readonly version: string; readonly count: number }) =>
     cluster.clock.run(useCases(cluster, host).services.deploy(wholeRequest("alpha", inputs)));
   await deploy(0, { version: "v1", count: 3 });
   await cluster.clock.advance(10_000);
   const directory = "/namespaces/default/service/alpha";
-  // The list of its wishes stays as it is, of its graphs it hears by name.
+  // The host's listing of the service's desired states is stale, but gossip announces each new graph by name.
   cluster.hosts[1].afflict({
     operations: ["list"],
     subject: /\/service\/alpha$/,
@@ -138,7 +139,7 @@ Deno.test("a host that sees a new graph and only an old wish does not take the o
   assert.match(cluster.shared.text(`${directory}/clout.${last}`)!, /serviceGeneration: 2/);
 });
 
-Deno.test("what a dead host ran is started elsewhere without waiting for an answer of that host", async () => {
+Deno.test("a dead host's instances restart on other hosts without waiting for a reply from the dead host", async () => {
   const cluster = await clusterOf(4);
   await cluster.clock.run(
     useCases(cluster, 0).services.deploy(wholeRequest("alpha", { version: "v1", count: 4 })),
@@ -155,20 +156,20 @@ Deno.test("what a dead host ran is started elsewhere without waiting for an answ
   assert.equal(running(), 4);
 });
 
-Deno.test("a host meets a cluster of many by a few of them", async () => {
+Deno.test("a host joins a large cluster by contacting only a few members", async () => {
   const cluster = await clusterOf(40);
   assert.ok(cluster.network.traffic.streams < 40 * 8, `${cluster.network.traffic.streams} streams`);
   await cluster.clock.advance(20_000);
   assert.deepEqual(disagreements(cluster), []);
 });
 
-Deno.test("a host with a stale listing does not say that another is drained already when it was opened since", async () => {
+Deno.test("a host with a stale directory listing does not report a reopened host as already drained", async () => {
   const cluster = await clusterOf(3);
   const change = (host: number, wish: HostChange) =>
     cluster.clock.run(useCases(cluster, host).hosts.change("h3", wish));
   await change(0, { drained: true });
   await cluster.clock.advance(10_000);
-  await change(1, { cordoned: true }); // it is so already, and the other host has seen it
+  await change(1, { cordoned: true }); // a no-op, which makes this host read the drained state
   const lift = cluster.hosts[1].afflict({
     operations: ["list"],
     subject: /\/hosts\/h3$/,
@@ -203,7 +204,7 @@ Deno.test("a deletion that was interrupted before its graph does not prevent a f
   assert.deepEqual(running.map(({ env }) => env.VERSION), ["v1", "v1", "v1"]);
 });
 
-Deno.test("a host with a stale listing does not say that a service is as asked already when another changed it since", async () => {
+Deno.test("a host with a stale directory listing does not report a deploy as a no-op after another host changed the service", async () => {
   const cluster = await clusterOf(2);
   const deploy = (host: number, version: string) =>
     cluster.clock.run(
@@ -216,7 +217,7 @@ Deno.test("a host with a stale listing does not say that a service is as asked a
     subject: /\/service\/alpha$/,
     fault: { staleListMs: 60_000 },
   });
-  // Nobody tells it of the other's change either.
+  // Block gossip too, so that the host is not notified of the other host's change.
   cluster.network.cut({ what: "all", stops: () => true });
   await deploy(0, "v2");
   const { generation, changed } = await deploy(1, "v1");
@@ -224,8 +225,9 @@ Deno.test("a host with a stale listing does not say that a service is as asked a
   assert.deepEqual([generation, changed], [3, true]);
 });
 
-Deno.test("what is exclusive, asked for by a host that stood still for minutes, is not taken over while that host starts it", async () => {
-  // Whoever believes the host to be dead looks at its heartbeat every few seconds: it thaws at some moment in between.
+Deno.test("an exclusive instance is not taken over while a host that was frozen for minutes is starting it", async () => {
+  // Hosts poll a suspect host's heartbeat every few seconds. Try resuming the frozen host at different points of that
+  // interval.
   for (let thawMs = 0; thawMs < 12_000; thawMs += 750) {
     const cluster = await clusterOf(3);
     const watch = new ProcessWatch(cluster);
@@ -233,7 +235,7 @@ Deno.test("what is exclusive, asked for by a host that stood still for minutes, 
     for (const { name } of others) {
       await cluster.clock.run(useCases(cluster, 0).hosts.change(name, { cordoned: true }));
     }
-    // Nobody hears of it either: only its heartbeat can tell.
+    // Block the host's gossip too, so that only its heartbeat shows that it is alive.
     cluster.network.cut({ what: "all", stops: (...hosts) => hosts.includes(still.name) });
     still.clock.freeze();
     const deployed = useCases(cluster, 0).services.deploy(
@@ -253,7 +255,7 @@ Deno.test("what is exclusive, asked for by a host that stood still for minutes, 
   }
 });
 
-Deno.test("a look at a heartbeat tells the truth when it returns, whoever else looks at the same time", async () => {
+Deno.test("a heartbeat check returns a current result even if other checks run concurrently", async () => {
   const cluster = await clusterOf(2);
   const [one, other] = cluster.hosts;
   other.powerOff();
@@ -271,7 +273,7 @@ Deno.test("a look at a heartbeat tells the truth when it returns, whoever else l
   assert.equal(membership.stillMs(other.name), 0);
 });
 
-Deno.test("a deletion is completed where the last hosts acknowledge it at one moment and hear nothing of each other", async () => {
+Deno.test("a deletion completes if the last hosts acknowledge it simultaneously and receive no gossip from each other", async () => {
   const cluster = await clusterOf(3);
   await cluster.clock.run(
     useCases(cluster, 0).services.deploy(wholeRequest("alpha", { version: "v1", count: 3 })),
@@ -284,7 +286,7 @@ Deno.test("a deletion is completed where the last hosts acknowledge it at one mo
   await cluster.clock.advance(20_000);
   for (const { name } of cluster.hosts) cluster.network.cut(partition([name]));
   first.powerOff();
-  // Both look at what the other has said, a while before they say something themselves.
+  // Delay the status writes, so that each host reads the other host's status before writing its own.
   for (const host of others) {
     host.afflict({ operations: ["rename"], subject: /\/observed\//, fault: { delayMs: 1_000 } });
     host.powerOn();
@@ -293,7 +295,7 @@ Deno.test("a deletion is completed where the last hosts acknowledge it at one mo
   assert.ok(!cluster.shared.find("/namespaces/default/service/alpha"), "nobody has removed it");
 });
 
-Deno.test("a service that is removed and begun anew is started by a host that heard of its first life alone", async () => {
+Deno.test("a deleted and recreated service is started by a host that was notified only of the first incarnation", async () => {
   const cluster = await clusterOf(2);
   const deploy = (at: number) =>
     cluster.clock.run(

@@ -1,10 +1,10 @@
-/** What a story of a service that changes itself does once the faults have stopped. */
+/** Tests the fault-free phase of a simulation run with a self-modifying service. */
 import assert from "node:assert/strict";
 import { SeededRandom } from "../../core/sim/mod.ts";
 import { MeshedCluster } from "../support/cluster/meshed_cluster.ts";
 import { MeshStory } from "../support/cluster/mesh_story.ts";
 
-/** Changes the service of a cluster in peace, and returns what is told of it. */
+/** Changes the service in the fault-free phase, and returns the log lines. */
 async function toldInPeace(meshed: MeshedCluster): Promise<string[]> {
   const { cluster, scripts, service, witness } = meshed;
   const lines: string[] = [];
@@ -23,7 +23,7 @@ async function toldInPeace(meshed: MeshedCluster): Promise<string[]> {
   return lines;
 }
 
-Deno.test("changes in peace wait for hosts that find out late that the state answers", async () => {
+Deno.test("changes in the fault-free phase wait for hosts that are slow to detect that shared storage is reachable again", async () => {
   const meshed = await MeshedCluster.started(1, {}, 2);
   const { clock, hosts } = meshed.cluster;
   const fault = { timesOutMs: 10_000, isDone: "never" } as const;
@@ -35,7 +35,7 @@ Deno.test("changes in peace wait for hosts that find out late that the state ans
   for (const line of lines) assert.match(line, /is generation \d+$/);
 });
 
-Deno.test("changes in peace that the hosts refuse are nobody's", async () => {
+Deno.test("changes that are rejected in the fault-free phase are dropped from the change history", async () => {
   const meshed = await MeshedCluster.started(1, {}, 2);
   for (const name of ["h1", "h2"]) {
     await meshed.ask(({ useCases }) => useCases.hosts.change(name, { cordoned: true }));

@@ -1,10 +1,10 @@
-/** Whose an image is, and what its names lead to. */
+/** Tests the ownership and the tags of container images. */
 import assert from "node:assert/strict";
 import { ContainerStory } from "../support/container_story.ts";
 import { IncludedPluginsHost } from "../support/included_plugins_host.ts";
 import { follow, helloRef } from "../support/simulated_service.ts";
 
-Deno.test("an image that a user loads after a failed pull is used, and stays when the service goes", async () => {
+Deno.test("an image that a user loads after a failed pull is used, and survives the deletion of the service", async () => {
   await IncludedPluginsHost.with(async (seeded) => {
     const host = await seeded();
     const story = new ContainerStory(host, "pull");
@@ -25,7 +25,7 @@ Deno.test("an image that a user loads after a failed pull is used, and stays whe
   });
 });
 
-Deno.test("an archive takes its name from no other image, however often its agent is killed", async () => {
+Deno.test("loading an archive never takes the tag of another image, wherever the agent is killed", async () => {
   await IncludedPluginsHost.with(async (seeded) => {
     const begin = async () => {
       const story = new ContainerStory(await seeded(), "load");
@@ -40,7 +40,7 @@ Deno.test("an archive takes its name from no other image, however often its agen
       const story = await begin();
       const stopAt = { effect: index + 1, moment: "after" } as const;
       await story.live((agent) => story.deploy(agent), stopAt);
-      // One is deployed again, and the other deleted as it is.
+      // In one case redeploy first; in the other case delete the half-deployed service directly.
       if (!effect.includes("podman load")) await story.live((agent) => story.deploy(agent));
       await story.live((agent) => story.delete(agent));
       story.checkGone(["app:1"], effect);
@@ -49,7 +49,7 @@ Deno.test("an archive takes its name from no other image, however often its agen
   });
 });
 
-Deno.test("an image that is pulled with each restart leaves none without a name", async () => {
+Deno.test("pulling an image on every restart leaves no dangling images", async () => {
   await IncludedPluginsHost.with(async (seeded) => {
     const story = new ContainerStory(await seeded(), "pull");
     const { podman } = story;

@@ -1,6 +1,6 @@
 /**
- * A container whose agent is killed at each of its effects on the host: while it brings the image, starts the container, and takes
- * both away.
+ * Fault sweep for a container: kills the agent at each side effect while it fetches the image, starts the container,
+ * and removes both.
  */
 import type { StopMoment } from "../../core/sim/mod.ts";
 import { ContainerStory } from "../support/container_story.ts";
@@ -10,10 +10,10 @@ import { testSize } from "../support/test_size.ts";
 const stride = testSize({ sample: 9, full: 1 });
 
 const commands = /^run (flock|podman (pull|build|tag|\w+ rm)|systemctl) /;
-/** What the agent writes on this host, and what it tells the others of it. */
+/** Matches the agent's writes to local files and to its status file in shared storage. */
 const writes = /^\w+ \/(own\/ledger|own\/data|etc\/containers|state\/.*\/observed)\b/;
 
-/** When the agent is killed: at each command both before and after it, else by turns. */
+/** Returns when to kill the agent: both before and after a command, and alternately during or after a write. */
 function momentsOf(effect: string, index: number): readonly StopMoment[] {
   if (commands.test(effect)) return ["before", "after"];
   return writes.test(effect) ? [index % 2 === 0 ? "torn" : "after"] : [];
@@ -21,7 +21,7 @@ function momentsOf(effect: string, index: number): readonly StopMoment[] {
 
 for (const way of ["pull", "build", "load"] as const) {
   for (const chapter of ["deploy", "delete"] as const) {
-    Deno.test(`an agent is killed at each step of a ${chapter} whose image comes by ${way}: nothing is doubled or left`, async () => {
+    Deno.test(`killing the agent at any step of a container's ${chapter} (image source: ${way}) leaves no duplicates or leftovers`, async () => {
       await IncludedPluginsHost.with(async (seeded) => {
         const begin = async () => {
           const story = new ContainerStory(await seeded(), way);

@@ -1,11 +1,11 @@
-/** What ends again and again under a service manager, which starts it each time: the agent sees it run, as a rule. */
+/** Tests crash loops under systemd, which restarts the process so quickly that the agent usually sees it running. */
 import assert from "node:assert/strict";
 import type { Program } from "../../core/sim/mod.ts";
 import { IncludedPluginsHost } from "../support/included_plugins_host.ts";
 import type { SimulatedHost } from "../support/simulated_host.ts";
 import { deployHello, helloRef } from "../support/simulated_service.ts";
 
-/** Web servers that end so many milliseconds after their start as their greeting says; never where it says nothing of it. */
+/** Web servers that crash after N ms if their greeting is "dies after N", and otherwise keep running. */
 const mortals: Program = (_argv, { GREETING = "" }) => {
   const exitsAfterMs = Number(/^dies after (\d+)/.exec(GREETING)?.[1]);
   return exitsAfterMs ? { exitsAfterMs, exitCode: 1 } : {};
@@ -22,7 +22,7 @@ function greetings({ machine }: SimulatedHost): string[] {
   return machine.running().flatMap(({ env }) => env.GREETING ?? []).sort();
 }
 
-Deno.test("a crashing version is taken back at its first copy, and a deploy calls nothing ready that does not stay up", async () => {
+Deno.test("a crashing version is rolled back at its first replica, and a deploy does not report a crashing instance as ready", async () => {
   await IncludedPluginsHost.with(async (seeded) => {
     const host = await seeded(mortals);
     const life = await host.start();

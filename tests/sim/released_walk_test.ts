@@ -1,6 +1,6 @@
 /**
- * A program that stays while the template drops the directory that it writes to: that is set aside once the program has been started
- * without it, and not before, wherever the agent is killed.
+ * Fault sweep for a template change that drops a running program's data directory. Wherever the agent is killed, the
+ * directory must be set aside only after the program has restarted without it.
  */
 import assert from "node:assert/strict";
 import type { Agent } from "../../core/agent/mod.ts";
@@ -12,10 +12,10 @@ import { deployAndFollow, follow, helloRef } from "../support/simulated_service.
 
 const site = "/own/data/khutulun.hello.site-0";
 
-/** What an agent changes on its host besides its own files. */
+/** Matches the agent's side effects on the host, excluding writes to the agent's private files. */
 const changes = /^(run systemctl|spawnDetached|end|\w+ \/(own\/data|etc\/systemd)\/)/;
 
-/** The web server alone, without its directory. */
+/** Returns the graph with only the web server, without its directory. */
 function withoutSite(policies: Json = []) {
   const graph = JSON.parse(helloGraph({ isAlone: true, policies }));
   const web = graph.vertexes.find(({ name }: { name: string }) => name === "web");
@@ -47,7 +47,7 @@ async function begin(host: SimulatedHost): Promise<SimulatedHost> {
   return host;
 }
 
-/** What a program writes to has to be there. */
+/** Asserts that the data directory of every running program exists. */
 function checkUsed({ machine }: SimulatedHost, where: string): void {
   for (const { env } of machine.running()) {
     const isThere = env.SITE === undefined || machine.disk.find(env.SITE);
@@ -86,15 +86,15 @@ function checkDropped(host: SimulatedHost, where: string): void {
   assert.equal(kept.length, 1, where);
 }
 
-Deno.test("no directory goes before its program runs without it, under systemd", async () => {
+Deno.test("a dropped directory stays until its program has restarted without it, under systemd", async () => {
   await IncludedPluginsHost.with((seeded) => walk(() => seeded()));
 });
 
-Deno.test("no directory goes before its program runs without it, without systemd", async () => {
+Deno.test("a dropped directory stays until its program has restarted without it, without systemd", async () => {
   await walk(() => SimulatedHost.seeded());
 });
 
-Deno.test("a directory stays until the last of the copies that use it runs without it", async () => {
+Deno.test("a dropped directory stays until the last replica that uses it has restarted without it", async () => {
   const host = await SimulatedHost.seeded();
   const policies = [{
     name: "many",

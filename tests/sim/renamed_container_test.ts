@@ -1,4 +1,4 @@
-/** A container whose node gets another name, with another image: to a plan, one that goes and one that comes. */
+/** Tests a container whose node name and image both change. The plan treats this as one removal and one creation. */
 import { deepEqual, equal } from "node:assert/strict";
 import type { Agent } from "../../core/agent/mod.ts";
 import { ContainerStory } from "../support/container_story.ts";
@@ -8,7 +8,7 @@ import { follow, helloRef as ref } from "../support/simulated_service.ts";
 
 const type = (name: string) => `org.khutulun:1.0::${name}`;
 
-/** Deploys a container of this name with a port that is always the same; returns the generation to follow. */
+/** Deploys a container with the given name and a fixed port. Returns the generation to follow. */
 async function deploy({ useCases }: Agent, name: string): Promise<number> {
   const node = (id: string) => ({ id, name: id, index: 0, count: 1 });
   const port = { name: "port", index: 0, target: "http", capability: "reservable" };
@@ -30,7 +30,7 @@ async function deploy({ useCases }: Agent, name: string): Promise<number> {
   return answer.generation;
 }
 
-Deno.test("a container with another name stops the one before it once its image is there", async () => {
+Deno.test("after a container is renamed, the old container is stopped only once the new image is available", async () => {
   await IncludedPluginsHost.with(async (seeded) => {
     const host = await seeded(() => ({ listens: ["tcp/80"] }));
     const story = new ContainerStory(host, "pull");

@@ -53,7 +53,7 @@ async function started(seed = 1) {
     findings: [...watch.findings, ...cluster.findings()],
   });
 
-  /** Loses the share, and returns for each host how to mount the restored one. */
+  /** Simulates the loss of the share. Returns one function per host that mounts the restored share. */
   const lose = async (backup: ReturnType<typeof backUpState>, given = {}) => {
     const mounts = hosts.map((host) => host.unmountState());
     await clock.advance(60_000);

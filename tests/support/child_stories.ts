@@ -1,4 +1,4 @@
-/** What becomes of child services where the agent dies while they are made or deleted. */
+/** Fault sweeps that kill the agent while it creates or deletes child services. */
 import assert from "node:assert/strict";
 import type { Agent } from "../../core/agent/mod.ts";
 import { client } from "./polite_hello.ts";
@@ -8,13 +8,13 @@ import { deployParent, site } from "./tenants.ts";
 
 const eve = { namespace: "default", service: "tenant-eve" };
 
-/** Returns how the web servers greet that run. */
+/** Returns the sorted greetings of the running web servers. */
 export function greetings({ machine }: SimulatedHost): string[] {
   return machine.running().filter(({ argv }) => argv[0] === "web").map(({ env }) => env.GREETING)
     .sort();
 }
 
-/** Kills the agent at effect after effect of some work, until the work is done before that. */
+/** Kills the agent at successive side effects of an operation, until the operation finishes before the kill point. */
 async function walk(
   stride: number,
   prepare: (life: Life, host: SimulatedHost) => Promise<void>,
@@ -56,7 +56,7 @@ export const childStories = {
         if (where.endsWith(", answered")) {
           assert.deepEqual(greetings(host), ["eve", "hello"], where);
         }
-        // Who got no answer asks again, and does not have to wait.
+        // A caller that got no response retries immediately.
         await host.clock.run(mesh.deployService(client, "tenant-eve", site("eve")));
         await host.clock.advance(20_000);
         assert.deepEqual(greetings(host), ["eve", "hello"], where);

@@ -1,4 +1,4 @@
-/** The life of one container on a simulated host that has podman, with the included plugins. */
+/** Drives the lifecycle of one container on a simulated host with podman and the built-in plugins. */
 import assert from "node:assert/strict";
 import type { Agent } from "../../core/agent/mod.ts";
 import type { JsonObject } from "../../core/base/mod.ts";
@@ -9,7 +9,7 @@ import { follow, helloRef as ref, traces } from "./simulated_service.ts";
 
 const type = (name: string) => `org.khutulun:1.0::${name}`;
 
-/** How the image comes: from a registry, built of files that come with the template, or as an archive. */
+/** The image sources: pulled from a registry, built from the template's files, or loaded from an archive. */
 const ways = {
   pull: { properties: { image: "h1:5000/web:one" }, files: {} },
   build: { properties: {}, files: { containerfile: "Containerfile", page: "index.html" } },
@@ -17,7 +17,7 @@ const ways = {
 } as const;
 export type Way = keyof typeof ways;
 
-/** A pass does not wait for so long: it leaves the image to the next one. */
+/** Longer than a reconcile pass waits, so that a later pass picks up the image. */
 const bringsForMs = 10_000;
 
 const aloneMs = 150_000;
@@ -40,7 +40,7 @@ export class ContainerStory {
     this.#before = this.#traces();
   }
 
-  /** Lives until `work` is done, or until it is killed; returns its effects. */
+  /** Runs an agent until `work` finishes or the agent is killed. Returns the agent's side effects. */
   async live(
     work: (agent: Agent) => Promise<void>,
     stopAt: FaultsOptions["stopAt"] = { effect: Infinity, moment: "after" },
@@ -48,14 +48,14 @@ export class ContainerStory {
     return (await this.#host.die(stopAt, work)).faults.effects;
   }
 
-  /** Deploys the container with more properties, and waits until it is ready. */
+  /** Deploys the container with additional properties, and waits until it is ready. */
   async deploy(agent: Agent, more: JsonObject = {}): Promise<void> {
     const { useCases } = agent;
     const end = await follow(useCases, await this.ask(agent, more));
     assert.equal(end?.kind, "settled", JSON.stringify(end));
   }
 
-  /** Asks for the container; returns the generation to follow. */
+  /** Requests the deploy without waiting. Returns the generation to follow. */
   async ask({ useCases }: Agent, more: JsonObject = {}): Promise<number> {
     const { files, properties } = ways[this.#way];
     const artifacts = Object.fromEntries(
@@ -72,7 +72,7 @@ export class ContainerStory {
   }
 
   async delete({ useCases }: Agent): Promise<void> {
-    // What an agent finds that was killed as the service went it removes by itself, in its own time.
+    // If the previous agent was killed during the deletion, the new agent removes the leftovers in the background.
     if ((await useCases.services.list()).length === 0) {
       return await this.#host.clock.sleep(aloneMs);
     }
@@ -84,7 +84,7 @@ export class ContainerStory {
     assert.equal(this.#host.machine.running().length, 1, `${where}: one container runs`);
   }
 
-  /** Checks that no container and no file of it is left, and these images alone. */
+  /** Asserts that the container and its files are gone, and that exactly the given images remain. */
   checkGone(images: readonly string[], where = ""): void {
     assert.deepEqual(this.#host.machine.running(), [], where);
     const left = [...this.podman.images, ...this.podman.unnamed];

@@ -1,4 +1,4 @@
-/** A directory of this machine that is copied beside itself, as between two hosts. */
+/** A fixture that copies a local directory to a sibling path, using the host-to-host copy protocol. */
 import { copyParts } from "../../core/agent/mod.ts";
 import {
   type CopyRequest,
@@ -10,33 +10,33 @@ import {
 import { LocalFiles, systemClock, SystemProcesses, systemRandom } from "../../core/platform/mod.ts";
 
 export interface CopyScene {
-  /** The directory that is copied. */
+  /** The source directory. */
   readonly from: string;
-  /** Where the copy is to be, and where it is made. */
+  /** The final path of the copy, and its staging path. */
   readonly to: string;
   readonly incoming: string;
   readonly source: CopySource;
   readonly asked: CopyRequest[];
-  /** Returns the copy for another life of its host. */
+  /** Opens the incoming copy again, as a restarted agent would. */
   open(options?: Partial<CopyTarget>): IncomingCopy;
 }
 
 export interface CopySceneOptions {
-  /** What stands for the commands of the two hosts. */
+  /** Replacements for the file tree commands of the source and target hosts. */
   readonly openSource?: OpenTrees;
   readonly openTarget?: OpenTrees;
 }
 
 const id = "7f3c";
 
-/** Returns what copies are made with on this machine. */
+/** Returns the real dependencies for copying directories on this machine. */
 export function localParts(runtime: string, openTrees?: OpenTrees) {
   const processes = new SystemProcesses(systemClock);
   const ports = { clock: systemClock, files: new LocalFiles(), processes, random: systemRandom };
   return copyParts({ ...ports, openTrees }, runtime);
 }
 
-/** Does something with a directory and its copy, and removes both. */
+/** Runs a test with a source and a target directory, then removes both. */
 export async function withCopy(
   test: (scene: CopyScene) => Promise<void>,
   { openSource, openTarget }: CopySceneOptions = {},
@@ -67,7 +67,7 @@ export async function withCopy(
   }
 }
 
-/** Returns a line for each entry of a directory, with all that is to know of it but its times of access. */
+/** Returns one line per directory entry, with all its metadata except the access time. */
 export async function listStrictly(directory: string): Promise<string[]> {
   const program = new URL("../system/copy/list_strictly.py", import.meta.url).pathname;
   const command = new Deno.Command("python3", { args: [program, directory] });

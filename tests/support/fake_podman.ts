@@ -2,27 +2,27 @@
 import type { FakeCommand } from "../../core/sim/mod.ts";
 
 export class FakePodman {
-  /** The names that lead to images. */
+  /** The tags of the local images. */
   readonly images = new Set<string>();
   readonly volumes = new Set<string>();
   readonly networks = new Set<string>();
-  /** Networks on which somebody has a container. */
+  /** Networks that another container still uses. */
   readonly networksInUse = new Set<string>();
-  /** What `podman container inspect` tells of those that others have made, by name. */
+  /** The output of `podman container inspect` for containers that Khutulun did not create, by name. */
   readonly containers = new Map<string, string>();
-  /** What images declare as volumes. */
+  /** The volumes that images declare. */
   declared: readonly string[] = [];
-  /** What a name leads to, in the registry and here; it is the name itself where nothing else is said. */
+  /** The image content for each tag, in the registry and locally. The default content is the tag itself. */
   readonly registry = new Map<string, string>();
   readonly contents = new Map<string, string>();
-  /** Images that lost their last name to another one. */
+  /** Dangling images, whose last tag moved to another image. */
   readonly unnamed = new Set<string>();
-  /** Whether the registry is away. */
+  /** Whether the registry is unreachable. */
   isOffline = false;
-  /** How long it takes to bring an image. */
+  /** How long fetching an image takes. */
   bringsForMs = 0;
   version: string;
-  /** Every command line. */
+  /** Every command line that was run. */
   readonly lines: string[] = [];
 
   constructor(version: string) {
@@ -86,7 +86,7 @@ export class FakePodman {
         this.networks.add(name);
         return {};
       case "pod rm":
-        return { exit: 1 }; // Its unit has removed it.
+        return { exit: 1 }; // The container's unit has already removed it.
       case "network rm":
         if (this.networksInUse.has(name)) return { exit: 2 };
         return { exit: this.networks.delete(name) ? 0 : 1 };
@@ -140,7 +140,7 @@ export class FakePodman {
   }
 }
 
-/** Digits that tell images apart. */
+/** Derives a fake image id from the image's content. */
 function idOf(content: string): string {
   const sum = new TextEncoder().encode(content).reduce(
     (sum, byte) => (sum * 31 + byte) % 2 ** 40,

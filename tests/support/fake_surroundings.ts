@@ -1,4 +1,4 @@
-/** Surroundings in memory, for the tests of `cli/`: files are a map, the agent is a fake, output is kept. */
+/** An in-memory `CliEnvironment` for the tests of `cli/`, with a map of files, a fake agent and captured output. */
 import {
   type CliEnvironment,
   type ContextFiles,
@@ -18,21 +18,21 @@ export interface CliRun {
 
 export interface CliWorld {
   readonly connection?: Connection;
-  /** Path → content. Folders are there when files are in them. */
+  /** File contents by path. A folder exists if it contains a file. */
   readonly files?: Readonly<Record<string, string>>;
-  /** Files that are no text. */
+  /** Binary files. */
   readonly bytes?: Readonly<Record<string, Uint8Array>>;
   readonly env?: Readonly<Record<string, string>>;
-  /** Where the command is typed. */
+  /** The working directory. */
   readonly directory?: string;
-  /** What is typed to run the program. */
+  /** The command that invokes the program. */
   readonly program?: string;
   /** Files on servers, by URL. */
   readonly web?: Readonly<Record<string, string | Uint8Array>>;
   readonly isTerminal?: boolean;
-  /** What is typed at the terminal, where standard input is one. */
+  /** The user's input, if standard input is a terminal. */
   readonly typed?: string;
-  /** Called with what Ctrl-C would call. */
+  /** Receives a function that simulates Ctrl-C. */
   readonly interrupt?: (press: () => void) => void;
   /** Called after each write to stdout, with all output so far. */
   readonly onStdout?: (text: string) => void;
@@ -40,28 +40,28 @@ export interface CliWorld {
   readonly install?: CliEnvironment["install"];
   readonly installNames?: CliEnvironment["installNames"];
   readonly whyNotInstalled?: Problem;
-  /** The file system of the state, where other machines have it too. */
+  /** The type of the state's file system, if that is a network file system. */
   readonly sharedFrom?: string;
-  /** Of all that the program carries; none in a checkout. */
+  /** The licence texts embedded in the executable; absent in a source checkout. */
   readonly licences?: string;
-  /** Whether the installed agent is a package's. */
+  /** Whether the agent was installed from an operating system package. */
   readonly isPackaged?: boolean;
-  /** Why the installed agent does not come up. */
+  /** Returns the problem that prevents the installed agent from starting. */
   readonly trouble?: () => Problem | undefined;
   readonly join?: CliEnvironment["join"];
-  /** Whether the agent is being started, each time that somebody asks. */
+  /** Called for each check of whether the agent is starting. */
   readonly isAgentStarting?: () => boolean;
   readonly serveDashboard?: CliEnvironment["serveDashboard"];
   readonly sshSession?: SshSession;
   readonly openBrowser?: CliEnvironment["openBrowser"];
-  /** By name. */
+  /** Connection contexts by name. */
   readonly contexts?: Readonly<Record<string, Connection>>;
   readonly workbench?: ReturnType<CliEnvironment["workbench"]>;
   readonly stdin?: string;
   readonly nowMs?: () => number;
 }
 
-/** Runs one command line in a world of its own. */
+/** Runs one command line in an isolated in-memory environment. */
 export async function runInMemory(args: readonly string[], world: CliWorld = {}): Promise<CliRun> {
   const stdout = output(world.isTerminal ?? false, world.onStdout);
   const stderr = output(world.isTerminal ?? false);
@@ -213,7 +213,7 @@ export function interruptOnOutput(pattern: RegExp): Pick<CliWorld, "interrupt" |
   };
 }
 
-/** Contexts as files among those that were written. */
+/** Stores contexts in the map of written files. */
 function fakeContexts(written: Map<string, string>): ContextFiles {
   let current: string | undefined;
   return {

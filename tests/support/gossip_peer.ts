@@ -8,7 +8,7 @@ import type { Endpoint, Transports } from "../../core/ports/mod.ts";
 import { networkTransports, systemClock, systemRandom } from "../../core/platform/mod.ts";
 import { RecordingLogger } from "../../core/sim/mod.ts";
 
-/** Memberlist's defaults, sped up so that tests need not wait for what takes seconds. */
+/** Memberlist's default settings, with shorter intervals to speed up tests. */
 export const quickSettings = {
   ...gossipProfiles.lan,
   probeIntervalMs: 200,
@@ -16,7 +16,7 @@ export const quickSettings = {
   gossipIntervalMs: 20,
 };
 
-/** One member of ours on loopback, with all that it was told. */
+/** A real gossip member on loopback that records its notifications. */
 export class GossipPeer {
   readonly notifications: Notification[] = [];
   readonly logger = new RecordingLogger();
@@ -39,7 +39,7 @@ export class GossipPeer {
       listen: { host: "127.0.0.1", port: 0 },
       settings: quickSettings,
       meta: new TextEncoder().encode(name),
-      // What is told of a member is kept as it was then: the table goes on changing it.
+      // Copy the member, because the member table keeps mutating the original.
       onNotification: (it) =>
         peer.notifications.push("member" in it ? { ...it, member: { ...it.member } } : it),
       ...more,
@@ -55,7 +55,7 @@ export class GossipPeer {
     return this.gossip.members().find((member) => member.name === name)?.liveness;
   }
 
-  /** How many members are believed alive. */
+  /** Returns the number of members that this peer considers alive. */
   count(): number {
     return this.gossip.members().filter(({ liveness }) => liveness === "alive").length;
   }

@@ -1,4 +1,4 @@
-/** Values that a file of variables could spoil. */
+/** Values that are hard to quote correctly in an environment file. */
 export const hardValues = [
   "",
   "tiger",

@@ -1,4 +1,4 @@
-/** A web server with a port and a directory, and a client that is joined to it: as a graph, for the model language. */
+/** A graph for the model language: a web server with a port and a directory, and a client connected to the server. */
 import type { Json, JsonObject } from "../../core/base/mod.ts";
 
 const type = (name: string) => `org.khutulun:1.0::${name}`;
@@ -16,15 +16,15 @@ export interface HelloOptions {
   readonly port?: JsonObject;
   readonly policies?: Json;
   readonly greeting?: string;
-  /** More properties of the web server. */
+  /** Additional properties of the web server. */
   readonly properties?: JsonObject;
-  /** Leaves the client out. */
+  /** Omits the client. */
   readonly isAlone?: boolean;
-  /** What the server's directory holds. Its files are written anew on any host, unless this says otherwise. */
+  /** The kind of content in the server's directory. By default its files can be regenerated on any host. */
   readonly content?: "data" | "scratch";
-  /** A disk that is mounted there. */
+  /** The mount point of the disk that holds the directory. */
   readonly disk?: string;
-  /** Where that is, if not where the plugin chooses. */
+  /** The directory's path. By default the plugin chooses the path. */
   readonly path?: string;
 }
 
@@ -71,7 +71,7 @@ export function helloGraph(options: HelloOptions = {}): string {
   return JSON.stringify(graph);
 }
 
-/** Learns the server's port through its connection. */
+/** The client gets the server's port through its connection. */
 const client = node("client", ["Process"], {
   properties: {
     command: ["client"],

@@ -1,6 +1,4 @@
-/**
- * A simulated host with a service manager, whose agent runs the included plugins themselves: real guests in virtual time.
- */
+/** A simulated host with systemd, whose agent runs the real built-in WebAssembly plugins in virtual time. */
 import type { AgentOptions, AgentPorts, Embedded } from "../../core/agent/mod.ts";
 import { seedCluster } from "../../core/agent/mod.ts";
 import { ExtismRuntime } from "../../core/platform/extism/mod.ts";
@@ -40,7 +38,7 @@ export class IncludedPluginsHost extends SimulatedHost {
     };
   }
 
-  /** Runs `work` with a maker of such hosts; all of them share the workers, which end with it. */
+  /** Runs `work` with a host factory. The hosts share the plugin workers, which stop when `work` finishes. */
   static async with(
     work: (
       seeded: (program?: Program, commands?: Commands) => Promise<SimulatedHost>,
@@ -80,7 +78,7 @@ export class IncludedPluginsHost extends SimulatedHost {
 
 const plainOptions = new SimulatedHost().options;
 
-/** Keeps time from passing while a guest computes; what it asks of its host may take virtual time. */
+/** Pauses the virtual clock while a plugin computes. The plugin's host calls may still take virtual time. */
 function inVirtualTime(runtime: PluginRuntime, clock: VirtualClock): PluginRuntime {
   return {
     call: async (module, input, host, limits) => {

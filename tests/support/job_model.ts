@@ -1,4 +1,4 @@
-/** The model of `process`, with programs that are to end: they run when the agent says so, and succeed. */
+/** The `process` model, extended with jobs. A job runs when the agent triggers it, and always succeeds. */
 import type { Item, ItemResponse, Request } from "../../core/plugin/mod.ts";
 import type { ModelHost, PluginModel } from "../../core/sim/mod.ts";
 import { models } from "./model_plugins.ts";

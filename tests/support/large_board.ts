@@ -9,7 +9,10 @@ import { largeCluster } from "./large_cluster.ts";
 
 type Large = ReturnType<typeof largeCluster>;
 
-/** Opens the board of a large cluster that an agent has read already. `change` has a service changed, `directories` are looked at. */
+/**
+ * Opens the overview of a large cluster with a warm cache. `change` modifies one service; `directories` lists the
+ * directories to poll.
+ */
 export async function openLargeBoard(
   store: Store,
   root: string,
@@ -30,7 +33,7 @@ export async function openLargeBoard(
   return { desk: deskOf(store, large, known), directories, change };
 }
 
-/** What was written just now counts as changed, so that it is made older. */
+/** Creates the directories with old timestamps, because a recently modified directory always counts as changed. */
 function makeDirectories(root: string, { summaries }: Large): string[] {
   const old = new Date("2026-01-01T00:00:00Z");
   return summaries.flatMap(({ view: { ref } }) => {

@@ -5,8 +5,8 @@ const words = ["ad", "pay", "price", "page", "image", "chat", "user", "log", "fi
 const parts = ["gate", "web", "sync", "store", "cache", "hook", "queue", "index", "feed", "job"];
 
 /**
- * Makes the summaries of a cluster in racks, as an agent has them. One host is down with two programs that no other takes, and five
- * programs of two services have found no space left.
+ * Generates the service summaries of a large cluster with racks. One host is down, with two instances that cannot fail
+ * over, and five instances of two services have run out of space.
  */
 export function largeCluster(
   { hosts, services, processes }: {

@@ -1,4 +1,4 @@
-/** One member under test, driven input by input in virtual time, and what its tests say in a word. */
+/** A harness that drives one gossip member input by input in virtual time, with shorthands for its tests. */
 import type { Endpoint, Random } from "../../core/ports/mod.ts";
 import {
   type Alive,
@@ -24,14 +24,14 @@ export const vsn = Uint8Array.of(1, 5, 2, 0, 0, 0);
 export const at = (number: number): Endpoint => ({ host: `10.0.0.${number}`, port: 7946 });
 export const bytesOf = (number: number) => Uint8Array.of(10, 0, 0, number);
 
-/** Random enough, and the same each time. */
+/** A deterministic Lehmer random number generator. */
 export function lehmer(seed = 1): Random {
   let state = seed;
   const next = () => (state = (state * 48_271) % 0x7fff_ffff) / 0x7fff_ffff;
   return { next, bytes: (count) => Uint8Array.from({ length: count }, () => next() * 256) };
 }
 
-/** A member under test, with others known by number: `m2` at 10.0.0.2. It is `m1`. */
+/** The member under test, `m1`. Other members are identified by number: `m2` is at 10.0.0.2. */
 export class Bench {
   readonly swim: Swim;
   nowMs = 0;
@@ -66,7 +66,7 @@ export class Bench {
     return this.take({ kind: "timer", timer });
   }
 
-  /** Gossips until nothing waits. */
+  /** Empties the broadcast queue. */
   drain(): void {
     for (let rounds = 0; rounds < 200 && this.swim.queue.size > 0; rounds++) {
       this.swim.queue.take(100_000, 255, 1);
@@ -78,7 +78,7 @@ export class Bench {
     return this.swim.members.get(`m${number}`)?.liveness;
   }
 
-  /** Starts a probe, of the only other member where there is one. */
+  /** Starts a probe. If there is only one other member, that member is the target. */
   probe(): Outputs {
     for (let tries = 0; tries < 3; tries++) {
       const outputs = this.fire({ kind: "probe" }, 1_000);
@@ -117,7 +117,7 @@ export const nodeState = (number: number, more: Partial<NodeState> = {}): NodeSt
 export const pushPull = (...nodes: NodeState[]) =>
   ({ type: "pushPull", join: false, nodes, userState: noBytes }) as const;
 
-/** Returns the messages of sent packets, by whom they go to. */
+/** Returns the messages in the sent packets, with their recipients. */
 export function sent({ sends }: Outputs): { to: string; messages: PacketMessage[] }[] {
   return sends.map(({ to, packet }) => ({
     to: to.host,

@@ -1,4 +1,4 @@
-/** An editor that speaks with the language server in memory, for tests and benchmarks. */
+/** An in-memory client of the language server, for tests and benchmarks. */
 import {
   createCheckHandler,
   encodeMessage,
@@ -7,7 +7,7 @@ import {
   serveEditor,
 } from "../../core/lsp/mod.ts";
 
-/** The file that is open, unless told. */
+/** The default open file. */
 export const editedUri = "file:///home/me/My%20shop/shop.yaml";
 
 // deno-lint-ignore no-explicit-any -- as the protocol says
@@ -79,7 +79,7 @@ export class MemoryEditor {
     return await this.next((each) => each.id === id);
   }
 
-  /** Returns the next message of a kind, and forgets it and those before it. */
+  /** Returns the next matching message, and discards all messages up to and including it. */
   async next(isWanted: (message: Answer) => boolean): Promise<Answer> {
     for (;;) {
       const at = this.heard.findIndex(isWanted);
@@ -93,7 +93,7 @@ export class MemoryEditor {
     this.tell("textDocument/didOpen", { textDocument: { uri: at, version: 1, text } });
   }
 
-  /** Returns the codes of the next problems of a file, with their lines and characters. */
+  /** Returns the codes and positions of the next diagnostics published for a file. */
   async problems(at = editedUri): Promise<string[]> {
     const { params } = await this.next((each) => each.params?.uri === at);
     return params.diagnostics.map(({ code, range: { start, end } }: Answer) =>
@@ -107,7 +107,7 @@ export class MemoryEditor {
     this.tell("textDocument/didChange", { textDocument, contentChanges: [{ range, text }] });
   }
 
-  /** Returns what may be written at a position of the open file. */
+  /** Returns the completions at a position in the open file. */
   async complete(position: { readonly line: number; readonly character: number }): Promise<Answer> {
     const params = { textDocument: { uri: editedUri }, position };
     return (await this.ask("textDocument/completion", params)).result;

@@ -11,13 +11,13 @@ import {
 } from "../../core/sim/mod.ts";
 import { createCluster, type StoreOptions } from "../../core/store/mod.ts";
 
-/** A disk in memory with what uses it: each life of a writer is `life()`, with its own faults. */
+/** An in-memory state disk. Each call of `life()` simulates a new writer process with separate faults. */
 export class MemoryState {
   readonly clock = new VirtualClock();
   readonly disk = new MemoryDisk(() => this.clock.nowMs());
   #lives = 0;
 
-  /** Makes the cluster that the tests start from, all of it on the disk for good. */
+  /** Creates the initial cluster state for tests, fully synced to disk. */
   static async seeded(): Promise<MemoryState> {
     const state = new MemoryState();
     const { options } = state.life();
@@ -37,7 +37,7 @@ export class MemoryState {
     return { options: { clock: this.clock, random, files, locks, root: "/state", writer }, faults };
   }
 
-  /** Names of files that only a write under way should have. */
+  /** Returns the temporary files, which should exist only during a write. */
   temporaryFiles(): string[] {
     return Object.keys(this.disk.texts()).filter((path) => /\/\.[^/]*\.tmp(\/|$)/.test(path));
   }
@@ -45,18 +45,18 @@ export class MemoryState {
 
 export type WalkEnd = "acknowledged" | "stopped" | "failed";
 
-/** How one life of a walk went. */
+/** The outcome of one iteration of a fault sweep. */
 export interface WalkStep {
   readonly state: MemoryState;
   readonly end: WalkEnd;
-  /** What it was stopped or failed by, for messages. */
+  /** Describes the injected crash or failure, for assertion messages. */
   readonly where: string;
   readonly error?: unknown;
 }
 
 /**
- * Kills `work` at every one of its effects, before it, in the middle and after it, with and without a power loss, and gives
- * each outcome to `check`. `prepare` makes the state anew each time.
+ * Crash sweep: kills `work` before, during and after each of its side effects, with and without a power loss, and
+ * passes each outcome to `check`. `prepare` creates a fresh state for each iteration.
  */
 export async function walkCrashes(
   prepare: () => Promise<MemoryState>,
@@ -89,7 +89,7 @@ export async function walkCrashes(
   throw new Error("the work has no end");
 }
 
-/** Lets every operation of `work` fail once with `fault`, and gives each outcome to `check`. */
+/** Failure sweep: fails each operation of `work` once with `fault`, and passes each outcome to `check`. */
 export async function walkFailures(
   prepare: () => Promise<MemoryState>,
   fault: FaultRule["fault"],
@@ -123,7 +123,7 @@ export async function walkFailures(
   throw new Error("the work has no end");
 }
 
-/** Counts the operations on files and locks, so that the walk knows where its end is. */
+/** Counts file and lock operations, so that the sweep knows when to stop. */
 function countOperations(options: StoreOptions, count: () => void): StoreOptions {
   const wrap = <T extends object>(port: T): T =>
     new Proxy(port, {
@@ -139,7 +139,7 @@ function countOperations(options: StoreOptions, count: () => void): StoreOptions
   return { ...options, files: wrap(options.files), locks: wrap(options.locks) };
 }
 
-/** Returns the code of the problem that `work` ends with, or `none`. */
+/** Returns the code of the problem that `work` throws, or `none`. */
 export async function problemCodeOf(work: Promise<unknown>): Promise<string> {
   try {
     await work;

@@ -1,8 +1,8 @@
 /**
- * Small models of the included plugins, over the same messages: what the agent's own tests run services with.
+ * Simplified models of the built-in plugins for the agent's tests. They use the real plugin messages.
  *
- * `process` starts its processes detached (a host without systemd), `tcp` reserves ports and joins connections,
- * `directory` makes directories. They are simple on purpose; the included plugins have tests of their own.
+ * `process` starts detached processes (as on a host without systemd), `tcp` reserves ports and resolves connections,
+ * and `directory` creates directories. The real plugins have separate tests.
  */
 import type { Embedded } from "../../core/agent/mod.ts";
 import type { Item, ItemResponse, Request } from "../../core/plugin/mod.ts";
@@ -73,7 +73,7 @@ async function answerProcess(
         path: logPath,
       });
       await removeArtifacts(item, host);
-      // What is owned is looked up in the ledger by files that are still there: here, all or nothing.
+      // The agent checks the ledger against the files that still exist. This model owns either all its files or none.
       return { id, phase: "stopped", owned: [] };
     }
     case "reconcile": {
@@ -212,10 +212,11 @@ const directory: PluginModel = async (request, host) => {
 };
 
 /**
- * The plugin `directory` step by step as the included one: it makes by `mkdir` and removes by `rm`. A directory that was
- * there before is used as it is, and stays: the ledger tells which are ours.
+ * A `directory` model with the same steps as the built-in plugin (`mkdir` and `rm`). A preexisting directory is used
+ * unchanged and never removed; the ledger records which directories the agent created.
  *
- * Seeds of single hosts were found with the model above, and count the effects of a life: they keep it.
+ * Single-host simulations keep the simpler model above, because their regression seeds depend on the number of side
+ * effects.
  */
 export const directoryByCommands: PluginModel = async (request, host) => {
   const { verb, items } = request;
@@ -245,7 +246,7 @@ export const directoryByCommands: PluginModel = async (request, host) => {
   return { items: answers };
 };
 
-/** The directories that an item has in the ledger. */
+/** Returns the directories that an item owns according to the ledger. */
 export function directoriesOf({ owned }: Item): string[] {
   return owned.filter((each) => each.startsWith("directory:"))
     .map((each) => each.slice("directory:".length));
@@ -318,7 +319,7 @@ writes: [ "{data}/**" ]
 `,
 };
 
-/** Returns the package of a model: its manifest, and a module of no bytes that matter. */
+/** Returns a model's plugin package: its manifest and a placeholder module. */
 export function modelPackage(name: string, manifest: string): ReadonlyMap<string, Uint8Array> {
   return new Map([
     ["plugin.yaml", new TextEncoder().encode(manifest)],

@@ -6,10 +6,13 @@ import { whyNoPeer } from "../release/interop/memberlist_peer.ts";
 import { releasedCommits } from "../lab/released.ts";
 import { whyNoKit } from "../release/plugin/kit_examples.ts";
 
-/** The browser that pages are tested in. */
+/** The browser for dashboard tests. */
 export const chromiumPath = "/usr/bin/chromium";
 
-/** What a test may need of a machine; `undefined` when it is there, else the reason why not. */
+/**
+ * The prerequisites that a test can declare. Each check returns `undefined` if the prerequisite is met, and otherwise
+ * the reason.
+ */
 const needs = {
   pebble: () => commandExists("pebble") ? undefined : "needs pebble (an ACME server)",
   restic: () => commandExists("restic") ? undefined : "needs restic",
@@ -91,7 +94,7 @@ export function corpusPath(): string {
     new URL("../../../shared/tosca/corpus", import.meta.url).pathname;
 }
 
-/** Returns why a need is not met; nothing where it is. */
+/** Returns the reason why a prerequisite is not met, or `undefined` if it is met. */
 export function lacking(need: Need): string | undefined {
   return needs[need]();
 }
@@ -109,7 +112,7 @@ export function testWith(
   });
 }
 
-/** Made once by `deno task lab`; a test is no place to make it. */
+/** Whether the lab's root file system exists. `deno task lab` builds it; tests never do. */
 function labRootExists(): boolean {
   const cache = Deno.env.get("KHUTULUN_LAB_CACHE") ?? "/var/cache/khutulun-lab";
   return exists(cache) && [...Deno.readDirSync(cache)].some(({ name }) => /^root-\w+$/.test(name));

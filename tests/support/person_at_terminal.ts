@@ -1,24 +1,27 @@
 import assert from "node:assert/strict";
 
-/** What a person does at a terminal. */
+/** A scripted terminal session. */
 export interface Sitting {
-  /** What is typed at first: the program that has the terminal then. */
+  /** The command to run in the terminal. */
   readonly argv: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
-  /** `wait TEXT`, `type TEXT` (escapes as Python's), `size ROWS COLUMNS`, `signal NAME`, `touch FILE`, one a line. */
+  /**
+   * One action per line: `wait TEXT`, `type TEXT` (with Python escapes), `size ROWS COLUMNS`, `signal NAME` or `touch
+   * FILE`.
+   */
   readonly script: readonly string[];
 }
 
-/** How it went. */
+/** The result of a scripted terminal session. */
 export interface Played {
   readonly said: string;
-  /** Less than 0: minus the signal that ended it. */
+  /** The exit code, or the negated signal number if a signal killed the program. */
   readonly code: number;
-  /** Whether the terminal is as it was before. */
+  /** Whether the program restored the terminal settings. */
   readonly restored: boolean;
 }
 
-/** Lets a person sit at a terminal of 40 rows and 120 columns. Needs `python3`. */
+/** Runs a scripted session in a pseudo-terminal of 40 rows and 120 columns. Needs `python3`. */
 export async function personAtTerminal({ argv, env, script }: Sitting): Promise<Played> {
   const { code, stdout, stderr } = await new Deno.Command("python3", {
     args: ["-c", person, script.join("\n"), ...argv],

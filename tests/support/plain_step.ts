@@ -1,6 +1,6 @@
 import type { Effect, Step } from "../../core/plan/mod.ts";
 
-/** A step of which only its effect matters, and what a test says besides. */
+/** Returns a plan step with the given effect, and defaults for all fields not in `parts`. */
 export function stepDoing(effect: Effect, parts: Partial<Step> = {}): Step {
   return {
     key: "k",

@@ -1,6 +1,4 @@
-/**
- * A host in memory on which the real plugins plan, and steps are really carried out.
- */
+/** An in-memory host on which the real plugins plan steps, and the real executor runs them. */
 import assert from "node:assert/strict";
 import { stableJson } from "../../core/base/mod.ts";
 import { execute } from "../../core/agent/engine/execute/execute.ts";
@@ -32,16 +30,16 @@ const sharedRuntime = new ExtismRuntime();
 
 export interface PluginHostOptions {
   readonly systemd?: HostFacts["systemd"];
-  /** Which release of it; 252 unless told. */
+  /** The systemd version; 252 by default. */
   readonly systemdVersion?: number;
   readonly unitsLinked?: boolean;
   readonly program?: Program;
-  /** Models of commands that this host has otherwise. */
+  /** Overrides for the host's fake commands. */
   readonly commands?: Readonly<Record<string, FakeCommand>>;
   readonly facts?: HostFacts["facts"];
-  /** The other hosts of its cluster, as they are at a call. */
+  /** Returns the cluster's other hosts; evaluated on each plugin call. */
   readonly peers?: () => readonly PeerHost[];
-  /** The instances of the items' service, on whichever host. */
+  /** Returns the service's instances on all hosts. */
   readonly seen?: () => readonly SeenInstance[];
 }
 
@@ -50,7 +48,7 @@ export class PluginHost {
   readonly facts: HostFacts;
   readonly invoker: PluginInvoker;
   readonly processes: FakeProcesses;
-  /** What the ledger says, by item. */
+  /** The ledger's entries by item. */
   readonly ledger = new Map<string, Set<string>>();
   readonly clock = new VirtualClock();
   readonly #files: MemoryFiles;
@@ -103,7 +101,7 @@ export class PluginHost {
     await run(new PluginHost(sharedRuntime, await builtPlugins(), options));
   }
 
-  /** Calls a plugin with the ledger's say put into the items. */
+  /** Calls a plugin, after adding each item's ledger entries to the request. */
   async call(
     plugin: string,
     verb: PluginRequest["verb"],
@@ -124,8 +122,8 @@ export class PluginHost {
   }
 
   /**
-   * Plans twice, which must not differ nor change anything, then carries the plan out and returns its steps. What was
-   * carried out must be what was planned, and nothing may be left to do.
+   * Plans twice, executes the plan, and returns its steps. Asserts that planning is deterministic and has no side
+   * effects, that the executed steps match the plan, and that a further plan is empty.
    */
   async apply(plugin: string, verb: "reconcile" | "remove", items: readonly Item[]) {
     const before = this.machine.disk.texts();
@@ -154,7 +152,7 @@ export class PluginHost {
     return { steps: planned.steps, items: answers.items };
   }
 
-  /** Runs steps as the agent does, gates being open. */
+  /** Executes steps as the agent does, with all gates open. */
   async carryOut(steps: readonly Step[]): Promise<Effect[]> {
     const executed: Effect[] = [];
     const ports = {
@@ -195,7 +193,7 @@ export class PluginHost {
   }
 }
 
-/** Says what a file has that a generator reads, as callers of the systemd plugin do. */
+/** Adds the known content of a systemd generator's source file to the item, as callers of the systemd plugin do. */
 function withKnownFile(item: Item, texts: Readonly<Record<string, string>>): Item {
   const unit = item.properties.unit as Record<string, string> | undefined;
   if (unit?.enabling !== "section" || texts[unit.path] === undefined) return item;
@@ -205,7 +203,7 @@ function withKnownFile(item: Item, texts: Readonly<Record<string, string>>): Ite
   };
 }
 
-/** Returns the steps that the systemd plugin leaves to its callers: changes of such files. */
+/** Returns the steps that change generator source files, which the systemd plugin leaves to its callers. */
 function stepsOfCaller(items: readonly Item[], answers: readonly ItemResponse[]): Step[] {
   return answers.flatMap(({ id, data }) => {
     const { path } = (items.find((each) => each.id === id)!.properties.unit ?? {}) as {
@@ -221,7 +219,7 @@ function stepsOfCaller(items: readonly Item[], answers: readonly ItemResponse[])
   });
 }
 
-/** Joins steps of one key, and puts each after what it needs. */
+/** Merges steps with the same key, and sorts the steps by dependency. */
 function arrange(steps: readonly Step[]): Step[] {
   const joined = new Map<string, Step>();
   for (const step of steps) {
@@ -249,7 +247,7 @@ function arrange(steps: readonly Step[]): Step[] {
   return arranged;
 }
 
-/** How commands begin that change nothing. */
+/** Patterns of read-only commands. */
 const observing = [
   /^(systemctl (--user )?(show|is-enabled)|stat|ss|find|\S+-generator)\b/,
   /^podman (--version|info|(image|container) (exists|inspect|ls)|network exists|update --help)\b/,
@@ -262,7 +260,7 @@ function isObserving(line: string): boolean {
   return observing.some((each) => each.test(line));
 }
 
-/** Models of the commands that directories are made with. */
+/** Fake versions of the commands that manage directories. */
 export const diskCommands: Readonly<Record<string, FakeCommand>> = {
   stat: (argv, machine) => {
     const types = { directory: 0x4000, file: 0x8000, symlink: 0xa000, other: 0x1000 } as const;

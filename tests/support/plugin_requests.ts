@@ -1,10 +1,8 @@
-/**
- * Requests to plugins, with what a test does not care for filled in.
- */
+/** Builders for plugin requests, with defaults for the fields that a test omits. */
 import type { PluginRequest } from "../../core/agent/services/plugins/mod.ts";
 import type { HostFacts, Item, Relation, Verb } from "../../core/plugin/mod.ts";
 
-/** A host whose paths are those of system mode. */
+/** Facts of a host with the paths of system mode. */
 export const hostFacts: HostFacts = {
   id: "h1",
   mode: "system",
@@ -21,7 +19,7 @@ export const hostFacts: HostFacts = {
   facts: {},
 };
 
-/** Returns an item of service `shop`; its name follows from its id. */
+/** Returns an item of the service `shop`. The item's name is derived from its id. */
 export function item(parts: Partial<Item> & Pick<Item, "id">): Item {
   return {
     kind: "instance",
@@ -43,7 +41,7 @@ export function item(parts: Partial<Item> & Pick<Item, "id">): Item {
   };
 }
 
-/** Returns a relation with nothing known of the other end but what is given. */
+/** Returns a relation whose other end has only the given fields. */
 export function relation(
   parts: Partial<Omit<Relation, "other">> & { readonly other: Partial<Relation["other"]> },
 ): Relation {

@@ -1,6 +1,4 @@
-/**
- * Plugins for tests: the built ones, and guests that a test writes itself.
- */
+/** Plugins for tests: the compiled built-in plugins, and custom plugins that a test compiles. */
 import { parse } from "yaml";
 import type { LoadedPlugin, PluginSource } from "../../core/agent/services/plugins/mod.ts";
 import { problem, ProblemError } from "../../core/base/mod.ts";
@@ -26,7 +24,7 @@ export class MemoryPlugins implements PluginSource {
   }
 }
 
-/** Builds the plugins of `plugins-wasm/` where they are not, and returns them. */
+/** Builds the plugins in `plugins-wasm/` if necessary, and returns them. */
 export async function builtPlugins(): Promise<MemoryPlugins> {
   const names = (await buildPlugins()).map((each) => each.name);
   return new MemoryPlugins(
@@ -38,7 +36,7 @@ export async function builtPlugins(): Promise<MemoryPlugins> {
   );
 }
 
-/** Returns a plugin whose manifest is `name`, version and contract with these parts over it. */
+/** Returns a plugin whose manifest has a default version and contract, overridden by the given fields. */
 export function loadedPlugin(
   manifest: { readonly name: string; readonly [key: string]: unknown },
   wasm: Uint8Array,
@@ -51,7 +49,7 @@ export function loadedPlugin(
   return withModule(value, wasm);
 }
 
-/** Returns a plugin of this code, whatever the manifest says. */
+/** Pairs a manifest with a WebAssembly module, without checking that they match. */
 export async function withModule(manifest: Manifest, wasm: Uint8Array): Promise<LoadedPlugin> {
   const hash = await crypto.subtle.digest("SHA-256", wasm as Uint8Array<ArrayBuffer>);
   const digest = `sha256:${new Uint8Array(hash).toHex()}`;

@@ -1,8 +1,8 @@
-/** A host in memory that has podman, and the units that are expected there. */
+/** An in-memory host with podman, and the golden files of its units. */
 import { FakePodman } from "./fake_podman.ts";
 import { PluginHost, type PluginHostOptions } from "./plugin_host.ts";
 
-/** Runs with a host that has podman: 5.4 makes units of files, 4.3 does not. */
+/** Runs a test on a host with podman. Version 5.4 supports quadlets; 4.3 does not. */
 export async function withPodman(
   options: PluginHostOptions & { readonly version?: string },
   run: (host: PluginHost, podman: FakePodman) => Promise<void>,
@@ -20,7 +20,7 @@ export async function withPodman(
   });
 }
 
-/** Returns a golden file; writes it anew where `UPDATE_GOLDEN` is set. */
+/** Returns the content of a golden file. If `UPDATE_GOLDEN` is set, overwrites the file first. */
 export async function readGolden(name: string, found: string): Promise<string> {
   const url = new URL(`../golden/${name}`, import.meta.url);
   if (Deno.env.get("UPDATE_GOLDEN")) await Deno.writeTextFile(url, found);

@@ -1,14 +1,14 @@
-/** Hello with an instance that changes its service, for tests. */
+/** A variant of the hello service whose client instance may change the service's inputs. */
 import { helloGraph } from "./hello_graph.ts";
 import { helloRef } from "./simulated_service.ts";
 import { uploadOf } from "./simulated_host.ts";
 import type { JsonObject } from "../../core/base/mod.ts";
 import type { Proposal } from "../../core/mesh/mod.ts";
 
-/** The instance that may change how the server greets. */
+/** The instance that may change the server's greeting. */
 export const client = { ...helloRef, instance: "client-0" };
 
-/** Hello, whose client may change how the web server greets. */
+/** Returns a deploy request for the hello service that lets the client change the greeting. */
 export function request(
   inputs?: JsonObject,
   { allowed = ["greeting"], targets = ["client"], policies = [] }: {

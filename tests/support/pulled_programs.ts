@@ -1,7 +1,7 @@
 import type { FakeCommand, ModelHost, PluginModel } from "../../core/sim/mod.ts";
 import { models } from "./model_plugins.ts";
 
-/** Processes whose program is pulled first: that of `web` is an image, as a command that is not on the host would be. */
+/** A `process` model that pulls an image before it starts `web`. */
 export const pulled: PluginModel = async (request, host) => {
   const image = (id: string) => {
     const { properties } = request.items.find((item) => item.id === id)!;
@@ -28,7 +28,7 @@ export const pulled: PluginModel = async (request, host) => {
   return await models.process(request, pulling as ModelHost);
 };
 
-/** A pull takes two and a half minutes. */
+/** Returns a fake pull command, which takes 150 seconds by default. */
 export function pulling(
   pulls: string[],
   { exit = 0, forMs = 150_000, lines = 2, stopMs }: {

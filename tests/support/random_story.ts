@@ -1,10 +1,9 @@
 /**
- * A service on one host through a time of faults, all of it from one seed: commands, crashes, power losses, failing and
- * lying file systems, plugins that hang, processes that die.
+ * A deterministic simulation run of one service on one host, derived from one seed. It mixes commands with agent
+ * crashes, power losses, file system errors, hanging plugins and process crashes.
  *
- * What is checked, apart from the code that is to make it so: a change that was acknowledged is never lost, nothing ever
- * runs twice at once, and once the faults end everything is as asked, by itself and within a bound; after a delete nothing is
- * left.
+ * Independent checks verify that no acknowledged change is lost, that no process runs twice, that the host converges
+ * within a time limit after the faults stop, and that a delete leaves no files or processes behind.
  */
 import assert from "node:assert/strict";
 import { ProblemError } from "../../core/base/mod.ts";
@@ -20,25 +19,25 @@ import { SimulatedHost } from "./simulated_host.ts";
 
 export interface RandomStory {
   readonly seed: string;
-  /** Lives of the agent that meet faults. */
+  /** Number of successive agent processes that run with faults. */
   readonly lives: number;
-  /** Plugins in place of the models: broken ones, to see that the checks catch them. */
+  /** Replaces plugin models with broken ones, to test that the checks detect the bugs. */
   readonly plugins?: Readonly<Record<string, PluginModel>>;
 }
 
-/** What happened, for whoever replays it. */
+/** The log and statistics of a simulation run. */
 export interface StoryReport {
   readonly lines: readonly string[];
   readonly effects: number;
   readonly virtualMs: number;
 }
 
-/** How long a life with faults lasts at most, and how long the last one may take to bring all in order. */
+/** The maximum duration of an agent process with faults, and the time limit for the final agent to converge. */
 const lifeMs = 40_000;
 const healMs = 240_000;
 const yearMs = 365 * 86_400_000;
 
-/** Lives through a story. Throws, with all that happened in the message, where something does not hold. */
+/** Runs a single-host simulation. If an invariant is violated, throws an error whose message contains the full log. */
 export async function liveThrough({ seed, lives, plugins }: RandomStory): Promise<StoryReport> {
   const teller = new Teller(seed, plugins);
   try {
@@ -59,7 +58,7 @@ class Teller {
   readonly #plugins: Readonly<Record<string, PluginModel>>;
   #host!: SimulatedHost;
   #effects = 0;
-  /** What may be in force: the last acknowledged wish, and what was asked since without an answer. */
+  /** The possible desired states: the last acknowledged request, plus later unacknowledged requests. */
   #possible: Wanted[] = ["gone"];
   readonly #doubled: string[] = [];
 
@@ -83,7 +82,7 @@ class Teller {
     return this.#host.machine;
   }
 
-  /** Sees every process begin: none of its kind may run by then. */
+  /** Checks on each process start that the same program is not already running. */
   #begin(argv: readonly string[], env: Readonly<Record<string, string>>) {
     if (this.#machine.running().some((each) => each.argv[0] === argv[0])) {
       this.#doubled.push(`"${argv[0]}" is started while it runs, at ${this.#now}`);
@@ -130,7 +129,7 @@ class Teller {
     this.#host.clock.stepWall(byMs);
   }
 
-  /** An agent may refuse to start while its file system fails; a bug is something else. */
+  /** Tolerates an agent that fails to start because of file system faults, but rethrows internal errors. */
   #excuse(error: unknown): { survived: boolean; faults?: Faults } {
     if (!(error instanceof ProblemError)) throw error;
     assert.notEqual(error.problem.code, "BASE_INTERNAL", error.message);
@@ -201,7 +200,10 @@ class Teller {
     return { ...rule, skip, times };
   }
 
-  /** Without faults, and without being asked again, all comes to be as it was acknowledged; then it can be changed, and go. */
+  /**
+   * The fault-free phase: the host must converge to the acknowledged state without new requests. Then a change and a
+   * delete must succeed.
+   */
   async #heal(): Promise<void> {
     this.#say("the faults end");
     await StoryLife.live(this.#host, () => this.#host.clock.sleep(healMs));
@@ -210,7 +212,7 @@ class Teller {
     const last: Wanted = { greeting: "hello again", port: 20_007 };
     await StoryLife.live(this.#host, async (life) => {
       await life.reach(last);
-      await this.#host.clock.sleep(healMs); // claims that it gave up are freed in a while
+      await this.#host.clock.sleep(healMs); // abandoned claims are released after a delay
     });
     checkHost(this.#host, last);
     await StoryLife.live(this.#host, (life) => life.reach("gone"));

@@ -1,7 +1,7 @@
 /**
- * The life of one service on one host, told step by step so that any step can be cut short: deploy, change, delete.
+ * The lifecycle of one service on one host (deploy, change, delete), in stages that a fault sweep can interrupt.
  *
- * What must hold at the end of each step is checked here, apart from the code that is to make it so.
+ * The postconditions of each stage are checked here, independently of the agent's code.
  */
 import assert from "node:assert/strict";
 import { type Agent, createAgent } from "../../core/agent/mod.ts";
@@ -19,11 +19,11 @@ import { traces } from "./simulated_service.ts";
 
 export const ref = { namespace: "default", service: "hello" };
 
-/** The steps that the fault walk cuts short. */
+/** The stages that the fault sweep interrupts. */
 export const story = ["deploy", "change", "delete"] as const;
 export type Chapter = typeof story[number];
 
-/** What is asked for: the service as it should be, or `gone`. */
+/** The desired state of the service, or `gone` after a delete. */
 export type Wanted = { readonly greeting: string; readonly port?: number } | "gone";
 
 const chapters: Readonly<Record<Chapter, Wanted>> = {
@@ -32,10 +32,10 @@ const chapters: Readonly<Record<Chapter, Wanted>> = {
   delete: "gone",
 };
 
-/** How long an agent that was started again is left alone before anybody asks anything of it: it tidies up meanwhile. */
+/** How long a restarted agent runs without requests, so that it can clean up. */
 const aloneMs = 150_000;
 
-/** One life of the agent, which may end in the middle of anything. */
+/** One agent process, which may be killed at any side effect. */
 export class StoryLife {
   #agent?: Agent;
   readonly #ended = new AbortController();
@@ -43,7 +43,7 @@ export class StoryLife {
 
   private constructor(readonly host: SimulatedHost, readonly faults: Faults) {}
 
-  /** Begins a life and does `work` with it; returns whether it lived to the end of that. */
+  /** Starts an agent and runs `work` with it. Returns whether the agent survived until `work` finished. */
   static async live(
     host: SimulatedHost,
     work: (life: StoryLife) => Promise<void>,
@@ -64,12 +64,12 @@ export class StoryLife {
     return { survived: !faults.isStopped, faults };
   }
 
-  /** Asks for what the chapter says and waits until it is so. */
+  /** Requests a stage's desired state, and waits for convergence. */
   tell(chapter: Chapter): Promise<void> {
     return this.reach(chapters[chapter]);
   }
 
-  /** Asks for something and waits until it is so. */
+  /** Requests a desired state, and waits for convergence. */
   async reach(wanted: Wanted): Promise<void> {
     const generation = await this.ask(wanted);
     if (generation === undefined) return;
@@ -81,7 +81,10 @@ export class StoryLife {
     assert.equal(last?.kind, "settled", `${JSON.stringify(wanted)}: ${JSON.stringify(last)}`);
   }
 
-  /** Asks for something; once this returns it is acknowledged. Returns the generation to follow, if there is one. */
+  /**
+   * Requests a desired state, and waits only for the acknowledgement. Returns the generation to follow, if there is
+   * one.
+   */
   async ask(wanted: Wanted): Promise<number | undefined> {
     const { useCases } = this.#agent!;
     const services = await useCases.services.list();
@@ -104,13 +107,14 @@ export class StoryLife {
 function requestFor({ greeting, port }: Exclude<Wanted, "gone">) {
   const graph = helloGraph({ greeting, ...(port !== undefined && { port: { port } }) });
   const files = { "service.yaml": graph, "serve.sh": "#!/bin/sh\n" };
-  // What is killed right after a change would take it back, and what is acknowledged is to be found in the end.
+  // Disable rollback: a process killed right after a change would trigger it, but the checks expect every acknowledged
+  // change to persist.
   return { ref, template: { upload: uploadOf(files) }, turns: { rollback: false } };
 }
 
 /**
- * Checks that the host is as it is wanted, and that nothing else is on it. Without `isDeleted`, what is gone may still be
- * asked for in the state: a deploy that was cut short before it was acknowledged.
+ * Asserts that the host matches the desired state and has no leftovers. Unless `isDeleted` is set, the shared state may
+ * still hold the documents of an absent service, from a deploy that was interrupted before its acknowledgement.
  */
 export function checkHost(
   host: SimulatedHost,
@@ -152,7 +156,7 @@ export function checkHost(
   ]);
 }
 
-/** Where unit files are on a host with systemd. */
+/** The directory of unit files on a host with systemd. */
 export const unitDirectory = "/etc/systemd/system";
 
 function checkNothingLeft(host: SimulatedHost, isDeleted: boolean): void {
@@ -168,7 +172,7 @@ function checkNothingLeft(host: SimulatedHost, isDeleted: boolean): void {
     const left = tree(machine, place).filter((path) => path !== "/run/khutulun/checked");
     assert.deepEqual(left, [], `nothing is left in ${place}`);
   }
-  // A deploy that was cut short before its first document was never a service; its hidden files stay.
+  // A deploy that was interrupted before its first document never created a service, so its hidden files remain.
   const documents = tree(machine, "/state/namespaces/default/service")
     .filter((path) => !path.endsWith("/") && !path.split("/").at(-1)!.startsWith("."));
   if (isDeleted) assert.deepEqual(documents, []);
@@ -179,7 +183,7 @@ function claimsOf(machine: FakeMachine): string[] {
     .filter((path) => !path.endsWith("/") && !path.includes("/."));
 }
 
-/** Every path below a directory, directories with a slash at their end. */
+/** Returns every path below a directory. The paths of directories end with a slash. */
 function tree(machine: FakeMachine, root: string): string[] {
   const found = machine.disk.find(root);
   const below = (node: DiskDirectory, path: string): string[] =>
@@ -189,7 +193,10 @@ function tree(machine: FakeMachine, root: string): string[] {
   return found?.kind === "directory" ? below(found, root) : [];
 }
 
-/** Where a life is cut short: at its effect of this number, and how. `power` takes the whole host with it. */
+/**
+ * A crash point: the number of the side effect at which the agent is killed, and how. `power` simulates a power loss of
+ * the whole host.
+ */
 export interface Cut {
   readonly chapter: Chapter;
   readonly effect: number;
@@ -198,7 +205,7 @@ export interface Cut {
   readonly isRetriedAtOnce: boolean;
 }
 
-/** Returns how many effects an agent has from its start to the end of a chapter. */
+/** Returns the number of an agent's side effects from its start to the end of a stage. */
 export async function countEffects(
   chapter: Chapter,
   seeded: () => Promise<SimulatedHost> = SimulatedHost.seeded,
@@ -210,8 +217,8 @@ export async function countEffects(
 }
 
 /**
- * Tells the story up to a cut, then starts again, asks the same again and tells it to its end. Everything has to be as if
- * nothing had happened.
+ * Runs the lifecycle up to a crash point, restarts the agent, repeats the request and finishes the lifecycle. The
+ * result must be the same as without the crash.
  */
 export async function surviveCut(
   { chapter, effect, moment, isRetriedAtOnce }: Cut,
@@ -261,7 +268,7 @@ function lastingFiles(host: SimulatedHost): string[] {
   return traces(host).filter((path) => path !== "/run/khutulun/checked");
 }
 
-/** A host on which the story was told up to a chapter. */
+/** Returns a host on which all stages before the given stage have completed. */
 async function hostBefore(
   chapter: Chapter,
   seeded: () => Promise<SimulatedHost>,

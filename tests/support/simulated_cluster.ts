@@ -1,4 +1,4 @@
-/** A few hosts in virtual time that share a state and a network: what the quick tests of a cluster run on. */
+/** A small cluster in virtual time, with shared storage and an in-memory network, for fast cluster tests. */
 import {
   type Connection,
   type Endpoint,
@@ -28,7 +28,7 @@ import {
 const names = ["alpha", "bravo", "charlie", "delta", "echo"];
 const packetMs = 1;
 
-/** A network without faults but for hosts that are cut off from the others. */
+/** An in-memory network whose only fault is isolating a host. */
 class TestNetwork {
   readonly #listeners = new Map<string, TransportListener>();
   readonly #cut = new Set<string>();
@@ -47,7 +47,7 @@ class TestNetwork {
     return from === to || (!this.#cut.has(from) && !this.#cut.has(to));
   }
 
-  /** The network as one host has it; once its power is off nothing of it is left. */
+  /** Returns one host's network transports. `powerOff` closes them all. */
   transports(): Transports & { powerOff(): void } {
     let isOff = false;
     const opened: string[] = [];
@@ -134,17 +134,17 @@ class Way {
   }
 }
 
-/** One of a cluster's hosts, with the life that its agent has now. */
+/** A host of the cluster, with its current agent process. */
 export interface ClusterHost {
   readonly host: SimulatedHost;
   readonly name: string;
   readonly address: string;
   life?: Life;
-  /** The shared state does not answer this host. */
+  /** Whether shared storage is unreachable from this host. */
   isStoreAway: boolean;
-  /** The shared state is not mounted: its directory is one of the host's own disk. */
+  /** Whether shared storage is unmounted, which exposes the mount point on the host's local disk. */
   isUnmounted: boolean;
-  /** Its service manager ends the agent to start it again. */
+  /** Whether the service manager is stopping the agent in order to restart it. */
   isRestart: boolean;
   transports?: ReturnType<TestNetwork["transports"]>;
 }
@@ -154,13 +154,16 @@ export class SimulatedCluster {
   readonly shared = new MemoryDisk(() => this.clock.nowMs());
   readonly network = new TestNetwork(this.clock);
   readonly hosts: ClusterHost[] = [];
-  /** What hosts that are added from now on have besides. */
+  /** Returns additional dependencies for hosts that are added later. */
   surroundingsOf: (name: string) => HostSurroundings = () => ({});
-  /** The language and the profiles of hosts that are added from now on. */
+  /** The language and the profiles for hosts that are added later. */
   language: Language = modelLanguage;
   profiles: Embedded["profiles"] = new Map();
 
-  /** Seeds on the first host, joins with the others and starts all agents. Each host may have a second disk, at `dataDisk`. */
+  /**
+   * Creates a cluster on the first host, joins the other hosts and starts all agents. Each host may have a second disk,
+   * mounted at `dataDisk`.
+   */
   static async started(
     count: number,
     overrides: Readonly<Record<string, PluginModel>> = {},
@@ -169,7 +172,7 @@ export class SimulatedCluster {
   ): Promise<SimulatedCluster> {
     const cluster = new SimulatedCluster();
     for (let index = 0; index < count; index++) await cluster.add(overrides, program, dataDisk);
-    // Gossip finds the others.
+    // Wait until gossip has discovered all hosts.
     await cluster.clock.advance(15_000);
     return cluster;
   }
@@ -232,14 +235,14 @@ export class SimulatedCluster {
     await this.clock.run(entry.life.agent.announce({ api: entry.host.options.listen.api }));
   }
 
-  /** Cuts a host's power, with the agent and all that runs on it. */
+  /** Cuts a host's power, which kills the agent and all workloads. */
   async powerOff(name: string): Promise<void> {
     await this.killAgent(name);
     this.of(name).host.machine.powerLoss();
     await this.clock.settle();
   }
 
-  /** Ends the agent as `kill -9` does; what it has started runs on. */
+  /** Kills the agent as `kill -9` does. Its workloads keep running. */
   async killAgent(name: string): Promise<void> {
     const entry = this.of(name);
     entry.life!.faults.stop();
@@ -249,7 +252,7 @@ export class SimulatedCluster {
     await this.clock.settle();
   }
 
-  /** Ends the agent properly, for good or to start it again; what it has started runs on. */
+  /** Stops the agent gracefully, either permanently or for a restart. Its workloads keep running. */
   async stopAgent(name: string, { isRestart = false } = {}): Promise<void> {
     const entry = this.of(name);
     entry.isRestart = isRestart;
@@ -257,14 +260,14 @@ export class SimulatedCluster {
     entry.life = undefined;
   }
 
-  /** Where a program runs: the hosts' names, one for each process. */
+  /** Returns the host name of each running process of a program. */
   running(program: string): string[] {
     return this.hosts.flatMap(({ name, host }) =>
       host.machine.running().filter(({ argv }) => argv[0] === program).map(() => name)
     );
   }
 
-  /** Ends all agents. */
+  /** Stops all agents. */
   async close(): Promise<void> {
     for (const { life } of this.hosts) await life?.stop();
   }
@@ -301,7 +304,7 @@ function unreachable(id: string): ProblemError {
   );
 }
 
-/** The files of the shared state while it is mounted, else those of the host's own disk below. */
+/** Routes file operations to shared storage while it is mounted, and otherwise to the host's local disk. */
 function mounted(files: Files, entry: ClusterHost): Files {
   const { disk } = entry.host.machine;
   disk.makeDirectory(entry.host.options.state, 0o755, true);
@@ -315,7 +318,7 @@ function mounted(files: Files, entry: ClusterHost): Files {
   });
 }
 
-/** Files that do not answer in time while `isAway`. */
+/** Wraps `files` so that operations time out while `isAway` returns true. */
 function hanging(files: Files, isAway: () => boolean): Files {
   return new Proxy(files, {
     get(target, name) {

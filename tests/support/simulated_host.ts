@@ -1,6 +1,4 @@
-/**
- * One host with its agent in virtual time: what the agent's quick tests run on.
- */
+/** One host and its agent in virtual time, for fast agent tests. */
 import type { Outcome } from "../../core/base/mod.ts";
 import { Call, type Clout, jsonToClout, type Value } from "../../core/clout/mod.ts";
 import {
@@ -51,29 +49,29 @@ function machineProbes(machine: FakeMachine): AgentPorts["probes"] {
   };
 }
 
-/** One life of the agent. */
+/** One agent process, from start to exit. */
 export interface Life {
   readonly agent: Agent;
   readonly faults: Faults;
   readonly logger: RecordingLogger;
   readonly processes: FakeProcesses;
-  /** Ends it properly. */
+  /** Stops the agent gracefully. */
   stop(): Promise<void>;
-  /** Ends it without waiting for anything: its power is off. */
+  /** Stops the agent immediately, as a power loss does. */
   abandon(): void;
 }
 
-/** What a host shares with others. */
+/** A simulated host's external dependencies, such as shared storage and the network. */
 export interface HostSurroundings {
   /** The disk that is mounted at the state's directory. */
   readonly shared?: MemoryDisk;
   readonly transports?: () => AgentPorts["transports"];
   readonly peers?: AgentPorts["peers"];
-  /** Answers health checks in place of the machine's own sockets. */
+  /** Replaces the default health probes, which check the machine's listening sockets. */
   readonly probes?: AgentPorts["probes"];
-  /** Commands that its machine has besides. */
+  /** Additional fake commands for the machine. */
   readonly commands?: Readonly<Record<string, FakeCommand>>;
-  /** Makes files of Jinja files; they stay as they are where absent. */
+  /** Renders Jinja templates. If absent, templates are copied unchanged. */
   readonly renderer?: AgentPorts["renderer"];
   readonly isRestart?: AgentPorts["isRestart"];
   readonly hostControl?: AgentPorts["hostControl"];
@@ -107,16 +105,16 @@ function optionsOf(hostName: string, address: string): AgentOptions {
 }
 
 export class SimulatedHost {
-  /** In what services are written; graphs as JSON where nothing else is said. */
+  /** The template language. The default reads graphs written as JSON. */
   language: Language = modelLanguage;
   readonly clock: VirtualClock;
-  /** What it shares with others; alone unless told. */
+  /** The host's external dependencies. By default the host is standalone. */
   surroundings: HostSurroundings = {};
-  /** What its executable brings from its next life on. */
+  /** The built-in packages of the executable, effective at the next agent start. */
   builtIn: AgentOptions["builtIn"];
   options: AgentOptions;
   readonly #address: string;
-  /** Before the seeds of its lives: no two hosts draw the same. */
+  /** Prefix for the random seeds of this host's agent processes, so that hosts draw different numbers. */
   readonly #seed: string;
   readonly machine: FakeMachine;
   readonly #models: Readonly<Record<string, PluginModel>>;
@@ -136,7 +134,7 @@ export class SimulatedHost {
     this.#models = { ...models, ...overrides };
   }
 
-  /** Makes the cluster. */
+  /** Creates a host with a new single-host cluster. */
   static async seeded(
     options: Partial<FakeMachineOptions> = {},
     overrides: Readonly<Record<string, PluginModel>> = {},
@@ -154,7 +152,7 @@ export class SimulatedHost {
     await this.clock.run(seedCluster(ports, this.options, seed, embedded));
   }
 
-  /** Has its agent found at another address from its next life on. */
+  /** Changes the agent's address, effective at the next agent start. */
   readdress(address: string): void {
     const { config, listen: { gossip, api } } = this.options;
     const listen = { gossip: { ...gossip, host: address }, api: { ...api, host: address } };
@@ -208,7 +206,7 @@ export class SimulatedHost {
     return { ports, faults, logger, processes };
   }
 
-  /** Starts an agent; it ends by `stop`, or by its faults. */
+  /** Starts an agent, which runs until `stop` is called or a fault kills it. */
   async start(faulty: Omit<FaultsOptions, "clock"> = {}): Promise<Life> {
     const { ports, faults, logger, processes } = this.ports(faulty);
     const { builtIn } = this;
@@ -225,7 +223,7 @@ export class SimulatedHost {
     return { agent, faults, logger, processes, stop, abandon: () => ended.abort() };
   }
 
-  /** Starts an agent that ends at one of its effects, wherever in its start or in `command` that is. */
+  /** Starts an agent and kills it at the given side effect, either during startup or during `command`. */
   async die(
     stopAt: NonNullable<FaultsOptions["stopAt"]>,
     command: (agent: Agent) => Promise<unknown>,
@@ -259,7 +257,7 @@ function readLog(machine: FakeMachine, path: string): string {
   return node?.kind === "file" ? new TextDecoder().decode(node.bytes) : "";
 }
 
-/** A language whose templates are graphs already, written as JSON: compiling is the business of other tests. */
+/** A stub language whose templates are graphs written as JSON. Other tests cover the real compiler. */
 export const modelLanguage: Language = {
   compile: ({ files, entry, inputs }): Promise<Outcome<Clout | undefined>> => {
     const text = new TextDecoder().decode(files.get(entry)!.bytes)
@@ -275,7 +273,7 @@ export const modelLanguage: Language = {
   evaluate,
 };
 
-/** Knows `get_attribute [ vertex or SELF, …, name ]`, where a requirement's name in between follows it. */
+/** Evaluates `get_attribute [ vertex or SELF, …, name ]`, following any requirement names in the middle of the path. */
 function evaluate(value: Value, place: EvaluationPlace): ReturnType<Language["evaluate"]> {
   if (value instanceof Map) {
     const result = new Map<string, Value>();

@@ -1,4 +1,4 @@
-/** What tests do with the hello service on a simulated host. */
+/** Helpers that deploy and inspect the hello service on a simulated host. */
 import type { Agent, DeployRequest, Progress, UseCases } from "../../core/agent/mod.ts";
 import { helloGraph, type HelloOptions } from "./hello_graph.ts";
 import { type Life, type SimulatedHost, uploadOf } from "./simulated_host.ts";
@@ -10,7 +10,7 @@ export function helloRequest(options: HelloOptions = {}): DeployRequest {
   return { ref: helloRef, template: { upload: uploadOf(files) } };
 }
 
-/** Deploys and waits until the generation is settled or has failed. Whoever calls drives the clock. */
+/** Deploys, and waits until the generation has settled or failed. The caller must advance the clock. */
 export async function deployAndFollow({ useCases }: Agent, options: HelloOptions = {}) {
   const answer = await useCases.services.deploy(helloRequest(options));
   if (answer.problems.some((each) => each.severity === "error")) return { answer };
@@ -40,7 +40,7 @@ export function deleteHello(host: SimulatedHost, { agent }: Life) {
   return host.clock.run(deleteAndFollow(agent));
 }
 
-/** Everything on the host that a service may have made: what is there before and after has to be the same. */
+/** Returns the files that a service may have created on the host, for comparison before a deploy and after a delete. */
 export function traces(host: SimulatedHost): string[] {
   return Object.keys(host.files()).filter((path) =>
     !path.startsWith("/state/hosts/") && !path.includes("/template/") &&
@@ -49,7 +49,7 @@ export function traces(host: SimulatedHost): string[] {
   );
 }
 
-/** What a killed writer leaves in the state is swept by later writers: the store's own tests hold it to that. */
+/** Ignores a killed writer's temporary files. Later writers remove them, which the store's tests verify. */
 function isTemporary(path: string): boolean {
   return path.startsWith("/state/") && path.endsWith(".tmp");
 }

@@ -1,13 +1,13 @@
-/** How often an agent with nothing to do looks into the shared state, counted on a simulated host in virtual time. */
+/** Measures how often an idle agent reads shared storage, on a simulated host in virtual time. */
 import assert from "node:assert/strict";
 import type { Files } from "../../core/ports/mod.ts";
 import { SimulatedHost } from "./simulated_host.ts";
 import { helloRequest } from "./simulated_service.ts";
 
-/** Operations on files that look and change nothing. */
+/** The read-only file operations. */
 const looks: ReadonlySet<string | symbol> = new Set(["list", "readText", "readBytes", "stat"]);
 
-/** Returns the looks into the state for each second, of an agent with so many services that are as they should be. */
+/** Returns the shared storage reads per second of an agent with the given number of converged services. */
 export async function stateReadsPerSecond(
   { services, seconds }: { readonly services: number; readonly seconds: number },
 ): Promise<number> {
@@ -22,7 +22,7 @@ export async function stateReadsPerSecond(
     const { problems } = await host.clock.run(useCases.services.deploy(request));
     assert.deepEqual(problems, []);
   }
-  // The first looks for each service's sake come soon after its deploy.
+  // Skip the extra reads that follow shortly after each deploy.
   await host.clock.advance(600_000);
   const views = await host.clock.run(useCases.services.list());
   assert.deepEqual(views.map(({ phase }) => phase), Array(services).fill("ready"));
@@ -33,8 +33,8 @@ export async function stateReadsPerSecond(
 }
 
 /**
- * Whether a network file system answers without its server: each heartbeat asks whether `cluster.yaml` is there, and the
- * attributes of a file that does not change are kept for a minute (nfs(5), `acregmax`).
+ * Whether an NFS client would serve the operation from its cache. Each heartbeat checks that `cluster.yaml` exists, and
+ * the attributes of an unchanged file are cached for a minute (nfs(5), `acregmax`).
  */
 function isCached(operation: string | symbol, path: unknown): boolean {
   return operation === "stat" && String(path).endsWith("/cluster.yaml");

@@ -1,11 +1,11 @@
-/** Hello with an instance that may have child services, for tests. */
+/** A variant of the hello service whose client instance may deploy child services. */
 import type { Agent } from "../../core/agent/mod.ts";
 import type { ChildRequest } from "../../core/mesh/mod.ts";
 import { helloGraph } from "./hello_graph.ts";
 import { client, request } from "./polite_hello.ts";
 import { uploadOf } from "./simulated_host.ts";
 
-/** Lets the client deploy sites. */
+/** The policy that lets the client deploy child services from the template "site". */
 const tenants = {
   name: "tenants",
   types: ["org.khutulun:1.0::Control"],
@@ -13,7 +13,7 @@ const tenants = {
   targets: ["client"],
 };
 
-/** Registers the template "site", whose client may have sites too, and deploys their parent. */
+/** Registers the template "site", whose client may also deploy child services, and deploys the parent service. */
 export async function deployParent({ useCases }: Agent) {
   await registerSite({ useCases });
   return await useCases.services.deploy(request({}, { policies: [tenants] }));
@@ -27,12 +27,12 @@ export async function registerSite({ useCases }: Pick<Agent, "useCases">, note =
   await useCases.packages.register("template", files, { namespace: "default", name: "site" });
 }
 
-/** Asks for a site with its own greeting. */
+/** Returns a request for a child service with the given greeting. */
 export function site(greeting: string, parts: Partial<ChildRequest> = {}): ChildRequest {
   return { template: "site", inputs: { greeting }, why: "a new customer", ...parts };
 }
 
-/** Returns an instance of a child that may have sites itself. */
+/** Returns the client instance of a child service, which may deploy further child services. */
 export function clientOf(service: string) {
   return { ...client, service };
 }

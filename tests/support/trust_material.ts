@@ -1,4 +1,4 @@
-/** Authorities and certificates for tests. */
+/** Certificate authorities and certificates for tests. */
 import type { TlsCredentials } from "../../core/platform/tls/mod.ts";
 import {
   type Authority,
@@ -14,12 +14,12 @@ import {
 export const cluster = "0123456789abcdef0123456789abcdef";
 export const serverName = clusterServerName(cluster);
 
-/** Makes the authority of a cluster. */
+/** Creates a cluster's certificate authority. */
 export function anAuthority(): Promise<Authority> {
   return createAuthority({ cluster, nowMs: Date.now() });
 }
 
-/** Returns a certificate with its key, as whoever holds it shows it. */
+/** Issues a certificate, and returns it with its private key as TLS credentials. */
 export async function credentialsOf(
   authority: Authority,
   subject: { readonly role: Exclude<Role, "seal">; readonly name: string },

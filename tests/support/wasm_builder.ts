@@ -1,6 +1,4 @@
-/**
- * Makes small WebAssembly modules section by section, for what no compiler would make.
- */
+/** Builds small WebAssembly modules section by section, for test cases that no compiler would generate. */
 
 type Bytes = readonly number[];
 

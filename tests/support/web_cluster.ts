@@ -90,7 +90,7 @@ export class WebCluster {
   /** How long a health check takes. */
   checkMs = 0;
   readonly cluster = new SimulatedCluster();
-  /** From when each web server is healthy, by host and pid. */
+  /** The time at which each web server becomes healthy, by host and pid. */
   readonly #readyAtMs = new Map<string, number>();
 
   static async started(hosts: number): Promise<WebCluster> {

@@ -1,6 +1,6 @@
 /**
- * What must hold of a cluster, seen from outside: machines, the shared disk, and what was acknowledged. Nothing here asks an
- * agent or knows how one works.
+ * Black-box invariant checkers for a cluster. They inspect only machines, the shared disk and acknowledged changes, and
+ * never query an agent.
  */
 import type { JsonObject } from "../../../core/base/mod.ts";
 import { type FakeProcess, guardName } from "../../../core/sim/mod.ts";
@@ -17,23 +17,23 @@ import { heldOn } from "./held.ts";
 import { isJob } from "./mesh_parts.ts";
 import type { SeenGraph, SeenInstance, SeenLife, StateWitness } from "./state_witness.ts";
 
-/** One change that somebody asked for, and what became of it. */
+/** A requested change to a service, and its outcome. */
 export interface Change {
   readonly id: number;
   readonly service: string;
-  /** All of a service, a part of it, or its end. */
+  /** A full deploy, a partial update of the inputs, or a deletion. */
   readonly change:
     | { readonly whole: ServiceInputs }
     | { readonly part: Partial<ServiceInputs> }
     | "delete";
   readonly askedMs: number;
-  /** The program that has asked for it, if no person has. */
+  /** The requesting program; absent if a user requested the change. */
   readonly by?: string;
-  /** Set once it is acknowledged. */
+  /** Set when the change is acknowledged. */
   acknowledged?: { readonly generation: number; readonly changed: boolean };
 }
 
-/** Returns what a change makes of what was asked before; nothing where it cannot be made. */
+/** Applies a change to the previous desired state. Returns `undefined` if the change is not applicable. */
 export function apply(
   { change }: Change,
   before: ServiceWish | undefined,
@@ -50,14 +50,15 @@ function sameWish(one: ServiceWish | undefined, other: ServiceWish): boolean {
     one.isDeleted === other.isDeleted;
 }
 
-/** How long a machine that stood still may take, once it goes on, to stop what another has taken over meanwhile. */
+/** Grace period for a resumed machine to stop instances that another host took over while the machine was frozen. */
 const thawGraceSeconds = 15;
 
 /**
- * Watches processes begin: nothing runs twice on a host, no port is listened on twice, nothing exclusive runs twice at all.
+ * Checks on every process start that no unit runs twice on a host, no port has two listeners, and no exclusive instance
+ * runs twice in the cluster.
  *
- * What is on a machine that stands still does not run: it was taken over rightly, as far as anybody else can know, and is
- * paused together with the guard that would have stopped it. Both have to go on for it to run twice, and then only shortly.
+ * Processes on a frozen machine do not count as running: the takeover was legitimate, and the guard that would stop
+ * them is frozen too. After the machine resumes, a duplicate is tolerated for a short grace period.
  */
 export class ProcessWatch {
   readonly findings: string[] = [];
@@ -73,7 +74,7 @@ export class ProcessWatch {
   #begins(host: ClusterHost, process: FakeProcess): void {
     const where = `${process.unit} on ${host.name}`;
     for (const other of host.machine.running()) {
-      // A guard is replaced without a gap.
+      // The old and new guard processes overlap on purpose.
       const isTwice = other.unit === process.unit && process.unit !== guardName;
       if (isTwice) this.#find(`${where} is started while it runs`);
       const shared = process.behaviour.listens?.filter((each) =>
@@ -99,7 +100,7 @@ export class ProcessWatch {
     }
   }
 
-  /** Looks every second of a host's own time, of which none passes while it stands still. */
+  /** Polls once per second on the host's clock, which does not advance while the host is frozen. */
   #isGoneSoon(host: ClusterHost, isThere: () => boolean, what: string, second = 0): void {
     host.clock.schedule(1_000, () => {
       if (!isThere()) return;
@@ -114,7 +115,7 @@ export class ProcessWatch {
   }
 }
 
-/** Why the written history is not what the changes make; empty where it is. */
+/** Returns the mismatches between the history on the shared disk and the requested changes. */
 export function historyFindings(witness: StateWitness, changes: readonly Change[]): string[] {
   const findings: string[] = [];
   for (const service of new Set([...witness.services(), ...changes.map((each) => each.service)])) {
@@ -133,7 +134,7 @@ export function historyFindings(witness: StateWitness, changes: readonly Change[
   return findings;
 }
 
-/** A child service goes with the service whose program has deployed it: whoever deletes that one deletes both. */
+/** Returns the deletions of a child service's parent, because deleting the parent also deletes the child. */
 function endsOfParent(service: string, changes: readonly Change[]): readonly Change[] {
   const parents = new Set(
     changes.filter((each) => each.service === service).flatMap(({ by }) => by?.split("/")[0] ?? []),
@@ -144,8 +145,8 @@ function endsOfParent(service: string, changes: readonly Change[]): readonly Cha
 }
 
 /**
- * Each wish is some change's effect on the wish before it: where it is not, one change has undone another. One that failed is taken
- * back to what was asked before.
+ * Detects lost updates: each desired state must result from applying a requested change to the previous desired state,
+ * or from a rollback to an earlier desired state.
  */
 function chainFindings({ service, asked }: SeenLife, changes: readonly Change[]): string[] {
   const findings: string[] = [];
@@ -154,7 +155,7 @@ function chainFindings({ service, asked }: SeenLife, changes: readonly Change[])
     const isSomebodys = changes.some((change) =>
       change.askedMs <= atMs && sameWish(apply(change, before), wish)
     );
-    // What programs have set since stays as it is.
+    // A rollback preserves the inputs that programs have set in the meantime.
     const kept = { count: before?.count };
     const isEarlier = isTakenBack &&
       asked.slice(0, at).some((each) =>
@@ -171,7 +172,10 @@ function chainFindings({ service, asked }: SeenLife, changes: readonly Change[])
   return findings;
 }
 
-/** Why an acknowledged change is in no life's history. */
+/**
+ * Returns a violation message if an acknowledged change is missing from the history of every incarnation of the
+ * service.
+ */
 function lostWhy({ change, acknowledged }: Change, lives: readonly SeenLife[]): string | undefined {
   const { generation } = acknowledged!;
   if (change === "delete" && generation === 0) return undefined;
@@ -198,7 +202,10 @@ function describe({ id, change, acknowledged }: Change): string {
   return `#${id} ${JSON.stringify(change)} (generation ${acknowledged?.generation})`;
 }
 
-/** Why the machines and the state are not as was asked; empty once they are. */
+/**
+ * Returns the differences between the desired state and the actual machines and shared state. Empty once the cluster
+ * has converged.
+ */
 export function settlementFindings(cluster: SimulatedCluster, witness: StateWitness): string[] {
   const findings: string[] = [];
   const wanted = new Map<string, string>();
@@ -219,7 +226,7 @@ export function settlementFindings(cluster: SimulatedCluster, witness: StateWitn
     }
     const wish = wishOf(life, graph);
     if (wish === undefined || wish.isDeleted) {
-      // A host that does not come back cannot say that it has removed its part.
+      // A permanently lost host cannot confirm that it has removed its instances.
       const waitsFor = graph.instances.filter(({ host }) => isGone(cluster, host));
       if (waitsFor.length > 0) continue;
       findings.push(`${service} is deleted and still there`);
@@ -265,7 +272,7 @@ function serviceFindings(
       claims.set(place, holder);
     }
   }
-  // A run may be under way.
+  // A job may be running at this moment.
   for (const instance of running.filter(({ vertex }) => isJob(vertex))) {
     wanted.set(`${instance.host} ${unitOf(service, instance)}`, "any");
   }
@@ -277,7 +284,7 @@ function serviceFindings(
     const process = host?.machine.running().find((each) => each.unit === unit);
     const where = `${service}/${instance.id} (epoch ${instance.epoch}) on ${instance.host}`;
     if (!host?.isPowered) {
-      // No other may take what is bound there, nor what has written something there.
+      // An instance that is pinned to the host, or has data on it, must not fail over.
       const isWaiting = isBound || heldOn(cluster, service, instance.host, graph).has(instance.id);
       if (!isWaiting) findings.push(`${where}: the host is gone`);
     } else if (!process) findings.push(`${where} does not run`);
@@ -300,7 +307,7 @@ function isGone(cluster: SimulatedCluster, host: string): boolean {
   return !cluster.hosts.some(({ name, isPowered }) => name === host && isPowered);
 }
 
-/** Claims are there for who holds them, and for nobody else. */
+/** Checks that the claims on the shared disk match exactly the claims that instances need. */
 function claimFindings(
   cluster: SimulatedCluster,
   claims: ReadonlyMap<string, string>,

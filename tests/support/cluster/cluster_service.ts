@@ -1,4 +1,4 @@
-/** What the simulated cluster runs: services of one template, and what stands in for the product around the agent. */
+/** The service template that the simulated cluster runs, and the test doubles for the components around the agent. */
 import type { Json, JsonObject, ServiceRef } from "../../../core/base/mod.ts";
 import type { DeployRequest } from "../../../core/agent/mod.ts";
 import type { ClusterParts, SimulatedClusterOptions } from "../../../core/sim/cluster/mod.ts";
@@ -18,13 +18,16 @@ import { scripts, scriptsManifest } from "./operation_model.ts";
 
 const type = (name: string) => `org.khutulun:1.0::${name}`;
 
-/** What is asked of a service: a complete one says all of it. */
+/** The inputs of a service. A full deploy specifies all inputs. */
 export interface ServiceInputs {
   readonly version: string;
   readonly count: number;
 }
 
-/** The service as it is asked for. One that is to go keeps what it was asked with: it may be wanted again before it has gone. */
+/**
+ * The desired state of a service. A deleted service keeps its inputs, because it may be redeployed before its removal
+ * completes.
+ */
 export interface ServiceWish extends ServiceInputs {
   readonly isDeleted: boolean;
 }
@@ -33,39 +36,39 @@ export function refOf(service: string): ServiceRef {
   return { namespace: "default", service };
 }
 
-/** Services whose name says so may never run twice. */
+/** A service whose name starts with "only" is exclusive: it must never run twice. */
 export function isExclusive(service: string): boolean {
   return service.startsWith("only");
 }
 
-/** The node of a service that a policy binds to one host. */
+/** The node that a placement policy pins to one host. */
 export const boundNode = "home";
 
 /** The node of a service that has one instance on each host. */
 export const eachHostNode = "agent";
 
-/** The node of a service that its web servers write into. */
+/** The data directory node that the web servers write to. */
 const directoryNode = "data";
 
-/** Whether what runs of a node is a process that goes on. */
+/** Whether the node's instances are long-running processes. */
 export function isProgram(vertex: string): boolean {
   return vertex === "web" || isMeshProgram(vertex) || staysWithHost(vertex);
 }
 
-/** Whether no other host takes what runs of a node, though it has no data. */
+/** Whether the node's instances never fail over, even though they have no data. */
 export function staysWithHost(vertex: string): boolean {
   return vertex === boundNode || vertex === eachHostNode;
 }
 
-/** What is in a service beside its web servers and their ports. */
+/** Optional parts of a service, in addition to its web servers and their ports. */
 export interface ServiceParts {
-  /** The host that alone may run one more process. */
+  /** Adds a process that is pinned to this host. */
   readonly boundTo?: string;
-  /** One more process runs on each host. */
+  /** Adds a process that runs on every host. */
   readonly isEachHost?: boolean;
-  /** What is in the directory that the web servers write into; there is none unless told. */
+  /** Adds a directory with this kind of content, which the web servers write to. */
   readonly content?: "data" | "scratch";
-  /** Programs that know of each other, and what runs once: see `mesh_parts.ts`. */
+  /** Adds connected programs and jobs: see `mesh_parts.ts`. */
   readonly isMeshed?: boolean;
   /** The web servers have a health check, and other services may connect to them. */
   readonly isBackend?: boolean;
@@ -74,8 +77,8 @@ export interface ServiceParts {
 }
 
 /**
- * A web server with a port, as many as asked for, and the parts that are told; the texts of inputs are put in where `${…}`
- * is.
+ * Returns a template with replicated web servers, their ports and the given optional parts. Input values replace the
+ * `${…}` placeholders.
  */
 export function templateOf(
   service: string,
@@ -179,7 +182,7 @@ export function templateOf(
   return JSON.stringify(graph).replaceAll('"#count#"', "${count}");
 }
 
-/** Asks for a service as a whole. */
+/** Returns a request for a full deploy. */
 export function wholeRequest(
   service: string,
   inputs: ServiceInputs,
@@ -193,7 +196,7 @@ export function wholeRequest(
   return { ref: refOf(service), template: { upload }, inputs: { ...inputs } };
 }
 
-/** Asks for the same again with some inputs changed. */
+/** Returns a request that changes some inputs of a deployed service. */
 export function changeRequest(service: string, inputs: Partial<ServiceInputs>): DeployRequest {
   return { ref: refOf(service), inputs: { ...inputs } };
 }
@@ -214,7 +217,7 @@ export const clusterParts: ClusterParts = {
   },
 };
 
-/** How long a run of a job takes. */
+/** Duration of one job run. */
 const jobMs = 8_000;
 
 export const embedded: SimulatedClusterOptions["embedded"] = {

@@ -1,6 +1,7 @@
 /**
- * A cluster through a time of trouble, all of it from one seed: people who ask for things on any host, and every fault that
- * network, disk, clocks and machines can have. Then the faults stop, and within a bound everything has to be as asked.
+ * A deterministic simulation run of a cluster, derived from one seed. Users send requests to random hosts while
+ * network, disk, clock and machine faults are injected. After the faults stop, the cluster must converge within a time
+ * limit.
  */
 import { ProblemError } from "../../../core/base/mod.ts";
 import type { UseCases } from "../../../core/agent/mod.ts";
@@ -37,38 +38,41 @@ import { beginTrouble } from "./trouble.ts";
 export interface ClusterStory {
   readonly seed: string;
   readonly hosts: number;
-  /** For how long there is trouble. */
+  /** Duration of the fault phase. */
   readonly minutes: number;
-  /** Parts in place of the usual ones: broken ones, to see that the checks catch them. */
+  /** Replaces default components with broken ones, to test that the checkers detect the bugs. */
   readonly parts?: Partial<ClusterParts>;
 }
 
-/** What happened, for whoever replays it. */
+/** The log and statistics of a simulation run. */
 export interface ClusterReport {
   readonly lines: readonly string[];
   readonly virtualMs: number;
   readonly acknowledged: number;
-  /** How long until all was as asked once the faults had stopped. */
+  /** Time from the end of the faults until the cluster converged. */
   readonly settledMs: number;
 }
 
-/** How long everything may take to be as asked once the faults have stopped. */
+/** Time limit for convergence after the faults have stopped. */
 const settleMs = 300_000;
 const lookMs = 5_000;
 const yearMs = 365 * 86_400_000;
 
 const services = ["alpha", "bravo", "only-one"];
 
-/** The service that has a node bound to one host, in some stories: what no other host takes must hold up nothing else. */
+/**
+ * In some runs this service has a node pinned to one host, to check that an instance that cannot fail over blocks no
+ * other instance.
+ */
 const boundService = "alpha";
 
-/** The service that has a node on each host, in some stories. */
+/** In some runs this service has a node with one instance on every host. */
 const eachHostService = "bravo";
 
-/** The services of which one changes itself, in some stories: see `mesh_parts.ts`. */
+/** In some runs one of these services is self-modifying: see `mesh_parts.ts`. */
 const meshedServices = ["alpha", "bravo"] as const;
 
-/** Returns the service that changes itself in the story of a seed, if one does. */
+/** Returns the self-modifying service of the seed's run, if there is one. */
 export function meshedIn(seed: ClusterStory["seed"]): string | undefined {
   const random = new SeededRandom(seed).stream("meshed");
   return random.chance(0.3) ? random.pick(meshedServices) : undefined;
@@ -79,13 +83,19 @@ export function hasDependentServices(seed: ClusterStory["seed"]): boolean {
   return meshedIn(seed) === undefined && new SeededRandom(seed).stream("dependent").chance(0.25);
 }
 
-/** Returns the version of NFS by which the hosts of a seed mount the state, if they use NFS. */
+/**
+ * Returns the NFS version that hosts use for shared storage in the seed's run, or `undefined` if the run does not use
+ * NFS.
+ */
 function nfsOf(seed: ClusterStory["seed"]): NfsVersion | undefined {
   const random = new SeededRandom(seed).stream("nfs");
   return random.chance(0.4) ? random.pick(["3", "4.0", "4.2"] as const) : undefined;
 }
 
-/** What services write into, by their names: those that are not there have no directory. It is drawn for each story. */
+/**
+ * The kind of directory content by service name, chosen randomly for each run. Services without an entry have no
+ * directory.
+ */
 type Contents = ReadonlyMap<string, NonNullable<ServiceParts["content"]>>;
 
 function contentsOf(seed: string): Contents {
@@ -98,7 +108,7 @@ function contentsOf(seed: string): Contents {
   return contents;
 }
 
-/** Lives through a story. Throws, with all that happened in the message, where something does not hold. */
+/** Runs a cluster simulation. If an invariant is violated, throws an error whose message contains the full log. */
 export async function liveThroughCluster(story: ClusterStory): Promise<ClusterReport> {
   const teller = new Teller(story);
   try {
@@ -121,9 +131,9 @@ class Teller {
   readonly #changes: Change[] = [];
   readonly #bugs: string[] = [];
   readonly #ends = new Set<() => void>();
-  /** Of each change that has no answer yet: whether the agent that was asked still lives. */
+  /** Maps each pending change to a function that checks whether the agent handling the change is still running. */
   readonly #unanswered = new Map<Change, () => boolean>();
-  /** How many changes were asked for so far. */
+  /** Number of changes requested so far. */
   #asked = 0;
   #cluster!: SimulatedCluster;
   #witness!: StateWitness;
@@ -136,7 +146,7 @@ class Teller {
   readonly #boundTo: string | undefined;
   readonly #isEachHost: boolean;
   readonly #contents: Contents;
-  /** The service that changes itself. */
+  /** The self-modifying service. */
   readonly #meshed: string | undefined;
   #mesh?: MeshStory;
   #dependent?: DependentServices;
@@ -241,7 +251,7 @@ class Teller {
     return noted;
   }
 
-  /** Forgets a change that was refused, unless it may have come through all the same. */
+  /** Removes a rejected change from the history, unless the change may have been written anyway. */
   #drop(change: Change): void {
     if (this.#witness.hasWritten(change.service, change.by, change.askedMs)) return;
     this.#changes.splice(this.#changes.indexOf(change), 1);
@@ -258,7 +268,7 @@ class Teller {
     });
   }
 
-  /** No story is without a clock that is set back, on whichever host. */
+  /** Schedules a backward clock jump on a random host, so that every run has at least one. */
   #setBackLater(): void {
     const random = new SeededRandom(this.#story.seed).stream("clocks");
     const { clock, hosts } = this.#cluster;
@@ -281,7 +291,7 @@ class Teller {
           trouble.end();
         };
         this.#ends.add(end);
-        // Most pass before anybody gives a host up; some last until what is exclusive moves too.
+        // Most faults end before a host is declared dead; some last long enough for exclusive instances to fail over.
         const [minMs, maxMs] = this.#random.chance(0.2) ? [90_000, 240_000] : [1_000, 90_000];
         this.#later(minMs, maxMs, end);
       }
@@ -289,7 +299,7 @@ class Teller {
     });
   }
 
-  /** Ends all troubles. Some stories have a host that never comes back. */
+  /** Ends all faults. In some runs, one host stays down permanently. */
   #endAll(): void {
     for (const end of [...this.#ends]) end();
     for (const host of this.#cluster.hosts) host.spare();
@@ -317,7 +327,10 @@ class Teller {
     });
   }
 
-  /** Somebody cordons, drains or opens a host, by way of any host. Three at least are left to take work. */
+  /**
+   * Simulates a user who cordons, drains or reopens a host through a random agent. At least three hosts stay
+   * schedulable.
+   */
   async #administer(): Promise<void> {
     const able = this.#cluster.hosts.filter(({ life }) => life?.agent);
     const change = able.length > 0 ? this.#wishes.change(this.#random) : undefined;
@@ -343,7 +356,7 @@ class Teller {
     });
   }
 
-  /** Somebody moves data, restores it, or deletes what is set aside, by way of any host. */
+  /** Simulates a user who moves, restores or purges data through a random agent. */
   async #seeToData(): Promise<void> {
     const able = this.#cluster.hosts.filter(({ life }) => life?.agent);
     const service = this.#random.pick([...this.#contents.keys()]);
@@ -358,7 +371,7 @@ class Teller {
     }
   }
 
-  /** Somebody asks something of some host, and perhaps somebody else of another at the same moment. */
+  /** Sends a service change to a random host, and sometimes a concurrent second change. */
   #ask(): void {
     const service = this.#random.pick(services);
     const times = this.#random.chance(0.25) ? 2 : 1;
@@ -388,7 +401,7 @@ class Teller {
     }
   }
 
-  /** There is no peace while a change is under way, as one that was asked of a host that stood still. */
+  /** Waits for pending changes, such as a request to a host that was frozen, before the fault-free phase starts. */
   async #awaitAnswers(): Promise<void> {
     const isUnderWay = () => [...this.#unanswered.values()].some((lives) => lives());
     if (!isUnderWay()) return;
@@ -433,7 +446,7 @@ class Teller {
       : await useCases.services.deploy(changeRequest(service, change.part));
   }
 
-  /** Waits until all is as asked, and returns how long that took. */
+  /** Waits until the cluster has converged, and returns the elapsed time. */
   async #settle(): Promise<number> {
     const { clock } = this.#cluster;
     const startMs = clock.monotonicMs();

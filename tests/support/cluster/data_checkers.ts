@@ -1,14 +1,14 @@
-/** What must hold of what services have written: it stays, wherever their instances go. */
+/** Durability checker: acknowledged writes must survive, wherever instances move. */
 import type { MemoryDisk } from "../../../core/sim/mod.ts";
 import type { SimulatedCluster } from "../../../core/sim/cluster/mod.ts";
 import { type AcknowledgedLine, linesName } from "./data_client.ts";
 
-/** How many missing lines of a directory are named. */
+/** Maximum number of missing lines to report per directory. */
 const namedMax = 3;
 
 /**
- * Names the acknowledged lines that are on no disk of any host, under whatever name: the directory may have moved, or have been
- * set aside. A host without power still has its disk.
+ * Reports acknowledged lines that are on no host's disk. Searches all paths, because a directory may have been moved or
+ * set aside, and includes hosts that are powered off.
  */
 export function dataFindings(
   cluster: SimulatedCluster,
@@ -31,7 +31,7 @@ export function dataFindings(
   });
 }
 
-/** The numbers of all lines in files of programs, anywhere on a disk. */
+/** Returns the numbers of all lines that programs have written anywhere on a disk. */
 function linesOn(disk: MemoryDisk): ReadonlySet<number> {
   const files = Object.entries(disk.texts()).filter(([path]) => path.endsWith(`/${linesName}`));
   return new Set(files.flatMap(([, text]) => text.split("\n").slice(0, -1).map(Number)));

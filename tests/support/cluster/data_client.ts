@@ -1,39 +1,41 @@
-/** Programs that write into their directories, and a client outside the cluster that was told what is written. */
+/**
+ * Simulates programs that write to their data directories, and an external client that records the acknowledged writes.
+ */
 import type { DiskFile, FakeProcess, MemoryDisk } from "../../../core/sim/mod.ts";
 import type { ClusterHost, SimulatedCluster } from "../../../core/sim/cluster/mod.ts";
 
-/** A line that a program says is written: it is to be there for good. */
+/** A line whose write a program has acknowledged, and which must therefore never be lost. */
 export interface AcknowledgedLine {
   readonly host: string;
   readonly service: string;
   readonly instance: string;
-  /** The directory as it was called then. */
+  /** The directory's path at the time of the write. */
   readonly directory: string;
-  /** No two lines have the same. */
+  /** Unique across all lines. */
   readonly number: number;
 }
 
 /** The file in each directory that programs append to. */
 export const linesName = "lines";
 
-/** How often each program writes: seldom enough that stories take no longer by it. */
+/** Interval between a program's writes, long enough not to slow down the simulation. */
 const everyMs = 4_000;
 
-/** A file that a program has open, and the line in it that is not synced yet. */
+/** A program's open file, and the line that has not been synced yet. */
 interface OpenFile {
   readonly file: DiskFile;
   readonly line?: AcknowledgedLine;
 }
 
 /**
- * Lets every process that is told of a directory (`DATA`) write there, as a database does: it appends a line, syncs the file, and
- * only then acknowledges the line. What it had appended last when it ended was never acknowledged.
+ * Makes every process with a `DATA` variable write to that directory like a database: append a line, sync the file,
+ * then acknowledge the line. The last line appended before a process exits is never acknowledged.
  *
- * A program has its file open: where the directory is renamed under it, it writes on there.
+ * The file stays open, so writes follow the directory if it is renamed.
  */
 export class DataClient {
   readonly acknowledged: AcknowledgedLine[] = [];
-  /** Hears of each line that is acknowledged, and by which process. */
+  /** Called for each acknowledged line, with the process that wrote it. */
   onAcknowledged?: (line: AcknowledgedLine, process: FakeProcess) => void;
   readonly #cluster: SimulatedCluster;
   readonly #open = new WeakMap<FakeProcess, OpenFile>();
@@ -61,7 +63,7 @@ export class DataClient {
     const file = open?.file ?? openLines(machine.disk, directory);
     if (!file) return;
     if (open?.line) {
-      file.syncedBytes = file.bytes; // never changed, only replaced
+      file.syncedBytes = file.bytes; // safe to share: the buffer is replaced, never mutated
       this.acknowledged.push(open.line);
       this.onAcknowledged?.(open.line, process);
     }
@@ -73,7 +75,7 @@ export class DataClient {
   }
 }
 
-/** Opens the file of a directory, and makes it where there is none; nothing where the directory is not there. */
+/** Opens or creates the lines file in a directory. Returns `undefined` if the directory does not exist. */
 function openLines(disk: MemoryDisk, directory: string): DiskFile | undefined {
   if (disk.find(directory)?.kind !== "directory") return undefined;
   const path = `${directory}/${linesName}`;

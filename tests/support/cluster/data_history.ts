@@ -1,31 +1,31 @@
 /**
- * What must hold of data wherever its program goes: it goes on with all that it had acknowledged, and never beside another one.
- * Only a person may have it otherwise, by a command that says so.
+ * Data continuity checker: wherever an instance moves, it must keep all its acknowledged writes, and must never have
+ * two concurrent writers. Only an explicit user command may override this.
  */
 import type { DataView } from "../../../core/agent/mod.ts";
 import type { FakeProcess, MemoryDisk } from "../../../core/sim/mod.ts";
 import type { ClusterHost, SimulatedCluster } from "../../../core/sim/cluster/mod.ts";
 import { type AcknowledgedLine, type DataClient, linesName } from "./data_client.ts";
 
-/** Somebody has asked for other data, or none, in the place of what a program has. */
+/** A user's request to replace an instance's data with other data or with an empty directory. */
 export interface Choice {
   readonly service: string;
-  /** `data-0`; all of the service where absent. */
+  /** For example `data-0`. If absent, the request covers all directories of the service. */
   readonly directory?: string;
   readonly atMs: number;
 }
 
-/** Somebody has asked to delete what is set aside of a service. */
+/** A user's request to delete a service's set-aside data. */
 interface Purge {
   readonly service: string;
   endMs: number;
 }
 
-/** What an instance has written, by whatever process, on whatever host. */
+/** The write history of one instance, across processes and hosts. */
 interface Lineage {
-  /** The acknowledged lines that it has to go on with. */
+  /** The acknowledged lines that the instance must still have. */
   readonly owed: Set<number>;
-  /** Choices that have had their effect, and when. */
+  /** The data replacements that have taken effect, with their times. */
   readonly taken: Map<Choice, number>;
   latest?: { readonly host: ClusterHost; readonly process: FakeProcess };
 }
@@ -33,7 +33,7 @@ interface Lineage {
 interface Acknowledged {
   readonly line: AcknowledgedLine;
   readonly atMs: number;
-  /** Another program had taken the place of this one, whose host had not heard of that yet. */
+  /** Whether the writer had already been replaced, without its host knowing yet. */
   readonly isLate: boolean;
 }
 
@@ -48,7 +48,7 @@ export class DataHistory {
   readonly #choices = new Set<Choice>();
   readonly #purges = new Set<Purge>();
 
-  /** `stays` tells whether what a service writes is to stay with it. */
+  /** `stays` returns whether a service's data must be preserved. */
   constructor(cluster: SimulatedCluster, client: DataClient, stays: (service: string) => boolean) {
     this.#cluster = cluster;
     this.#stays = stays;
@@ -64,7 +64,9 @@ export class DataHistory {
     };
   }
 
-  /** Notes what a person asks for. Returns what takes it back: it was refused. */
+  /**
+   * Records a user's request to replace data. Returns a function that removes the record if the request is rejected.
+   */
   chooses(service: string, directory?: string): () => void {
     const choice: Choice = {
       service,
@@ -75,14 +77,16 @@ export class DataHistory {
     return () => void this.#choices.delete(choice);
   }
 
-  /** Notes that somebody deletes what is set aside. Returns what says that this has ended. */
+  /** Records the start of a purge of set-aside data. Returns a function that records its end. */
   purges(service: string): () => void {
     const purge: Purge = { service, endMs: Infinity };
     this.#purges.add(purge);
     return () => void (purge.endMs = this.#nowMs());
   }
 
-  /** Whether a line may be gone for good: somebody had chosen other data, and deleted what was set aside. */
+  /**
+   * Whether the loss of a line is legitimate, because a user replaced the data and then purged the set-aside directory.
+   */
   mayBeGone({ service, instance, directory, number }: AcknowledgedLine): boolean {
     if (!this.#stays(service)) return true;
     const written = this.#acknowledged.get(number)!;
@@ -97,8 +101,8 @@ export class DataHistory {
   }
 
   /**
-   * Names what is not as it has to be once all is settled: programs without their lines, and lines that no list of the data
-   * leads to.
+   * Returns the violations after convergence: instances that lack their acknowledged lines, and lines in directories
+   * that `data list` omits.
    */
   settled(views: readonly DataView[]): string[] {
     const findings: string[] = [];
@@ -113,7 +117,7 @@ export class DataHistory {
         name === host
       )!;
       if (path === undefined) continue;
-      // A host that loses its power before it can tell what it has set aside has that beside the path that it told last.
+      // If a host lost power before reporting a set-aside directory, that directory is next to the last reported path.
       const places = isPowered ? [path] : [path, ...setAsideOf(disk, path)];
       for (const place of places) for (const line of linesIn(disk, place)) listed.add(line);
     }
@@ -181,7 +185,7 @@ function isMeant(choice: Choice, service: string, path: string): boolean {
     (directory === undefined || path.endsWith(`.${directory}`));
 }
 
-/** Returns the paths of what was set aside of a path. */
+/** Returns the paths of the directories that were set aside from a path. */
 function setAsideOf(disk: MemoryDisk, path: string): string[] {
   const slash = path.lastIndexOf("/");
   const [parent, name] = [path.slice(0, slash), path.slice(slash + 1)];
@@ -189,7 +193,7 @@ function setAsideOf(disk: MemoryDisk, path: string): string[] {
     .map((each) => `${parent}/${each}`);
 }
 
-/** Returns the numbers of the lines in a directory; none where there is no such file. */
+/** Returns the numbers of the lines in a directory, or an empty set if it has no lines file. */
 function linesIn(disk: MemoryDisk, directory: string): ReadonlySet<number> {
   const file = disk.find(`${directory}/${linesName}`);
   if (file?.kind !== "file") return new Set();
@@ -200,7 +204,7 @@ function without(owed: ReadonlySet<number>, found: ReadonlySet<number>): number[
   return [...owed].filter((each) => !found.has(each));
 }
 
-/** How many lines are named. */
+/** Maximum number of lines to list in a message. */
 const namedMax = 3;
 
 function named(lines: readonly number[]): string {

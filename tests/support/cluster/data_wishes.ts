@@ -1,4 +1,4 @@
-/** What people ask about the data of services while there is trouble: to move it, to begin without it, to have it back, to delete it. */
+/** Random user requests about service data during the fault phase: move, start empty, restore and purge. */
 import type { UseCases } from "../../../core/agent/mod.ts";
 import { hasErrors } from "../../../core/base/mod.ts";
 import type { SimulatedCluster } from "../../../core/sim/cluster/mod.ts";
@@ -7,10 +7,10 @@ import { refOf } from "./cluster_service.ts";
 import type { DataHistory } from "./data_history.ts";
 import type { StateWitness } from "./state_witness.ts";
 
-/** Something that a person asks of an agent. */
+/** A user's data request to an agent. */
 export interface DataWish {
   readonly what: string;
-  /** Returns what became of it, in words. */
+  /** Sends the request, and returns a description of the outcome. */
   ask(useCases: UseCases): Promise<string>;
 }
 
@@ -25,7 +25,7 @@ export class DataWishes {
     this.#history = history;
   }
 
-  /** Returns what somebody may ask next about a service; nothing where that has no instance. */
+  /** Picks a random data request for a service. Returns `undefined` if the service has no instance. */
   choose(service: string, random: SeededRandom): DataWish | undefined {
     const instances = this.#witness.current(service)?.graphs.at(-1)?.instances ?? [];
     const running = instances.filter(({ want, vertex }) => want === "running" && vertex === "web");
@@ -37,7 +37,7 @@ export class DataWishes {
     const drawn = random.next();
     if (drawn < 0.6) return this.#move(service, id, to);
     if (drawn < 0.75) {
-      // Whoever begins anew as a disk is missing, and mounts it then, has two directories for one path.
+      // Starting empty while a disk is unmounted would give two directories for one path once the disk is remounted.
       const isAnyMissing = this.#cluster.hosts.some(({ machine }) => !machine.dataDisk!.isMounted);
       return isAnyMissing ? undefined : this.#beginEmpty(service, `data-${index}`, to);
     }
@@ -69,7 +69,7 @@ export class DataWishes {
     };
   }
 
-  /** Whoever restores a copy has looked at the list before. */
+  /** Lists the data first, as a user would, then restores one of the listed directories. */
   #restore(service: string, random: SeededRandom): DataWish {
     return {
       what: `to restore data of ${service}`,
@@ -101,7 +101,7 @@ export class DataWishes {
     };
   }
 
-  /** Asks for other data than what an instance has. What is refused changes nothing. */
+  /** Requests the replacement of an instance's data. A rejected request must change nothing. */
   async #chosen(
     service: string,
     directory: string,

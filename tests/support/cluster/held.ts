@@ -1,6 +1,6 @@
 /**
- * Which instances are bound to a host by what they may have written there, as the host has said on the shared disk, or by what was
- * brought there.
+ * Reads from the shared disk which instances are pinned to a host by data, either written on that host or transferred
+ * to it.
  */
 import type { JsonObject } from "../../../core/base/mod.ts";
 import type { SimulatedCluster } from "../../../core/sim/cluster/mod.ts";
@@ -12,7 +12,7 @@ interface SeenHold {
   readonly directory: { readonly id: string };
 }
 
-/** Returns the instances of a service that have data on a host, and the directories that it is in. */
+/** Returns the ids of a service's instances that have data on a host, and the ids of their directories. */
 export function heldOn(
   { shared }: SimulatedCluster,
   service: string,

@@ -7,7 +7,7 @@ import { boundNode, eachHostNode, isProgram } from "./cluster_service.ts";
 import { heldOn } from "./held.ts";
 import type { StateWitness } from "./state_witness.ts";
 
-/** What a host may be made: to be left alone, to take nothing new, or to be emptied too. */
+/** The scheduling state of a host: schedulable, closed to new instances, or also evacuated. */
 type Wish = "open" | "cordoned" | "drained";
 
 const changes: Readonly<Record<Wish, HostChange>> = {
@@ -16,11 +16,14 @@ const changes: Readonly<Record<Wish, HostChange>> = {
   drained: { drained: true },
 };
 
-/** What was asked of hosts: the wish that was acknowledged last, and those that may be in force since. */
+/**
+ * Tracks the possible scheduling states of each host: the last acknowledged request, plus later unacknowledged
+ * requests.
+ */
 export class HostWishes {
   readonly #cluster: SimulatedCluster;
   readonly #possible = new Map<string, Set<Wish>>();
-  /** Hosts of which something is asked that was not answered yet. */
+  /** Hosts with a pending request. */
   readonly #pending = new Set<string>();
 
   constructor(cluster: SimulatedCluster) {
@@ -28,7 +31,7 @@ export class HostWishes {
     for (const { name } of cluster.hosts) this.#possible.set(name, new Set(["open"]));
   }
 
-  /** Returns a change that somebody may ask for; nothing where enough hosts are closed. */
+  /** Picks a random host change. Returns `undefined` if enough hosts are already cordoned or drained. */
   change(
     random: SeededRandom,
   ):
@@ -42,7 +45,7 @@ export class HostWishes {
       ? "open"
       : random.pick(["cordoned", "drained"] as const);
     const possible = this.#possible.get(host)!;
-    // One at a time, so that it is known which of them is the last: who is asked may stand still for minutes.
+    // Allow one request per host at a time, so that the order is known: the handling agent may freeze for minutes.
     if (possible.size > 1 || this.#pending.has(host)) return undefined;
     possible.add(wish);
     this.#pending.add(host);
@@ -54,12 +57,12 @@ export class HostWishes {
     return { host, wish: { ...changes[wish], ...withData }, end };
   }
 
-  /** Why hosts are not as was asked; empty where they are. */
+  /** Returns the differences between the requested and the actual scheduling states of the hosts. */
   findings(witness: StateWitness): string[] {
     const findings: string[] = [];
     for (const [host, possible] of this.#possible) {
       const is = this.#isNow(host);
-      // Whoever cordons a drained host leaves it drained, and its wish is in force too.
+      // Cordoning a drained host leaves it drained, which also satisfies the cordon request.
       const isWanted = possible.has(is) || (is === "drained" && possible.has("cordoned"));
       if (!isWanted) findings.push(`${host} is ${is} and was asked to be ${[...possible]}`);
       if (is === "open") findings.push(...this.#lacking(witness, host));
@@ -69,7 +72,7 @@ export class HostWishes {
         const held = heldOn(this.#cluster, service, host, graph);
         for (const { id, vertex, host: place, want } of graph?.instances ?? []) {
           if (place !== host || want === "absent" || vertex === boundNode) continue;
-          // What has data there stays with it, and its port does too.
+          // An instance with data on the host stays there, and so does its port.
           if (held.has(id) || (held.size > 0 && !isProgram(vertex))) continue;
           findings.push(`${service}/${id} is placed on ${host}, which is drained`);
         }
@@ -79,8 +82,8 @@ export class HostWishes {
   }
 
   /**
-   * Says which services have no copy on an open host of what they have on each, or more than one. A host without power may have none:
-   * it adds its own when it is back.
+   * Reports services whose per-host node does not have exactly one instance on a schedulable host. A powered-off host
+   * may have no instance, because it adds the instance when it returns.
    */
   #lacking(witness: StateWitness, host: string): string[] {
     const { isPowered } = this.#cluster.hosts.find(({ name }) => name === host)!;

@@ -1,25 +1,31 @@
-/** Scripts that go on without the agent that has begun them, as machines of the simulated cluster carry them out. */
+/** Simulates background scripts, which keep running after the agent that started them exits. */
 import type { DiskNode, FakeCommand, FakeMachine } from "../../../core/sim/mod.ts";
 
 const scriptMs = 3_000;
 
 type FakeResult = ReturnType<FakeCommand>;
 
-/** Looks whether a script is to run, once its turn has come; returns what notes its success, or nothing where it is not. */
+/**
+ * Called when a queued script is about to start. Returns a function that records its success, or `undefined` to skip
+ * the script.
+ */
 type Begin = () => (() => void) | undefined;
 
 interface Running {
   readonly endsMs: number;
-  /** A file that a loss of power takes: the script is gone then, too. */
+  /** A marker file that is lost on power loss, which shows that the script was killed too. */
   readonly mark: string;
 }
 
 export class LastingScripts {
   #begun = 0;
-  /** The last script by the very folder that it runs in: another may be mounted in its place meanwhile. */
+  /** The last script per folder, keyed by inode because another disk may be mounted at the same path meanwhile. */
   readonly #last = new WeakMap<DiskNode, Running>();
 
-  /** Runs a script after those that have its folder. It succeeds if that is still in its place: it notes that nowhere else. */
+  /**
+   * Runs a script after earlier scripts in the same folder. The script succeeds only if the folder is still at its
+   * path, because success is recorded there.
+   */
   run({ clock, disk }: FakeMachine, folder: string, begin: Begin): FakeResult {
     const own = disk.find(folder)!;
     const last = this.#last.get(own);

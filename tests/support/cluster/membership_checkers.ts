@@ -1,8 +1,11 @@
-/** What must hold of membership: on the wire all the time, and in what every agent believes once the faults have stopped. */
+/**
+ * Membership checkers: invariants of gossip packets at all times, and of the agents' member lists after the faults have
+ * stopped.
+ */
 import { decodePacketMessages, labelBytes, openPacket } from "../../../core/gossip/codec/mod.ts";
 import type { NetworkHost, SimulatedCluster } from "../../../core/sim/cluster/mod.ts";
 
-/** Reads every packet: what a host says of its own incarnation never falls within one life of its agent. */
+/** Inspects every gossip packet to check that a host's incarnation number never decreases within one agent process. */
 export class IncarnationWatch {
   readonly findings: string[] = [];
   readonly #cluster: SimulatedCluster;
@@ -15,7 +18,7 @@ export class IncarnationWatch {
     cluster.network.onPacket = (from, _to, bytes) => this.#see(from, bytes);
   }
 
-  /** How many announcements were read. */
+  /** Number of announcements inspected. */
   seen = 0;
 
   #see(from: NetworkHost, bytes: Uint8Array): void {
@@ -37,7 +40,7 @@ export class IncarnationWatch {
   }
 }
 
-/** Where agents do not agree on which hosts are alive; empty where they do. */
+/** Returns the errors in the agents' views of which hosts are alive. */
 export function disagreements(cluster: SimulatedCluster): string[] {
   const findings: string[] = [];
   const running = cluster.hosts.filter(({ isPowered }) => isPowered);

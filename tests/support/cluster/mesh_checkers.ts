@@ -1,4 +1,4 @@
-/** What must hold of services that change themselves, seen from outside: on the shared disk and on machines. */
+/** Black-box invariant checkers for self-modifying services. They inspect the shared disk and the machines. */
 import type { JsonObject } from "../../../core/base/mod.ts";
 import type { FakeProcess } from "../../../core/sim/mod.ts";
 import type { ClusterHost, SimulatedCluster } from "../../../core/sim/cluster/mod.ts";
@@ -6,7 +6,7 @@ import { parseData } from "../../../core/yaml/mod.ts";
 import { backendNode, clientNode, countMax, countMin, drainMs, isChild } from "./mesh_parts.ts";
 import type { SeenLife, StateWitness } from "./state_witness.ts";
 
-/** So often programs that undo each other's changes may have a new generation in an hour. */
+/** Maximum number of generations per hour that programs may create by undoing each other's changes. */
 const proposedMax = 12;
 const hourMs = 3_600_000;
 
@@ -14,7 +14,7 @@ const servicesPath = "/namespaces/default/service";
 const observedPath = new RegExp(`^${servicesPath}/([^/.]+)/observed/([^/.]+)\\.yaml$`);
 const findingsMax = 20;
 
-/** Says which inputs have left their bounds, and which programs have changed them too often. */
+/** Reports inputs that are out of bounds, and programs that changed inputs too often. */
 export function proposalFindings(witness: StateWitness): string[] {
   return witness.services().flatMap((service) =>
     witness.lives(service).flatMap((life) => [...boundFindings(life), ...rivalFindings(life)])
@@ -28,7 +28,10 @@ function boundFindings({ service, asked }: SeenLife): string[] {
     );
 }
 
-/** People are no rivals: what they have set programs may change at once. Child services get other values all the time. */
+/**
+ * Checks the rate limit on competing programs. Overriding a user's value does not count, and child services are exempt
+ * because their inputs change constantly.
+ */
 function rivalFindings({ service, asked }: SeenLife): string[] {
   if (isChild(service)) return [];
   let times: number[] = [];
@@ -43,13 +46,13 @@ function rivalFindings({ service, asked }: SeenLife): string[] {
   return [];
 }
 
-/** Says which child services are there without their parent. */
+/** Reports orphaned child services. */
 export function childFindings(witness: StateWitness, parent: string): string[] {
   const wishOf = (service: string) => {
     const wish = witness.current(service)?.asked.at(-1)?.wish;
     return wish?.isDeleted ? undefined : wish;
   };
-  // A delete that was cut short before it had a graph was not acknowledged, and changes nothing.
+  // A delete that was interrupted before writing its graph was never acknowledged, and has no effect.
   const { asked = [], graphs = [] } = witness.current(parent) ?? {};
   const isRunning = asked.some(({ generation, wish }) =>
     generation === graphs.at(-1)?.serviceGeneration && !wish.isDeleted
@@ -59,10 +62,10 @@ export function childFindings(witness: StateWitness, parent: string): string[] {
     .map((each) => `${each} is there, and its parent ${parent} is not`);
 }
 
-/** A web server as the file of a client names it. */
+/** Formats a web server's entry in a client's backend file. */
 const copyName = (instance: string, host: string) => `${instance} ${host}`;
 
-/** Makes the file of a client: a line for each copy to send work to; one that may not take it is marked. */
+/** Renders a client's backend file: one line per replica, with a marker on replicas that must not receive traffic. */
 export function copiesText(to: unknown): string {
   const nodes = to as Record<
     string,
@@ -75,18 +78,18 @@ export function copiesText(to: unknown): string {
 }
 
 /**
- * Watches those who send work to copies: whatever a host says that it has let go of, no program there has in its file. While nothing
- * goes wrong, no copy stops that is still in one, unless it has waited for long enough.
+ * Connection draining checker. After a host acknowledges a replica's drain, no client on that host may still list the
+ * replica. In the fault-free phase, a replica that a client still lists may stop only after the drain timeout.
  */
 export class CopyWatch {
   readonly findings: string[] = [];
-  /** Whether all hosts are well, and know that of each other. */
+  /** Whether all hosts are healthy and see each other as healthy. */
   isCalm = false;
   readonly #cluster: SimulatedCluster;
   readonly #witness: StateWitness;
-  /** What clients have read as they began. */
+  /** The backend list that each client read at startup. */
   readonly #read = new Map<FakeProcess, readonly string[]>();
-  /** When it was told first that a copy is about to end. */
+  /** The time at which each replica was first reported as draining. */
   readonly #told = new Map<string, number>();
   readonly #begun = new Map<FakeProcess, number>();
 
@@ -115,13 +118,13 @@ export class CopyWatch {
     this.#read.set(process, text.split("\n").filter((line) => line !== ""));
   }
 
-  /** What runs once does not run again, once any host has noted that it has succeeded. */
+  /** Checks that a one-time job does not start again after any host has recorded its success. */
   #jobBegins(host: string, { argv, unit }: FakeProcess): void {
     const [, service, instance] = unit?.split(".") ?? [];
     if (argv[1] !== "once") return;
     const texts = this.#cluster.shared.texts(`${servicesPath}/${service}/jobs`);
     for (const [path, text] of Object.entries(texts)) {
-      // Nobody reads a file that was being written.
+      // Skip temporary files, which agents never read.
       if (path.endsWith(".tmp")) continue;
       const { jobs } = specOf(text) as {
         readonly jobs: Record<string, { readonly done?: string }>;
@@ -152,7 +155,7 @@ export class CopyWatch {
     }
   }
 
-  /** The agent ends processes by TERM alone; all else is no decision of its own. */
+  /** Checks only exits caused by SIGTERM, because the agent stops processes with no other signal. */
   #ends({ name: host }: ClusterHost, process: FakeProcess, code: number): void {
     this.#read.delete(process);
     const { argv: [program], env: { SERVICE: service }, unit } = process;
@@ -160,7 +163,7 @@ export class CopyWatch {
     this.#begun.delete(process);
     if (!this.isCalm || program !== "web" || code !== 143 || !hasServed) return;
     const instance = unit!.split(".").at(-1)!;
-    // For one that only starts again no client is started again: it would be away for longer.
+    // Clients are not restarted for a replica that merely restarts, because that would lengthen the outage.
     if (this.#stays(service, instance, host)) return;
     const copy = copyName(instance, host);
     const users = this.clientsOf(service)
@@ -170,7 +173,7 @@ export class CopyWatch {
       key.startsWith(`${service} ${instance}@`) && key.endsWith(` ${host}`)
     ).at(-1);
     const waitedMs = this.#nowMs() - (told?.[1] ?? this.#nowMs());
-    // The agent counts from before it tells.
+    // The agent starts the drain timer before it publishes the drain.
     if (waitedMs >= drainMs - 1_000) return;
     const whose = users.map(([{ unit }]) => unit).join();
     this.#find(`${service}/${copy} stops after ${Math.round(waitedMs)} ms while ${whose} uses it`);
@@ -214,10 +217,13 @@ export class CopyWatch {
   }
 }
 
-/** How long a view may name a copy that has ended: what is observed counts after a second, and it has to be told first. */
+/**
+ * How long a view may still list a stopped replica: the status must be published first, and takes effect a second
+ * later.
+ */
 const viewLateMs = 5_000;
 
-/** Says which copies the views of clients lead to though they have ended. */
+/** Reports stopped replicas that clients' views still list. */
 export async function viewFindings(
   { hosts, clock }: SimulatedCluster,
   service: string,

@@ -1,4 +1,7 @@
-/** What a service of the simulated cluster has where its parts know of each other: who uses copies, changes inputs, runs once. */
+/**
+ * The extra nodes of a self-modifying service in the simulated cluster: a client of the replicas, programs that change
+ * inputs, and jobs.
+ */
 import type { JsonObject } from "../../../core/base/mod.ts";
 import { problem } from "../../../core/base/mod.ts";
 import type { Language } from "../../../core/agent/mod.ts";
@@ -6,19 +9,19 @@ import { modelLanguage } from "../simulated_host.ts";
 
 const typed = (...names: string[]) => names.map((name) => `org.khutulun:1.0::${name}`);
 
-/** Programs that propose other values of the input "count", each its own. */
+/** Programs that compete by proposing different values for the input "count". */
 export const rivals = ["scaler", "rival"] as const;
 
-/** The program that reads which web servers there are. */
+/** The program that reads the list of web servers. */
 export const clientNode = "client";
 
-/** Programs that are to end: one runs once, the other every few minutes. */
+/** The jobs: one runs once, and the other runs every four minutes. */
 const jobs = { once: "once", report: "*-*-* *:0/4:00" } as const;
 
-/** The template of which the rivals may deploy child services. */
+/** The template from which the competing programs deploy child services. */
 export const childTemplate = "site";
 
-/** The child services that there may be. */
+/** The possible names of child services. */
 export const children = ["tenant-ada", "tenant-bob"] as const;
 
 export function isChild(service: string): boolean {
@@ -29,10 +32,10 @@ export function isChild(service: string): boolean {
 export const countMin = 1;
 export const countMax = 4;
 
-/** How long a web server may serve on for those who still use it. */
+/** The drain timeout of a web server. */
 export const drainMs = 10_000;
 
-/** Whether what runs of a node is one of these programs, and goes on. */
+/** Whether the node is the client or one of the competing programs, all of which are long-running. */
 export function isMeshProgram(vertex: string): boolean {
   return vertex === clientNode || rivals.some((each) => each === vertex);
 }
@@ -43,18 +46,18 @@ export function isJob(vertex: string): boolean {
 
 const script = { implementation: { primary: "save.sh" } };
 
-/** What can be run of a web server. */
+/** The operations that can be run on a web server. */
 export const webInterfaces: JsonObject = {
   admin: { types: ["Admin"], operations: { save: script, tell: script } },
 };
 
 /**
- * What scripts set up: one uses the other, and has to wait for it. By their names they are placed last: where the others are does
- * not depend on them.
+ * Two nodes that scripts install; the second depends on the first. Their names sort last, so that they do not affect
+ * the placement of other nodes.
  */
 const software = { first: "zone", user: "zonefile" } as const;
 
-/** Whether scripts set a node up anew for each version. */
+/** Whether the node's scripts run again for each new version. */
 export function isSetUp(vertex: string): boolean {
   return vertex === software.first;
 }
@@ -82,7 +85,7 @@ export function firstOf(operation: string): string | undefined {
   }
 }
 
-/** Files of the template besides the graph. */
+/** The template's files other than the graph. */
 export const meshFiles = { "web.j2": "", "save.sh": "#!/bin/sh\n" };
 
 const source = { file: "service.yaml", line: 1, column: 1 };
@@ -167,7 +170,7 @@ export function meshGraph(service: string): {
   };
 }
 
-/** The node that stands for the web servers of another service. */
+/** The node that represents the web servers of another service. */
 export const backendNode = "backend";
 
 /** Returns a client whose file lists the web servers of the service `backend`. */
@@ -197,7 +200,7 @@ export function proxyVertexes(service: string, backend: string): JsonObject[] {
   }];
 }
 
-/** The model language, in whose templates the input "count" has bounds. */
+/** The model language, extended with bounds on the input "count". */
 export const boundedLanguage: Language = {
   ...modelLanguage,
   compile: async (template) => {

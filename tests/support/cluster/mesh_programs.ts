@@ -1,4 +1,7 @@
-/** Programs of a service that change it: two that want other counts, and deploy and delete child services. */
+/**
+ * Simulates two programs that modify their own service: they propose competing replica counts, and deploy and delete
+ * child services.
+ */
 import { ProblemError } from "../../../core/base/mod.ts";
 import type { Agent } from "../../../core/agent/mod.ts";
 import type { FakeProcess, SeededRandom } from "../../../core/sim/mod.ts";
@@ -8,17 +11,17 @@ import type { Change } from "./cluster_checkers.ts";
 import { refOf, templateOf } from "./cluster_service.ts";
 import { children, childTemplate, countMax, rivals } from "./mesh_parts.ts";
 
-/** How often each program looks at its view. */
+/** Interval at which each program polls its view. */
 const everyMs = 5_000;
 
-/** What programs and people ask for is kept in one list, and told in one story. */
+/** The change history and log that simulated programs and users share. */
 export interface Asked {
-  /** Adds a change that is asked for now. */
+  /** Records a newly requested change. */
   add(change: Pick<Change, "service" | "change" | "by">): Change;
-  /** Takes back one that was refused. */
+  /** Removes a rejected change. */
   drop(change: Change): void;
   say(line: string): void;
-  /** Notes an error, which is a bug where it is no problem. */
+  /** Records an error. Any error other than a `Problem` counts as a bug. */
   fails(what: string, error: unknown): void;
 }
 
@@ -35,7 +38,7 @@ export class MeshPrograms {
     this.#asked = asked;
   }
 
-  /** Registers the template of child services, and lets the programs begin. */
+  /** Registers the template for child services, and starts the programs. */
   async begin(): Promise<void> {
     const { packages } = this.#cluster.hosts[0].life!.agent!.useCases;
     const files = uploadOf({ "service.yaml": templateOf(childTemplate, {}) });
@@ -110,7 +113,7 @@ export class MeshPrograms {
       this.#asked.say(`${wanted.by} has proposed ${name}: generation ${generation}`);
     } catch (error) {
       const code = error instanceof ProblemError ? error.problem.code : "";
-      // What was refused for good is nobody's change; of all else it is not known whether it came through.
+      // Drop a change that was definitely rejected. After any other error, the change may or may not have been applied.
       if (code.startsWith("MESH_") || code === "TOSCA_VALIDATION") this.#asked.drop(change);
       else this.#asked.fails(`${wanted.by}: ${name}`, error);
     }

@@ -1,4 +1,7 @@
-/** The part of a story in which one service has connections, programs that change it, scripts, jobs and child services. */
+/**
+ * The part of a simulation run that exercises a self-modifying service, with connections, scripts, jobs and child
+ * services.
+ */
 import type { DeployAnswer, UseCases } from "../../../core/agent/mod.ts";
 import { ProblemError } from "../../../core/base/mod.ts";
 import type { SeededRandom } from "../../../core/sim/mod.ts";
@@ -11,13 +14,15 @@ import { isSetUp } from "./mesh_parts.ts";
 import type { ScriptWatch } from "./script_watch.ts";
 import type { StateWitness } from "./state_witness.ts";
 
-/** What people run by hand: a workflow, or one script of each copy. */
+/** The runs that users start manually: a workflow, or one operation on every replica. */
 const runs = ["all", "admin.save"] as const;
 
-/** How often it is looked whether views say what is so, while nothing goes wrong. */
+/** Interval for checking the clients' views in the fault-free phase. */
 const lookMs = 1_000;
 
-/** How long a host may take to find out that the state answers again: the deadline of one attempt, and the pause before the next. */
+/**
+ * Time limit for a host to detect that shared storage is reachable again: one attempt's deadline plus the retry delay.
+ */
 const isolatedSecondsMax = 15;
 
 export class MeshStory {
@@ -54,12 +59,12 @@ export class MeshStory {
     this.#runLater();
   }
 
-  /** Programs ask for nothing more. */
+  /** Stops the programs from requesting further changes. */
   end(): void {
     this.#programs.isOver = true;
   }
 
-  /** What may never be. */
+  /** Returns the safety violations. */
   findings(): string[] {
     return [
       ...this.#scripts.findings,
@@ -69,7 +74,7 @@ export class MeshStory {
     ];
   }
 
-  /** What is not as asked yet. */
+  /** Returns the differences from the desired state that still have to converge. */
   async open(): Promise<string[]> {
     return [
       ...childFindings(this.#witness, this.service),
@@ -79,7 +84,8 @@ export class MeshStory {
   }
 
   /**
-   * Once nothing goes wrong any more: changes the service so that copies end, and looks at each moment whom their users are led to.
+   * The fault-free phase: changes the service so that replicas stop, and continuously checks which replicas the clients
+   * are routed to.
    */
   async changeInPeace(settle: () => Promise<unknown>): Promise<void> {
     this.#copies.isCalm = true;
@@ -101,7 +107,8 @@ export class MeshStory {
   async #change(change: { readonly part: Partial<ServiceInputs> }): Promise<void> {
     const wanted = this.#asked.add({ service: this.service, change });
     const { generation, changed, problems } = await this.#deploy(change.part);
-    // Hosts may be cordoned for good, and new copies need the data that earlier ones have left there.
+    // A rejection is legitimate: hosts may be permanently cordoned, and new replicas need the data that earlier
+    // replicas left there.
     const refused = problems.find(({ severity }) => severity === "error");
     if (refused) {
       this.#asked.drop(wanted);
@@ -111,7 +118,10 @@ export class MeshStory {
     this.#asked.say(`in peace ${JSON.stringify(change)} is generation ${generation}`);
   }
 
-  /** Asks again where a host has not found out yet that the state answers: its last attempt may have begun before that did. */
+  /**
+   * Deploys, and retries while the host still considers shared storage unreachable. Its last probe may predate the
+   * recovery.
+   */
   async #deploy(part: Partial<ServiceInputs>): Promise<DeployAnswer> {
     for (let second = 0;; second++) {
       try {
@@ -156,7 +166,10 @@ export class MeshStory {
     }
   }
 
-  /** What scripts set up is there, as of the newest graph: a request that was cut short before it had one changes nothing. */
+  /**
+   * Reports script-installed nodes that do not match the newest graph. A request that was interrupted before writing
+   * its graph has no effect.
+   */
   #openOperations(): string[] {
     const { asked = [], graphs = [] } = this.#witness.current(this.service) ?? {};
     const request = graphs.at(-1)?.serviceGeneration;
@@ -173,7 +186,7 @@ export class MeshStory {
       });
   }
 
-  /** A run ends, or `why` names what it waits for: a host that does not come back. */
+  /** Reports unfinished runs, unless `why` shows that the run waits for a permanently lost host. */
   async #openRuns(): Promise<string[]> {
     const { clock } = this.#cluster;
     const { services, why } = this.#useCases()!;

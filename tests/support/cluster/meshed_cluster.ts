@@ -1,4 +1,4 @@
-/** A cluster in peace with one service that changes itself, and all that watches it: for tests that look at one thing. */
+/** A fault-free cluster with one self-modifying service and its checkers, for focused tests. */
 import type { Agent } from "../../../core/agent/mod.ts";
 import { SeededRandom } from "../../../core/sim/mod.ts";
 import { type ClusterParts, SimulatedCluster } from "../../../core/sim/cluster/mod.ts";
@@ -22,7 +22,7 @@ export class MeshedCluster {
     scripts.watch(cluster);
   }
 
-  /** Starts hosts, five unless told, and deploys the service with so many copies. */
+  /** Starts the hosts (five by default) and deploys the service with `count` replicas. */
   static async started(
     count: number,
     parts: Partial<ClusterParts> = {},
@@ -43,7 +43,7 @@ export class MeshedCluster {
     return meshed;
   }
 
-  /** Asks the agent of the first host that has one. */
+  /** Sends a request to the first running agent. */
   ask<T>(question: (agent: Agent) => Promise<T>): Promise<T> {
     const { agent } = this.cluster.hosts.find(({ life }) => life?.agent)!.life!;
     return this.cluster.clock.run(question(agent!));
@@ -61,7 +61,7 @@ export class MeshedCluster {
     await this.ask(({ useCases }) => useCases.services.deploy(request));
   }
 
-  /** Lets its programs propose what they want, for so long. */
+  /** Runs the service's competing programs for `forMs`. */
   async letPropose(forMs: number): Promise<void> {
     const programs = new MeshPrograms(this.cluster, new SeededRandom(1), {
       add: (change) => this.note(change),

@@ -1,13 +1,16 @@
-/** The model of the plugin `script`: operations of `Software` and of relationships, each once, with notes in a folder on its host. */
+/**
+ * A model of the `script` plugin. It runs each operation of `Software` nodes and relationships once, and keeps
+ * completion records in a folder on the host.
+ */
 import type { ResourceId } from "../../../core/plan/mod.ts";
 import type { Item, ItemOperation, ItemResponse } from "../../../core/plugin/mod.ts";
 import type { ModelHost, PluginModel } from "../../../core/sim/mod.ts";
 
-/** What sets something up, in its order, and what comes at its end. */
+/** The setup operations in order, followed by the teardown operations. */
 const settingUp = ["create", "configure", "add_source", "add_target"];
 const leaving = ["remove_source", "delete"];
 
-/** What runs again where its inputs have changed. */
+/** Operations that run again if their inputs change. */
 const renewed = new Set(["configure", "add_source", "add_target"]);
 
 export const scripts: PluginModel = async ({ host: { paths, ...own }, items, verb }, host) => {
@@ -33,11 +36,11 @@ export const scripts: PluginModel = async ({ host: { paths, ...own }, items, ver
 
 interface Folder {
   readonly path: string;
-  /** What has succeeded, with the mark that it had. */
+  /** The operations that have succeeded, each with its input digest. */
   readonly notes: ReadonlyMap<string, string>;
-  /** Whether an operation was begun at any time, however it has ended. */
+  /** Whether any operation was ever started, regardless of its outcome. */
   readonly hasBegun: boolean;
-  /** What is to run at the end; nothing where the folder is not there. */
+  /** The teardown operations to run; `undefined` if the folder does not exist. */
   readonly ends?: readonly string[];
 }
 
@@ -59,13 +62,13 @@ function operationOf({ operations = {} }: Item, name: string): ItemOperation | u
   return Object.entries(operations).find(([each]) => each.endsWith(`.${name}`))?.[1];
 }
 
-/** What an operation is noted with: another mark has it run again. */
+/** Returns the digest stored in an operation's completion record. The operation runs again if the digest changes. */
 function markOf(item: Item, name: string): string {
   const digest = operationOf(item, name)?.digest;
   return digest === undefined || !renewed.has(name) ? "-" : digest.slice(7, 15);
 }
 
-/** Returns what is to run: where one is, so are those after it. */
+/** Returns the operations to run: the first outdated operation and all later operations. */
 function dueOf(item: Item, { notes }: Folder): string[] {
   const names = settingUp.filter((name) => operationOf(item, name));
   const first = names.findIndex((name) => notes.get(name) !== markOf(item, name));
@@ -83,7 +86,7 @@ async function setUp(
   const needs: string[] = [];
   if (folder.ends === undefined) {
     const ends = leaving.filter((name) => operationOf(item, name));
-    // What is noted at the end is its own from now on: else it would be taken for data by then.
+    // Claim the teardown's completion records in advance; otherwise they would be mistaken for user data at removal.
     const owns = [path, ...ends.map((name) => `${folder.path}/${name}.done`)];
     const step = stepOf(item, folder, `write ${path}`, owns);
     await host("write_file", { step, path, mode: "0755", text: ends.join(" ") });
@@ -103,7 +106,7 @@ async function remove(item: Item, folder: Folder, host: ModelHost): Promise<void
   await host("remove_file", { step, path, recursive: true });
 }
 
-/** Appends the steps that run operations one after the other; returns the key of the last. */
+/** Appends steps that run the operations in sequence. Returns the key of the last step. */
 async function run(
   item: Item,
   folder: Folder,
@@ -127,7 +130,7 @@ async function run(
   return before;
 }
 
-/** Returns what has to run again once an operation has begun. */
+/** Returns the operations whose completion records become invalid when the given operation starts. */
 function undoneBy(name: string): readonly string[] {
   if (leaving.includes(name)) return settingUp;
   return [...settingUp.slice(settingUp.indexOf(name) + 1), ...leaving];
@@ -139,7 +142,7 @@ function stepOf({ id }: Item, { path }: Folder, key: string, files: readonly str
   return { key, item: id, why: key, owns };
 }
 
-/** What the included plugin may do, as far as the model does it. */
+/** The subset of the built-in plugin's manifest that the model needs. */
 export const scriptsManifest = `
 name: script
 version: 0.1.0

@@ -1,4 +1,7 @@
-/** Operations of `Software` and of relationships, and what must hold of them: what has succeeded stays so, and each has its turn. */
+/**
+ * Simulates and checks the operations of `Software` nodes and relationships: a completed operation is not repeated, and
+ * operations run in dependency order.
+ */
 import type { DiskNode, FakeCommand, FakeMachine, PluginModel } from "../../../core/sim/mod.ts";
 import type { SimulatedCluster } from "../../../core/sim/cluster/mod.ts";
 import { LastingScripts } from "./lasting_scripts.ts";
@@ -9,29 +12,35 @@ import { scripts } from "./operation_model.ts";
 type Operation = string;
 
 interface Place {
-  /** What has succeeded there, with its marks. */
+  /** The operations that have succeeded in this folder, with their input digests. */
   readonly done: Map<string, string>;
-  /** What its last operation was told. */
+  /** The version that was passed to the last operation. */
   version?: string;
 }
 
 export class OperationWatch {
   readonly findings: string[] = [];
-  /** Every operation that has succeeded, with the machines where it has. */
+  /** Maps each completed operation to the machines on which it succeeded. */
   readonly succeeded = new Map<Operation, Set<FakeMachine>>();
   #cluster?: SimulatedCluster;
   readonly #scripts = new LastingScripts();
-  /** What is known of the very folder: one that is made again knows of nothing, and one whose disk is back of all. */
+  /**
+   * State per folder, keyed by inode: a recreated folder starts empty, and a folder on a remounted disk keeps its
+   * state.
+   */
   readonly #places = new WeakMap<DiskNode, Place>();
   readonly #paths = new Map<string, string>();
-  /** Items, each with a host, whose removal has begun there: cut short, it leaves a folder that lacks notes. */
+  /**
+   * Item and host pairs whose removal has started. An interrupted removal leaves a folder with missing completion
+   * records.
+   */
   readonly #leaving = new Set<string>();
 
   watch(cluster: SimulatedCluster): void {
     this.#cluster = cluster;
   }
 
-  /** The plugin, as it is watched. */
+  /** The plugin model, wrapped to record removals. */
   readonly model: PluginModel = (request, host) => {
     for (const { name } of request.verb === "remove" ? request.items : []) {
       this.#leaving.add(`${itemOf(name)} ${request.host.id}`);
@@ -39,7 +48,10 @@ export class OperationWatch {
     return scripts(request, host);
   };
 
-  /** Does what `once` does: a second call waits for the first, and nothing runs again that has succeeded with its mark. */
+  /**
+   * Simulates the `once` script: a second call waits for the first, and an operation that succeeded with the same
+   * digest is skipped.
+   */
   readonly command: FakeCommand = ([path, name, mark, _script, ...undone], machine, { env }) => {
     const { disk } = machine;
     const folder = path.slice(0, path.lastIndexOf("/"));
@@ -87,7 +99,7 @@ export class OperationWatch {
 
   #succeeds(item: string, name: string, machine: FakeMachine): void {
     if (/^(delete|remove_)/.test(name)) {
-      // It is set up again by whoever deploys it again.
+      // A later deploy sets the item up again.
       for (const [each, machines] of this.succeeded) {
         if (each.startsWith(`${item} `)) machines.delete(machine);
       }
@@ -97,7 +109,7 @@ export class OperationWatch {
     this.succeeded.set(operation, machines.add(machine));
   }
 
-  /** Returns what is set up as of which version on a host; nothing where it is not. */
+  /** Returns the version of an item that is installed on a host, or `undefined` if the item is not installed. */
   versionOf(item: string, host: string): string | undefined {
     const machine = this.#cluster?.hosts.find(({ name }) => name === host)?.machine;
     const folder = machine?.disk.find(this.#paths.get(item) ?? "");
@@ -111,7 +123,7 @@ export class OperationWatch {
   }
 }
 
-/** The name of the item that a folder belongs to: there, dots of ids are written as codes. */
+/** Returns the name of the item that owns a folder. Dots are escaped in folder names. */
 function itemOf(folder: string): string {
   return folder.slice(folder.lastIndexOf("/") + 1).replaceAll("\\x2e", ".");
 }

@@ -1,4 +1,4 @@
-/** Puts something else in place of some methods of a port. */
+/** Returns a proxy of a port with some methods replaced. */
 export function overridden<Port extends object>(port: Port, methods: Partial<Port>): Port {
   return new Proxy(port, {
     get(target, name) {

@@ -1,4 +1,7 @@
-/** A rehearsal beside what really becomes of a cluster: what `core/agent/features/hosts/admin/rehearse_test.ts` and `deno task sim --rehearse` run. */
+/**
+ * Compares a rehearsal's prediction with the real outcome in a simulated cluster. Used by
+ * `core/agent/features/hosts/admin/rehearse_test.ts` and `deno task sim --rehearse`.
+ */
 import type { DeployRequest, RehearsalView } from "../../../core/agent/mod.ts";
 import { formatServiceRef, type Json, type JsonObject } from "../../../core/base/mod.ts";
 import { SeededRandom } from "../../../core/sim/mod.ts";
@@ -10,23 +13,23 @@ export interface RehearsedStory {
   readonly change: "lose" | "drain";
 }
 
-/** How what was said compares with what came. */
+/** The result of comparing the prediction with the outcome. */
 export interface RehearsedEnd {
-  /** Instances of which one place was named, or that none is found. */
+  /** Number of instances predicted to move to one specific host, or to be unplaceable. */
   readonly certain: number;
-  /** Instances of which several were. */
+  /** Number of instances with several predicted hosts. */
   readonly unsure: number;
-  /** What was said otherwise than it came. */
+  /** The predictions that were wrong. */
   readonly wrong: readonly string[];
 }
 
 const gibibyte = 2 ** 30;
 const typed = (name: string) => `org.khutulun:1.0::${name}`;
 
-/** Until nothing moves any more: what found no place is tried again after half a minute. */
+/** Long enough for placement to finish: unplaceable instances are retried after 30 seconds. */
 const settledMs = 150_000;
 
-/** Makes a cluster with services, rehearses a change of a host, makes it, and compares. */
+/** Creates a cluster with services, rehearses a host change, applies the change, and compares the results. */
 export async function rehearseAndChange({ seed, change }: RehearsedStory): Promise<RehearsedEnd> {
   const random = new SeededRandom(seed);
   const cluster = await SimulatedCluster.started(random.integer(3, 5));
@@ -78,7 +81,7 @@ function compare(
   return { certain: instances.length - unsure.length, unsure: unsure.length, wrong };
 }
 
-/** Gives hosts processors and memory: their agents tell of them once they start. */
+/** Assigns random CPU and memory capacities to the hosts. Agents publish the capacities at startup. */
 async function giveRoom(cluster: SimulatedCluster, random: SeededRandom): Promise<void> {
   for (const { name, host } of cluster.hosts) {
     const facts = { cpus: random.pick([4, 8]), memoryBytes: random.pick([8, 16]) * gibibyte };

@@ -1,4 +1,4 @@
-/** Scripts of runs as machines carry them out, and what must hold of them: none runs again whose success was noted. */
+/** Simulates the scripts of workflow runs, and checks that no script runs again after its success was recorded. */
 import type { JsonObject } from "../../../core/base/mod.ts";
 import type { FakeCommand, FakeMachine } from "../../../core/sim/mod.ts";
 import type { SimulatedCluster } from "../../../core/sim/cluster/mod.ts";
@@ -6,7 +6,7 @@ import { parseData } from "../../../core/yaml/mod.ts";
 import { LastingScripts } from "./lasting_scripts.ts";
 import { OperationWatch } from "./operation_watch.ts";
 
-/** One call of a script: `…/runs/default.alpha.7f3c/web-0%2fsave` */
+/** Matches the folder of one script call: `…/runs/default.alpha.7f3c/web-0%2fsave` */
 const folderOfTask = /\/runs\/([^/.]+)\.([^/.]+)\.([^/]+)\/([^/]+)$/;
 
 export class ScriptWatch {
@@ -16,7 +16,7 @@ export class ScriptWatch {
   succeeded = 0;
   #cluster?: SimulatedCluster;
   readonly #scripts = new LastingScripts();
-  /** Tasks by the folder that they are carried out in, with the machine where they have succeeded. */
+  /** Maps each completed task's folder to the machine on which the task succeeded. */
   readonly #succeeded = new Map<string, FakeMachine>();
 
   watch(cluster: SimulatedCluster): void {
@@ -24,12 +24,12 @@ export class ScriptWatch {
     this.operations.watch(cluster);
   }
 
-  /** What runs scripts on machines: those of runs, and those of nodes and relationships. */
+  /** The fake commands that run scripts, for workflow runs and for node and relationship operations. */
   get commands(): Readonly<Record<string, FakeCommand>> {
     return { run: this.command, once: this.operations.command };
   }
 
-  /** Does what the runner of scripts does: a second call waits for the first, and nothing runs again that has succeeded. */
+  /** Simulates the script runner: a second call waits for the first, and a script that has succeeded is skipped. */
   readonly command: FakeCommand = ([path], machine) => {
     const { disk } = machine;
     const folder = path.slice(0, path.lastIndexOf("/"));
@@ -57,7 +57,7 @@ export class ScriptWatch {
     }
   }
 
-  /** Whether the state has it that a task has succeeded. */
+  /** Whether the shared state records the task as succeeded. */
   #isNoted(folder: string): boolean {
     const [, namespace, service, id, name] = folder.match(folderOfTask) ?? [];
     const task = name?.replaceAll(

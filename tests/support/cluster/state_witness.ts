@@ -1,6 +1,6 @@
 /**
- * Watches the shared disk: every generation as it was linked, and the end of every service. It knows names and texts of
- * files, and nothing of the code that writes them.
+ * Observes the shared disk, and records every generation that is written and every service removal. It depends only on
+ * file names and contents, not on the code that writes them.
  */
 import type { JsonObject } from "../../../core/base/mod.ts";
 import type { NameChange, WatchedDisk } from "../../../core/sim/cluster/mod.ts";
@@ -14,9 +14,9 @@ export interface SeenInstance {
   readonly want: string;
   readonly vertex: string;
   readonly claims: readonly { readonly kind: string; readonly key: string }[];
-  /** It goes when the next one of its name can be used. */
+  /** The instance is removed once its replacement of the same name is usable. */
   readonly handsOver?: true;
-  /** What is to be in a directory there. */
+  /** The data to restore into the instance's directory. */
   readonly restores?: string;
 }
 
@@ -28,20 +28,20 @@ export interface SeenGraph {
   readonly text: string;
 }
 
-/** One generation of what was asked. */
+/** One generation of a service's desired state. */
 export interface SeenAsked {
   readonly generation: number;
   readonly wish: ServiceWish;
-  /** Nobody asked: a change that failed was taken back. */
+  /** Whether this generation is an automatic rollback of a failed change. */
   readonly isTakenBack: boolean;
-  /** A program has asked for it, and no person. */
+  /** Whether a program, rather than a user, requested this generation. */
   readonly isProposed: boolean;
-  /** Who has asked: a program, or a host for a person. */
+  /** The requester: a program, or the host that handled a user's request. */
   readonly by: string;
   readonly atMs: number;
 }
 
-/** A service from its first document to its removal. */
+/** One incarnation of a service, from its first document to its removal. */
 export interface SeenLife {
   readonly service: string;
   readonly asked: SeenAsked[];
@@ -55,11 +55,11 @@ const observed = new RegExp(`^${servicesPath}/[^/.]+/observed/[^/.]+\\.yaml$`);
 
 export class StateWitness {
   readonly findings: string[] = [];
-  /** The lives of each service, oldest first. */
+  /** The incarnations of each service, oldest first. */
   readonly #lives = new Map<string, SeenLife[]>();
   readonly #disk: WatchedDisk;
   readonly #nowMs: () => number;
-  /** Where directories of services were moved to. */
+  /** The incarnations whose directories were moved away for removal, by new path. */
   readonly #aside = new Map<string, SeenLife>();
 
   constructor(disk: WatchedDisk, nowMs: () => number) {
@@ -76,15 +76,15 @@ export class StateWitness {
     return [...this.#lives.keys()].sort();
   }
 
-  /** The life of a service that is there; nothing where it is gone, or has no document yet. */
+  /** Returns a service's current incarnation, or `undefined` if the service was removed or has no document yet. */
   current(service: string): SeenLife | undefined {
     const last = this.lives(service).at(-1);
     return last && this.#isAside(last) ? undefined : last;
   }
 
   /**
-   * Whether what somebody asked has been written. Another change may then have carried it out, though it was refused in the end: it
-   * is decided on again after a conflict, and by then a third one may have undone it.
+   * Whether a requester's change was written to the shared disk. If so, another change may have applied it even though
+   * it was finally rejected: a change is reevaluated after a conflict, and a third change may have undone it by then.
    */
   hasWritten(service: string, by: string | undefined, sinceMs: number): boolean {
     return this.lives(service).some(({ asked }) =>
@@ -107,7 +107,7 @@ export class StateWitness {
     if (moved) return this.#movedAside(moved[1], to!);
     if (!back) return;
     this.#aside.delete(from);
-    // A removal that comes late may have taken one aside that was begun anew: it goes back.
+    // A delayed removal may have moved away a recreated service's directory, which is then moved back.
     if (directory.test(to!)) this.#lives.get(back.service)!.push(back);
     else {
       this.#aside.set(to!, back);
@@ -140,7 +140,7 @@ export class StateWitness {
     life.graphs.push(graph);
   }
 
-  /** A writer may take back what it linked before it says that it is written. */
+  /** Handles a writer that unlinks its generation again before acknowledging it. */
   #withdrawn(found: RegExpMatchArray | null): void {
     if (!found) return;
     const life = this.#lives.get(found[1])?.at(-1);
@@ -158,7 +158,7 @@ export class StateWitness {
     return life;
   }
 
-  /** What holds between one graph and the next. */
+  /** Checks the invariants between consecutive graphs. */
   #checkGraph({ service, graphs }: SeenLife, graph: SeenGraph): void {
     const before = graphs.at(-1);
     if (graph.generation !== (before?.generation ?? 0) + 1) {

@@ -1,9 +1,9 @@
-/** Everything that may go wrong in a story, each with how to end it. */
+/** The faults that a cluster simulation can inject, each with a function that ends it. */
 import { type FaultRule, guardName, type SeededRandom } from "../../../core/sim/mod.ts";
 import type { ClusterHost, SimulatedCluster } from "../../../core/sim/cluster/mod.ts";
 import { oneWay, partition } from "../../../core/sim/gossip/mod.ts";
 
-/** A fault that is in force. */
+/** An active fault. */
 export interface Trouble {
   readonly what: string;
   readonly end: () => void;
@@ -15,7 +15,7 @@ const state = /\/state/;
 const nothing = () => {};
 const dayMs = 86_400_000;
 
-/** Sets a host's wall clock wrong: a little, as clocks drift, or by years, as one does whose battery is empty. */
+/** Steps a host's wall clock, either slightly (drift) or by years (an empty clock battery). */
 function stepWall({ clock }: ClusterHost, random: SeededRandom): number {
   const mostMs = random.pick([2_000, 600_000, 4_000 * dayMs]);
   const byMs = random.integer(-mostMs, mostMs);
@@ -23,13 +23,13 @@ function stepWall({ clock }: ClusterHost, random: SeededRandom): number {
   return byMs;
 }
 
-/** Boots a host, whose clock is not what it was. */
+/** Boots a host with a stepped wall clock. */
 function boot(host: ClusterHost, random: SeededRandom): void {
   stepWall(host, random);
   host.powerOn();
 }
 
-/** Faults of the shared state as one host sees it. */
+/** Shared storage faults that affect a single host. */
 const stateRules: readonly ((random: SeededRandom) => FaultRule)[] = [
   () => ({ subject: state, fault: { timesOutMs: 10_000, isDone: "never" } }),
   () => ({ subject: state, fault: { timesOutMs: 10_000, isDone: "before" } }),
@@ -69,7 +69,7 @@ const kinds: readonly (readonly [number, Begin])[] = [
     };
   }],
   [2, (_cluster, host, random) => {
-    // Most are back while they are waited for.
+    // Most restarts finish within the time that other hosts wait for the agent.
     const afterMs = random.integer(1_000, random.pick([20_000, 100_000, 200_000]));
     host.restart(afterMs);
     const what = `the agent of ${host.name} restarts, for ${afterMs} ms at most`;
@@ -111,7 +111,7 @@ const kinds: readonly (readonly [number, Begin])[] = [
       nfs.restart();
       return { what: "the NFS server restarts", end: () => nfs.endGrace() };
     }
-    // Until its grace time is over, a file server that was started again lets clients take up what they had, and nobody write.
+    // During its grace period, a restarted file server lets clients reclaim their state but blocks all writes.
     const ends = hosts.map((host) =>
       host.afflict({
         operations: ["writeNew", "append", "link", "rename", "remove", "tryLock"],
@@ -144,7 +144,7 @@ const kinds: readonly (readonly [number, Begin])[] = [
     return { what, end: cluster.network.cut(cut) };
   }],
   [1, (cluster, host, random) => {
-    // Neither reaches the other, and everybody else reaches both.
+    // Partial partition: the two hosts cannot reach each other, but all other hosts reach both.
     const other = random.pick(cluster.hosts.filter((each) => each !== host)).name;
     const lifts = [oneWay([host.name], [other]), oneWay([other], [host.name])]
       .map((cut) => cluster.network.cut(cut));
@@ -169,8 +169,8 @@ const kinds: readonly (readonly [number, Begin])[] = [
     };
   }],
   [2, (_cluster, host, random) => {
-    // A guard whose agent does not live either cannot be replaced by anything: see the limits of exclusive instances in
-    // `docs/design/placement.md`.
+    // Do not kill a guard while its agent is down, because nothing could restart the guard. See the limits of exclusive
+    // instances in `docs/design/placement.md`.
     const running = host.machine.running()
       .filter(({ argv }) => host.life?.agent !== undefined || !argv.includes(guardName));
     if (running.length === 0) return { what: `nothing runs on ${host.name}`, end: nothing };
@@ -185,10 +185,10 @@ const kinds: readonly (readonly [number, Begin])[] = [
   }],
 ];
 
-/** Begins one trouble on a host that has power and stands still no more. */
+/** Injects one random fault on a host that is powered on and not frozen. */
 export function beginTrouble(cluster: SimulatedCluster, random: SeededRandom): Trouble | undefined {
   const able = cluster.hosts.filter(({ isPowered, clock }) => isPowered && !clock.isFrozen);
-  // One host is always left in peace.
+  // Always keep at least one host powered on and not frozen.
   if (able.length < 2) return undefined;
   const total = kinds.reduce((sum, [weight]) => sum + weight, 0);
   let at = random.next() * total;
