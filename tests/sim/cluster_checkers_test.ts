@@ -14,7 +14,7 @@ import {
 } from "../support/cluster/cluster_service.ts";
 import { dataFindings } from "../support/cluster/data_checkers.ts";
 import { DataClient } from "../support/cluster/data_client.ts";
-import { disagreements, IncarnationWatch } from "../support/cluster/membership_checkers.ts";
+import { disagreements, IncarnationChecker } from "../support/cluster/membership_checkers.ts";
 import { StateWitness } from "../support/cluster/state_witness.ts";
 
 /** Starts a two-host cluster with one service and all checkers. */
@@ -27,7 +27,7 @@ async function watched(parts: ServiceParts = {}) {
   });
   const witness = new StateWitness(cluster.shared, () => cluster.clock.monotonicMs());
   const processes = new ProcessWatch(cluster);
-  const incarnations = new IncarnationWatch(cluster, cluster.id);
+  const incarnations = new IncarnationChecker(cluster, cluster.id);
   const client = new DataClient(cluster);
   await cluster.start();
   await cluster.clock.advance(5_000);
@@ -85,7 +85,7 @@ Deno.test("StateWitness reports whether a requested change was written", async (
   assert.equal(witness.hasWritten("bravo", "h1", 0), false);
 });
 
-Deno.test("ProcessWatch reports a process that is started twice, on one host or on two", async () => {
+Deno.test("ProcessChecker reports a process that is started twice, on one host or on two", async () => {
   const { cluster, processes } = await watched();
   const [one, other] = cluster.hosts;
   const web = { argv: ["web"], env: { SERVICE: "only-one" }, unit: "khutulun.only-one.web-0" };
@@ -100,7 +100,7 @@ Deno.test("ProcessWatch reports a process that is started twice, on one host or 
   assert.match(processes.findings.join(), /other on h1 takes tcp\/\d+ which khutulun.alpha/);
 });
 
-Deno.test("ProcessWatch tolerates a duplicate process on a resumed host only for a grace period", async () => {
+Deno.test("ProcessChecker tolerates a duplicate process on a resumed host only for a grace period", async () => {
   const { cluster, processes } = await watched();
   const [one, other] = cluster.hosts;
   const web = { argv: ["web"], env: { SERVICE: "only-one" }, unit: "khutulun.only-one.web-0" };
@@ -116,7 +116,7 @@ Deno.test("ProcessWatch tolerates a duplicate process on a resumed host only for
   assert.match(processes.findings.join(), /goes on on h1 while it runs on h2 for 15 s/);
 });
 
-Deno.test("IncarnationWatch reports a host whose incarnation number decreases", async () => {
+Deno.test("IncarnationChecker reports a host whose incarnation number decreases", async () => {
   const { cluster, incarnations } = await watched();
   const [from, to] = cluster.hosts;
   const say = (incarnation: number) => {

@@ -2,13 +2,13 @@
 import assert from "node:assert/strict";
 import { SeededRandom } from "../../core/sim/mod.ts";
 import { MeshedCluster } from "../support/cluster/meshed_cluster.ts";
-import { MeshStory } from "../support/cluster/mesh_story.ts";
+import { MeshSimulation } from "../support/cluster/mesh_story.ts";
 
 /** Changes the service in the fault-free phase, and returns the log lines. */
-async function toldInPeace(meshed: MeshedCluster): Promise<string[]> {
+async function runFaultFreePhase(meshed: MeshedCluster): Promise<string[]> {
   const { cluster, scripts, service, witness } = meshed;
   const lines: string[] = [];
-  const story = new MeshStory(service, cluster, {
+  const story = new MeshSimulation(service, cluster, {
     witness,
     random: new SeededRandom(1),
     scripts,
@@ -19,7 +19,7 @@ async function toldInPeace(meshed: MeshedCluster): Promise<string[]> {
       fails: (what, error) => assert.fail(`${what}: ${error}`),
     },
   });
-  await story.changeInPeace(() => cluster.clock.advance(10_000));
+  await story.changeWithoutFaults(() => cluster.clock.advance(10_000));
   return lines;
 }
 
@@ -30,7 +30,7 @@ Deno.test("changes in the fault-free phase wait for hosts that are slow to detec
   const lifts = hosts.map((host) => host.afflict({ subject: /\/state/, fault }));
   await clock.advance(25_000);
   for (const lift of lifts) lift();
-  const lines = await toldInPeace(meshed);
+  const lines = await runFaultFreePhase(meshed);
   assert.equal(lines.length, 3);
   for (const line of lines) assert.match(line, /is generation \d+$/);
 });
@@ -40,7 +40,7 @@ Deno.test("changes that are rejected in the fault-free phase are dropped from th
   for (const name of ["h1", "h2"]) {
     await meshed.ask(({ useCases }) => useCases.hosts.change(name, { cordoned: true }));
   }
-  const [more] = await toldInPeace(meshed);
+  const [more] = await runFaultFreePhase(meshed);
   assert.match(more, /"count":3.* is refused: Cannot place/);
   const asked = meshed.changes.map(({ change }) => JSON.stringify(change));
   assert.ok(!asked.includes('{"part":{"count":3}}'));

@@ -3,7 +3,7 @@
  * and removes both.
  */
 import type { StopMoment } from "../../core/sim/mod.ts";
-import { ContainerStory } from "../support/container_story.ts";
+import { ContainerLifecycle } from "../support/container_story.ts";
 import { IncludedPluginsHost } from "../support/included_plugins_host.ts";
 import { testSize } from "../support/test_size.ts";
 
@@ -20,29 +20,32 @@ function momentsOf(effect: string, index: number): readonly StopMoment[] {
 }
 
 for (const way of ["pull", "build", "load"] as const) {
-  for (const chapter of ["deploy", "delete"] as const) {
-    Deno.test(`killing the agent at any step of a container's ${chapter} (image source: ${way}) leaves no duplicates or leftovers`, async () => {
+  for (const stage of ["deploy", "delete"] as const) {
+    Deno.test(`killing the agent at any step of a container's ${stage} (image source: ${way}) leaves no duplicates or leftovers`, async () => {
       await IncludedPluginsHost.with(async (seeded) => {
         const begin = async () => {
-          const story = new ContainerStory(await seeded(), way);
-          if (chapter === "delete") await story.live((agent) => story.deploy(agent));
-          return story;
+          const container = new ContainerLifecycle(await seeded(), way);
+          if (stage === "delete") await container.runAgent((agent) => container.deploy(agent));
+          return container;
         };
         const whole = await begin();
-        const effects = await whole.live((agent) => whole[chapter](agent));
+        const effects = await whole.runAgent((agent) => whole[stage](agent));
         const kills = effects.flatMap((effect, index) =>
           momentsOf(effect, index).map((moment) => ({ effect, index, moment }))
         );
         for (const { effect, index, moment } of kills.filter((_, at) => at % stride === 0)) {
           const where = `killed ${moment} ${effect}`;
-          const story = await begin();
-          await story.live((agent) => story[chapter](agent), { effect: index + 1, moment });
-          if (chapter === "deploy") {
-            await story.live((agent) => story.deploy(agent));
-            story.checkRunning(where);
+          const container = await begin();
+          await container.runAgent((agent) => container[stage](agent), {
+            effect: index + 1,
+            moment,
+          });
+          if (stage === "deploy") {
+            await container.runAgent((agent) => container.deploy(agent));
+            container.checkRunning(where);
           }
-          await story.live((agent) => story.delete(agent));
-          story.checkGone([], where);
+          await container.runAgent((agent) => container.delete(agent));
+          container.checkGone([], where);
         }
       });
     });

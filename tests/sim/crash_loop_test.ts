@@ -6,7 +6,7 @@ import type { SimulatedHost } from "../support/simulated_host.ts";
 import { deployHello, helloRef } from "../support/simulated_service.ts";
 
 /** Web servers that crash after N ms if their greeting is "dies after N", and otherwise keep running. */
-const mortals: Program = (_argv, { GREETING = "" }) => {
+const crashingServers: Program = (_argv, { GREETING = "" }) => {
   const exitsAfterMs = Number(/^dies after (\d+)/.exec(GREETING)?.[1]);
   return exitsAfterMs ? { exitsAfterMs, exitCode: 1 } : {};
 };
@@ -24,7 +24,7 @@ function greetings({ machine }: SimulatedHost): string[] {
 
 Deno.test("a crashing version is rolled back at its first replica, and a deploy does not report a crashing instance as ready", async () => {
   await IncludedPluginsHost.with(async (seeded) => {
-    const host = await seeded(mortals);
+    const host = await seeded(crashingServers);
     const life = await host.start();
     for (const afterMs of [100, 2_000]) {
       const first = await deployHello(host, life, { policies: three });
@@ -59,7 +59,7 @@ Deno.test("a crashing version is rolled back at its first replica, and a deploy 
 
 Deno.test("an update stops a crash loop before it writes the unit, so that systemd cannot start the new version first", async () => {
   await IncludedPluginsHost.with(async (seeded) => {
-    const host = await seeded(mortals);
+    const host = await seeded(crashingServers);
     const life = await host.start();
     await deployHello(host, life, { isAlone: true, greeting: "dies after 100" });
     while (greetings(host).length > 0) await host.clock.advance(10);

@@ -55,7 +55,7 @@ function checkUsed({ machine }: SimulatedHost, where: string): void {
   }
 }
 
-async function walk(seeded: () => Promise<SimulatedHost>): Promise<void> {
+async function sweepCrashes(seeded: () => Promise<SimulatedHost>): Promise<void> {
   const whole = await begin(await seeded());
   const life = await whole.start();
   await whole.clock.run(drop(life.agent));
@@ -87,11 +87,11 @@ function checkDropped(host: SimulatedHost, where: string): void {
 }
 
 Deno.test("a dropped directory stays until its program has restarted without it, under systemd", async () => {
-  await IncludedPluginsHost.with((seeded) => walk(() => seeded()));
+  await IncludedPluginsHost.with((seeded) => sweepCrashes(() => seeded()));
 });
 
 Deno.test("a dropped directory stays until its program has restarted without it, without systemd", async () => {
-  await walk(() => SimulatedHost.seeded());
+  await sweepCrashes(() => SimulatedHost.seeded());
 });
 
 Deno.test("a dropped directory stays until the last replica that uses it has restarted without it", async () => {

@@ -1,7 +1,7 @@
 /** Tests a container whose node name and image both change. The plan treats this as one removal and one creation. */
 import { deepEqual, equal } from "node:assert/strict";
 import type { Agent } from "../../core/agent/mod.ts";
-import { ContainerStory } from "../support/container_story.ts";
+import { ContainerLifecycle } from "../support/container_story.ts";
 import { IncludedPluginsHost } from "../support/included_plugins_host.ts";
 import { uploadOf } from "../support/simulated_host.ts";
 import { follow, helloRef as ref } from "../support/simulated_service.ts";
@@ -33,18 +33,18 @@ async function deploy({ useCases }: Agent, name: string): Promise<number> {
 Deno.test("after a container is renamed, the old container is stopped only once the new image is available", async () => {
   await IncludedPluginsHost.with(async (seeded) => {
     const host = await seeded(() => ({ listens: ["tcp/80"] }));
-    const story = new ContainerStory(host, "pull");
+    const container = new ContainerLifecycle(host, "pull");
     const units = () => host.machine.running().map(({ unit }) => unit);
-    await story.live(async (agent) => {
+    await container.runAgent(async (agent) => {
       const settled = async (generation: number) =>
         equal((await follow(agent.useCases, generation))?.kind, "settled");
       await settled(await deploy(agent, "web"));
       const before = host.machine.running();
-      story.podman.isOffline = true;
+      container.podman.isOffline = true;
       await deploy(agent, "shop");
       await host.clock.sleep(200_000);
       deepEqual(host.machine.running(), before);
-      story.podman.isOffline = false;
+      container.podman.isOffline = false;
       const generation = await deploy(agent, "shop");
       await host.clock.sleep(5_000);
       deepEqual(host.machine.running(), before);

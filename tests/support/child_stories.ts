@@ -15,7 +15,7 @@ export function greetings({ machine }: SimulatedHost): string[] {
 }
 
 /** Kills the agent at successive side effects of an operation, until the operation finishes before the kill point. */
-async function walk(
+async function sweepCrashes(
   stride: number,
   prepare: (life: Life, host: SimulatedHost) => Promise<void>,
   work: (agent: Agent) => Promise<unknown>,
@@ -43,7 +43,7 @@ async function walk(
 
 export const childStories = {
   "a child that was answered for is there, wherever the agent dies while it is made": (stride) =>
-    walk(
+    sweepCrashes(
       stride,
       async ({ agent }, host) => {
         await host.clock.run(deployParent(agent));
@@ -66,7 +66,7 @@ export const childStories = {
   "a child goes with its parent or stays with it, wherever the agent dies while that is deleted": (
     stride,
   ) =>
-    walk(stride, async ({ agent }, host) => {
+    sweepCrashes(stride, async ({ agent }, host) => {
       await host.clock.run(deployParent(agent));
       await host.clock.advance(20_000);
       await host.clock.run(agent.mesh.deployService(client, "tenant-eve", site("eve")));

@@ -10,28 +10,28 @@ import { follow, helloRef as ref, traces } from "./simulated_service.ts";
 const type = (name: string) => `org.khutulun:1.0::${name}`;
 
 /** The image sources: pulled from a registry, built from the template's files, or loaded from an archive. */
-const ways = {
+const imageSources = {
   pull: { properties: { image: "h1:5000/web:one" }, files: {} },
   build: { properties: {}, files: { containerfile: "Containerfile", page: "index.html" } },
   load: { properties: { image: "app:1" }, files: { image: "web.tar" } },
 } as const;
-export type Way = keyof typeof ways;
+export type ImageSource = keyof typeof imageSources;
 
 /** Longer than a reconcile pass waits, so that a later pass picks up the image. */
-const bringsForMs = 10_000;
+const imageFetchMs = 10_000;
 
 const aloneMs = 150_000;
 
-export class ContainerStory {
+export class ContainerLifecycle {
   readonly podman = new FakePodman("5.4.2");
   readonly #host: SimulatedHost;
-  readonly #way: Way;
+  readonly #way: ImageSource;
   readonly #before: readonly string[];
 
-  constructor(host: SimulatedHost, way: Way) {
+  constructor(host: SimulatedHost, way: ImageSource) {
     this.#host = host;
     this.#way = way;
-    this.podman.bringsForMs = bringsForMs;
+    this.podman.imageFetchMs = imageFetchMs;
     host.surroundings = { commands: this.podman.commands };
     const generators = "/usr/lib/systemd/system-generators";
     host.machine.disk.makeDirectory(generators, 0o755, true);
@@ -41,7 +41,7 @@ export class ContainerStory {
   }
 
   /** Runs an agent until `work` finishes or the agent is killed. Returns the agent's side effects. */
-  async live(
+  async runAgent(
     work: (agent: Agent) => Promise<void>,
     stopAt: FaultsOptions["stopAt"] = { effect: Infinity, moment: "after" },
   ): Promise<readonly string[]> {
@@ -57,7 +57,7 @@ export class ContainerStory {
 
   /** Requests the deploy without waiting. Returns the generation to follow. */
   async ask({ useCases }: Agent, more: JsonObject = {}): Promise<number> {
-    const { files, properties } = ways[this.#way];
+    const { files, properties } = imageSources[this.#way];
     const artifacts = Object.fromEntries(
       Object.entries(files).map(([name, file]) => [name, { types: [type("File")], file }]),
     );

@@ -9,7 +9,7 @@ import {
 } from "../../core/copy/mod.ts";
 import { LocalFiles, systemClock, SystemProcesses, systemRandom } from "../../core/platform/mod.ts";
 
-export interface CopyScene {
+export interface CopyFixture {
   /** The source directory. */
   readonly from: string;
   /** The final path of the copy, and its staging path. */
@@ -21,7 +21,7 @@ export interface CopyScene {
   open(options?: Partial<CopyTarget>): IncomingCopy;
 }
 
-export interface CopySceneOptions {
+export interface CopyFixtureOptions {
   /** Replacements for the file tree commands of the source and target hosts. */
   readonly openSource?: OpenTrees;
   readonly openTarget?: OpenTrees;
@@ -38,8 +38,8 @@ export function localParts(runtime: string, openTrees?: OpenTrees) {
 
 /** Runs a test with a source and a target directory, then removes both. */
 export async function withCopy(
-  test: (scene: CopyScene) => Promise<void>,
-  { openSource, openTarget }: CopySceneOptions = {},
+  test: (scene: CopyFixture) => Promise<void>,
+  { openSource, openTarget }: CopyFixtureOptions = {},
 ): Promise<void> {
   const directory = await Deno.makeTempDir({ prefix: "khutulun-copy-" });
   const [from, to] = [`${directory}/from`, `${directory}/to`];

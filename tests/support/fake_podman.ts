@@ -20,7 +20,7 @@ export class FakePodman {
   /** Whether the registry is unreachable. */
   isOffline = false;
   /** How long fetching an image takes. */
-  bringsForMs = 0;
+  imageFetchMs = 0;
   version: string;
   /** Every command line that was run. */
   readonly lines: string[] = [];
@@ -121,7 +121,7 @@ export class FakePodman {
     const end = () => {
       for (const each of names) this.#name(each, content);
     };
-    if (this.bringsForMs > 0) return { lasts: { forMs: this.bringsForMs, end } };
+    if (this.imageFetchMs > 0) return { lasts: { forMs: this.imageFetchMs, end } };
     end();
     return {};
   }

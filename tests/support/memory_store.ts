@@ -43,12 +43,12 @@ export class MemoryState {
   }
 }
 
-export type WalkEnd = "acknowledged" | "stopped" | "failed";
+export type SweepEnd = "acknowledged" | "stopped" | "failed";
 
 /** The outcome of one iteration of a fault sweep. */
-export interface WalkStep {
+export interface SweepStep {
   readonly state: MemoryState;
-  readonly end: WalkEnd;
+  readonly end: SweepEnd;
   /** Describes the injected crash or failure, for assertion messages. */
   readonly where: string;
   readonly error?: unknown;
@@ -61,7 +61,7 @@ export interface WalkStep {
 export async function walkCrashes(
   prepare: () => Promise<MemoryState>,
   work: (options: StoreOptions) => Promise<unknown>,
-  check: (step: WalkStep) => Promise<void>,
+  check: (step: SweepStep) => Promise<void>,
 ): Promise<number> {
   let count = 0;
   for (let effect = 1; effect < 1_000; effect++) {
@@ -70,7 +70,7 @@ export async function walkCrashes(
       for (const losesPower of [false, true]) {
         const state = await prepare();
         const { options, faults } = state.life({ stopAt: { effect, moment } });
-        let end: WalkEnd = "stopped";
+        let end: SweepEnd = "stopped";
         const done = work(options).then(() => void (end = "acknowledged"));
         await state.clock.run(Promise.race([done, faults.stopped()]));
         if (losesPower) state.disk.powerLoss();
@@ -94,7 +94,7 @@ export async function walkFailures(
   prepare: () => Promise<MemoryState>,
   fault: FaultRule["fault"],
   work: (options: StoreOptions) => Promise<unknown>,
-  check: (step: WalkStep) => Promise<void>,
+  check: (step: SweepStep) => Promise<void>,
 ): Promise<number> {
   for (let skip = 0; skip < 1_000; skip++) {
     const state = await prepare();

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 
 /** A scripted terminal session. */
-export interface Sitting {
+export interface TerminalScript {
   /** The command to run in the terminal. */
   readonly argv: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
@@ -22,7 +22,7 @@ export interface Played {
 }
 
 /** Runs a scripted session in a pseudo-terminal of 40 rows and 120 columns. Needs `python3`. */
-export async function personAtTerminal({ argv, env, script }: Sitting): Promise<Played> {
+export async function personAtTerminal({ argv, env, script }: TerminalScript): Promise<Played> {
   const { code, stdout, stderr } = await new Deno.Command("python3", {
     args: ["-c", person, script.join("\n"), ...argv],
     env: { DENO_NO_UPDATE_CHECK: "1", ...env },

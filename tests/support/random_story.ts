@@ -14,10 +14,10 @@ import {
   type PluginModel,
   SeededRandom,
 } from "../../core/sim/mod.ts";
-import { checkHost, StoryLife, type Wanted } from "./service_story.ts";
+import { checkHost, type DesiredState, LifecycleAgent } from "./service_story.ts";
 import { SimulatedHost } from "./simulated_host.ts";
 
-export interface RandomStory {
+export interface HostSimulationOptions {
   readonly seed: string;
   /** Number of successive agent processes that run with faults. */
   readonly lives: number;
@@ -26,7 +26,7 @@ export interface RandomStory {
 }
 
 /** The log and statistics of a simulation run. */
-export interface StoryReport {
+export interface HostSimulationReport {
   readonly lines: readonly string[];
   readonly effects: number;
   readonly virtualMs: number;
@@ -38,41 +38,43 @@ const healMs = 240_000;
 const yearMs = 365 * 86_400_000;
 
 /** Runs a single-host simulation. If an invariant is violated, throws an error whose message contains the full log. */
-export async function liveThrough({ seed, lives, plugins }: RandomStory): Promise<StoryReport> {
-  const teller = new Teller(seed, plugins);
+export async function liveThrough(
+  { seed, lives, plugins }: HostSimulationOptions,
+): Promise<HostSimulationReport> {
+  const simulation = new HostSimulation(seed, plugins);
   try {
-    return await teller.tell(lives);
+    return await simulation.run(lives);
   } catch (error) {
     const message = error instanceof Error ? error.message : String(error);
     throw new Error(
-      `seed ${seed}: ${message}\n${teller.lines.join("\n")}\n` +
+      `seed ${seed}: ${message}\n${simulation.lines.join("\n")}\n` +
         `replay: deno task sim --seed ${seed} --lives ${lives}`,
       { cause: error },
     );
   }
 }
 
-class Teller {
+class HostSimulation {
   readonly lines: string[] = [];
   readonly #random: SeededRandom;
   readonly #plugins: Readonly<Record<string, PluginModel>>;
   #host!: SimulatedHost;
   #effects = 0;
   /** The possible desired states: the last acknowledged request, plus later unacknowledged requests. */
-  #possible: Wanted[] = ["gone"];
+  #possible: DesiredState[] = ["gone"];
   readonly #doubled: string[] = [];
 
-  constructor(seed: string, plugins: RandomStory["plugins"] = {}) {
+  constructor(seed: string, plugins: HostSimulationOptions["plugins"] = {}) {
     this.#plugins = plugins;
     this.#random = new SeededRandom(seed).stream("story");
   }
 
-  async tell(lives: number): Promise<StoryReport> {
+  async run(lives: number): Promise<HostSimulationReport> {
     const program = (argv: readonly string[], env: Readonly<Record<string, string>>) =>
       this.#begin(argv, env);
     this.#host = await SimulatedHost.seeded({ program }, this.#plugins);
     this.#machine.disk.syncAll();
-    for (let life = 0; life < lives; life++) await this.#liveBadly();
+    for (let life = 0; life < lives; life++) await this.#runWithFaults();
     await this.#heal();
     const virtualMs = this.#host.clock.monotonicMs();
     return { lines: this.lines, effects: this.#effects, virtualMs };
@@ -94,11 +96,11 @@ class Teller {
     return `${this.#host.clock.monotonicMs()} ms`;
   }
 
-  #say(line: string): void {
+  #log(line: string): void {
     this.lines.push(`  ${this.#now}: ${line}`);
   }
 
-  async #liveBadly(): Promise<void> {
+  async #runWithFaults(): Promise<void> {
     const random = this.#random;
     const rules = Array.from({ length: random.integer(0, 2) }, () => this.#rule());
     const stopAt = random.chance(0.6)
@@ -107,17 +109,17 @@ class Teller {
         moment: random.pick(["before", "torn", "after"] as const),
       }
       : undefined;
-    this.#say(`a life${stopAt ? ` to effect ${stopAt.effect} (${stopAt.moment})` : ""}`);
-    const { survived, faults } = await StoryLife.live(
+    this.#log(`a life${stopAt ? ` to effect ${stopAt.effect} (${stopAt.moment})` : ""}`);
+    const { survived, faults } = await LifecycleAgent.run(
       this.#host,
       (life) => this.#work(life),
       { rules, ...(stopAt && { stopAt }) },
-    ).catch((error) => this.#excuse(error));
+    ).catch((error) => this.#tolerateStartFailure(error));
     this.#effects += faults?.effects.length ?? 0;
-    if (!survived) this.#say(`it died at ${faults?.effects.at(-1) ?? "its start"}`);
+    if (!survived) this.#log(`it died at ${faults?.effects.at(-1) ?? "its start"}`);
     this.#checkNothingDoubled();
     if (random.chance(0.2)) {
-      this.#say("the power fails");
+      this.#log("the power fails");
       this.#machine.powerLoss();
       this.#stepWall(random.integer(-yearMs, yearMs));
       this.#machine.boot();
@@ -125,19 +127,19 @@ class Teller {
   }
 
   #stepWall(byMs: number): void {
-    this.#say(`the wall clock jumps by ${byMs} ms`);
+    this.#log(`the wall clock jumps by ${byMs} ms`);
     this.#host.clock.stepWall(byMs);
   }
 
   /** Tolerates an agent that fails to start because of file system faults, but rethrows internal errors. */
-  #excuse(error: unknown): { survived: boolean; faults?: Faults } {
+  #tolerateStartFailure(error: unknown): { survived: boolean; faults?: Faults } {
     if (!(error instanceof ProblemError)) throw error;
     assert.notEqual(error.problem.code, "BASE_INTERNAL", error.message);
-    this.#say(`it did not start: ${error.message}`);
+    this.#log(`it did not start: ${error.message}`);
     return { survived: false };
   }
 
-  async #work(life: StoryLife): Promise<void> {
+  async #work(life: LifecycleAgent): Promise<void> {
     const until = this.#host.clock.monotonicMs() + lifeMs;
     while (this.#host.clock.monotonicMs() < until && !life.faults.isStopped) {
       if (this.#random.chance(0.5)) await this.#ask(life);
@@ -147,17 +149,17 @@ class Teller {
     }
   }
 
-  async #ask(life: StoryLife): Promise<void> {
-    const wanted: Wanted = this.#random.chance(0.25) ? "gone" : {
+  async #ask(life: LifecycleAgent): Promise<void> {
+    const wanted: DesiredState = this.#random.chance(0.25) ? "gone" : {
       greeting: `hello ${this.#random.integer(1, 3)}`,
       ...(this.#random.chance(0.5) && { port: 20_005 + this.#random.integer(0, 1) }),
     };
-    this.#say(`asks for ${JSON.stringify(wanted)}`);
+    this.#log(`asks for ${JSON.stringify(wanted)}`);
     this.#possible.push(wanted);
     try {
       await life.ask(wanted);
       this.#possible = [wanted];
-      this.#say("which is acknowledged");
+      this.#log("which is acknowledged");
     } catch (error) {
       if (error instanceof ProblemError) {
         assert.notEqual(
@@ -166,7 +168,7 @@ class Teller {
           `${error.message}: ${error.problem.why}`,
         );
       } else if (!(error instanceof assert.AssertionError)) throw error;
-      this.#say(`which fails: ${error.message.split("\n")[0]}`);
+      this.#log(`which fails: ${error.message.split("\n")[0]}`);
     }
   }
 
@@ -174,7 +176,7 @@ class Teller {
     const running = this.#machine.running();
     if (running.length === 0) return;
     const process = this.#random.pick(running);
-    this.#say(`"${process.argv[0]}" is killed`);
+    this.#log(`"${process.argv[0]}" is killed`);
     this.#machine.exit(process);
   }
 
@@ -196,7 +198,7 @@ class Teller {
       { operations: ["plugin"], subject: /process/, fault: { fail: "EIO" } },
       { operations: ["readText", "writeNew", "link"], fault: { delayMs: 3_000 } },
     ]);
-    this.#say(`${rule.operations} ${rule.subject ?? ""} will ${JSON.stringify(rule.fault)}`);
+    this.#log(`${rule.operations} ${rule.subject ?? ""} will ${JSON.stringify(rule.fault)}`);
     return { ...rule, skip, times };
   }
 
@@ -205,18 +207,18 @@ class Teller {
    * delete must succeed.
    */
   async #heal(): Promise<void> {
-    this.#say("the faults end");
-    await StoryLife.live(this.#host, () => this.#host.clock.sleep(healMs));
+    this.#log("the faults end");
+    await LifecycleAgent.run(this.#host, () => this.#host.clock.sleep(healMs));
     this.#checkNothingDoubled();
     this.#checkPossible();
-    const last: Wanted = { greeting: "hello again", port: 20_007 };
-    await StoryLife.live(this.#host, async (life) => {
+    const last: DesiredState = { greeting: "hello again", port: 20_007 };
+    await LifecycleAgent.run(this.#host, async (life) => {
       await life.reach(last);
       await this.#host.clock.sleep(healMs); // abandoned claims are released after a delay
     });
     checkHost(this.#host, last);
-    await StoryLife.live(this.#host, (life) => life.reach("gone"));
-    await StoryLife.live(this.#host, () => this.#host.clock.sleep(healMs));
+    await LifecycleAgent.run(this.#host, (life) => life.reach("gone"));
+    await LifecycleAgent.run(this.#host, () => this.#host.clock.sleep(healMs));
     checkHost(this.#host, "gone");
   }
 

@@ -20,13 +20,13 @@ import { traces } from "./simulated_service.ts";
 export const ref = { namespace: "default", service: "hello" };
 
 /** The stages that the fault sweep interrupts. */
-export const story = ["deploy", "change", "delete"] as const;
-export type Chapter = typeof story[number];
+export const stages = ["deploy", "change", "delete"] as const;
+export type Stage = typeof stages[number];
 
 /** The desired state of the service, or `gone` after a delete. */
-export type Wanted = { readonly greeting: string; readonly port?: number } | "gone";
+export type DesiredState = { readonly greeting: string; readonly port?: number } | "gone";
 
-const chapters: Readonly<Record<Chapter, Wanted>> = {
+const desiredByStage: Readonly<Record<Stage, DesiredState>> = {
   deploy: { greeting: "hello" },
   change: { greeting: "good day" },
   delete: "gone",
@@ -36,7 +36,7 @@ const chapters: Readonly<Record<Chapter, Wanted>> = {
 const aloneMs = 150_000;
 
 /** One agent process, which may be killed at any side effect. */
-export class StoryLife {
+export class LifecycleAgent {
   #agent?: Agent;
   readonly #ended = new AbortController();
   #running?: Promise<void>;
@@ -44,13 +44,13 @@ export class StoryLife {
   private constructor(readonly host: SimulatedHost, readonly faults: Faults) {}
 
   /** Starts an agent and runs `work` with it. Returns whether the agent survived until `work` finished. */
-  static async live(
+  static async run(
     host: SimulatedHost,
-    work: (life: StoryLife) => Promise<void>,
+    work: (life: LifecycleAgent) => Promise<void>,
     faulty: Omit<FaultsOptions, "clock"> = {},
   ): Promise<{ survived: boolean; faults: Faults }> {
     const { ports, faults } = host.ports(faulty);
-    const life = new StoryLife(host, faults);
+    const life = new LifecycleAgent(host, faults);
     const all = (async () => {
       life.#agent = await createAgent(ports, host.options, modelLanguage);
       life.#running = life.#agent.run(life.#ended.signal);
@@ -65,12 +65,12 @@ export class StoryLife {
   }
 
   /** Requests a stage's desired state, and waits for convergence. */
-  tell(chapter: Chapter): Promise<void> {
-    return this.reach(chapters[chapter]);
+  runStage(stage: Stage): Promise<void> {
+    return this.reach(desiredByStage[stage]);
   }
 
   /** Requests a desired state, and waits for convergence. */
-  async reach(wanted: Wanted): Promise<void> {
+  async reach(wanted: DesiredState): Promise<void> {
     const generation = await this.ask(wanted);
     if (generation === undefined) return;
     const never = new AbortController().signal;
@@ -85,7 +85,7 @@ export class StoryLife {
    * Requests a desired state, and waits only for the acknowledgement. Returns the generation to follow, if there is
    * one.
    */
-  async ask(wanted: Wanted): Promise<number | undefined> {
+  async ask(wanted: DesiredState): Promise<number | undefined> {
     const { useCases } = this.#agent!;
     const services = await useCases.services.list();
     const isThere = services.some(({ ref: { service } }) => service === ref.service);
@@ -104,7 +104,7 @@ export class StoryLife {
   }
 }
 
-function requestFor({ greeting, port }: Exclude<Wanted, "gone">) {
+function requestFor({ greeting, port }: Exclude<DesiredState, "gone">) {
   const graph = helloGraph({ greeting, ...(port !== undefined && { port: { port } }) });
   const files = { "service.yaml": graph, "serve.sh": "#!/bin/sh\n" };
   // Disable rollback: a process killed right after a change would trigger it, but the checks expect every acknowledged
@@ -118,7 +118,7 @@ function requestFor({ greeting, port }: Exclude<Wanted, "gone">) {
  */
 export function checkHost(
   host: SimulatedHost,
-  wanted: Wanted,
+  wanted: DesiredState,
   { isDeleted = true }: { readonly isDeleted?: boolean } = {},
 ): void {
   if (wanted === "gone") return checkNothingLeft(host, isDeleted);
@@ -197,8 +197,8 @@ function tree(machine: FakeMachine, root: string): string[] {
  * A crash point: the number of the side effect at which the agent is killed, and how. `power` simulates a power loss of
  * the whole host.
  */
-export interface Cut {
-  readonly chapter: Chapter;
+export interface CrashPoint {
+  readonly stage: Stage;
   readonly effect: number;
   readonly moment: "before" | "torn" | "after" | "power";
   /** Whether the command is repeated as soon as the next agent starts, before that agent has cleaned up. */
@@ -207,12 +207,12 @@ export interface Cut {
 
 /** Returns the number of an agent's side effects from its start to the end of a stage. */
 export async function countEffects(
-  chapter: Chapter,
+  stage: Stage,
   seeded: () => Promise<SimulatedHost> = SimulatedHost.seeded,
 ): Promise<number> {
-  const host = await hostBefore(chapter, seeded);
-  const { faults } = await StoryLife.live(host, (life) => life.tell(chapter));
-  checkHost(host, chapters[chapter]);
+  const host = await hostBefore(stage, seeded);
+  const { faults } = await LifecycleAgent.run(host, (life) => life.runStage(stage));
+  checkHost(host, desiredByStage[stage]);
   return faults.effects.length;
 }
 
@@ -220,13 +220,15 @@ export async function countEffects(
  * Runs the lifecycle up to a crash point, restarts the agent, repeats the request and finishes the lifecycle. The
  * result must be the same as without the crash.
  */
-export async function surviveCut(
-  { chapter, effect, moment, isRetriedAtOnce }: Cut,
+export async function checkCrashRecovery(
+  { stage, effect, moment, isRetriedAtOnce }: CrashPoint,
   seeded: () => Promise<SimulatedHost> = SimulatedHost.seeded,
 ): Promise<string> {
-  const host = await hostBefore(chapter, seeded);
+  const host = await hostBefore(stage, seeded);
   const stopAt = { effect, moment: moment === "power" ? "before" : moment } as const;
-  const { survived, faults } = await StoryLife.live(host, (life) => life.tell(chapter), { stopAt });
+  const { survived, faults } = await LifecycleAgent.run(host, (life) => life.runStage(stage), {
+    stopAt,
+  });
   const where = faults.effects.at(-1)!;
   if (!survived && moment === "power") {
     host.machine.powerLoss();
@@ -235,21 +237,21 @@ export async function surviveCut(
   try {
     const programs = host.machine.running().map(({ argv }) => argv[0]);
     assert.deepEqual(programs, [...new Set(programs)], "no program runs twice");
-    await StoryLife.live(host, async (life) => {
+    await LifecycleAgent.run(host, async (life) => {
       if (!isRetriedAtOnce) await life.rest();
-      await life.tell(chapter).catch((error) => {
+      await life.runStage(stage).catch((error) => {
         // The new agent can complete an interrupted delete just before the command is repeated.
         const code = error instanceof ProblemError && error.problem.code;
-        if (!(isRetriedAtOnce && chapter === "delete" && code === "AGENT_SERVICE_UNKNOWN")) {
+        if (!(isRetriedAtOnce && stage === "delete" && code === "AGENT_SERVICE_UNKNOWN")) {
           throw error;
         }
       });
       // If the agent died between removing the service and releasing its ports, the periodic sweep releases them.
-      if (isRetriedAtOnce && chapter === "delete") await life.rest();
+      if (isRetriedAtOnce && stage === "delete") await life.rest();
     });
-    checkHost(host, chapters[chapter]);
-    await StoryLife.live(host, async (life) => {
-      await life.tell("delete");
+    checkHost(host, desiredByStage[stage]);
+    await LifecycleAgent.run(host, async (life) => {
+      await life.runStage("delete");
       if (isRetriedAtOnce) await life.rest();
     });
     checkHost(host, "gone");
@@ -257,7 +259,7 @@ export async function surviveCut(
   } catch (error) {
     const message = error instanceof Error ? error.message : String(error);
     const retry = isRetriedAtOnce ? ", retried at once" : "";
-    throw new Error(`${chapter}, cut ${moment} effect ${effect} (${where})${retry}: ${message}`, {
+    throw new Error(`${stage}, cut ${moment} effect ${effect} (${where})${retry}: ${message}`, {
       cause: error,
     });
   }
@@ -270,13 +272,13 @@ function lastingFiles(host: SimulatedHost): string[] {
 
 /** Returns a host on which all stages before the given stage have completed. */
 async function hostBefore(
-  chapter: Chapter,
+  stage: Stage,
   seeded: () => Promise<SimulatedHost>,
 ): Promise<SimulatedHost> {
   const host = await seeded();
-  for (const each of story.slice(0, story.indexOf(chapter))) {
-    await StoryLife.live(host, (life) => life.tell(each));
-    checkHost(host, chapters[each]);
+  for (const each of stages.slice(0, stages.indexOf(stage))) {
+    await LifecycleAgent.run(host, (life) => life.runStage(each));
+    checkHost(host, desiredByStage[each]);
   }
   host.machine.disk.syncAll();
   return host;

@@ -19,7 +19,7 @@ import {
 import type { PluginModel, Program } from "../../core/sim/mod.ts";
 import { MemoryDisk, MemoryFiles, VirtualClock } from "../../core/sim/mod.ts";
 import {
-  type HostSurroundings,
+  type HostDependencies,
   type Life,
   modelLanguage,
   SimulatedHost,
@@ -155,7 +155,7 @@ export class SimulatedCluster {
   readonly network = new TestNetwork(this.clock);
   readonly hosts: ClusterHost[] = [];
   /** Returns additional dependencies for hosts that are added later. */
-  surroundingsOf: (name: string) => HostSurroundings = () => ({});
+  surroundingsOf: (name: string) => HostDependencies = () => ({});
   /** The language and the profiles for hosts that are added later. */
   language: Language = modelLanguage;
   profiles: Embedded["profiles"] = new Map();

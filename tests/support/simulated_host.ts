@@ -62,7 +62,7 @@ export interface Life {
 }
 
 /** A simulated host's external dependencies, such as shared storage and the network. */
-export interface HostSurroundings {
+export interface HostDependencies {
   /** The disk that is mounted at the state's directory. */
   readonly shared?: MemoryDisk;
   readonly transports?: () => AgentPorts["transports"];
@@ -109,7 +109,7 @@ export class SimulatedHost {
   language: Language = modelLanguage;
   readonly clock: VirtualClock;
   /** The host's external dependencies. By default the host is standalone. */
-  surroundings: HostSurroundings = {};
+  surroundings: HostDependencies = {};
   /** The built-in packages of the executable, effective at the next agent start. */
   builtIn: AgentOptions["builtIn"];
   options: AgentOptions;

@@ -5,7 +5,12 @@ import { SimulatedHost } from "./simulated_host.ts";
 import { helloRequest } from "./simulated_service.ts";
 
 /** The read-only file operations. */
-const looks: ReadonlySet<string | symbol> = new Set(["list", "readText", "readBytes", "stat"]);
+const readOperations: ReadonlySet<string | symbol> = new Set([
+  "list",
+  "readText",
+  "readBytes",
+  "stat",
+]);
 
 /** Returns the shared storage reads per second of an agent with the given number of converged services. */
 export async function stateReadsPerSecond(
@@ -46,7 +51,7 @@ function counting(files: Files, note: () => void): Files {
       const value = Reflect.get(target, key);
       if (typeof value !== "function") return value;
       return (...args: unknown[]) => {
-        if (looks.has(key) && !isCached(key, args[0])) note();
+        if (readOperations.has(key) && !isCached(key, args[0])) note();
         return value.apply(target, args);
       };
     },

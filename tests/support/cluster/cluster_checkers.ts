@@ -7,15 +7,15 @@ import { type FakeProcess, guardName } from "../../../core/sim/mod.ts";
 import type { ClusterHost, SimulatedCluster } from "../../../core/sim/cluster/mod.ts";
 import { parseData } from "../../../core/yaml/mod.ts";
 import {
+  type DesiredService,
   isExclusive,
+  isPinnedToHost,
   isProgram,
   type ServiceInputs,
-  type ServiceWish,
-  staysWithHost,
 } from "./cluster_service.ts";
 import { heldOn } from "./held.ts";
 import { isJob } from "./mesh_parts.ts";
-import type { SeenGraph, SeenInstance, SeenLife, StateWitness } from "./state_witness.ts";
+import type { SeenGraph, SeenInstance, ServiceIncarnation, StateWitness } from "./state_witness.ts";
 
 /** A requested change to a service, and its outcome. */
 export interface Change {
@@ -36,8 +36,8 @@ export interface Change {
 /** Applies a change to the previous desired state. Returns `undefined` if the change is not applicable. */
 export function apply(
   { change }: Change,
-  before: ServiceWish | undefined,
-): ServiceWish | undefined {
+  before: DesiredService | undefined,
+): DesiredService | undefined {
   if (change !== "delete" && "whole" in change) return { ...change.whole, isDeleted: false };
   if (before === undefined) return undefined;
   return change === "delete"
@@ -45,7 +45,7 @@ export function apply(
     : { ...before, ...change.part, isDeleted: false };
 }
 
-function sameWish(one: ServiceWish | undefined, other: ServiceWish): boolean {
+function sameWish(one: DesiredService | undefined, other: DesiredService): boolean {
   return one?.version === other.version && one.count === other.count &&
     one.isDeleted === other.isDeleted;
 }
@@ -122,10 +122,10 @@ export function historyFindings(witness: StateWitness, changes: readonly Change[
     const mine = changes.filter((each) => each.service === service);
     const lives = witness.lives(service);
     for (const life of lives) {
-      findings.push(...chainFindings(life, [...mine, ...endsOfParent(service, changes)]));
+      findings.push(...chainFindings(life, [...mine, ...parentDeletions(service, changes)]));
     }
     for (const change of mine) {
-      const lost = change.acknowledged && lostWhy(change, lives);
+      const lost = change.acknowledged && describeLostChange(change, lives);
       if (lost) {
         findings.push(`${service}: acknowledged change ${describe(change)} is lost: ${lost}`);
       }
@@ -135,7 +135,7 @@ export function historyFindings(witness: StateWitness, changes: readonly Change[
 }
 
 /** Returns the deletions of a child service's parent, because deleting the parent also deletes the child. */
-function endsOfParent(service: string, changes: readonly Change[]): readonly Change[] {
+function parentDeletions(service: string, changes: readonly Change[]): readonly Change[] {
   const parents = new Set(
     changes.filter((each) => each.service === service).flatMap(({ by }) => by?.split("/")[0] ?? []),
   );
@@ -148,10 +148,13 @@ function endsOfParent(service: string, changes: readonly Change[]): readonly Cha
  * Detects lost updates: each desired state must result from applying a requested change to the previous desired state,
  * or from a rollback to an earlier desired state.
  */
-function chainFindings({ service, asked }: SeenLife, changes: readonly Change[]): string[] {
+function chainFindings(
+  { service, asked }: ServiceIncarnation,
+  changes: readonly Change[],
+): string[] {
   const findings: string[] = [];
-  let before: ServiceWish | undefined;
-  for (const [at, { generation, wish, isTakenBack, atMs }] of asked.entries()) {
+  let before: DesiredService | undefined;
+  for (const [at, { generation, wish, isRollback: isTakenBack, atMs }] of asked.entries()) {
     const isSomebodys = changes.some((change) =>
       change.askedMs <= atMs && sameWish(apply(change, before), wish)
     );
@@ -159,7 +162,7 @@ function chainFindings({ service, asked }: SeenLife, changes: readonly Change[])
     const kept = { count: before?.count };
     const isEarlier = isTakenBack &&
       asked.slice(0, at).some((each) =>
-        sameWish(each.wish, wish) || sameWish({ ...each.wish, ...kept } as ServiceWish, wish)
+        sameWish(each.wish, wish) || sameWish({ ...each.wish, ...kept } as DesiredService, wish)
       );
     if (!isSomebodys && !isEarlier) {
       findings.push(
@@ -176,7 +179,10 @@ function chainFindings({ service, asked }: SeenLife, changes: readonly Change[])
  * Returns a violation message if an acknowledged change is missing from the history of every incarnation of the
  * service.
  */
-function lostWhy({ change, acknowledged }: Change, lives: readonly SeenLife[]): string | undefined {
+function describeLostChange(
+  { change, acknowledged }: Change,
+  lives: readonly ServiceIncarnation[],
+): string | undefined {
   const { generation } = acknowledged!;
   if (change === "delete" && generation === 0) return undefined;
   const reasons = lives.map((life) => {
@@ -194,7 +200,7 @@ function lostWhy({ change, acknowledged }: Change, lives: readonly SeenLife[]): 
     : undefined;
 }
 
-function wishOf(life: SeenLife, graph: SeenGraph): ServiceWish | undefined {
+function wishOf(life: ServiceIncarnation, graph: SeenGraph): DesiredService | undefined {
   return life.asked.find(({ generation }) => generation === graph.serviceGeneration)?.wish;
 }
 
@@ -277,7 +283,7 @@ function serviceFindings(
     wanted.set(`${instance.host} ${unitOf(service, instance)}`, "any");
   }
   for (const instance of running.filter(({ vertex }) => isProgram(vertex))) {
-    const isBound = staysWithHost(instance.vertex);
+    const isBound = isPinnedToHost(instance.vertex);
     const unit = unitOf(service, instance);
     wanted.set(`${instance.host} ${unit}`, wish.version);
     const host = cluster.hosts.find(({ name }) => name === instance.host);

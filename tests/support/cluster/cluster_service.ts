@@ -5,7 +5,7 @@ import type { ClusterParts, SimulatedClusterOptions } from "../../../core/sim/cl
 import { processWithJobs } from "../job_model.ts";
 import { directoryByCommands, modelPackage, modelPackages, models } from "../model_plugins.ts";
 import { uploadOf } from "../simulated_host.ts";
-import { copiesText } from "./mesh_checkers.ts";
+import { renderBackendFile } from "./mesh_checkers.ts";
 import {
   boundedLanguage,
   isMeshProgram,
@@ -28,7 +28,7 @@ export interface ServiceInputs {
  * The desired state of a service. A deleted service keeps its inputs, because it may be redeployed before its removal
  * completes.
  */
-export interface ServiceWish extends ServiceInputs {
+export interface DesiredService extends ServiceInputs {
   readonly isDeleted: boolean;
 }
 
@@ -52,11 +52,11 @@ const directoryNode = "data";
 
 /** Whether the node's instances are long-running processes. */
 export function isProgram(vertex: string): boolean {
-  return vertex === "web" || isMeshProgram(vertex) || staysWithHost(vertex);
+  return vertex === "web" || isMeshProgram(vertex) || isPinnedToHost(vertex);
 }
 
 /** Whether the node's instances never fail over, even though they have no data. */
-export function staysWithHost(vertex: string): boolean {
+export function isPinnedToHost(vertex: string): boolean {
   return vertex === boundNode || vertex === eachHostNode;
 }
 
@@ -212,7 +212,7 @@ export const clusterParts: ClusterParts = {
     ...(name === "job" && { exitsAfterMs: jobMs }),
   }),
   renderer: {
-    render: (_file, { to }) => Promise.resolve(copiesText(to)),
+    render: (_file, { to }) => Promise.resolve(renderBackendFile(to)),
     close: () => Promise.resolve(),
   },
 };

@@ -25,15 +25,15 @@ import {
 import { dataFindings } from "./data_checkers.ts";
 import { DataClient } from "./data_client.ts";
 import { DataHistory } from "./data_history.ts";
-import { DataWishes } from "./data_wishes.ts";
+import { DataRequests } from "./data_wishes.ts";
 import { DependentServices } from "./dependent_services.ts";
-import { HostWishes } from "./host_wishes.ts";
-import { disagreements, IncarnationWatch } from "./membership_checkers.ts";
-import type { Asked } from "./mesh_programs.ts";
-import { MeshStory } from "./mesh_story.ts";
-import { ScriptWatch } from "./script_watch.ts";
+import { HostRequests } from "./host_wishes.ts";
+import { disagreements, IncarnationChecker } from "./membership_checkers.ts";
+import type { ChangeLog } from "./mesh_programs.ts";
+import { MeshSimulation } from "./mesh_story.ts";
+import { ScriptChecker } from "./script_watch.ts";
 import { StateWitness } from "./state_witness.ts";
-import { beginTrouble } from "./trouble.ts";
+import { injectFault } from "./trouble.ts";
 
 export interface ClusterStory {
   readonly seed: string;
@@ -55,7 +55,7 @@ export interface ClusterReport {
 
 /** Time limit for convergence after the faults have stopped. */
 const settleMs = 300_000;
-const lookMs = 5_000;
+const pollIntervalMs = 5_000;
 const yearMs = 365 * 86_400_000;
 
 const services = ["alpha", "bravo", "only-one"];
@@ -109,24 +109,24 @@ function contentsOf(seed: string): Contents {
 }
 
 /** Runs a cluster simulation. If an invariant is violated, throws an error whose message contains the full log. */
-export async function liveThroughCluster(story: ClusterStory): Promise<ClusterReport> {
-  const teller = new Teller(story);
+export async function liveThroughCluster(options: ClusterStory): Promise<ClusterReport> {
+  const simulation = new ClusterSimulation(options);
   try {
-    return await teller.tell();
+    return await simulation.run();
   } catch (error) {
     const message = error instanceof Error ? error.message : String(error);
-    const { seed, hosts, minutes } = story;
+    const { seed, hosts, minutes } = options;
     throw new Error(
-      `seed ${seed}: ${message}\n${teller.lines.join("\n")}\n` +
+      `seed ${seed}: ${message}\n${simulation.lines.join("\n")}\n` +
         `replay: deno task sim --seed ${seed} --hosts ${hosts} --minutes ${minutes}`,
       { cause: error },
     );
   }
 }
 
-class Teller {
+class ClusterSimulation {
   readonly lines: string[] = [];
-  readonly #story: ClusterStory;
+  readonly #options: ClusterStory;
   readonly #random: SeededRandom;
   readonly #changes: Change[] = [];
   readonly #bugs: string[] = [];
@@ -137,34 +137,34 @@ class Teller {
   #asked = 0;
   #cluster!: SimulatedCluster;
   #witness!: StateWitness;
-  #watch!: ProcessWatch;
-  #incarnations!: IncarnationWatch;
-  #wishes!: HostWishes;
+  #processChecker!: ProcessWatch;
+  #incarnations!: IncarnationChecker;
+  #hostRequests!: HostRequests;
   #client!: DataClient;
   #history!: DataHistory;
-  #dataWishes!: DataWishes;
+  #dataRequests!: DataRequests;
   readonly #boundTo: string | undefined;
   readonly #isEachHost: boolean;
   readonly #contents: Contents;
   /** The self-modifying service. */
   readonly #meshed: string | undefined;
-  #mesh?: MeshStory;
+  #mesh?: MeshSimulation;
   #dependent?: DependentServices;
   #isOver = false;
 
-  constructor(story: ClusterStory) {
-    this.#story = story;
-    this.#random = new SeededRandom(story.seed).stream("story");
-    const random = new SeededRandom(story.seed).stream("bound");
-    this.#boundTo = random.chance(0.3) ? `h${random.integer(1, story.hosts)}` : undefined;
-    this.#isEachHost = new SeededRandom(story.seed).stream("each host").chance(0.4);
-    this.#contents = contentsOf(story.seed);
-    this.#meshed = meshedIn(story.seed);
+  constructor(options: ClusterStory) {
+    this.#options = options;
+    this.#random = new SeededRandom(options.seed).stream("story");
+    const random = new SeededRandom(options.seed).stream("bound");
+    this.#boundTo = random.chance(0.3) ? `h${random.integer(1, options.hosts)}` : undefined;
+    this.#isEachHost = new SeededRandom(options.seed).stream("each host").chance(0.4);
+    this.#contents = contentsOf(options.seed);
+    this.#meshed = meshedIn(options.seed);
   }
 
-  async tell(): Promise<ClusterReport> {
-    const { seed, hosts, minutes, parts } = this.#story;
-    const scripts = new ScriptWatch();
+  async run(): Promise<ClusterReport> {
+    const { seed, hosts, minutes, parts } = this.#options;
+    const scripts = new ScriptChecker();
     const commands = { ...clusterParts.commands, ...scripts.commands };
     const models = { ...clusterParts.models, script: scripts.operations.model };
     const isHealthy: ClusterParts["isHealthy"] = (each) => this.#dependent?.isHealthy(each) ?? true;
@@ -177,74 +177,74 @@ class Teller {
     });
     this.#cluster = cluster;
     this.#witness = new StateWitness(cluster.shared, () => cluster.clock.monotonicMs());
-    this.#watch = new ProcessWatch(cluster);
-    this.#incarnations = new IncarnationWatch(cluster, cluster.id);
-    this.#wishes = new HostWishes(cluster);
+    this.#processChecker = new ProcessWatch(cluster);
+    this.#incarnations = new IncarnationChecker(cluster, cluster.id);
+    this.#hostRequests = new HostRequests(cluster);
     this.#client = new DataClient(cluster);
     this.#history = new DataHistory(
       cluster,
       this.#client,
       (service) => this.#contents.get(service) === "data",
     );
-    this.#dataWishes = new DataWishes(cluster, this.#witness, this.#history);
+    this.#dataRequests = new DataRequests(cluster, this.#witness, this.#history);
     await cluster.start();
     await cluster.clock.advance(5_000);
-    if (cluster.nfs) this.#say(`the state is on NFS ${cluster.nfs.version}`);
-    if (this.#boundTo) this.#say(`a part of ${boundService} is bound to ${this.#boundTo}`);
-    if (this.#isEachHost) this.#say(`a part of ${eachHostService} is on each host`);
+    if (cluster.nfs) this.#log(`the state is on NFS ${cluster.nfs.version}`);
+    if (this.#boundTo) this.#log(`a part of ${boundService} is bound to ${this.#boundTo}`);
+    if (this.#isEachHost) this.#log(`a part of ${eachHostService} is on each host`);
     for (const [service, content] of this.#contents) {
-      this.#say(`${service} has directories for ${content}`);
+      this.#log(`${service} has directories for ${content}`);
     }
     await this.#beginMesh(scripts);
     await this.#beginDependent();
-    this.#askLater();
-    this.#administerLater();
-    this.#seeToDataLater();
-    this.#troubleLater();
-    this.#setBackLater();
+    this.#scheduleChange();
+    this.#scheduleHostChange();
+    this.#scheduleDataRequest();
+    this.#scheduleFault();
+    this.#scheduleClockSetback();
     await cluster.clock.advance(minutes * 60_000);
     this.#endAll();
     const settledMs = await this.#settle();
     if (this.#mesh || this.#dependent) await this.#awaitAnswers();
     await this.#dependent?.changeWithoutFaults(() => this.#settle());
-    await this.#mesh?.changeInPeace(() => this.#settle());
+    await this.#mesh?.changeWithoutFaults(() => this.#settle());
     for (const host of cluster.hosts) host.stop();
     const acknowledged = this.#changes.filter((each) => each.acknowledged).length;
     return { lines: this.lines, virtualMs: cluster.clock.monotonicMs(), acknowledged, settledMs };
   }
 
-  async #beginMesh(scripts: ScriptWatch): Promise<void> {
+  async #beginMesh(scripts: ScriptChecker): Promise<void> {
     if (this.#meshed === undefined) return;
-    this.#say(`${this.#meshed} has programs that change it, scripts and jobs`);
-    this.#mesh = new MeshStory(this.#meshed, this.#cluster, {
+    this.#log(`${this.#meshed} has programs that change it, scripts and jobs`);
+    this.#mesh = new MeshSimulation(this.#meshed, this.#cluster, {
       witness: this.#witness,
-      random: new SeededRandom(this.#story.seed).stream("mesh"),
+      random: new SeededRandom(this.#options.seed).stream("mesh"),
       scripts,
-      asked: this.#log,
+      asked: this.#changeLog,
     });
     await this.#mesh.begin();
   }
 
   async #beginDependent(): Promise<void> {
-    const { seed } = this.#story;
+    const { seed } = this.#options;
     if (!hasDependentServices(seed)) return;
-    this.#say("app needs db for its health check, and front connects to app");
+    this.#log("app needs db for its health check, and front connects to app");
     this.#dependent = new DependentServices(this.#cluster, {
       witness: this.#witness,
       random: new SeededRandom(seed).stream("passwords"),
-      asked: this.#log,
+      asked: this.#changeLog,
     });
     await this.#dependent.begin();
   }
 
-  readonly #log: Asked = {
-    add: (change) => this.#note(change),
+  readonly #changeLog: ChangeLog = {
+    add: (change) => this.#record(change),
     drop: (change) => this.#drop(change),
-    say: (line) => this.#say(line),
-    fails: (what, error) => this.#noteBug(what, error),
+    say: (line) => this.#log(line),
+    fails: (what, error) => this.#recordBug(what, error),
   };
 
-  #note(change: Pick<Change, "service" | "change" | "by">): Change {
+  #record(change: Pick<Change, "service" | "change" | "by">): Change {
     const askedMs = this.#cluster.clock.monotonicMs();
     const noted: Change = { ...change, id: ++this.#asked, askedMs };
     this.#changes.push(noted);
@@ -257,7 +257,7 @@ class Teller {
     this.#changes.splice(this.#changes.indexOf(change), 1);
   }
 
-  #say(line: string): void {
+  #log(line: string): void {
     const seconds = (this.#cluster.clock.monotonicMs() / 1_000).toFixed(3).padStart(8);
     this.lines.push(`${seconds} ${line}`);
   }
@@ -269,25 +269,25 @@ class Teller {
   }
 
   /** Schedules a backward clock jump on a random host, so that every run has at least one. */
-  #setBackLater(): void {
-    const random = new SeededRandom(this.#story.seed).stream("clocks");
+  #scheduleClockSetback(): void {
+    const random = new SeededRandom(this.#options.seed).stream("clocks");
     const { clock, hosts } = this.#cluster;
     const host = random.pick(hosts);
     const byMs = random.integer(1, random.pick([5_000, 3_600_000, yearMs]));
-    clock.schedule(random.integer(0, this.#story.minutes * 60_000), () => {
-      this.#say(`the wall clock of ${host.name} is set back by ${byMs} ms`);
+    clock.schedule(random.integer(0, this.#options.minutes * 60_000), () => {
+      this.#log(`the wall clock of ${host.name} is set back by ${byMs} ms`);
       host.clock.stepWall(-byMs);
     });
   }
 
-  #troubleLater(): void {
+  #scheduleFault(): void {
     this.#later(500, 30_000, () => {
-      const trouble = beginTrouble(this.#cluster, this.#random);
+      const trouble = injectFault(this.#cluster, this.#random);
       if (trouble) {
-        this.#say(trouble.what);
+        this.#log(trouble.what);
         const end = () => {
           if (!this.#ends.delete(end)) return;
-          this.#say(`no more: ${trouble.what}`);
+          this.#log(`no more: ${trouble.what}`);
           trouble.end();
         };
         this.#ends.add(end);
@@ -295,7 +295,7 @@ class Teller {
         const [minMs, maxMs] = this.#random.chance(0.2) ? [90_000, 240_000] : [1_000, 90_000];
         this.#later(minMs, maxMs, end);
       }
-      this.#troubleLater();
+      this.#scheduleFault();
     });
   }
 
@@ -306,24 +306,24 @@ class Teller {
     this.#isOver = true;
     this.#mesh?.end();
     this.#dependent?.end();
-    this.#say("the faults stop");
+    this.#log("the faults stop");
     if (!this.#random.chance(0.3)) return;
     const host = this.#random.pick(this.#cluster.hosts);
     host.powerOff();
-    this.#say(`but for ${host.name}, which loses power for good`);
+    this.#log(`but for ${host.name}, which loses power for good`);
   }
 
-  #askLater(): void {
+  #scheduleChange(): void {
     this.#later(100, 40_000, () => {
-      this.#ask();
-      this.#askLater();
+      this.#requestChange();
+      this.#scheduleChange();
     });
   }
 
-  #administerLater(): void {
+  #scheduleHostChange(): void {
     this.#later(20_000, 200_000, () => {
       void this.#administer();
-      this.#administerLater();
+      this.#scheduleHostChange();
     });
   }
 
@@ -333,69 +333,69 @@ class Teller {
    */
   async #administer(): Promise<void> {
     const able = this.#cluster.hosts.filter(({ life }) => life?.agent);
-    const change = able.length > 0 ? this.#wishes.change(this.#random) : undefined;
+    const change = able.length > 0 ? this.#hostRequests.change(this.#random) : undefined;
     if (!change) return;
     const host = this.#random.pick(able);
     const name = `${change.host} ${JSON.stringify(change.wish)}`;
-    this.#say(`${host.name} is asked to make ${name}`);
+    this.#log(`${host.name} is asked to make ${name}`);
     try {
       await host.life!.agent!.useCases.hosts.change(change.host, change.wish);
       change.end(true);
-      this.#say(`${name} is acknowledged`);
+      this.#log(`${name} is acknowledged`);
     } catch (error) {
       change.end(false);
-      this.#noteBug(`${name}`, error);
+      this.#recordBug(`${name}`, error);
     }
   }
 
-  #seeToDataLater(): void {
+  #scheduleDataRequest(): void {
     if (this.#contents.size === 0) return;
     this.#later(10_000, 90_000, () => {
-      void this.#seeToData();
-      this.#seeToDataLater();
+      void this.#requestDataChange();
+      this.#scheduleDataRequest();
     });
   }
 
   /** Simulates a user who moves, restores or purges data through a random agent. */
-  async #seeToData(): Promise<void> {
+  async #requestDataChange(): Promise<void> {
     const able = this.#cluster.hosts.filter(({ life }) => life?.agent);
     const service = this.#random.pick([...this.#contents.keys()]);
-    const wish = this.#dataWishes.choose(service, this.#random);
+    const wish = this.#dataRequests.choose(service, this.#random);
     if (wish === undefined || able.length === 0) return;
     const host = this.#random.pick(able);
-    this.#say(`${host.name} is asked ${wish.what}`);
+    this.#log(`${host.name} is asked ${wish.what}`);
     try {
-      this.#say(`${wish.what}: ${await wish.ask(host.life!.agent!.useCases)}`);
+      this.#log(`${wish.what}: ${await wish.ask(host.life!.agent!.useCases)}`);
     } catch (error) {
-      this.#noteBug(wish.what, error);
+      this.#recordBug(wish.what, error);
     }
   }
 
   /** Sends a service change to a random host, and sometimes a concurrent second change. */
-  #ask(): void {
+  #requestChange(): void {
     const service = this.#random.pick(services);
     const times = this.#random.chance(0.25) ? 2 : 1;
-    for (let time = 0; time < times; time++) void this.#askOne(service);
+    for (let time = 0; time < times; time++) void this.#sendChange(service);
   }
 
-  async #askOne(service: string): Promise<void> {
+  async #sendChange(service: string): Promise<void> {
     const able = this.#cluster.hosts.filter(({ life }) => life?.agent);
     if (able.length === 0) return;
     const host = this.#random.pick(able);
-    const change = this.#note({ service, change: this.#change(service) });
+    const change = this.#record({ service, change: this.#change(service) });
     const name = `#${change.id} ${service} ${JSON.stringify(change.change)}`;
-    this.#say(`${host.name} is asked ${name}`);
+    this.#log(`${host.name} is asked ${name}`);
     const { life } = host;
     this.#unanswered.set(change, () => host.life === life);
     try {
       const answer = await this.#send(life!.agent!.useCases, change);
       const refused = answer.problems.find(({ severity }) => severity === "error");
-      if (refused) return this.#say(`#${change.id} is refused: ${refused.what}`);
+      if (refused) return this.#log(`#${change.id} is refused: ${refused.what}`);
       const { generation, changed } = answer;
       change.acknowledged = { generation, changed };
-      this.#say(`#${change.id} is acknowledged as generation ${generation}`);
+      this.#log(`#${change.id} is acknowledged as generation ${generation}`);
     } catch (error) {
-      this.#noteBug(`#${change.id}`, error);
+      this.#recordBug(`#${change.id}`, error);
     } finally {
       this.#unanswered.delete(change);
     }
@@ -405,17 +405,17 @@ class Teller {
   async #awaitAnswers(): Promise<void> {
     const isUnderWay = () => [...this.#unanswered.values()].some((lives) => lives());
     if (!isUnderWay()) return;
-    for (let waitedMs = 0; isUnderWay() && waitedMs < settleMs; waitedMs += lookMs) {
-      await this.#cluster.clock.advance(lookMs);
+    for (let waitedMs = 0; isUnderWay() && waitedMs < settleMs; waitedMs += pollIntervalMs) {
+      await this.#cluster.clock.advance(pollIntervalMs);
     }
     await this.#settle();
   }
 
-  #noteBug(what: string, error: unknown): void {
+  #recordBug(what: string, error: unknown): void {
     const text = error instanceof Error ? error.message : String(error);
     const isBug = !(error instanceof ProblemError) || error.problem.code === "BASE_INTERNAL";
     if (isBug) this.#bugs.push(`${what} ended by a bug: ${(error as Error).stack ?? text}`);
-    this.#say(`${what} fails: ${text.split("\n")[0]}`);
+    this.#log(`${what} fails: ${text.split("\n")[0]}`);
   }
 
   #change(service: string): Change["change"] {
@@ -454,20 +454,20 @@ class Teller {
       this.#checkSoFar();
       const open = [
         ...settlementFindings(this.#cluster, this.#witness),
-        ...this.#wishes.findings(this.#witness),
+        ...this.#hostRequests.findings(this.#witness),
         ...disagreements(this.#cluster),
       ];
       const tookMs = clock.monotonicMs() - startMs;
       if (open.length === 0) open.push(...await this.#dataFindings());
       if (open.length === 0) open.push(...await this.#mesh?.open() ?? []);
       if (open.length === 0) {
-        this.#say(`all is as asked after ${Math.round(tookMs / 1_000)} s`);
+        this.#log(`all is as asked after ${Math.round(tookMs / 1_000)} s`);
         return tookMs;
       }
       if (tookMs >= settleMs) {
         throw new Error(`not as asked after ${settleMs / 1_000} s:\n  ${open.join("\n  ")}`);
       }
-      await clock.advance(lookMs);
+      await clock.advance(pollIntervalMs);
     }
   }
 
@@ -485,7 +485,7 @@ class Teller {
     const findings = [
       ...this.#bugs,
       ...this.#cluster.findings(),
-      ...this.#watch.findings,
+      ...this.#processChecker.findings,
       ...this.#witness.findings,
       ...this.#incarnations.findings,
       ...this.#cluster.shared.stat("/upkeep/restore") ? ["a fault was taken for a restore"] : [],

@@ -4,7 +4,7 @@ import type { SimulatedCluster } from "../../../core/sim/cluster/mod.ts";
 import { type AcknowledgedLine, linesName } from "./data_client.ts";
 
 /** Maximum number of missing lines to report per directory. */
-const namedMax = 3;
+const maxListedLines = 3;
 
 /**
  * Reports acknowledged lines that are on no host's disk. Searches all paths, because a directory may have been moved or
@@ -26,8 +26,10 @@ export function dataFindings(
     else missing.set(where, [number]);
   }
   return [...missing].map(([where, numbers]) => {
-    const more = numbers.length > namedMax ? ` and ${numbers.length - namedMax} more` : "";
-    return `${where}: lines ${numbers.slice(0, namedMax).join(", ")}${more}`;
+    const more = numbers.length > maxListedLines
+      ? ` and ${numbers.length - maxListedLines} more`
+      : "";
+    return `${where}: lines ${numbers.slice(0, maxListedLines).join(", ")}${more}`;
   });
 }
 

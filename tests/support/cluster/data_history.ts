@@ -8,7 +8,7 @@ import type { ClusterHost, SimulatedCluster } from "../../../core/sim/cluster/mo
 import { type AcknowledgedLine, type DataClient, linesName } from "./data_client.ts";
 
 /** A user's request to replace an instance's data with other data or with an empty directory. */
-export interface Choice {
+export interface DataReplacement {
   readonly service: string;
   /** For example `data-0`. If absent, the request covers all directories of the service. */
   readonly directory?: string;
@@ -26,7 +26,7 @@ interface Lineage {
   /** The acknowledged lines that the instance must still have. */
   readonly owed: Set<number>;
   /** The data replacements that have taken effect, with their times. */
-  readonly taken: Map<Choice, number>;
+  readonly taken: Map<DataReplacement, number>;
   latest?: { readonly host: ClusterHost; readonly process: FakeProcess };
 }
 
@@ -45,7 +45,7 @@ export class DataHistory {
   readonly #stays: (service: string) => boolean;
   readonly #lineages = new Map<string, Lineage>();
   readonly #acknowledged = new Map<number, Acknowledged>();
-  readonly #choices = new Set<Choice>();
+  readonly #choices = new Set<DataReplacement>();
   readonly #purges = new Set<Purge>();
 
   /** `stays` returns whether a service's data must be preserved. */
@@ -68,7 +68,7 @@ export class DataHistory {
    * Records a user's request to replace data. Returns a function that removes the record if the request is rejected.
    */
   chooses(service: string, directory?: string): () => void {
-    const choice: Choice = {
+    const choice: DataReplacement = {
       service,
       ...(directory !== undefined && { directory }),
       atMs: this.#nowMs(),
@@ -78,7 +78,7 @@ export class DataHistory {
   }
 
   /** Records the start of a purge of set-aside data. Returns a function that records its end. */
-  purges(service: string): () => void {
+  recordPurge(service: string): () => void {
     const purge: Purge = { service, endMs: Infinity };
     this.#purges.add(purge);
     return () => void (purge.endMs = this.#nowMs());
@@ -179,7 +179,7 @@ export class DataHistory {
   }
 }
 
-function isMeant(choice: Choice, service: string, path: string): boolean {
+function isMeant(choice: DataReplacement, service: string, path: string): boolean {
   const { directory } = choice;
   return choice.service === service &&
     (directory === undefined || path.endsWith(`.${directory}`));
@@ -205,9 +205,9 @@ function without(owed: ReadonlySet<number>, found: ReadonlySet<number>): number[
 }
 
 /** Maximum number of lines to list in a message. */
-const namedMax = 3;
+const maxListedLines = 3;
 
 function named(lines: readonly number[]): string {
-  const more = lines.length > namedMax ? ` and ${lines.length - namedMax} more` : "";
-  return `lines ${lines.slice(0, namedMax).join(", ")}${more}`;
+  const more = lines.length > maxListedLines ? ` and ${lines.length - maxListedLines} more` : "";
+  return `lines ${lines.slice(0, maxListedLines).join(", ")}${more}`;
 }

@@ -8,13 +8,13 @@ import type { DataHistory } from "./data_history.ts";
 import type { StateWitness } from "./state_witness.ts";
 
 /** A user's data request to an agent. */
-export interface DataWish {
+export interface DataRequest {
   readonly what: string;
   /** Sends the request, and returns a description of the outcome. */
   ask(useCases: UseCases): Promise<string>;
 }
 
-export class DataWishes {
+export class DataRequests {
   readonly #cluster: SimulatedCluster;
   readonly #witness: StateWitness;
   readonly #history: DataHistory;
@@ -26,7 +26,7 @@ export class DataWishes {
   }
 
   /** Picks a random data request for a service. Returns `undefined` if the service has no instance. */
-  choose(service: string, random: SeededRandom): DataWish | undefined {
+  choose(service: string, random: SeededRandom): DataRequest | undefined {
     const instances = this.#witness.current(service)?.graphs.at(-1)?.instances ?? [];
     const running = instances.filter(({ want, vertex }) => want === "running" && vertex === "web");
     if (running.length === 0) return undefined;
@@ -44,7 +44,7 @@ export class DataWishes {
     return drawn < 0.9 ? this.#restore(service, random) : this.#purge(service);
   }
 
-  #move(service: string, instance: string, to: string): DataWish {
+  #move(service: string, instance: string, to: string): DataRequest {
     return {
       what: `to move ${service}/${instance} to ${to}`,
       ask: async (useCases) => {
@@ -57,7 +57,7 @@ export class DataWishes {
     };
   }
 
-  #beginEmpty(service: string, directory: string, to: string): DataWish {
+  #beginEmpty(service: string, directory: string, to: string): DataRequest {
     return {
       what: `to begin ${directory} of ${service} without data on ${to}`,
       ask: (useCases) =>
@@ -70,7 +70,7 @@ export class DataWishes {
   }
 
   /** Lists the data first, as a user would, then restores one of the listed directories. */
-  #restore(service: string, random: SeededRandom): DataWish {
+  #restore(service: string, random: SeededRandom): DataRequest {
     return {
       what: `to restore data of ${service}`,
       ask: async (useCases) => {
@@ -89,11 +89,11 @@ export class DataWishes {
     };
   }
 
-  #purge(service: string): DataWish {
+  #purge(service: string): DataRequest {
     return {
       what: `to delete what is set aside of ${service}`,
       ask: async (useCases) => {
-        const end = this.#history.purges(service);
+        const end = this.#history.recordPurge(service);
         const { purged } = await useCases.data.purge({ service });
         end();
         return `deletes ${purged.length} copies`;

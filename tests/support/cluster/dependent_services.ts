@@ -6,8 +6,8 @@ import { ProblemError } from "../../../core/base/mod.ts";
 import type { FakeProcess, SeededRandom } from "../../../core/sim/mod.ts";
 import type { SimulatedCluster } from "../../../core/sim/cluster/mod.ts";
 import { type ServiceInputs, type ServiceParts, wholeRequest } from "./cluster_service.ts";
-import { CopyWatch } from "./mesh_checkers.ts";
-import type { Asked } from "./mesh_programs.ts";
+import { DrainChecker } from "./mesh_checkers.ts";
+import type { ChangeLog } from "./mesh_programs.ts";
 import type { StateWitness } from "./state_witness.ts";
 
 const parts = {
@@ -31,8 +31,8 @@ export class DependentServices {
   readonly #cluster: SimulatedCluster;
   readonly #witness: StateWitness;
   readonly #random: SeededRandom;
-  readonly #asked: Asked;
-  readonly #copies: CopyWatch;
+  readonly #asked: ChangeLog;
+  readonly #copies: DrainChecker;
   #password = 1;
   #isOver = false;
   /** A wrong password is a fault too, so the database accepts any password while the cluster recovers. */
@@ -43,14 +43,14 @@ export class DependentServices {
     { witness, random, asked }: {
       readonly witness: StateWitness;
       readonly random: SeededRandom;
-      readonly asked: Asked;
+      readonly asked: ChangeLog;
     },
   ) {
     this.#cluster = cluster;
     this.#witness = witness;
     this.#random = random;
     this.#asked = asked;
-    this.#copies = new CopyWatch(cluster, witness);
+    this.#copies = new DrainChecker(cluster, witness);
   }
 
   get findings(): readonly string[] {

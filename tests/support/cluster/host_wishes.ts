@@ -8,9 +8,9 @@ import { heldOn } from "./held.ts";
 import type { StateWitness } from "./state_witness.ts";
 
 /** The scheduling state of a host: schedulable, closed to new instances, or also evacuated. */
-type Wish = "open" | "cordoned" | "drained";
+type SchedulingState = "open" | "cordoned" | "drained";
 
-const changes: Readonly<Record<Wish, HostChange>> = {
+const changes: Readonly<Record<SchedulingState, HostChange>> = {
   open: { cordoned: false, drained: false },
   cordoned: { cordoned: true },
   drained: { drained: true },
@@ -20,9 +20,9 @@ const changes: Readonly<Record<Wish, HostChange>> = {
  * Tracks the possible scheduling states of each host: the last acknowledged request, plus later unacknowledged
  * requests.
  */
-export class HostWishes {
+export class HostRequests {
   readonly #cluster: SimulatedCluster;
-  readonly #possible = new Map<string, Set<Wish>>();
+  readonly #possible = new Map<string, Set<SchedulingState>>();
   /** Hosts with a pending request. */
   readonly #pending = new Set<string>();
 
@@ -38,7 +38,8 @@ export class HostWishes {
     | { readonly host: string; readonly wish: HostChange; end(isAcknowledged: boolean): void }
     | undefined {
     const host = random.pick(this.#cluster.hosts).name;
-    const isClosed = (each: ReadonlySet<Wish>) => each.has("cordoned") || each.has("drained");
+    const isClosed = (each: ReadonlySet<SchedulingState>) =>
+      each.has("cordoned") || each.has("drained");
     const others = [...this.#possible].filter(([name, each]) => name !== host && isClosed(each));
     const closedMax = this.#cluster.hosts.length - 3;
     const wish = others.length >= closedMax || random.chance(0.5)
@@ -98,7 +99,7 @@ export class HostWishes {
     });
   }
 
-  #isNow(host: string): Wish {
+  #isNow(host: string): SchedulingState {
     const { shared } = this.#cluster;
     const directory = `/hosts/${host}`;
     const generations = shared.find(directory)

@@ -17,7 +17,7 @@ interface Running {
   readonly mark: string;
 }
 
-export class LastingScripts {
+export class BackgroundScripts {
   #begun = 0;
   /** The last script per folder, keyed by inode because another disk may be mounted at the same path meanwhile. */
   readonly #last = new WeakMap<DiskNode, Running>();

@@ -6,7 +6,7 @@ import { decodePacketMessages, labelBytes, openPacket } from "../../../core/goss
 import type { NetworkHost, SimulatedCluster } from "../../../core/sim/cluster/mod.ts";
 
 /** Inspects every gossip packet to check that a host's incarnation number never decreases within one agent process. */
-export class IncarnationWatch {
+export class IncarnationChecker {
   readonly findings: string[] = [];
   readonly #cluster: SimulatedCluster;
   readonly #label: Uint8Array;

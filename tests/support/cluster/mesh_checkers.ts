@@ -4,7 +4,7 @@ import type { FakeProcess } from "../../../core/sim/mod.ts";
 import type { ClusterHost, SimulatedCluster } from "../../../core/sim/cluster/mod.ts";
 import { parseData } from "../../../core/yaml/mod.ts";
 import { backendNode, clientNode, countMax, countMin, drainMs, isChild } from "./mesh_parts.ts";
-import type { SeenLife, StateWitness } from "./state_witness.ts";
+import type { ServiceIncarnation, StateWitness } from "./state_witness.ts";
 
 /** Maximum number of generations per hour that programs may create by undoing each other's changes. */
 const proposedMax = 12;
@@ -21,7 +21,7 @@ export function proposalFindings(witness: StateWitness): string[] {
   );
 }
 
-function boundFindings({ service, asked }: SeenLife): string[] {
+function boundFindings({ service, asked }: ServiceIncarnation): string[] {
   return asked.filter(({ wish: { count } }) => !(count >= countMin && count <= countMax))
     .map(({ generation, wish }) =>
       `${service}: wish ${generation} has a count of ${wish.count}, which is out of bounds`
@@ -32,10 +32,10 @@ function boundFindings({ service, asked }: SeenLife): string[] {
  * Checks the rate limit on competing programs. Overriding a user's value does not count, and child services are exempt
  * because their inputs change constantly.
  */
-function rivalFindings({ service, asked }: SeenLife): string[] {
+function rivalFindings({ service, asked }: ServiceIncarnation): string[] {
   if (isChild(service)) return [];
   let times: number[] = [];
-  for (const { isProposed, isTakenBack, atMs } of asked) {
+  for (const { isProposed, isRollback: isTakenBack, atMs } of asked) {
     if (!isProposed && !isTakenBack) times = [];
     if (!isProposed) continue;
     times = [...times.filter((each) => each > atMs - hourMs), atMs];
@@ -63,17 +63,17 @@ export function childFindings(witness: StateWitness, parent: string): string[] {
 }
 
 /** Formats a web server's entry in a client's backend file. */
-const copyName = (instance: string, host: string) => `${instance} ${host}`;
+const replicaName = (instance: string, host: string) => `${instance} ${host}`;
 
 /** Renders a client's backend file: one line per replica, with a marker on replicas that must not receive traffic. */
-export function copiesText(to: unknown): string {
+export function renderBackendFile(to: unknown): string {
   const nodes = to as Record<
     string,
     readonly { instance: string; host: string; doubtful?: true }[]
   >;
   const web = nodes[backendNode] ?? nodes.web ?? [];
   return web.map(({ instance, host, doubtful }) =>
-    `${copyName(instance, host)}${doubtful ? " perhaps" : ""}\n`
+    `${replicaName(instance, host)}${doubtful ? " perhaps" : ""}\n`
   ).join("");
 }
 
@@ -81,7 +81,7 @@ export function copiesText(to: unknown): string {
  * Connection draining checker. After a host acknowledges a replica's drain, no client on that host may still list the
  * replica. In the fault-free phase, a replica that a client still lists may stop only after the drain timeout.
  */
-export class CopyWatch {
+export class DrainChecker {
   readonly findings: string[] = [];
   /** Whether all hosts are healthy and see each other as healthy. */
   isCalm = false;
@@ -90,8 +90,8 @@ export class CopyWatch {
   /** The backend list that each client read at startup. */
   readonly #read = new Map<FakeProcess, readonly string[]>();
   /** The time at which each replica was first reported as draining. */
-  readonly #told = new Map<string, number>();
-  readonly #begun = new Map<FakeProcess, number>();
+  readonly #drainingSinceMs = new Map<string, number>();
+  readonly #startedAtMs = new Map<FakeProcess, number>();
 
   constructor(cluster: SimulatedCluster, witness: StateWitness) {
     this.#cluster = cluster;
@@ -111,7 +111,7 @@ export class CopyWatch {
   #begins({ machine, name }: ClusterHost, process: FakeProcess): void {
     const { argv: [program, path], env: { SERVICE: service } } = process;
     if (program === "job") return this.#jobBegins(name, process);
-    if (service !== undefined) this.#begun.set(process, this.#nowMs());
+    if (service !== undefined) this.#startedAtMs.set(process, this.#nowMs());
     if (program !== clientNode) return;
     const file = machine.disk.find(path);
     const text = file?.kind === "file" ? new TextDecoder().decode(file.bytes) : "";
@@ -138,7 +138,7 @@ export class CopyWatch {
     const own = this.#specOf(service, host);
     for (const entry of own?.ending ?? []) {
       const key = `${service} ${entry} ${host}`;
-      if (!this.#told.has(key)) this.#told.set(key, this.#nowMs());
+      if (!this.#drainingSinceMs.has(key)) this.#drainingSinceMs.set(key, this.#nowMs());
     }
     if (own?.letGo === undefined) return;
     for (const [process, lines] of this.#clientsOn(host)) {
@@ -147,7 +147,7 @@ export class CopyWatch {
       for (const { name } of this.#cluster.hosts) {
         const gone = (this.#specOf(owner, name)?.ending ?? [])
           .filter((entry) => own.letGo!.includes(owner === service ? entry : `${owner}/${entry}`))
-          .map((entry) => copyName(entry.split("@")[0], name));
+          .map((entry) => replicaName(entry.split("@")[0], name));
         for (const copy of gone.filter((each) => lines.includes(each))) {
           this.#find(`${host} has let go of ${owner}/${copy}, and ${process.unit} still uses it`);
         }
@@ -159,17 +159,17 @@ export class CopyWatch {
   #ends({ name: host }: ClusterHost, process: FakeProcess, code: number): void {
     this.#read.delete(process);
     const { argv: [program], env: { SERVICE: service }, unit } = process;
-    const hasServed = this.#nowMs() - (this.#begun.get(process) ?? Infinity) > drainMs;
-    this.#begun.delete(process);
+    const hasServed = this.#nowMs() - (this.#startedAtMs.get(process) ?? Infinity) > drainMs;
+    this.#startedAtMs.delete(process);
     if (!this.isCalm || program !== "web" || code !== 143 || !hasServed) return;
     const instance = unit!.split(".").at(-1)!;
     // Clients are not restarted for a replica that merely restarts, because that would lengthen the outage.
     if (this.#stays(service, instance, host)) return;
-    const copy = copyName(instance, host);
+    const copy = replicaName(instance, host);
     const users = this.clientsOf(service)
       .filter(([, lines]) => lines.includes(copy) && lines.length > 1);
     if (users.length === 0) return;
-    const told = [...this.#told].filter(([key]) =>
+    const told = [...this.#drainingSinceMs].filter(([key]) =>
       key.startsWith(`${service} ${instance}@`) && key.endsWith(` ${host}`)
     ).at(-1);
     const waitedMs = this.#nowMs() - (told?.[1] ?? this.#nowMs());
@@ -244,7 +244,7 @@ export async function viewFindings(
         () => ({}) as never,
       );
       return web.filter(({ host, instance, doubtful }) => !doubtful && !isThere(host, instance))
-        .map(({ host, instance }) => copyName(instance, host));
+        .map(({ host, instance }) => replicaName(instance, host));
     };
     const before = await led();
     if (before.length === 0) continue;

@@ -70,7 +70,7 @@ const operationsOf = (type: string, operations: Readonly<Record<string, JsonObje
 });
 
 /** Returns the operation that has to succeed before this one begins: `khutulun.alpha.zonefile-0 create`. */
-export function firstOf(operation: string): string | undefined {
+export function prerequisiteOf(operation: string): string | undefined {
   const [, service, item, name] = /^(khutulun\.[^.]+)\.(\S+) (\S+)$/.exec(operation) ?? [];
   const link = `${service}.${software.user}-0.dependency.0.scripts`;
   switch (`${item.split("-")[0]} ${name}`) {

@@ -15,7 +15,7 @@ import { children, childTemplate, countMax, rivals } from "./mesh_parts.ts";
 const everyMs = 5_000;
 
 /** The change history and log that simulated programs and users share. */
-export interface Asked {
+export interface ChangeLog {
   /** Records a newly requested change. */
   add(change: Pick<Change, "service" | "change" | "by">): Change;
   /** Removes a rejected change. */
@@ -29,10 +29,10 @@ export class MeshPrograms {
   isOver = false;
   readonly #cluster: SimulatedCluster;
   readonly #random: SeededRandom;
-  readonly #asked: Asked;
+  readonly #asked: ChangeLog;
   readonly #busy = new WeakSet<FakeProcess>();
 
-  constructor(cluster: SimulatedCluster, random: SeededRandom, asked: Asked) {
+  constructor(cluster: SimulatedCluster, random: SeededRandom, asked: ChangeLog) {
     this.#cluster = cluster;
     this.#random = random;
     this.#asked = asked;
@@ -102,7 +102,7 @@ export class MeshPrograms {
   }
 
   async #ask(
-    wanted: Parameters<Asked["add"]>[0],
+    wanted: Parameters<ChangeLog["add"]>[0],
     ask: () => Promise<{ readonly generation: number }>,
   ): Promise<void> {
     const change = this.#asked.add(wanted);

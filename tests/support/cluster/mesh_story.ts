@@ -8,30 +8,30 @@ import type { SeededRandom } from "../../../core/sim/mod.ts";
 import type { SimulatedCluster } from "../../../core/sim/cluster/mod.ts";
 import type { Change } from "./cluster_checkers.ts";
 import { refOf, type ServiceInputs } from "./cluster_service.ts";
-import { childFindings, CopyWatch, proposalFindings, viewFindings } from "./mesh_checkers.ts";
-import { type Asked, MeshPrograms } from "./mesh_programs.ts";
+import { childFindings, DrainChecker, proposalFindings, viewFindings } from "./mesh_checkers.ts";
+import { type ChangeLog, MeshPrograms } from "./mesh_programs.ts";
 import { isSetUp } from "./mesh_parts.ts";
-import type { ScriptWatch } from "./script_watch.ts";
+import type { ScriptChecker } from "./script_watch.ts";
 import type { StateWitness } from "./state_witness.ts";
 
 /** The runs that users start manually: a workflow, or one operation on every replica. */
 const runs = ["all", "admin.save"] as const;
 
 /** Interval for checking the clients' views in the fault-free phase. */
-const lookMs = 1_000;
+const pollIntervalMs = 1_000;
 
 /**
  * Time limit for a host to detect that shared storage is reachable again: one attempt's deadline plus the retry delay.
  */
 const isolatedSecondsMax = 15;
 
-export class MeshStory {
+export class MeshSimulation {
   readonly #cluster: SimulatedCluster;
   readonly #witness: StateWitness;
-  readonly #asked: Asked;
+  readonly #asked: ChangeLog;
   readonly #programs: MeshPrograms;
-  readonly #copies: CopyWatch;
-  readonly #scripts: ScriptWatch;
+  readonly #copies: DrainChecker;
+  readonly #scripts: ScriptChecker;
   readonly #random: SeededRandom;
 
   constructor(
@@ -40,8 +40,8 @@ export class MeshStory {
     { witness, random, asked, scripts }: {
       readonly witness: StateWitness;
       readonly random: SeededRandom;
-      readonly asked: Asked;
-      readonly scripts: ScriptWatch;
+      readonly asked: ChangeLog;
+      readonly scripts: ScriptChecker;
     },
   ) {
     this.#cluster = cluster;
@@ -50,7 +50,7 @@ export class MeshStory {
     this.#asked = asked;
     this.#scripts = scripts;
     this.#programs = new MeshPrograms(cluster, random, asked);
-    this.#copies = new CopyWatch(cluster, witness);
+    this.#copies = new DrainChecker(cluster, witness);
     scripts.watch(cluster);
   }
 
@@ -87,7 +87,7 @@ export class MeshStory {
    * The fault-free phase: changes the service so that replicas stop, and continuously checks which replicas the clients
    * are routed to.
    */
-  async changeInPeace(settle: () => Promise<unknown>): Promise<void> {
+  async changeWithoutFaults(settle: () => Promise<unknown>): Promise<void> {
     this.#copies.isCalm = true;
     const { version } = this.#witness.current(this.service)?.asked.at(-1)?.wish ?? {};
     if (version === undefined) return;
@@ -97,7 +97,7 @@ export class MeshStory {
       { part: { version: `${version}-last` } },
     ];
     for (const change of changes) {
-      const look = this.#lookAtViews();
+      const look = this.#pollViews();
       await this.#cluster.clock.run(this.#change(change as { part: Partial<ServiceInputs> }));
       await settle();
       look.end();
@@ -135,12 +135,12 @@ export class MeshStory {
     }
   }
 
-  #lookAtViews(): { end(): void } {
+  #pollViews(): { end(): void } {
     let isOver = false;
     const look = async () => {
       if (isOver) return;
       this.#copies.findings.push(...await viewFindings(this.#cluster, this.service));
-      this.#cluster.clock.schedule(lookMs, () => void look());
+      this.#cluster.clock.schedule(pollIntervalMs, () => void look());
     };
     void look();
     return { end: () => void (isOver = true) };

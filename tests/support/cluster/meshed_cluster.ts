@@ -5,19 +5,19 @@ import { type ClusterParts, SimulatedCluster } from "../../../core/sim/cluster/m
 import type { Change } from "./cluster_checkers.ts";
 import { clusterParts, embedded, refOf, wholeRequest } from "./cluster_service.ts";
 import { MeshPrograms } from "./mesh_programs.ts";
-import { CopyWatch } from "./mesh_checkers.ts";
-import { ScriptWatch } from "./script_watch.ts";
+import { DrainChecker } from "./mesh_checkers.ts";
+import { ScriptChecker } from "./script_watch.ts";
 import { StateWitness } from "./state_witness.ts";
 
 export class MeshedCluster {
   readonly service = "alpha";
   readonly witness: StateWitness;
-  readonly copies: CopyWatch;
+  readonly copies: DrainChecker;
   readonly changes: Change[] = [];
 
-  private constructor(readonly cluster: SimulatedCluster, readonly scripts: ScriptWatch) {
+  private constructor(readonly cluster: SimulatedCluster, readonly scripts: ScriptChecker) {
     this.witness = new StateWitness(cluster.shared, () => cluster.clock.monotonicMs());
-    this.copies = new CopyWatch(cluster, this.witness);
+    this.copies = new DrainChecker(cluster, this.witness);
     this.copies.isCalm = true;
     scripts.watch(cluster);
   }
@@ -28,7 +28,7 @@ export class MeshedCluster {
     parts: Partial<ClusterParts> = {},
     hosts = 5,
   ): Promise<MeshedCluster> {
-    const scripts = new ScriptWatch();
+    const scripts = new ScriptChecker();
     const commands = { ...clusterParts.commands, ...scripts.commands };
     const all = { ...clusterParts, commands, ...parts };
     const cluster = await SimulatedCluster.formed({ seed: 1, hosts, parts: all, embedded });

@@ -17,7 +17,7 @@ export const scripts: PluginModel = async ({ host: { paths, ...own }, items, ver
   const attributes = { host: own.id, address: own.address };
   if (verb === "place") return { items: items.map(({ id }) => ({ id, attributes })) };
   const folders = new Map<Item, Folder>();
-  for (const item of items) folders.set(item, await look(item, paths.data, host));
+  for (const item of items) folders.set(item, await readFolder(item, paths.data, host));
   const answers: ItemResponse[] = [];
   for (const [item, folder] of folders) {
     const { id, owned, want } = item;
@@ -26,7 +26,7 @@ export const scripts: PluginModel = async ({ host: { paths, ...own }, items, ver
       answers.push({ id, phase: "absent", owned: [] });
       continue;
     }
-    const due = want === "running" ? dueOf(item, folder) : [];
+    const due = want === "running" ? dueOperations(item, folder) : [];
     if (verb === "reconcile") await setUp(item, folder, due, host);
     const phase = due.length > 0 ? "pending" : want === "running" ? "ready" : "stopped";
     answers.push({ id, phase, attributes, owned });
@@ -44,7 +44,7 @@ interface Folder {
   readonly ends?: readonly string[];
 }
 
-async function look({ name }: Item, data: string, host: ModelHost): Promise<Folder> {
+async function readFolder({ name }: Item, data: string, host: ModelHost): Promise<Folder> {
   const path = `${data}/${name}`;
   const { entries } = await host("list_dir", { path });
   const notes = new Map<string, string>();
@@ -69,7 +69,7 @@ function markOf(item: Item, name: string): string {
 }
 
 /** Returns the operations to run: the first outdated operation and all later operations. */
-function dueOf(item: Item, { notes }: Folder): string[] {
+function dueOperations(item: Item, { notes }: Folder): string[] {
   const names = settingUp.filter((name) => operationOf(item, name));
   const first = names.findIndex((name) => notes.get(name) !== markOf(item, name));
   return first < 0 ? [] : names.slice(first);

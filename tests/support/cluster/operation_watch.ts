@@ -4,8 +4,8 @@
  */
 import type { DiskNode, FakeCommand, FakeMachine, PluginModel } from "../../../core/sim/mod.ts";
 import type { SimulatedCluster } from "../../../core/sim/cluster/mod.ts";
-import { LastingScripts } from "./lasting_scripts.ts";
-import { firstOf } from "./mesh_parts.ts";
+import { BackgroundScripts } from "./lasting_scripts.ts";
+import { prerequisiteOf } from "./mesh_parts.ts";
 import { scripts } from "./operation_model.ts";
 
 /** An operation of an item: `khutulun.alpha.zone-0 create`. */
@@ -18,12 +18,12 @@ interface Place {
   version?: string;
 }
 
-export class OperationWatch {
+export class OperationChecker {
   readonly findings: string[] = [];
   /** Maps each completed operation to the machines on which it succeeded. */
   readonly succeeded = new Map<Operation, Set<FakeMachine>>();
   #cluster?: SimulatedCluster;
-  readonly #scripts = new LastingScripts();
+  readonly #scripts = new BackgroundScripts();
   /**
    * State per folder, keyed by inode: a recreated folder starts empty, and a folder on a remounted disk keeps its
    * state.
@@ -70,7 +70,7 @@ export class OperationWatch {
       if (done.get(name) === mark) this.findings.push(`${operation} runs again on ${host}`);
       if (!isInTurn) {
         this.findings.push(
-          `${operation} runs on ${host} before ${firstOf(operation)} has succeeded`,
+          `${operation} runs on ${host} before ${prerequisiteOf(operation)} has succeeded`,
         );
       }
       if (!disk.find(`${folder}/begun`)) disk.writeNew(`${folder}/begun`, new Uint8Array(), 0o644);
@@ -118,7 +118,7 @@ export class OperationWatch {
 
   /** Whether the operation that must precede this one has succeeded, and has not been undone since. */
   #isInTurn(operation: Operation): boolean {
-    const before = firstOf(operation);
+    const before = prerequisiteOf(operation);
     return before === undefined || Boolean(this.succeeded.get(before)?.size);
   }
 }

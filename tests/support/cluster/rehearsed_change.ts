@@ -14,7 +14,7 @@ export interface RehearsedStory {
 }
 
 /** The result of comparing the prediction with the outcome. */
-export interface RehearsedEnd {
+export interface RehearsalComparison {
   /** Number of instances predicted to move to one specific host, or to be unplaceable. */
   readonly certain: number;
   /** Number of instances with several predicted hosts. */
@@ -30,10 +30,12 @@ const typed = (name: string) => `org.khutulun:1.0::${name}`;
 const settledMs = 150_000;
 
 /** Creates a cluster with services, rehearses a host change, applies the change, and compares the results. */
-export async function rehearseAndChange({ seed, change }: RehearsedStory): Promise<RehearsedEnd> {
+export async function rehearseAndChange(
+  { seed, change }: RehearsedStory,
+): Promise<RehearsalComparison> {
   const random = new SeededRandom(seed);
   const cluster = await SimulatedCluster.started(random.integer(3, 5));
-  await giveRoom(cluster, random);
+  await assignCapacity(cluster, random);
   const { useCases } = cluster.agent("alpha");
   const count = random.integer(4, 7);
   for (let index = 0; index < count; index++) {
@@ -63,7 +65,7 @@ function compare(
   { instances }: RehearsalView,
   places: ReadonlyMap<string, string>,
   host: string,
-): RehearsedEnd {
+): RehearsalComparison {
   const wrong: string[] = [];
   const told = new Set<string>();
   for (const { ref, instance, to, fate, from } of instances) {
@@ -82,7 +84,7 @@ function compare(
 }
 
 /** Assigns random CPU and memory capacities to the hosts. Agents publish the capacities at startup. */
-async function giveRoom(cluster: SimulatedCluster, random: SeededRandom): Promise<void> {
+async function assignCapacity(cluster: SimulatedCluster, random: SeededRandom): Promise<void> {
   for (const { name, host } of cluster.hosts) {
     const facts = { cpus: random.pick([4, 8]), memoryBytes: random.pick([8, 16]) * gibibyte };
     host.options = { ...host.options, facts };

@@ -3,19 +3,19 @@ import type { JsonObject } from "../../../core/base/mod.ts";
 import type { FakeCommand, FakeMachine } from "../../../core/sim/mod.ts";
 import type { SimulatedCluster } from "../../../core/sim/cluster/mod.ts";
 import { parseData } from "../../../core/yaml/mod.ts";
-import { LastingScripts } from "./lasting_scripts.ts";
-import { OperationWatch } from "./operation_watch.ts";
+import { BackgroundScripts } from "./lasting_scripts.ts";
+import { OperationChecker } from "./operation_watch.ts";
 
 /** Matches the folder of one script call: `…/runs/default.alpha.7f3c/web-0%2fsave` */
 const folderOfTask = /\/runs\/([^/.]+)\.([^/.]+)\.([^/]+)\/([^/]+)$/;
 
-export class ScriptWatch {
+export class ScriptChecker {
   readonly findings: string[] = [];
-  readonly operations = new OperationWatch();
+  readonly operations = new OperationChecker();
   /** How many scripts have succeeded. */
   succeeded = 0;
   #cluster?: SimulatedCluster;
-  readonly #scripts = new LastingScripts();
+  readonly #scripts = new BackgroundScripts();
   /** Maps each completed task's folder to the machine on which the task succeeded. */
   readonly #succeeded = new Map<string, FakeMachine>();
 
@@ -52,13 +52,13 @@ export class ScriptWatch {
     if (before === undefined) return;
     const host = this.#cluster?.hosts.find((each) => each.machine === machine)?.name;
     if (before === machine) this.findings.push(`${folder} runs again on ${host}`);
-    else if (this.#isNoted(folder)) {
+    else if (this.#isRecorded(folder)) {
       this.findings.push(`${folder} runs on ${host} though its success elsewhere was noted`);
     }
   }
 
   /** Whether the shared state records the task as succeeded. */
-  #isNoted(folder: string): boolean {
+  #isRecorded(folder: string): boolean {
     const [, namespace, service, id, name] = folder.match(folderOfTask) ?? [];
     const task = name?.replaceAll(
       /%([0-9a-f]{2})/g,

@@ -5,7 +5,7 @@
 import type { JsonObject } from "../../../core/base/mod.ts";
 import type { NameChange, WatchedDisk } from "../../../core/sim/cluster/mod.ts";
 import { parseData } from "../../../core/yaml/mod.ts";
-import type { ServiceWish } from "./cluster_service.ts";
+import type { DesiredService } from "./cluster_service.ts";
 
 export interface SeenInstance {
   readonly id: string;
@@ -29,11 +29,11 @@ export interface SeenGraph {
 }
 
 /** One generation of a service's desired state. */
-export interface SeenAsked {
+export interface SeenDesiredState {
   readonly generation: number;
-  readonly wish: ServiceWish;
+  readonly wish: DesiredService;
   /** Whether this generation is an automatic rollback of a failed change. */
-  readonly isTakenBack: boolean;
+  readonly isRollback: boolean;
   /** Whether a program, rather than a user, requested this generation. */
   readonly isProposed: boolean;
   /** The requester: a program, or the host that handled a user's request. */
@@ -42,9 +42,9 @@ export interface SeenAsked {
 }
 
 /** One incarnation of a service, from its first document to its removal. */
-export interface SeenLife {
+export interface ServiceIncarnation {
   readonly service: string;
-  readonly asked: SeenAsked[];
+  readonly asked: SeenDesiredState[];
   readonly graphs: SeenGraph[];
 }
 
@@ -56,11 +56,11 @@ const observed = new RegExp(`^${servicesPath}/[^/.]+/observed/[^/.]+\\.yaml$`);
 export class StateWitness {
   readonly findings: string[] = [];
   /** The incarnations of each service, oldest first. */
-  readonly #lives = new Map<string, SeenLife[]>();
+  readonly #lives = new Map<string, ServiceIncarnation[]>();
   readonly #disk: WatchedDisk;
   readonly #nowMs: () => number;
   /** The incarnations whose directories were moved away for removal, by new path. */
-  readonly #aside = new Map<string, SeenLife>();
+  readonly #aside = new Map<string, ServiceIncarnation>();
 
   constructor(disk: WatchedDisk, nowMs: () => number) {
     this.#disk = disk;
@@ -68,7 +68,7 @@ export class StateWitness {
     disk.onChange = (change) => this.#see(change);
   }
 
-  lives(service: string): readonly SeenLife[] {
+  lives(service: string): readonly ServiceIncarnation[] {
     return this.#lives.get(service) ?? [];
   }
 
@@ -77,7 +77,7 @@ export class StateWitness {
   }
 
   /** Returns a service's current incarnation, or `undefined` if the service was removed or has no document yet. */
-  current(service: string): SeenLife | undefined {
+  current(service: string): ServiceIncarnation | undefined {
     const last = this.lives(service).at(-1);
     return last && this.#isAside(last) ? undefined : last;
   }
@@ -92,7 +92,7 @@ export class StateWitness {
     );
   }
 
-  #isAside(life: SeenLife): boolean {
+  #isAside(life: ServiceIncarnation): boolean {
     return [...this.#aside.values()].includes(life);
   }
 
@@ -120,14 +120,21 @@ export class StateWitness {
     const life = this.#lifeOf(service);
     if (kind === "service") {
       const inputs = spec.inputs as JsonObject;
-      const wish: ServiceWish = {
+      const wish: DesiredService = {
         version: String(inputs.version),
         count: Number(inputs.count),
         isDeleted: spec.deleting === true,
       };
       const isTakenBack = spec.rolledBack !== undefined;
-      const { isProposed = false, by } = spec.asked as unknown as SeenAsked;
-      life.asked.push({ generation, wish, isTakenBack, isProposed, by, atMs: this.#nowMs() });
+      const { isProposed = false, by } = spec.asked as unknown as SeenDesiredState;
+      life.asked.push({
+        generation,
+        wish,
+        isRollback: isTakenBack,
+        isProposed,
+        by,
+        atMs: this.#nowMs(),
+      });
       return;
     }
     const graph: SeenGraph = {
@@ -148,18 +155,18 @@ export class StateWitness {
     if (documents?.at(-1)?.generation === Number(found[3])) documents.pop();
   }
 
-  #lifeOf(service: string): SeenLife {
+  #lifeOf(service: string): ServiceIncarnation {
     const lives = this.#lives.get(service) ?? [];
     this.#lives.set(service, lives);
     const last = lives.at(-1);
     if (last && !this.#isAside(last)) return last;
-    const life: SeenLife = { service, asked: [], graphs: [] };
+    const life: ServiceIncarnation = { service, asked: [], graphs: [] };
     lives.push(life);
     return life;
   }
 
   /** Checks the invariants between consecutive graphs. */
-  #checkGraph({ service, graphs }: SeenLife, graph: SeenGraph): void {
+  #checkGraph({ service, graphs }: ServiceIncarnation, graph: SeenGraph): void {
     const before = graphs.at(-1);
     if (graph.generation !== (before?.generation ?? 0) + 1) {
       this.#find(`${service}: generation ${graph.generation} after ${before?.generation ?? 0}`);
@@ -195,7 +202,7 @@ export class StateWitness {
     if (life) this.#aside.set(to, life);
   }
 
-  #checkRemoval({ service, asked: wishes, graphs }: SeenLife): void {
+  #checkRemoval({ service, asked: wishes, graphs }: ServiceIncarnation): void {
     const graph = graphs.at(-1);
     const asked = wishes.find(({ generation }) => generation === graph?.serviceGeneration);
     const isEmpty = graph?.serviceGeneration === 0;

@@ -4,12 +4,12 @@ import type { ClusterHost, SimulatedCluster } from "../../../core/sim/cluster/mo
 import { oneWay, partition } from "../../../core/sim/gossip/mod.ts";
 
 /** An active fault. */
-export interface Trouble {
+export interface ActiveFault {
   readonly what: string;
   readonly end: () => void;
 }
 
-type Begin = (cluster: SimulatedCluster, host: ClusterHost, random: SeededRandom) => Trouble;
+type Begin = (cluster: SimulatedCluster, host: ClusterHost, random: SeededRandom) => ActiveFault;
 
 const state = /\/state/;
 const nothing = () => {};
@@ -186,7 +186,10 @@ const kinds: readonly (readonly [number, Begin])[] = [
 ];
 
 /** Injects one random fault on a host that is powered on and not frozen. */
-export function beginTrouble(cluster: SimulatedCluster, random: SeededRandom): Trouble | undefined {
+export function injectFault(
+  cluster: SimulatedCluster,
+  random: SeededRandom,
+): ActiveFault | undefined {
   const able = cluster.hosts.filter(({ isPowered, clock }) => isPowered && !clock.isFrozen);
   // Always keep at least one host powered on and not frozen.
   if (able.length < 2) return undefined;
