@@ -55,7 +55,7 @@ Deno.test("settlementFindings() reports stray processes, missing processes, and 
     env: { VERSION: "v0" },
     unit: "khutulun.alpha.web-9",
   });
-  assert.match(found(), /khutulun.alpha.web-9 \(v0\) runs on h1 and nobody wants it/);
+  assert.match(found(), /khutulun.alpha.web-9 \(v0\) runs on h1 but is not in the desired state/);
   machine.exit(stray);
   assert.equal(found(), "");
 
@@ -113,7 +113,7 @@ Deno.test("ProcessChecker tolerates a duplicate process on a resumed host only f
   await cluster.clock.advance(5_000);
   assert.deepEqual(processes.findings, []);
   await cluster.clock.advance(30_000);
-  assert.match(processes.findings.join(), /goes on on h1 while it runs on h2 for 15 s/);
+  assert.match(processes.findings.join(), /keeps running on h1 while it runs on h2 for 15 s/);
 });
 
 Deno.test("IncarnationChecker reports a host whose incarnation number decreases", async () => {

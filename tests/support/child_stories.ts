@@ -42,7 +42,9 @@ async function sweepCrashes(
 }
 
 export const childStories = {
-  "a child that was answered for is there, wherever the agent dies while it is made": (stride) =>
+  "an acknowledged child service exists, wherever the agent is killed during its creation": (
+    stride,
+  ) =>
     sweepCrashes(
       stride,
       async ({ agent }, host) => {
@@ -63,25 +65,26 @@ export const childStories = {
       },
       5_000,
     ),
-  "a child goes with its parent or stays with it, wherever the agent dies while that is deleted": (
-    stride,
-  ) =>
-    sweepCrashes(stride, async ({ agent }, host) => {
-      await host.clock.run(deployParent(agent));
-      await host.clock.advance(20_000);
-      await host.clock.run(agent.mesh.deployService(client, "tenant-eve", site("eve")));
-      await host.clock.advance(20_000);
-      assert.deepEqual(greetings(host), ["eve", "hello"]);
-    }, ({ useCases }) =>
-      useCases.services.delete(helloRef, {}), async ({ agent: { useCases } }, host, where) => {
-      const all = (await host.clock.run(useCases.services.list())).map(({ ref }) =>
-        ref.service
-      );
-      const isKept = all.length > 0 && !where.endsWith(", answered");
-      assert.deepEqual(
-        [all, greetings(host)],
-        isKept ? [["hello", "tenant-eve"], ["eve", "hello"]] : [[], []],
-        where,
-      );
-    }),
+  "a child service and its parent are both deleted or both kept, wherever the agent is killed during the deletion":
+    (
+      stride,
+    ) =>
+      sweepCrashes(stride, async ({ agent }, host) => {
+        await host.clock.run(deployParent(agent));
+        await host.clock.advance(20_000);
+        await host.clock.run(agent.mesh.deployService(client, "tenant-eve", site("eve")));
+        await host.clock.advance(20_000);
+        assert.deepEqual(greetings(host), ["eve", "hello"]);
+      }, ({ useCases }) =>
+        useCases.services.delete(helloRef, {}), async ({ agent: { useCases } }, host, where) => {
+        const all = (await host.clock.run(useCases.services.list())).map(({ ref }) =>
+          ref.service
+        );
+        const isKept = all.length > 0 && !where.endsWith(", answered");
+        assert.deepEqual(
+          [all, greetings(host)],
+          isKept ? [["hello", "tenant-eve"], ["eve", "hello"]] : [[], []],
+          where,
+        );
+      }),
 } satisfies Record<string, (stride: number) => Promise<void>>;

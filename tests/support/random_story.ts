@@ -116,7 +116,7 @@ class HostSimulation {
       { rules, ...(stopAt && { stopAt }) },
     ).catch((error) => this.#tolerateStartFailure(error));
     this.#effects += faults?.effects.length ?? 0;
-    if (!survived) this.#log(`it died at ${faults?.effects.at(-1) ?? "its start"}`);
+    if (!survived) this.#log(`the agent died at ${faults?.effects.at(-1) ?? "its start"}`);
     this.#checkNothingDoubled();
     if (random.chance(0.2)) {
       this.#log("the power fails");
@@ -135,7 +135,7 @@ class HostSimulation {
   #tolerateStartFailure(error: unknown): { survived: boolean; faults?: Faults } {
     if (!(error instanceof ProblemError)) throw error;
     assert.notEqual(error.problem.code, "BASE_INTERNAL", error.message);
-    this.#log(`it did not start: ${error.message}`);
+    this.#log(`the agent did not start: ${error.message}`);
     return { survived: false };
   }
 
@@ -159,7 +159,7 @@ class HostSimulation {
     try {
       await life.ask(wanted);
       this.#possible = [wanted];
-      this.#log("which is acknowledged");
+      this.#log("the request is acknowledged");
     } catch (error) {
       if (error instanceof ProblemError) {
         assert.notEqual(

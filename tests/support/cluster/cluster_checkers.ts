@@ -90,7 +90,7 @@ export class ProcessWatch {
         this.#find(`exclusive ${where} is started while it runs on ${each.name}`);
       } else {
         const what =
-          `exclusive ${process.unit} goes on on ${each.name} while it runs on ${host.name}`;
+          `exclusive ${process.unit} keeps running on ${each.name} while it runs on ${host.name}`;
         this.#isGoneSoon(
           each,
           () => each.machine.isRunning(other) && host.machine.isRunning(process),
@@ -166,7 +166,9 @@ function chainFindings(
       );
     if (!isSomebodys && !isEarlier) {
       findings.push(
-        `${service}: wish ${generation} (${JSON.stringify(wish)}) is nobody's change of ` +
+        `${service}: desired state ${generation} (${
+          JSON.stringify(wish)
+        }) does not result from any requested change to ` +
           JSON.stringify(before),
       );
     }
@@ -223,19 +225,21 @@ export function settlementFindings(cluster: SimulatedCluster, witness: StateWitn
     const texts = cluster.shared.texts(`/namespaces/default/service/${service}`);
     if (!graph) {
       const documents = Object.keys(texts).filter((path) => /\/clout\.\d+$/.test(path));
-      if (documents.length > 0) findings.push(`${service} has graphs that nobody wrote`);
+      if (documents.length > 0) {
+        findings.push(`${service} has graphs whose writes were never observed`);
+      }
       continue;
     }
     for (const { generation, text } of life.graphs) {
       const path = `/namespaces/default/service/${service}/clout.${generation}`;
-      if (texts[path] !== text) findings.push(`${path} is not what was written`);
+      if (texts[path] !== text) findings.push(`${path} differs from the content that was written`);
     }
     const wish = wishOf(life, graph);
     if (wish === undefined || wish.isDeleted) {
       // A permanently lost host cannot confirm that it has removed its instances.
       const waitsFor = graph.instances.filter(({ host }) => isGone(cluster, host));
       if (waitsFor.length > 0) continue;
-      findings.push(`${service} is deleted and still there`);
+      findings.push(`${service} was deleted but still exists`);
       continue;
     }
     findings.push(...serviceFindings(cluster, service, graph, wish, wanted, claims));
@@ -244,7 +248,9 @@ export function settlementFindings(cluster: SimulatedCluster, witness: StateWitn
     for (const { argv, unit, env } of host.machine.running()) {
       if (argv.includes(guardName)) continue;
       if (!wanted.has(`${host.name} ${unit}`)) {
-        findings.push(`${unit} (${env.VERSION}) runs on ${host.name} and nobody wants it`);
+        findings.push(
+          `${unit} (${env.VERSION}) runs on ${host.name} but is not in the desired state`,
+        );
       }
     }
   }

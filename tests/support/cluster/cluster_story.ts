@@ -310,7 +310,7 @@ class ClusterSimulation {
     if (!this.#random.chance(0.3)) return;
     const host = this.#random.pick(this.#cluster.hosts);
     host.powerOff();
-    this.#log(`but for ${host.name}, which loses power for good`);
+    this.#log(`${host.name} loses power permanently`);
   }
 
   #scheduleChange(): void {
@@ -414,7 +414,9 @@ class ClusterSimulation {
   #recordBug(what: string, error: unknown): void {
     const text = error instanceof Error ? error.message : String(error);
     const isBug = !(error instanceof ProblemError) || error.problem.code === "BASE_INTERNAL";
-    if (isBug) this.#bugs.push(`${what} ended by a bug: ${(error as Error).stack ?? text}`);
+    if (isBug) {
+      this.#bugs.push(`${what} failed with an internal error: ${(error as Error).stack ?? text}`);
+    }
     this.#log(`${what} fails: ${text.split("\n")[0]}`);
   }
 
@@ -461,11 +463,13 @@ class ClusterSimulation {
       if (open.length === 0) open.push(...await this.#dataFindings());
       if (open.length === 0) open.push(...await this.#mesh?.open() ?? []);
       if (open.length === 0) {
-        this.#log(`all is as asked after ${Math.round(tookMs / 1_000)} s`);
+        this.#log(`the cluster converged after ${Math.round(tookMs / 1_000)} s`);
         return tookMs;
       }
       if (tookMs >= settleMs) {
-        throw new Error(`not as asked after ${settleMs / 1_000} s:\n  ${open.join("\n  ")}`);
+        throw new Error(
+          `the cluster did not converge within ${settleMs / 1_000} s:\n  ${open.join("\n  ")}`,
+        );
       }
       await clock.advance(pollIntervalMs);
     }
@@ -488,7 +492,9 @@ class ClusterSimulation {
       ...this.#processChecker.findings,
       ...this.#witness.findings,
       ...this.#incarnations.findings,
-      ...this.#cluster.shared.stat("/upkeep/restore") ? ["a fault was taken for a restore"] : [],
+      ...this.#cluster.shared.stat("/upkeep/restore")
+        ? ["a fault was mistaken for a state restore"]
+        : [],
       ...historyFindings(this.#witness, this.#changes),
       ...this.#history.findings,
       ...this.#mesh?.findings() ?? [],

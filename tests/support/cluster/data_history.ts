@@ -128,7 +128,9 @@ export class DataHistory {
     );
     for (const [where, lines] of lost) {
       const numbers = lines.map(({ number }) => number);
-      findings.push(`no list of the data leads to what ${where} wrote: ${named(numbers)}`);
+      findings.push(
+        `the data list omits the directory with lines that ${where} wrote: ${named(numbers)}`,
+      );
     }
     return findings;
   }

@@ -91,7 +91,7 @@ export class DataRequests {
 
   #purge(service: string): DataRequest {
     return {
-      what: `to delete what is set aside of ${service}`,
+      what: `to purge the set-aside data of ${service}`,
       ask: async (useCases) => {
         const end = this.#history.recordPurge(service);
         const { purged } = await useCases.data.purge({ service });

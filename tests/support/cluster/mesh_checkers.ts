@@ -24,7 +24,7 @@ export function proposalFindings(witness: StateWitness): string[] {
 function boundFindings({ service, asked }: ServiceIncarnation): string[] {
   return asked.filter(({ wish: { count } }) => !(count >= countMin && count <= countMax))
     .map(({ generation, wish }) =>
-      `${service}: wish ${generation} has a count of ${wish.count}, which is out of bounds`
+      `${service}: desired state ${generation} has a count of ${wish.count}, which is out of bounds`
     );
 }
 
@@ -130,7 +130,9 @@ export class DrainChecker {
         readonly jobs: Record<string, { readonly done?: string }>;
       };
       if (jobs[instance]?.done === undefined) continue;
-      this.#find(`${service}/${instance} runs again on ${host}: ${path} has that it has succeeded`);
+      this.#find(
+        `${service}/${instance} runs again on ${host}: ${path} records that it has succeeded`,
+      );
     }
   }
 
@@ -149,7 +151,9 @@ export class DrainChecker {
           .filter((entry) => own.letGo!.includes(owner === service ? entry : `${owner}/${entry}`))
           .map((entry) => replicaName(entry.split("@")[0], name));
         for (const copy of gone.filter((each) => lines.includes(each))) {
-          this.#find(`${host} has let go of ${owner}/${copy}, and ${process.unit} still uses it`);
+          this.#find(
+            `${host} has acknowledged the drain of ${owner}/${copy}, and ${process.unit} still uses it`,
+          );
         }
       }
     }
@@ -252,7 +256,7 @@ export async function viewFindings(
     const still = new Set(await led());
     findings.push(
       ...before.filter((copy) => still.has(copy))
-        .map((copy) => `${unit} is led to ${copy}, which has ended ${viewLateMs / 1_000} s ago`),
+        .map((copy) => `${unit} is routed to ${copy}, which stopped ${viewLateMs / 1_000} s ago`),
     );
   }
   return findings;

@@ -74,10 +74,14 @@ function compare(
     const place = places.get(name);
     const isRight = to.includes(place ?? "") ||
       fate !== "moves" && (place === from || place === undefined);
-    if (!isRight) wrong.push(`${name}: ${to.join(" or ") || fate} was said, it is on ${place}`);
+    if (!isRight) {
+      wrong.push(
+        `${name}: ${to.join(" or ") || fate} was predicted, but the instance is on ${place}`,
+      );
+    }
   }
   for (const [name, place] of places) {
-    if (place === host && !told.has(name)) wrong.push(`${name}: nothing was said`);
+    if (place === host && !told.has(name)) wrong.push(`${name}: the rehearsal made no prediction`);
   }
   const unsure = instances.filter(({ to, fate }) => to.length + (fate === "moves" ? 0 : 1) > 1);
   return { certain: instances.length - unsure.length, unsure: unsure.length, wrong };

@@ -53,7 +53,9 @@ export class ScriptChecker {
     const host = this.#cluster?.hosts.find((each) => each.machine === machine)?.name;
     if (before === machine) this.findings.push(`${folder} runs again on ${host}`);
     else if (this.#isRecorded(folder)) {
-      this.findings.push(`${folder} runs on ${host} though its success elsewhere was noted`);
+      this.findings.push(
+        `${folder} runs on ${host} although its success on another host was recorded`,
+      );
     }
   }
 

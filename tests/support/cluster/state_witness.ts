@@ -172,7 +172,7 @@ export class StateWitness {
       this.#find(`${service}: generation ${graph.generation} after ${before?.generation ?? 0}`);
     }
     if (before && graph.serviceGeneration < before.serviceGeneration) {
-      this.#find(`${service}: graph ${graph.generation} goes back to an older wish`);
+      this.#find(`${service}: graph ${graph.generation} reverts to an older desired state`);
     }
     for (const instance of graph.instances) {
       const earlier = before?.instances.find(({ id, want }) =>

@@ -120,7 +120,7 @@ const kinds: readonly (readonly [number, Begin])[] = [
       })
     );
     const end = () => ends.forEach((lift) => lift());
-    return { what: "the file server of the state begins its grace time", end };
+    return { what: "the file server of the shared storage starts its grace period", end };
   }],
   [6, (_cluster, host, random) => {
     const rule = { ...random.pick(stateRules)(random), skip: random.integer(0, 20) };
