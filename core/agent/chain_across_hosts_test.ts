@@ -11,7 +11,10 @@ import { uploadOf } from "../../tests/support/simulated_host.ts";
 
 const type = (name: string) => `org.khutulun:1.0::${name}`;
 
-/** Processes on the hosts given; each needs the one after it, and is told its port, which may be open to it alone. */
+/**
+ * Returns a template with a chain of processes on the given hosts. Each process depends on the next and receives its
+ * port, whose `open_to` is `openTo`.
+ */
 function chain(hosts: readonly string[], openTo: string): string {
   const nodes = hosts.flatMap((_, at) => {
     const isLast = at === hosts.length - 1;
@@ -55,10 +58,10 @@ function request(hosts: readonly string[], openTo: string) {
   return { ref: helloRef, template: { upload: uploadOf(files) } };
 }
 
-/** Lets time pass until something is so; returns after how many seconds that was. */
-async function secondsUntil(cluster: SimulatedCluster, isSo: () => boolean): Promise<number> {
+/** Advances time until the condition holds, and returns the elapsed seconds. */
+async function secondsUntil(cluster: SimulatedCluster, condition: () => boolean): Promise<number> {
   for (let tenths = 0; tenths < 2_000; tenths++) {
-    if (isSo()) return tenths / 10;
+    if (condition()) return tenths / 10;
     await cluster.clock.advance(100);
   }
   return Infinity;
@@ -72,13 +75,13 @@ for (
     "connections",
   ]] as const
 ) {
-  Deno.test(`a chain over ${hosts.join(", ")}, open to ${openTo}, starts and stops as fast as its parts`, async () => {
+  Deno.test(`a dependency chain across ${hosts.join(", ")} with ports open to ${openTo} starts and stops without extra delay`, async () => {
     const cluster = await SimulatedCluster.started(2);
     const { useCases } = cluster.agent("alpha");
     const plan = await cluster.clock.run(useCases.services.plan(request(hosts, openTo)));
     assert.deepEqual(plan.problems, []);
     const later = plan.hosts.flatMap((each) => each.later);
-    assert.deepEqual(later, [], "all is known when it is planned");
+    assert.deepEqual(later, [], "the plan has no deferred steps");
     await cluster.clock.run(useCases.services.deploy(request(hosts, openTo)));
     const running = () => cluster.running("web").length;
     const startS = await secondsUntil(cluster, () => running() === hosts.length);
@@ -91,7 +94,7 @@ for (
   });
 }
 
-Deno.test("a scale that takes away the copy beside a consumer lasts seconds, and its plan says so", async () => {
+Deno.test("scaling away the replica on a consumer's host takes only seconds, and the plan shows the change", async () => {
   const cluster = await SimulatedCluster.started(3);
   const { useCases } = cluster.agent("alpha");
   const policies: JsonObject[] = [
@@ -134,7 +137,7 @@ Deno.test("a scale that takes away the copy beside a consumer lasts seconds, and
   await cluster.close();
 });
 
-Deno.test("a host that comes back at another address is reached there", async () => {
+Deno.test("clients use a host's new address after the host returns with a different address", async () => {
   const cluster = await SimulatedCluster.started(2);
   const { useCases } = cluster.agent("alpha");
   const text = chain(["alpha", "bravo"], "all").replace('"next","port"]', '"next","address"]');
@@ -153,7 +156,7 @@ Deno.test("a host that comes back at another address is reached there", async ()
   await cluster.close();
 });
 
-Deno.test("a port that changes changes its users on other hosts too, and the plan says so", async () => {
+Deno.test("changing a port updates its clients on other hosts, and the plan shows these updates", async () => {
   const cluster = await SimulatedCluster.started(2);
   const { useCases } = cluster.agent("alpha");
   const policies = [["web", "alpha"], ["client", "bravo"]].map(([node, host]) => ({

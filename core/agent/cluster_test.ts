@@ -9,14 +9,14 @@ const three = [{
   targets: ["web"],
 }];
 
-/** Where instances are and how they are, as one host tells it. */
-async function told(cluster: SimulatedCluster, by: string): Promise<string[]> {
+/** Returns the host and state of each instance, as reported by one host. */
+async function instancesSeenBy(cluster: SimulatedCluster, by: string): Promise<string[]> {
   const views = await cluster.clock.run(cluster.agent(by).useCases.services.instances({}));
   return views.filter(({ id }) => /^(web|client)/.test(id))
     .map(({ id, host, want, phase }) => `${id} ${host} ${want} ${phase}`);
 }
 
-Deno.test("a service deployed on one host runs on all, and every host tells the same of it", async () => {
+Deno.test("a service deployed through one host runs on all hosts, and every host reports the same status", async () => {
   const cluster = await SimulatedCluster.started(3);
   const { end } = await cluster.clock.run(
     deployAndFollow(cluster.agent("bravo"), { policies: three }),
@@ -24,14 +24,14 @@ Deno.test("a service deployed on one host runs on all, and every host tells the 
   assert.equal(end?.kind, "settled", JSON.stringify(end));
   assert.deepEqual(cluster.running("web").sort(), ["alpha", "bravo", "charlie"]);
   assert.equal(cluster.running("client").length, 1);
-  const all = await told(cluster, "alpha");
+  const all = await instancesSeenBy(cluster, "alpha");
   assert.equal(all.length, 4);
   assert.ok(all.every((each) => each.endsWith("running ready")), all.join());
-  assert.deepEqual(await told(cluster, "charlie"), all);
+  assert.deepEqual(await instancesSeenBy(cluster, "charlie"), all);
   await cluster.close();
 });
 
-Deno.test("another host acts on a new generation at once, by a hint", async () => {
+Deno.test("a gossip notification makes other hosts apply a new generation immediately", async () => {
   const cluster = await SimulatedCluster.started(3);
   const answer = await cluster.clock.run(
     cluster.agent("alpha").useCases.services.deploy(
@@ -44,7 +44,7 @@ Deno.test("another host acts on a new generation at once, by a hint", async () =
   await cluster.close();
 });
 
-Deno.test("plan() gives the same steps from any host, and says which host cannot be asked", async () => {
+Deno.test("plan() returns the same steps on every host, and reports hosts that are unreachable", async () => {
   const cluster = await SimulatedCluster.started(3);
   const plan = (name: string) =>
     cluster.clock.run(
@@ -63,7 +63,7 @@ Deno.test("plan() gives the same steps from any host, and says which host cannot
   await cluster.close();
 });
 
-Deno.test("delete() from any host removes everything everywhere", async () => {
+Deno.test("delete() on any host removes the service from all hosts", async () => {
   const cluster = await SimulatedCluster.started(3);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), { policies: three }));
   await cluster.clock.run(cluster.agent("charlie").useCases.services.delete(helloRef, {}));
@@ -78,7 +78,7 @@ Deno.test("delete() from any host removes everything everywhere", async () => {
   await cluster.close();
 });
 
-Deno.test("a host dies: what it ran starts elsewhere, and why() tells the story; it returns and stops it", async () => {
+Deno.test("if a host dies, its instances fail over and why() explains it; the host stops its old instances when it returns", async () => {
   const cluster = await SimulatedCluster.started(3);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), {}));
   const [dead] = cluster.running("web");
@@ -97,7 +97,7 @@ Deno.test("a host dies: what it ran starts elsewhere, and why() tells the story;
   const { placed } = await cluster.clock.run(cluster.agent(first).useCases.hosts.get(dead));
   const web = placed.find(({ id }) => id === "web-0")!;
   assert.deepEqual([web.host, web.state], [dead, "moved"]);
-  const after = await told(cluster, first);
+  const after = await instancesSeenBy(cluster, first);
   assert.ok(after.includes(`web-0 ${now} running ready`), after.join());
   const story = await cluster.clock.run(
     cluster.agent(first).useCases.why("hello/web-0", "default"),
@@ -143,20 +143,24 @@ Deno.test("a host dies: what it ran starts elsewhere, and why() tells the story;
     returned.events.some(({ message }) => message === `Removed web-0 from host "${dead}"`),
   );
   assert.deepEqual(cluster.running("web"), [now]);
-  assert.deepEqual(await told(cluster, dead), await told(cluster, first));
+  assert.deepEqual(await instancesSeenBy(cluster, dead), await instancesSeenBy(cluster, first));
   const claims = (await cluster.clock.run(cluster.agent(first).useCases.hosts.list()))
     .map(({ id, claims }) => `${id} ${claims.length}`);
   assert.ok(claims.includes(`${dead} 0`), claims.join());
   await cluster.close();
 });
 
-Deno.test("a host whose agent stood still for long stops what moved away meanwhile", async () => {
+Deno.test("an agent that was down for a long time stops the instances that failed over meanwhile", async () => {
   const cluster = await SimulatedCluster.started(3);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), { isAlone: true }));
   const [before] = cluster.running("web");
   await cluster.stopAgent(before);
   await cluster.clock.advance(60_000);
-  assert.equal(cluster.running("web").length, 2, "it runs on where nobody can be asked");
+  assert.equal(
+    cluster.running("web").length,
+    2,
+    "the old instance keeps running while its agent is down",
+  );
   await cluster.boot(before);
   await cluster.clock.advance(20_000);
   assert.equal(cluster.running("web").length, 1);
@@ -164,7 +168,7 @@ Deno.test("a host whose agent stood still for long stops what moved away meanwhi
   await cluster.close();
 });
 
-Deno.test("a host that returns stops what moved away before it starts anything", async () => {
+Deno.test("a returning host stops the instances that failed over before it starts any instance", async () => {
   const cluster = await SimulatedCluster.started(
     3,
     {},
@@ -186,7 +190,11 @@ Deno.test("a host that returns stops what moved away before it starts anything",
     machine.running().filter(({ argv }) => argv[0] === program).length;
   await cluster.killAgent(home);
   await cluster.clock.advance(60_000);
-  assert.equal(cluster.running("web").length, 2, "it runs on where nobody can be asked");
+  assert.equal(
+    cluster.running("web").length,
+    2,
+    "the old instance keeps running while its agent is down",
+  );
   for (const each of machine.running()) if (each.argv[0] === "client") machine.exit(each, 1);
   await cluster.boot(home);
   for (let tick = 0; tick < 600; tick++) {
@@ -197,35 +205,35 @@ Deno.test("a host that returns stops what moved away before it starts anything",
   await cluster.close();
 });
 
-Deno.test("a network that is cut while the store is there moves nothing", async () => {
+Deno.test("a network partition causes no failover while shared storage is reachable", async () => {
   const cluster = await SimulatedCluster.started(3);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), { policies: three }));
-  const before = await told(cluster, "alpha");
+  const before = await instancesSeenBy(cluster, "alpha");
   for (const { address } of cluster.hosts) cluster.network.cut(address);
   await cluster.clock.advance(600_000);
-  assert.deepEqual(await told(cluster, "alpha"), before);
-  assert.deepEqual(await told(cluster, "charlie"), before);
+  assert.deepEqual(await instancesSeenBy(cluster, "alpha"), before);
+  assert.deepEqual(await instancesSeenBy(cluster, "charlie"), before);
   for (const { address } of cluster.hosts) cluster.network.mend(address);
   await cluster.clock.advance(60_000);
-  assert.deepEqual(await told(cluster, "bravo"), before);
+  assert.deepEqual(await instancesSeenBy(cluster, "bravo"), before);
   await cluster.close();
 });
 
-Deno.test("a store that is away for all stops and moves nothing, and is taken up again", async () => {
+Deno.test("an outage of shared storage on all hosts stops and moves no instances, and the agents recover afterwards", async () => {
   const cluster = await SimulatedCluster.started(3);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), { policies: three }));
-  const before = await told(cluster, "alpha");
+  const before = await instancesSeenBy(cluster, "alpha");
   const started = cluster.hosts.map(({ host }) => host.machine.started.length);
   for (const each of cluster.hosts) each.isStoreAway = true;
   await cluster.clock.advance(120_000);
   for (const each of cluster.hosts) each.isStoreAway = false;
   await cluster.clock.advance(60_000);
-  assert.deepEqual(await told(cluster, "alpha"), before);
+  assert.deepEqual(await instancesSeenBy(cluster, "alpha"), before);
   assert.deepEqual(cluster.hosts.map(({ host }) => host.machine.started.length), started);
   await cluster.close();
 });
 
-Deno.test("the last host that lives is still the cluster", async () => {
+Deno.test("the last surviving host runs all replicas and accepts deploys", async () => {
   const cluster = await SimulatedCluster.started(3);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), { policies: three }));
   await cluster.powerOff("alpha");

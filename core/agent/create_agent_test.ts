@@ -15,7 +15,7 @@ async function codeOf(work: Promise<unknown>): Promise<string> {
   return error instanceof ProblemError ? error.problem.code : String(error);
 }
 
-Deno.test("createAgent() runs a service from deploy to delete, and leaves nothing", async () => {
+Deno.test("createAgent() runs a service from deploy to delete, and leaves no files behind", async () => {
   const host = await SimulatedHost.seeded();
   const life = await host.start();
   const before = traces(host);
@@ -52,7 +52,7 @@ Deno.test("createAgent() runs a service from deploy to delete, and leaves nothin
   assert.deepEqual(traces(host), before);
 });
 
-Deno.test("createAgent() keeps the name of a host whose machine was renamed, and says so", async () => {
+Deno.test("createAgent() keeps a host's name after its machine is renamed, and reports the difference", async () => {
   const host = await SimulatedHost.seeded();
   const first = await host.start();
   await deployHello(host, first);
@@ -79,7 +79,7 @@ Deno.test("createAgent() keeps the name of a host whose machine was renamed, and
   await life.stop();
 });
 
-Deno.test("deploy() has nothing to do the second time, and writes nothing", async () => {
+Deno.test("deploy() of an unchanged service has no steps and writes no files", async () => {
   const host = await SimulatedHost.seeded();
   const life = await host.start();
   const first = await deployHello(host, life);
@@ -93,7 +93,7 @@ Deno.test("deploy() has nothing to do the second time, and writes nothing", asyn
   await life.stop();
 });
 
-Deno.test("deploy() touches one instance when one property changes", async () => {
+Deno.test("deploy() changes only the affected instance when one property changes", async () => {
   const host = await SimulatedHost.seeded();
   const life = await host.start();
   await deployHello(host, life);
@@ -132,7 +132,7 @@ Deno.test("deploy() starts a client only when the server's health check has pass
   await life.stop();
 });
 
-Deno.test("why() tells during a deploy which check is awaited, and since when", async () => {
+Deno.test("why() reports which health check a deploy is waiting for, and since when", async () => {
   const host = await SimulatedHost.seeded();
   const life = await host.start();
   const policies = [{
@@ -155,7 +155,7 @@ Deno.test("why() tells during a deploy which check is awaited, and since when", 
   await life.stop();
 });
 
-Deno.test("deploy() shows the last words of a process that ends at once", async () => {
+Deno.test("deploy() shows the last log lines of a process that exits immediately", async () => {
   const host = await SimulatedHost.seeded({
     program: (argv) =>
       argv[0] === "web"
@@ -173,14 +173,14 @@ Deno.test("deploy() shows the last words of a process that ends at once", async 
   await life.stop();
 });
 
-Deno.test("run() starts a process again that was killed, later and later, and says so", async () => {
+Deno.test("run() restarts a killed process with exponential backoff, and reports the restarts", async () => {
   const host = await SimulatedHost.seeded();
   const life = await host.start();
   await deployHello(host, life);
   const [web] = host.machine.running();
   host.machine.exit(web);
   await host.clock.advance(900);
-  assert.equal(host.machine.running().length, 1, "it waits a second first");
+  assert.equal(host.machine.running().length, 1, "the first restart is delayed by one second");
   await host.clock.advance(3_000);
   assert.deepEqual(host.machine.running().map(({ argv }) => argv[0]).sort(), ["client", "web"]);
   const events = await host.clock.run(life.agent.useCases.events({ item: "web-0" }));
@@ -188,12 +188,12 @@ Deno.test("run() starts a process again that was killed, later and later, and sa
   await life.stop();
 });
 
-Deno.test("run() touches nothing when the agent comes back", async () => {
+Deno.test("run() changes no processes or files after the agent restarts", async () => {
   const host = await SimulatedHost.seeded();
   const first = await host.start();
   await deployHello(host, first);
   await host.clock.advance(15_000); // until the status is mirrored
-  first.faults.stop(); // as kill -9
+  first.faults.stop(); // like kill -9
   const started = [...host.machine.started];
   const texts = traces(host).map((path) => [path, host.files()[path]]);
   const second = await host.start();
@@ -204,7 +204,7 @@ Deno.test("run() touches nothing when the agent comes back", async () => {
   await second.stop();
 });
 
-Deno.test("run() does next to nothing while nothing happens", async () => {
+Deno.test("run() executes almost no commands while the host is idle", async () => {
   const host = await SimulatedHost.seeded();
   const life = await host.start();
   await deployHello(host, life);
@@ -216,7 +216,7 @@ Deno.test("run() does next to nothing while nothing happens", async () => {
   await life.stop();
 });
 
-Deno.test("createAgent() refuses to be the second one of a host", async () => {
+Deno.test("createAgent() fails if another agent is already running on the host", async () => {
   const host = await SimulatedHost.seeded();
   const life = await host.start();
   assert.equal(await codeOf(host.start()), "AGENT_ALREADY_RUNNING");
@@ -224,7 +224,7 @@ Deno.test("createAgent() refuses to be the second one of a host", async () => {
   await (await host.start()).stop();
 });
 
-Deno.test("createAgent() refuses to be what another machine is, where both see the same files", async () => {
+Deno.test("createAgent() refuses to use another machine's host identity if both machines share the same files", async () => {
   const host = new SimulatedHost();
   Object.assign(host.options, { mode: "user" });
   await host.seed();
@@ -249,7 +249,7 @@ Deno.test("createAgent() refuses to be what another machine is, where both see t
   assert.match(ownFile(), /^machine: m2$/m, "its disk has got another id, or another machine");
 });
 
-Deno.test("deploy() refuses a saved plan that no longer holds, and carries out one that does", async () => {
+Deno.test("deploy() rejects a stale saved plan and applies a valid saved plan", async () => {
   const host = await SimulatedHost.seeded();
   const life = await host.start();
   const { useCases } = life.agent;
@@ -265,7 +265,7 @@ Deno.test("deploy() refuses a saved plan that no longer holds, and carries out o
   await life.stop();
 });
 
-Deno.test("deploy() takes away what a new template leaves out, and nothing else", async () => {
+Deno.test("deploy() removes only the nodes that the new template omits", async () => {
   const host = await SimulatedHost.seeded();
   const life = await host.start();
   await deployHello(host, life, { isAlone: true });
@@ -282,7 +282,7 @@ Deno.test("deploy() takes away what a new template leaves out, and nothing else"
   await life.stop();
 });
 
-Deno.test("deploy() of a newer generation does not wait for one that is stuck", async () => {
+Deno.test("deploy() of a newer generation does not wait for a stuck earlier generation", async () => {
   const host = await SimulatedHost.seeded({
     program: (argv, env) =>
       argv[0] === "web" && env.GREETING !== "none" ? { listens: [`tcp/${env.PORT}`] } : {},
@@ -304,7 +304,7 @@ Deno.test("deploy() of a newer generation does not wait for one that is stuck", 
   await life.stop();
 });
 
-Deno.test("deploy() runs as many instances as are wanted, each with a port of its own", async () => {
+Deno.test("deploy() runs the desired number of instances, each with its own port", async () => {
   const host = await SimulatedHost.seeded();
   const life = await host.start();
   const redundancy = (count: number) => [{
@@ -326,7 +326,7 @@ Deno.test("deploy() runs as many instances as are wanted, each with a port of it
   await life.stop();
 });
 
-Deno.test("deploy() and delete() at the same time end with one of them whole", async () => {
+Deno.test("concurrent deploy() and delete() calls leave the complete result of one of the calls", async () => {
   const host = await SimulatedHost.seeded();
   const life = await host.start();
   await deployHello(host, life);
@@ -345,7 +345,7 @@ Deno.test("deploy() and delete() at the same time end with one of them whole", a
   await life.stop();
 });
 
-Deno.test("deploy() says which problem there is, and changes nothing", async () => {
+Deno.test("deploy() reports the problem with an invalid request and changes no files", async () => {
   const host = await SimulatedHost.seeded();
   const life = await host.start();
   const before = host.files();
@@ -371,7 +371,7 @@ Deno.test("deploy() says which problem there is, and changes nothing", async () 
   await life.stop();
 });
 
-Deno.test("delete() of a service that is not there says so", async () => {
+Deno.test("delete() of an unknown service fails with AGENT_SERVICE_UNKNOWN", async () => {
   const host = await SimulatedHost.seeded();
   const life = await host.start();
   const work = host.clock.run(life.agent.useCases.services.delete(helloRef, {}));

@@ -23,7 +23,7 @@ async function everywhere(count: number, options: HelloOptions = {}): Promise<Si
   return cluster;
 }
 
-/** Lets time pass until the web server runs on these hosts, on each once. */
+/** Advances time until exactly one web server runs on each of these hosts. */
 async function runsOn(cluster: SimulatedCluster, ...hosts: string[]): Promise<void> {
   for (let seconds = 0; seconds < 120; seconds++) {
     if (cluster.running("web").sort().join() === hosts.join()) return;
@@ -32,7 +32,7 @@ async function runsOn(cluster: SimulatedCluster, ...hosts: string[]): Promise<vo
   deepEqual(cluster.running("web").sort(), hosts);
 }
 
-Deno.test("what is on each host comes to a host that joins, and goes and returns with its drain", async () => {
+Deno.test("an each_host node starts on a host that joins, stops when the host is drained, and returns when the drain ends", async () => {
   const cluster = await everywhere(2);
   await runsOn(cluster, "alpha", "bravo");
   const [before] = cluster.of("alpha").host.machine.running();
@@ -58,7 +58,7 @@ Deno.test("what is on each host comes to a host that joins, and goes and returns
   await cluster.close();
 });
 
-Deno.test("a copy of a dead host is not replaced, and returns with its host", async () => {
+Deno.test("an each_host instance on a dead host is not replaced, and restarts when the host returns", async () => {
   const cluster = await everywhere(3);
   await cluster.powerOff("bravo");
   await runsOn(cluster, "alpha", "charlie");
@@ -77,7 +77,7 @@ Deno.test("a copy of a dead host is not replaced, and returns with its host", as
   await cluster.close();
 });
 
-Deno.test("each host keeps its data while it is drained, also from a host that joins meanwhile", async () => {
+Deno.test("a drained host keeps the data of its each_host instance, even if another host joins meanwhile", async () => {
   const cluster = await everywhere(2, { content: "data" });
   const siteOf = (name: string) =>
     cluster.of(name).host.machine.running().find(({ argv }) => argv[0] === "web")!.env.SITE;
@@ -106,7 +106,7 @@ Deno.test("each host keeps its data while it is drained, also from a host that j
   await cluster.close();
 });
 
-Deno.test("what is on each host comes to a host that joins while another service cannot be read", async () => {
+Deno.test("an each_host node starts on a joining host even if another service is unreadable", async () => {
   const cluster = await everywhere(1);
   for (const path of Object.keys(cluster.shared.texts())) {
     if (!/\/service\/hello\/\w+\.(1|yaml)$/.test(path)) continue;

@@ -1,4 +1,4 @@
-/** Services that are taken out of the state, while all that their hosts have of them stays. */
+/** Tests of `eject`, which removes a service from shared storage but leaves its processes and files on the hosts. */
 import { deepEqual, equal, rejects } from "node:assert/strict";
 import { SimulatedCluster } from "../../tests/support/simulated_cluster.ts";
 import { follow, helloRef, helloRequest } from "../../tests/support/simulated_service.ts";
@@ -10,7 +10,7 @@ const policies = [{
   targets: ["web"],
 }];
 
-/** Two hosts that run a web server each. */
+/** Starts two hosts that run one web server each. */
 async function served(): Promise<SimulatedCluster> {
   const cluster = await SimulatedCluster.started(2);
   const { useCases } = cluster.agent("alpha");
@@ -19,12 +19,12 @@ async function served(): Promise<SimulatedCluster> {
     return await follow(useCases, (await useCases.services.deploy(request)).generation);
   })());
   equal(end?.kind, "settled", JSON.stringify(end));
-  // Simulated agents supervise by themselves; what is ejected has to be systemd's.
+  // Simulated agents supervise processes directly, but only services that run under systemd can be ejected.
   for (const { name } of cluster.hosts) change(cluster, name, "systemd: none", "systemd: system");
   return cluster;
 }
 
-/** Changes what a host tells of itself. */
+/** Replaces text in a host's record in shared storage. */
 function change({ shared }: SimulatedCluster, host: string, from: string, to: string): void {
   const path = `/hosts/${host}/host.yaml`;
   const text = shared.texts()[path];
@@ -45,11 +45,11 @@ async function isForgotten(cluster: SimulatedCluster): Promise<void> {
     await cluster.clock.advance(5_000);
   }
   deepEqual(await cluster.clock.run(useCases.services.list()), []);
-  // Longer than hosts wait until they clear away what the state has no more.
+  // Wait longer than the delay after which hosts clean up services that are missing from shared storage.
   await cluster.clock.advance(180_000);
 }
 
-Deno.test("eject leaves what runs on all hosts, whenever an agent is killed meanwhile", async () => {
+Deno.test("eject leaves the processes running on all hosts, even if an agent is killed during it", async () => {
   for (const afterMs of [undefined, 0, 5, 20, 100, 500]) {
     const cluster = await served();
     const before = pids(cluster);
@@ -79,7 +79,7 @@ Deno.test("eject leaves what runs on all hosts, whenever an agent is killed mean
   }
 });
 
-Deno.test("eject is completed as such by others where the agent that was asked is killed at any write", async () => {
+Deno.test("other hosts complete an eject if the agent that received the request is killed at any write", async () => {
   for (let writes = 0, isOver = false; !isOver; writes++) {
     const cluster = await served();
     const before = pids(cluster);
@@ -106,7 +106,7 @@ Deno.test("eject is completed as such by others where the agent that was asked i
   }
 });
 
-Deno.test("eject waits for a host that is down, which lets go as soon as it is back", async () => {
+Deno.test("eject waits for a host that is down, which releases the service when it returns", async () => {
   const cluster = await served();
   await cluster.killAgent("bravo");
   await cluster.clock.advance(30_000);
@@ -121,7 +121,7 @@ Deno.test("eject waits for a host that is down, which lets go as soon as it is b
   await cluster.close();
 });
 
-Deno.test("eject refuses what ends with the agent, and a host that would delete it", async () => {
+Deno.test("eject is refused if a host has no systemd, or runs an older agent that would delete the service", async () => {
   const cluster = await served();
   const { useCases } = cluster.agent("alpha");
   const eject = () => cluster.clock.run(useCases.services.eject(helloRef, {}));

@@ -4,7 +4,7 @@ import { SimulatedHost } from "../../tests/support/simulated_host.ts";
 import { deployAndFollow } from "../../tests/support/simulated_service.ts";
 import type { PluginModel } from "../sim/mod.ts";
 
-/** Finds no port at the end of any connection. */
+/** A TCP plugin that fails to find the target port of every connection. */
 const blind: PluginModel = async (request, host) => {
   const { items } = await models.tcp(request, host);
   const edges = new Set(request.items.filter(({ kind }) => kind === "edge").map(({ id }) => id));
@@ -12,14 +12,14 @@ const blind: PluginModel = async (request, host) => {
   return { items: items.map((each) => edges.has(each.id) ? { id: each.id, ...failed } : each) };
 };
 
-Deno.test("a connection that fails says why for as long as it does, and not that a program has ended", async () => {
+Deno.test("a failing connection keeps reporting its own cause instead of a process exit", async () => {
   const host = await SimulatedHost.seeded({}, { tcp: blind });
   const life = await host.start();
   void deployAndFollow(life.agent);
   const told = new Set<string | undefined>();
   for (let tenths = 0; tenths < 100; tenths++) {
     await host.clock.advance(100);
-    // The service is gone over again.
+    // Trigger another reconcile of the service.
     if (tenths % 30 === 29) {
       for (const each of host.machine.running()) host.machine.exit(each, 1);
     }

@@ -3,7 +3,7 @@ import { deployHello } from "../../tests/support/simulated_service.ts";
 import { SimulatedHost } from "../../tests/support/simulated_host.ts";
 import type { JsonObject } from "../base/mod.ts";
 
-Deno.test("deploy() tells that the host's own disk is full, and goes on by itself when there is room", async () => {
+Deno.test("deploy() reports a full local disk, and continues automatically when space is available", async () => {
   const host = await SimulatedHost.seeded({});
   const failuresMax = 12;
   const life = await host.start({
@@ -29,7 +29,7 @@ Deno.test("deploy() tells that the host's own disk is full, and goes on by itsel
   await life.stop();
 });
 
-Deno.test("what is new waits while it cannot be recorded, and the rest of the service is looked after", async () => {
+Deno.test("new instances wait while the full disk prevents recording them, and existing instances are still reconciled", async () => {
   const host = await SimulatedHost.seeded({});
   const running = () => host.machine.running().map(({ argv }) => argv[0]).sort();
   const first = await host.start();

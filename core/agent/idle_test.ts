@@ -1,4 +1,4 @@
-/** Counts what idle agents do, and what a change of one service costs the others, in virtual time. */
+/** Measures, in virtual time, the work of idle agents and the effect of one service's change on other services. */
 import assert from "node:assert/strict";
 import type { Attempt } from "../sim/mod.ts";
 import { SimulatedCluster } from "../../tests/support/simulated_cluster.ts";
@@ -7,19 +7,19 @@ import { testSize } from "../../tests/support/test_size.ts";
 
 const minutes = 10;
 
-/** Hosts that share services which are as they should be, and what their agents have done since that was so. */
-class QuietCluster {
-  /** Timers that fired, and packets that arrived. */
+/** A cluster whose services have converged, with counters of the agents' activity since then. */
+class IdleCluster {
+  /** Number of timers fired and packets received. */
   wakeUps = 0;
-  /** Of files and commands: `stat /state/cluster.yaml`. */
+  /** The file operations and commands performed, such as `stat /state/cluster.yaml`. */
   readonly operations: string[] = [];
 
   private constructor(readonly cluster: SimulatedCluster) {}
 
-  static async started(hosts: number, services: number): Promise<QuietCluster> {
-    const quiet = new QuietCluster(await SimulatedCluster.started(hosts));
+  static async started(hosts: number, services: number): Promise<IdleCluster> {
+    const quiet = new IdleCluster(await SimulatedCluster.started(hosts));
     for (let index = 0; index < services; index++) await quiet.deploy(`s${index}`, index);
-    // The first looks for each service's sake come soon after its deploy.
+    // Skip the first periodic checks of each service, which run soon after its deploy.
     await quiet.cluster.clock.advance(600_000);
     quiet.#watch();
     return quiet;
@@ -58,23 +58,23 @@ class QuietCluster {
 }
 
 for (const [hosts, wakeUpsMax, operationsMax] of [[1, 365, 3_200], [3, 6_900, 7_000]]) {
-  Deno.test(`agents of ${hosts} hosts with nothing to do wake up for little but their heartbeats`, async () => {
-    const quiet = await QuietCluster.started(hosts, 20);
+  Deno.test(`idle agents on ${hosts} hosts wake up for little more than their heartbeats`, async () => {
+    const quiet = await IdleCluster.started(hosts, 20);
     await quiet.cluster.clock.advance(minutes * 60_000);
     const { wakeUps, operations } = quiet;
-    assert.ok(wakeUps > 0 && operations.length > 0, "they are counted");
+    assert.ok(wakeUps > 0 && operations.length > 0, "the counters record activity");
     assert.ok(wakeUps <= wakeUpsMax, `${wakeUps} in ${minutes} minutes`);
     assert.ok(operations.length <= operationsMax, `${operations.length} in ${minutes} minutes`);
     await quiet.cluster.close();
   });
 }
 
-Deno.test("a new service and a changed one leave all other services alone", async () => {
-  const quiet = await QuietCluster.started(1, testSize({ sample: 50, full: 1_000 }));
+Deno.test("deploying or changing one service causes no work for other services", async () => {
+  const quiet = await IdleCluster.started(1, testSize({ sample: 50, full: 1_000 }));
   await quiet.deploy("own", 1_000);
   await quiet.deploy("own", 1_000, "good evening");
   assert.notEqual(quiet.operations.length, 0);
-  // The resync may fall into this time: it lists each service's directory.
+  // Ignore the periodic resync, which may run in this period and lists each service's directory.
   const others = quiet.operations.filter((each) =>
     /\bs\d+\b/.test(each) && !/^list .*\/s\d+$/.test(each)
   );

@@ -1,4 +1,4 @@
-/** Programs that run inside others, on a cluster of three hosts in virtual time. */
+/** Tests of programs hosted inside other instances, on three simulated hosts. */
 import { deepEqual, equal } from "node:assert/strict";
 import type { JsonObject } from "../base/mod.ts";
 import { SimulatedCluster } from "../../tests/support/simulated_cluster.ts";
@@ -7,7 +7,7 @@ import { follow, helloRef } from "../../tests/support/simulated_service.ts";
 
 const type = (name: string) => `org.khutulun:1.0::${name}`;
 
-/** Commands that simulated hosts have. */
+/** The simulated command that each node runs. */
 const programs = { box: "web", inner: "client" };
 
 function node(name: keyof typeof programs, edges: JsonObject[], version: string): JsonObject {
@@ -15,7 +15,7 @@ function node(name: keyof typeof programs, edges: JsonObject[], version: string)
   return { id: name, name, index: 0, count: 1, types: [type("Process")], properties, edges };
 }
 
-/** Two boxes on different hosts, with a program in each. */
+/** Returns a template with two `box` instances on different hosts, each hosting one program. */
 function boxes(version: string): string {
   const inside = {
     name: "inside",
@@ -35,12 +35,12 @@ function boxes(version: string): string {
   });
 }
 
-Deno.test("what runs inside an instance starts after it and stops before it, wherever that goes", async () => {
+Deno.test("a hosted program starts after its hosting instance and stops before it, even if that instance moves", async () => {
   const cluster = await SimulatedCluster.started(3);
   const { clock } = cluster;
   const homes =
     () => [cluster.running(programs.box).sort(), cluster.running(programs.inner).sort()];
-  /** Lets time pass, while no program may run without the box that it is in. */
+  /** Advances time, asserting that no hosted program runs without its `box` instance. */
   const pass = async (seconds: number) => {
     for (let tick = 0; tick < seconds * 10; tick++) {
       await clock.advance(100);

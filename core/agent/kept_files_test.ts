@@ -16,7 +16,7 @@ reads: [ "{runtime}/*.pid", "/proc/*/stat" ]
 writes: [ "{data}/**", "{runtime}/*.pid", "{logs}/*.log", "{kept}/{name}/*" ]
 `;
 
-/** Processes that note on the share that they were made. */
+/** A process plugin that records each created process in a file in shared storage. */
 const noting: PluginModel = async (request, host) => {
   const unnoted: string[] = [];
   for (const { name, id } of request.verb === "reconcile" ? request.items : []) {
@@ -31,7 +31,7 @@ const noting: PluginModel = async (request, host) => {
   return answers;
 };
 
-Deno.test("what an item keeps on the share is deleted when it is removed from its service", async () => {
+Deno.test("an item's files in shared storage are deleted when the item is removed from its service", async () => {
   const host = await SimulatedHost.seeded({}, { process: noting });
   const life = await host.start();
   const files = uploadOf({ "plugin.yaml": manifest, "plugin.wasm": "notes" });

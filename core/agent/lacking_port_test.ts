@@ -3,7 +3,7 @@ import { models } from "../../tests/support/model_plugins.ts";
 import { deployHello } from "../../tests/support/simulated_service.ts";
 import { SimulatedHost } from "../../tests/support/simulated_host.ts";
 
-Deno.test("programs run with a port that is not all as the template says, and who deploys is told why", async () => {
+Deno.test("programs start although their port is degraded, and the deploy reports the reason", async () => {
   const host = await SimulatedHost.seeded({}, {
     tcp: async (request, ...rest) => {
       const { items } = await models.tcp(request, ...rest);

@@ -48,7 +48,7 @@ async function pullingHost(
 
 const web = { isAlone: true, properties: { image: "web" } };
 
-Deno.test("a command that lasts holds up what needs it and nothing else, and tells how far it is", async () => {
+Deno.test("a background command blocks only its dependents, and reports its progress", async () => {
   const { host, life, pulls } = await pullingHost();
   const { useCases } = life.agent;
   const said: string[] = [];
@@ -96,7 +96,7 @@ Deno.test("a command that lasts holds up what needs it and nothing else, and tel
   await life.stop();
 });
 
-Deno.test("a command that lasts goes on when its service changes, and when the agent restarts", async () => {
+Deno.test("a background command keeps running when its service changes and when the agent restarts", async () => {
   const { host, life, pulls } = await pullingHost();
   const { useCases } = life.agent;
   await host.clock.run(useCases.services.deploy(helloRequest(web)));
@@ -136,7 +136,7 @@ Deno.test("a restarted agent reports the failure of a command that a killed agen
   await next.stop();
 });
 
-Deno.test("a delete stops a command that an earlier agent has started, and names the wait", async () => {
+Deno.test("a delete stops a background command started by an earlier agent process, and reports that it is waiting", async () => {
   const { host, life, pulls } = await pullingHost({ stopMs: 10_000 });
   await host.clock.run(life.agent.useCases.services.deploy(helloRequest(web)));
   await host.clock.advance(20_000);
@@ -157,7 +157,7 @@ Deno.test("a delete stops a command that an earlier agent has started, and names
   await next.stop();
 });
 
-Deno.test("copies that wait for their turn do not have the steps of a busy one carried out again and again", async () => {
+Deno.test("replicas waiting in a rolling update do not cause the steps of a busy replica to be repeated", async () => {
   const { host, life, pulls } = await pullingHost();
   const policies = [{
     name: "copies",
@@ -182,7 +182,7 @@ Deno.test("copies that wait for their turn do not have the steps of a busy one c
   await life.stop();
 });
 
-Deno.test("a delete ends a command that lasts before anything is removed", async () => {
+Deno.test("a delete stops a background command before it removes any resources", async () => {
   const { host, life, pulls } = await pullingHost();
   await host.clock.run(life.agent.useCases.services.deploy(helloRequest(web)));
   await host.clock.advance(60_000);
@@ -194,7 +194,7 @@ Deno.test("a delete ends a command that lasts before anything is removed", async
   await life.stop();
 });
 
-Deno.test("who waits is told how a command that lasts has failed, and it is tried again", async () => {
+Deno.test("a deploy reports why a background command failed, and the command is retried", async () => {
   const { host, life, pulls } = await pullingHost({ forMs: 60_000, exit: 125 });
   const { end } = await host.clock.run(deployAndFollow(life.agent, web));
   equal(end?.problem?.code, "AGENT_STEP_FAILED");
@@ -206,7 +206,7 @@ Deno.test("who waits is told how a command that lasts has failed, and it is trie
   await life.stop();
 });
 
-Deno.test("a command that takes its time to fail is tried again later and later", async () => {
+Deno.test("a background command that fails slowly is retried with exponential backoff", async () => {
   const { host, life, pulls } = await pullingHost({ forMs: 10_000, exit: 125 });
   await host.clock.run(life.agent.useCases.services.deploy(helloRequest(web)));
   await host.clock.advance(240_000);
@@ -214,7 +214,7 @@ Deno.test("a command that takes its time to fail is tried again later and later"
   await life.stop();
 });
 
-Deno.test("what a template has no more runs on until what comes is pulled, however often that fails", async () => {
+Deno.test("a node removed from the template keeps running until its replacement's image is pulled, even if the pull keeps failing", async () => {
   for (const rollback of [false, true]) {
     const work = { forMs: 60_000, exit: 125 };
     const isOld = ({ pid }: { readonly pid: number }) => pid === before?.[0].pid;
@@ -271,7 +271,7 @@ Deno.test("what a template has no more runs on until what comes is pulled, howev
   }
 });
 
-Deno.test("a program that crashes is started again while the image of another one cannot be pulled", async () => {
+Deno.test("a crashed program is restarted while another program's image cannot be pulled", async () => {
   const { host, life } = await pullingHost({ forMs: 60_000, exit: 125 });
   const { services } = life.agent.useCases;
   const deploy = async (other: string, properties = {}) => {
@@ -295,7 +295,7 @@ Deno.test("a program that crashes is started again while the image of another on
   await life.stop();
 });
 
-Deno.test("what was broken is not told as failed while a command that lasts mends it", async () => {
+Deno.test("a broken instance is not reported as failed while a background command is repairing it", async () => {
   const { host, life, pulls } = await pullingHost();
   const broken = { ...web, properties: { image: "web", restart: "never" } };
   host.machine.disk.makeDirectory("/images", 0o755, true);
@@ -310,7 +310,7 @@ Deno.test("what was broken is not told as failed while a command that lasts mend
   await life.stop();
 });
 
-Deno.test("other hosts wait for a command that lasts, and tell of it", async () => {
+Deno.test("other hosts wait for a background command and report its progress", async () => {
   const cluster = await SimulatedCluster.started(2, { process: pulled });
   const pulls: string[] = [];
   const { host } = cluster.of("bravo");

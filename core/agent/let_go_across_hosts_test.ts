@@ -1,4 +1,7 @@
-/** A copy ends once those on other hosts that send work to it have been led elsewhere. */
+/**
+ * Connection draining across hosts: a replica stops only after its clients on other hosts have switched to other
+ * replicas.
+ */
 import assert from "node:assert/strict";
 import { SimulatedCluster } from "../../tests/support/simulated_cluster.ts";
 import { uploadOf } from "../../tests/support/simulated_host.ts";
@@ -6,12 +9,17 @@ import { follow, helloRef } from "../../tests/support/simulated_service.ts";
 
 const typed = (...names: string[]) => names.map((name) => `org.khutulun:1.0::${name}`);
 
-/** Copies of "web" and a client, each on a host of its own. With `isTold` the client has a file that names the copies. */
-function requestOf(count: number, isTold = true) {
+/**
+ * Returns a request for replicas of "web" and a client, each on its own host. With `hasReplicaFile`, the client has a file that
+ * lists the replicas.
+ */
+function requestOf(count: number, hasReplicaFile = true) {
   const client = {
     ...{ id: "client", name: "client", index: 0, count: 1, types: typed("Process") },
     properties: { command: ["client"], environment: {} },
-    artifacts: isTold ? { config: { types: typed("RenderedFile", "File"), file: "web.j2" } } : {},
+    artifacts: hasReplicaFile
+      ? { config: { types: typed("RenderedFile", "File"), file: "web.j2" } }
+      : {},
     edges: [{
       ...{ name: "watch", index: 0, target: "web", capability: "feature", types: typed("Watch") },
       metadata: { "khutulun.leads_to": "all" },
@@ -36,7 +44,7 @@ function requestOf(count: number, isTold = true) {
   };
 }
 
-/** Three hosts that make files of the names of all copies to send work to. */
+/** Starts three hosts whose renderer writes the names of all available replicas into the client's file. */
 async function threeHosts(): Promise<SimulatedCluster> {
   const cluster = await SimulatedCluster.started(3);
   for (const { host, name } of cluster.hosts) {
@@ -57,29 +65,41 @@ async function threeHosts(): Promise<SimulatedCluster> {
   return cluster;
 }
 
-async function deploy(cluster: SimulatedCluster, from: string, count: number, isTold = true) {
+async function deploy(
+  cluster: SimulatedCluster,
+  from: string,
+  count: number,
+  hasReplicaFile = true,
+) {
   const { useCases } = cluster.agent(from);
-  const answer = await cluster.clock.run(useCases.services.deploy(requestOf(count, isTold)));
+  const answer = await cluster.clock.run(
+    useCases.services.deploy(requestOf(count, hasReplicaFile)),
+  );
   assert.deepEqual(answer.problems.filter(({ severity }) => severity === "error"), []);
   return answer;
 }
 
-async function settle(cluster: SimulatedCluster, from: string, count: number, isTold?: boolean) {
-  const { generation } = await deploy(cluster, from, count, isTold);
+async function settle(
+  cluster: SimulatedCluster,
+  from: string,
+  count: number,
+  hasReplicaFile?: boolean,
+) {
+  const { generation } = await deploy(cluster, from, count, hasReplicaFile);
   const end = await cluster.clock.run(follow(cluster.agent(from).useCases, generation));
   assert.equal(end?.kind, "settled");
 }
 
-/** Returns after how many milliseconds something is so. */
-async function msUntil({ clock }: SimulatedCluster, isSo: () => boolean): Promise<number> {
+/** Advances time until the condition holds, and returns the elapsed milliseconds. */
+async function msUntil({ clock }: SimulatedCluster, condition: () => boolean): Promise<number> {
   for (let ms = 0; ms < 60_000; ms += 50) {
-    if (isSo()) return ms;
+    if (condition()) return ms;
     await clock.advance(50);
   }
   throw new Error("it never is");
 }
 
-Deno.test("a copy that is scaled away ends once its user on another host has read who is left", async () => {
+Deno.test("a replica that is scaled away stops only after its client on another host has read the new replica list", async () => {
   const cluster = await threeHosts();
   await settle(cluster, "alpha", 2);
   const [at] = cluster.running("client");
@@ -109,7 +129,7 @@ Deno.test("a copy that is scaled away ends once its user on another host has rea
   await cluster.close();
 });
 
-Deno.test("a copy that is wanted again before it has ended serves on, and nothing is told as a fault", async () => {
+Deno.test("a draining replica keeps serving if it is scaled back up, and no failure is reported", async () => {
   const cluster = await threeHosts();
   await settle(cluster, "alpha", 2);
   const [at] = cluster.running("client");
@@ -129,7 +149,7 @@ Deno.test("a copy that is wanted again before it has ended serves on, and nothin
   await cluster.close();
 });
 
-Deno.test("a copy without users stops at once, and no copy waits for an agent that does not answer", async () => {
+Deno.test("a replica without clients stops immediately, and draining does not wait for an unresponsive agent", async () => {
   const cluster = await threeHosts();
   await settle(cluster, "alpha", 2, false);
   await deploy(cluster, "alpha", 1, false);
@@ -146,7 +166,7 @@ Deno.test("a copy without users stops at once, and no copy waits for an agent th
   await cluster.close();
 });
 
-Deno.test("a copy that fails during the first pass of its user's agent is taken out of the user's file", async () => {
+Deno.test("a replica that fails during the first reconcile of its client's agent is removed from the client's file", async () => {
   const cluster = await threeHosts();
   await settle(cluster, "alpha", 2);
   const [[at], [other]] = [cluster.running("client"), cluster.running("web")];
@@ -170,7 +190,7 @@ Deno.test("a copy that fails during the first pass of its user's agent is taken 
     for (const each of machine.running()) machine.exit(each);
     await cluster.clock.advance(50);
   }
-  // From now on the other host says nothing new.
+  // From here on, the other host publishes no more status updates.
   await cluster.stopAgent(other, { isRestart: true });
   await cluster.clock.advance(3_000);
   failed.resolve();
@@ -178,7 +198,7 @@ Deno.test("a copy that fails during the first pass of its user's agent is taken 
   await cluster.close();
 });
 
-Deno.test("follow() of a stop ends when the copy has stopped, not while its user lets go of it", async () => {
+Deno.test("follow() of a stop finishes when the replica has stopped, not while the replica is still draining", async () => {
   const cluster = await threeHosts();
   await settle(cluster, "alpha", 2);
   await cluster.clock.advance(15_000);

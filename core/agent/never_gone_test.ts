@@ -5,7 +5,7 @@ import { deleteHello, deployHello } from "../../tests/support/simulated_service.
 import type { ItemResponse } from "../plugin/mod.ts";
 import type { PluginModel } from "../sim/mod.ts";
 
-Deno.test("the deletion of a service names the plugin that does not let go, and what it answered", async () => {
+Deno.test("a stuck service deletion reports which plugin fails to remove its item, and the plugin's response", async () => {
   let answer: Omit<ItemResponse, "id"> = { phase: "stopped", owned: ["directory:/site"] };
   const directory: PluginModel = (request, host) =>
     request.verb === "remove" && answer.phase !== "absent"
@@ -22,7 +22,7 @@ Deno.test("the deletion of a service names the plugin that does not let go, and 
   assert.match(problem!.why!, /phase is "stopped" and that "site-0" still has directory:\/site$/);
   const { lines } = await host.clock.run(life.agent.useCases.why("hello", "default"));
   assert.match(lines.join("\n"), /not removed .*: plugin "directory" does not finish/);
-  // A mended plugin finishes what the other has left.
+  // Once fixed, the plugin completes the removal.
   answer = { phase: "absent" };
   await host.clock.advance(15 * 60_000);
   assert.deepEqual(await host.clock.run(life.agent.useCases.services.list()), []);

@@ -1,4 +1,4 @@
-/** Ports that are open to connections, on a cluster of three hosts in virtual time: who is let in, and when. */
+/** Tests of the firewall rules for ports with `open_to: [connections]`, on three simulated hosts. */
 import assert from "node:assert/strict";
 import { models } from "../../tests/support/model_plugins.ts";
 import { helloGraph } from "../../tests/support/hello_graph.ts";
@@ -16,13 +16,13 @@ const place = (node: string, host: string) => ({
   targets: [node],
 });
 
-/** The web server on host alpha, and its client on another. */
+/** Places the web server on host alpha and its client on the given host. */
 const on = (client: string) => ({
   port,
   policies: [place("web", "alpha"), place("client", client)],
 });
 
-/** Hosts whose firewalls are as their ports are asked to be, unless they are stuck. */
+/** Starts three hosts with a fake firewall that applies the requested rules unless `isStuck` is set. */
 async function threeHosts() {
   const firewall = { isStuck: false, callers: "" };
   const cluster = await SimulatedCluster.started(3, {
@@ -46,7 +46,7 @@ async function threeHosts() {
   return { cluster, firewall };
 }
 
-Deno.test("a port is open to the host of a program before that starts, and until it has stopped there", async () => {
+Deno.test("a port is opened to a client's host before the client starts, and stays open until the client has stopped", async () => {
   const { cluster, firewall } = await threeHosts();
   const { clock } = cluster;
   await clock.run(deployAndFollow(cluster.agent("alpha"), on("bravo")));
@@ -64,7 +64,7 @@ Deno.test("a port is open to the host of a program before that starts, and until
   await cluster.close();
 });
 
-Deno.test("a program waits for a port that is not open to its host, and is told which", async () => {
+Deno.test("a program waits until its target port is open to its host, and the wait names the port", async () => {
   const { cluster, firewall } = await threeHosts();
   const { clock } = cluster;
   const { useCases } = cluster.agent("charlie");
@@ -91,7 +91,7 @@ Deno.test("a program waits for a port that is not open to its host, and is told 
   await cluster.close();
 });
 
-Deno.test("a port is open to the hosts of other services' programs that connect to its user", async () => {
+Deno.test("a port is open to the hosts of clients in other services", async () => {
   const { cluster, firewall } = await threeHosts();
   const { clock } = cluster;
   const { services } = cluster.agent("charlie").useCases;

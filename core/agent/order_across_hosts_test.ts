@@ -18,7 +18,7 @@ const policies: JsonObject[] = [
   },
 ];
 
-/** Two hosts. The web server listens five seconds after its start, and the client takes as long to end. */
+/** Starts two hosts. The web server takes five seconds to listen, and the client takes five seconds to stop. */
 async function twoHosts(): Promise<SimulatedCluster> {
   const cluster: SimulatedCluster = await SimulatedCluster.started(2, {}, (argv, env) => {
     if (argv[0] === "client") return { endsAfterTermMs: 5_000 };
@@ -33,7 +33,7 @@ async function twoHosts(): Promise<SimulatedCluster> {
   return cluster;
 }
 
-/** Lets time pass until nothing is left to be seen, and returns what ran at each change. */
+/** Advances time by `seconds`, and returns the running programs after each change. */
 async function watch(cluster: SimulatedCluster, seconds: number): Promise<string[]> {
   const seen: string[] = [];
   for (let tick = 0; tick < seconds * 10; tick++) {
@@ -44,7 +44,7 @@ async function watch(cluster: SimulatedCluster, seconds: number): Promise<string
   return seen;
 }
 
-Deno.test("what depends on an instance of another host starts after it and stops before it", async () => {
+Deno.test("an instance starts after its dependency on another host and stops before that dependency", async () => {
   const cluster = await twoHosts();
   const deployed = deployAndFollow(cluster.agent("alpha"), { policies });
   assert.deepEqual(await watch(cluster, 60), ["", "web", "web+client"]);
@@ -57,7 +57,7 @@ Deno.test("what depends on an instance of another host starts after it and stops
   await cluster.close();
 });
 
-Deno.test("nobody waits with a stop for what ran on a host that is dead", async () => {
+Deno.test("stopping an instance does not wait for dependents on a dead host", async () => {
   const cluster = await twoHosts();
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), { policies }));
   const [clientHost] = cluster.running("client");

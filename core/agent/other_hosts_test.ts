@@ -16,7 +16,7 @@ function onHost(name: string) {
   }];
 }
 
-Deno.test("follow() tells at once what failed on another host", async () => {
+Deno.test("follow() immediately reports a failure on another host", async () => {
   const cluster = await SimulatedCluster.started(
     2,
     {},
@@ -34,7 +34,7 @@ Deno.test("follow() tells at once what failed on another host", async () => {
   await cluster.close();
 });
 
-Deno.test("follow() tells of an update that another host takes back, not only of what failed in it", async () => {
+Deno.test("follow() reports that another host rolled back an update, as well as the failure that caused it", async () => {
   const cluster = await SimulatedCluster.started(
     2,
     {},
@@ -53,7 +53,7 @@ Deno.test("follow() tells of an update that another host takes back, not only of
   await cluster.close();
 });
 
-Deno.test("follow() tells what becomes of instances on other hosts", async () => {
+Deno.test("follow() reports the progress of instances on other hosts", async () => {
   const cluster: SimulatedCluster = await SimulatedCluster.started(2, {}, (argv, env) => {
     if (argv[0] !== "web") return {};
     const bornMs = cluster.clock.nowMs();
@@ -87,7 +87,7 @@ Deno.test("follow() tells what becomes of instances on other hosts", async () =>
   await cluster.close();
 });
 
-Deno.test("watchEvents() tells what happens on all hosts, each event once", async () => {
+Deno.test("watchEvents() delivers the events of all hosts, each exactly once", async () => {
   const cluster = await SimulatedCluster.started(2);
   const stop = new AbortController();
   const seen: string[] = [];

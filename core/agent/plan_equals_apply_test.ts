@@ -4,8 +4,8 @@ import { deleteHello, deployHello, helloRequest } from "../../tests/support/simu
 import type { HelloOptions } from "../../tests/support/hello_graph.ts";
 import { type Life, SimulatedHost } from "../../tests/support/simulated_host.ts";
 
-/** What a step does to the host, as one line. */
-function deedOf({ do: effect }: Step): string {
+/** Formats a step's effect on the host as one line. */
+function formatStep({ do: effect }: Step): string {
   if ("exec" in effect) return `run ${effect.exec.argv.join(" ")}`;
   if ("write" in effect) return `write ${effect.write.path}`;
   if ("spawn" in effect) return `spawn ${effect.spawn.argv.join(" ")}`;
@@ -13,8 +13,8 @@ function deedOf({ do: effect }: Step): string {
   return `remove ${effect.remove.path}`;
 }
 
-/** Returns what the agent did to the host outside its own bookkeeping, in the terms of `deedOf`. */
-function deedsOf(effects: readonly string[], planned: readonly string[]): string[] {
+/** Returns the agent's effects on the host, excluding its bookkeeping, in the same format as the planned steps. */
+function performedSteps(effects: readonly string[], planned: readonly string[]): string[] {
   return effects.flatMap((line) => {
     const [operation, ...rest] = line.split(" ");
     const last = rest.at(-1) ?? "";
@@ -29,19 +29,22 @@ function deedsOf(effects: readonly string[], planned: readonly string[]): string
   });
 }
 
-/** Plans, does, and compares: what is done is what was printed, and a plan alone does nothing. */
+/**
+ * Plans and applies a change. Asserts that planning has no side effects and that the applied steps equal the planned
+ * steps.
+ */
 async function check(host: SimulatedHost, life: Life, options: HelloOptions): Promise<string[]> {
   const { useCases } = life.agent;
   const before = life.faults.effects.length;
   const plan = await host.clock.run(useCases.services.plan(helloRequest(options)));
   const onHost = life.faults.effects.slice(before).filter((line) => !line.includes("/state/"));
   assert.deepEqual(onHost, [], "a plan changes nothing");
-  const planned = plan.hosts.flatMap(({ steps }) => steps.map(deedOf));
+  const planned = plan.hosts.flatMap(({ steps }) => steps.map(formatStep));
   const from = life.faults.effects.length;
   const { answer } = await deployHello(host, life, options);
   const applied = answer.plan!.hosts.flatMap(({ steps }) => steps);
   assert.deepEqual(applied, plan.hosts.flatMap(({ steps }) => steps));
-  const done = deedsOf(life.faults.effects.slice(from), planned);
+  const done = performedSteps(life.faults.effects.slice(from), planned);
   assert.deepEqual([...done].sort(), [...planned].sort());
   return planned;
 }
@@ -60,7 +63,7 @@ Deno.test("plan() prints exactly what deploy() and delete() do", async () => {
 
   const from = life.faults.effects.length;
   const { answer } = await deleteHello(host, life);
-  const planned = answer.plan!.hosts.flatMap(({ steps }) => steps.map(deedOf));
-  assert.deepEqual(deedsOf(life.faults.effects.slice(from), planned).sort(), planned.sort());
+  const planned = answer.plan!.hosts.flatMap(({ steps }) => steps.map(formatStep));
+  assert.deepEqual(performedSteps(life.faults.effects.slice(from), planned).sort(), planned.sort());
   await life.stop();
 });

@@ -1,4 +1,4 @@
-/** Changes that are planned first: the plan that was shown is carried out, or refused. Three hosts in virtual time. */
+/** Tests of saved plans on simulated hosts: a saved plan is either applied exactly as shown or rejected. */
 import { deepEqual, equal, ok, rejects } from "node:assert/strict";
 import type { DeployAnswer, PlannedChange, PlanView, UseCases } from "./mod.ts";
 import { SimulatedCluster } from "../../tests/support/simulated_cluster.ts";
@@ -15,13 +15,13 @@ function isStale(error: unknown): boolean {
   return (error as typeof stale).problem?.code === stale.problem.code;
 }
 
-/** Says how a plan wants the instances of its service. */
+/** Returns the desired instances in a plan, with their hosts and claims. */
 function wantedBy({ service }: PlanView): string[] {
   return service.instances.filter(({ want }) => want !== "absent")
     .map(({ id, host, claims }) => `${id} ${host} ${claims.map(({ key }) => key)}`).sort();
 }
 
-Deno.test("a plan of any change of a service changes nothing, is carried out as it is, and once", async () => {
+Deno.test("planning any service change has no side effects, and the plan can be applied exactly once, as shown", async () => {
   const cluster = await SimulatedCluster.started(3);
   const { clock } = cluster;
   const { useCases } = cluster.agent("alpha");
@@ -57,7 +57,7 @@ Deno.test("a plan of any change of a service changes nothing, is carried out as 
   await cluster.close();
 });
 
-Deno.test("a plan is refused for another change, and once somebody else has changed the service", async () => {
+Deno.test("a saved plan is rejected for a different operation, or after the service has changed", async () => {
   const cluster = await SimulatedCluster.started(1);
   const { clock } = cluster;
   const { services } = cluster.agent("alpha").useCases;
@@ -92,7 +92,7 @@ async function instancesOf(cluster: SimulatedCluster): Promise<string[]> {
     .map(({ ref, id, host, claims }) => `${ref.service} ${id} ${host} ${claims}`).sort();
 }
 
-Deno.test("the plan of a drain has every service as it is placed then, one after the other", async () => {
+Deno.test("a drain plan places services one after the other, and matches the actual placement", async () => {
   const cluster = await SimulatedCluster.started(1);
   const { clock } = cluster;
   const { hosts } = cluster.agent("alpha").useCases;
@@ -122,7 +122,7 @@ Deno.test("the plan of a drain has every service as it is placed then, one after
   await cluster.close();
 });
 
-Deno.test("the plan of a cordon and its end has what is on each host", async () => {
+Deno.test("the plans for cordoning and uncordoning a host include each_host nodes", async () => {
   const cluster = await SimulatedCluster.started(2);
   const { clock } = cluster;
   const { hosts, services }: UseCases = cluster.agent("alpha").useCases;
@@ -153,7 +153,7 @@ Deno.test("the plan of a cordon and its end has what is on each host", async () 
   await cluster.close();
 });
 
-Deno.test("the plan of a drain says which data stays, or moves first", async () => {
+Deno.test("a drain plan shows which data stays on the host and which data is moved first", async () => {
   const cluster = await SimulatedCluster.started(1);
   const { clock } = cluster;
   const { hosts } = cluster.agent("alpha").useCases;

@@ -33,7 +33,7 @@ function requestOf(type: string, properties: JsonObject = {}): DeployRequest {
   return { ...helloRequest(), template };
 }
 
-Deno.test("an instance whose node gets another type is removed by the plugin that made it", async () => {
+Deno.test("if a node's type changes, the plugin that created the old instance removes it", async () => {
   const removed: string[] = [];
   const noting = (name: string): PluginModel => (request, host) => {
     for (const { id, owned } of request.verb === "remove" ? request.items : []) {
@@ -72,7 +72,7 @@ Deno.test("an instance whose node gets another type is removed by the plugin tha
   await life.stop();
 });
 
-Deno.test("an instance runs on as its node's former type until what the new one needs is there", async () => {
+Deno.test("if a node's type changes, the old instance keeps running until the new type's image is pulled", async () => {
   for (const exit of [0, 125]) {
     const host = new SimulatedHost({}, { boxes: pulled });
     host.surroundings = { commands: { pull: pulling([], { exit, forMs: 60_000 }) } };

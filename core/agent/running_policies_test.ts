@@ -14,7 +14,7 @@ function policy(type: string, properties: JsonObject) {
 }
 
 /** A host on which the web server fails half a second after each start. */
-function unluckyHost() {
+function crashingHost() {
   return SimulatedHost.seeded({
     program: (argv) => argv[0] === "web" ? { exitsAfterMs: 500, exitCode: 1 } : {},
   });
@@ -23,8 +23,8 @@ function unluckyHost() {
 const starts = (host: SimulatedHost) =>
   host.machine.started.filter(({ argv }) => argv[0] === "web").length;
 
-Deno.test("a Restart policy limits how often an instance is started, until a person asks again", async () => {
-  const host = await unluckyHost();
+Deno.test("a Restart policy limits the number of restarts until a user requests a restart", async () => {
+  const host = await crashingHost();
   const life = await host.start();
   const { useCases } = life.agent;
   await deployHello(host, life, {
@@ -47,8 +47,8 @@ Deno.test("a Restart policy limits how often an instance is started, until a per
   await life.stop();
 });
 
-Deno.test("an instance that ends while the pass that started it goes on waits like any other", async () => {
-  // On a slow host: what was ready a moment ago has ended when it is looked whether anything is left to do.
+Deno.test("an instance that exits during the reconcile that started it still waits for the restart backoff", async () => {
+  // Simulate a slow host, on which an instance that was just ready has exited before the reconcile's final check.
   const rule = { operations: ["readText"], subject: /web-0\.pid/, fault: { delayMs: 400 } };
   for (let livesMs = 300; livesMs <= 3_000; livesMs += 100) {
     const host = await SimulatedHost.seeded({
@@ -65,8 +65,8 @@ Deno.test("an instance that ends while the pass that started it goes on waits li
   }
 });
 
-Deno.test("without a limit an instance is started again and again, after its policy's delay", async () => {
-  const host = await unluckyHost();
+Deno.test("a Restart policy without a limit restarts an instance indefinitely, after the policy's delay", async () => {
+  const host = await crashingHost();
   const life = await host.start();
   await deployHello(host, life, {
     isAlone: true,
@@ -82,9 +82,9 @@ Deno.test("without a limit an instance is started again and again, after its pol
 
 for (const says of ["stop", "keep"] as const) {
   Deno.test(
-    `an Isolation policy that says ${says} ${
+    `an Isolation policy with on_isolation: ${says} ${
       says === "stop" ? "stops its targets within a minute" : "lets its targets run"
-    } while the state is away`,
+    } while shared storage is unreachable`,
     async () => {
       const cluster = await SimulatedCluster.started(2);
       await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), {
@@ -105,7 +105,7 @@ for (const says of ["stop", "keep"] as const) {
   );
 }
 
-Deno.test("an instance whose policy no longer says stop is let go by the fence", async () => {
+Deno.test("an instance is no longer fenced after its Isolation policy changes from stop to keep", async () => {
   const cluster = await SimulatedCluster.started(1);
   const deploy = (says: string) =>
     cluster.clock.run(deployAndFollow(cluster.agent("alpha"), {

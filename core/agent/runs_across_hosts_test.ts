@@ -1,4 +1,4 @@
-/** Runs whose tasks are on several hosts, while agents and hosts go away. */
+/** Tests of workflow runs whose tasks span several hosts, while agents and hosts fail. */
 import assert from "node:assert/strict";
 import type { FakeCommand } from "../sim/mod.ts";
 import { SimulatedCluster } from "../../tests/support/simulated_cluster.ts";
@@ -17,13 +17,13 @@ function call(name: string) {
 
 interface GraphOptions {
   readonly triggers?: readonly object[];
-  /** "two" may be on any host. */
+  /** Allows node "two" to be placed on any host. */
   readonly isFree?: boolean;
-  /** A variable of "two". */
+  /** The value of an environment variable of node "two". */
   readonly colour?: string;
 }
 
-/** Three programs on a host each, with scripts; a workflow goes from one to the next. */
+/** Returns a template with three programs on separate hosts, and a workflow that runs their scripts in sequence. */
 function graph({ triggers = [], isFree = false, colour = "" }: GraphOptions): string {
   const script = { implementation: { primary: "save.sh" } };
   const interfaces = { admin: { types: ["Admin"], operations: { save: script, tell: script } } };
@@ -59,25 +59,25 @@ function graph({ triggers = [], isFree = false, colour = "" }: GraphOptions): st
   });
 }
 
-/** What scripts have begun and ended, as `alpha begins one-0`. */
-class Story {
-  readonly told: string[] = [];
-  /** Those of the script that was begun last. */
+/** A test cluster that logs the start and end of each script, such as `alpha begins one-0`. */
+class WorkflowCluster {
+  readonly log: string[] = [];
+  /** The environment variables of the most recently started script. */
   variables: Readonly<Record<string, string>> | undefined;
 
   private constructor(readonly cluster: SimulatedCluster) {}
 
-  static async begun(options: GraphOptions = {}): Promise<Story> {
+  static async started(options: GraphOptions = {}): Promise<WorkflowCluster> {
     const cluster = await SimulatedCluster.started(3);
-    const story = new Story(cluster);
+    const fixture = new WorkflowCluster(cluster);
     for (const { host, name } of cluster.hosts) {
       await cluster.stopAgent(name);
-      host.surroundings = { ...host.surroundings, commands: { run: story.#script(name) } };
+      host.surroundings = { ...host.surroundings, commands: { run: fixture.#script(name) } };
       await cluster.boot(name);
     }
     await cluster.clock.advance(15_000);
-    await story.deploy(options);
-    return story;
+    await fixture.deploy(options);
+    return fixture;
   }
 
   async deploy(options: GraphOptions): Promise<void> {
@@ -96,17 +96,17 @@ class Story {
     return all.find(({ id, want }) => id === instance && want !== "absent")!.host;
   }
 
-  /** Does what the runner of scripts does: once it has succeeded it says so, and does nothing more. */
+  /** Simulates the script runner, which records a script's success and does not run the script again. */
   #script(host: string): FakeCommand {
     return ([path], { disk }, { env }) => {
       this.variables = env;
       const done = `${path.slice(0, path.lastIndexOf("/"))}/done`;
       if (disk.find(done)) return {};
       const instance = path.match(/%2f([^/]+)/)![1];
-      this.told.push(`${host} begins ${instance}`);
+      this.log.push(`${host} begins ${instance}`);
       const end = () => {
         disk.writeNew(done, new TextEncoder().encode(`from=${host}\n`), 0o644);
-        this.told.push(`${host} ends ${instance}`);
+        this.log.push(`${host} ends ${instance}`);
       };
       return { lasts: { forMs: scriptMs, end } };
     };
@@ -127,66 +127,66 @@ const order = ["alpha", "bravo", "charlie"].flatMap((host, at) =>
   ["begins", "ends"].map((word) => `${host} ${word} ${["one", "two", "three"][at]}-0`)
 );
 
-Deno.test("each host does the steps of its own instances, one after the other", async () => {
-  const story = await Story.begun();
-  const { id } = await story.run("all", "charlie");
-  await story.cluster.clock.advance(3 * scriptMs + 5_000);
-  const { state, tasks } = await story.state(id);
-  assert.deepEqual([state, story.told], ["done", order]);
+Deno.test("each host runs the workflow steps of its own instances, in order", async () => {
+  const fixture = await WorkflowCluster.started();
+  const { id } = await fixture.run("all", "charlie");
+  await fixture.cluster.clock.advance(3 * scriptMs + 5_000);
+  const { state, tasks } = await fixture.state(id);
+  assert.deepEqual([state, fixture.log], ["done", order]);
   assert.deepEqual(tasks.map(({ outputs }) => outputs?.from), ["alpha", "bravo", "charlie"]);
-  await story.cluster.close();
+  await fixture.cluster.close();
 });
 
-Deno.test("a run goes on when the agent that was asked is killed, and nothing that succeeded runs twice", async () => {
-  const story = await Story.begun();
-  const { cluster } = story;
-  const { id } = await story.run("all");
+Deno.test("a run continues if the agent that started it is killed, and no successful step runs twice", async () => {
+  const fixture = await WorkflowCluster.started();
+  const { cluster } = fixture;
+  const { id } = await fixture.run("all");
   await cluster.clock.advance(scriptMs + 2_000);
   await cluster.killAgent("alpha");
   await cluster.clock.advance(2 * scriptMs + 30_000);
-  assert.deepEqual([(await story.state(id, "bravo")).state, story.told], ["done", order]);
+  assert.deepEqual([(await fixture.state(id, "bravo")).state, fixture.log], ["done", order]);
   await cluster.boot("alpha");
   await cluster.clock.advance(60_000);
-  assert.deepEqual(story.told, order);
+  assert.deepEqual(fixture.log, order);
   await cluster.close();
 });
 
-Deno.test("what the state refuses to take of a script is written again, and the script not begun again", async () => {
-  const story = await Story.begun();
-  const { faults, processes } = story.cluster.of("alpha").life!;
+Deno.test("a failed write of a script's result is retried without rerunning the script", async () => {
+  const fixture = await WorkflowCluster.started();
+  const { faults, processes } = fixture.cluster.of("alpha").life!;
   const result = { operations: ["writeNew"], subject: /\/runs\/.*alpha/, skip: 2, times: 1 };
   faults.add({ ...result, fault: { fail: "EIO" } });
-  const { id } = await story.run("admin.save", "bravo", { instances: ["one-0"] });
-  await story.cluster.clock.advance(scriptMs + 20_000);
-  assert.equal((await story.state(id, "bravo")).state, "done");
+  const { id } = await fixture.run("admin.save", "bravo", { instances: ["one-0"] });
+  await fixture.cluster.clock.advance(scriptMs + 20_000);
+  assert.equal((await fixture.state(id, "bravo")).state, "done");
   const calls = processes.commandLines.filter((line) => line.includes("/run ./files/save.sh"));
   assert.equal(calls.length, 1);
-  await story.cluster.close();
+  await fixture.cluster.close();
 });
 
-Deno.test("a script whose agent is killed is begun again by the agent's next life, and others wait for it", async () => {
-  const story = await Story.begun();
-  const { cluster } = story;
-  const { id } = await story.run("all");
+Deno.test("a script whose agent is killed is rerun after the agent restarts, and later steps wait for it", async () => {
+  const fixture = await WorkflowCluster.started();
+  const { cluster } = fixture;
+  const { id } = await fixture.run("all");
   await cluster.clock.advance(scriptMs + scriptMs / 2);
   await cluster.killAgent("bravo");
   await cluster.clock.advance(120_000);
-  const { state, tasks } = await story.state(id);
+  const { state, tasks } = await fixture.state(id);
   assert.deepEqual([state, tasks[1].state, tasks[2].state], ["running", "running", "waiting"]);
   await cluster.boot("bravo");
   await cluster.clock.advance(2 * scriptMs + 30_000);
-  assert.equal((await story.state(id)).state, "done");
-  assert.deepEqual(story.told, [...order.slice(0, 3), ...order.slice(2)]);
+  assert.equal((await fixture.state(id)).state, "done");
+  assert.deepEqual(fixture.log, [...order.slice(0, 3), ...order.slice(2)]);
   await cluster.close();
 });
 
-Deno.test("what a lost host was to do is skipped when a person says so", async () => {
-  const story = await Story.begun();
-  const { cluster } = story;
+Deno.test("the tasks of a lost host are skipped at the user's request", async () => {
+  const fixture = await WorkflowCluster.started();
+  const { cluster } = fixture;
   await cluster.powerOff("bravo");
-  const { id } = await story.run("all");
+  const { id } = await fixture.run("all");
   await cluster.clock.advance(60_000);
-  assert.equal((await story.state(id)).state, "running");
+  assert.equal((await fixture.state(id)).state, "running");
   const { services, why } = cluster.agent("charlie").useCases;
   const { lines, fix } = await cluster.clock.run(why("hello", "default"));
   const waits = `"all", which alpha asked for (run ${id}), waits for host "bravo", which is down`;
@@ -194,45 +194,48 @@ Deno.test("what a lost host was to do is skipped when a person says so", async (
   assert.match(fix!, /Start/);
   await cluster.clock.run(services.changeRun(helloRef, id, { forget: ["bravo"] }));
   await cluster.clock.advance(scriptMs + 10_000);
-  const { state, tasks } = await story.state(id);
+  const { state, tasks } = await fixture.state(id);
   assert.deepEqual([state, tasks[1].state], ["done", "skipped"]);
-  assert.deepEqual(story.told, [...order.slice(0, 2), ...order.slice(4)]);
+  assert.deepEqual(fixture.log, [...order.slice(0, 2), ...order.slice(4)]);
   await cluster.close();
 });
 
-Deno.test("a step for a relationship runs its script at the source, with both ends", async () => {
-  const story = await Story.begun();
-  const { id } = await story.run("greet");
-  await story.cluster.clock.advance(scriptMs + 5_000);
-  const { state, tasks: [{ host, instance }] } = await story.state(id);
+Deno.test("a relationship step runs its script on the source's host, with variables for the source and the target", async () => {
+  const fixture = await WorkflowCluster.started();
+  const { id } = await fixture.run("greet");
+  await fixture.cluster.clock.advance(scriptMs + 5_000);
+  const { state, tasks: [{ host, instance }] } = await fixture.state(id);
   assert.deepEqual([state, host, instance], ["done", "bravo", "two-0"]);
-  assert.deepEqual(story.told, ["bravo begins two-0.uses.0", "bravo ends two-0.uses.0"]);
-  const { SOURCE, TARGET, TARGET_ADDRESS } = story.variables!;
+  assert.deepEqual(fixture.log, ["bravo begins two-0.uses.0", "bravo ends two-0.uses.0"]);
+  const { SOURCE, TARGET, TARGET_ADDRESS } = fixture.variables!;
   assert.deepEqual([SOURCE, TARGET, TARGET_ADDRESS], ["two-0", "one-0", "10.0.0.1"]);
-  await story.cluster.close();
+  await fixture.cluster.close();
 });
 
-Deno.test("a host of an earlier version is named, and nothing waits for it", async () => {
-  const story = await Story.begun();
-  const { shared } = story.cluster;
+Deno.test("a run that needs a host with an older agent is rejected with that host's name", async () => {
+  const fixture = await WorkflowCluster.started();
+  const { shared } = fixture.cluster;
   const path = "/hosts/bravo/host.yaml";
   const text = shared.texts()[path].replace("  runs: true\n", "");
   shared.remove(path);
   shared.writeNew(path, new TextEncoder().encode(text), 0o644);
   await assert.rejects(
-    story.run("all"),
+    fixture.run("all"),
     /AGENT_HOST_OLDER: Cannot run anything on host "bravo" yet/,
   );
-  assert.equal((await story.run("admin.save", "alpha", { instances: ["one-0"] })).state, "running");
-  await story.cluster.close();
+  assert.equal(
+    (await fixture.run("admin.save", "alpha", { instances: ["one-0"] })).state,
+    "running",
+  );
+  await fixture.cluster.close();
 });
 
-Deno.test("a run waits for no listing that a network's file system keeps", async () => {
-  const story = await Story.begun();
-  const { clock, hosts } = story.cluster;
-  await story.run("admin.save", "alpha", { instances: ["one-0"] });
+Deno.test("a run is not delayed by cached directory listings on a network file system", async () => {
+  const fixture = await WorkflowCluster.started();
+  const { clock, hosts } = fixture.cluster;
+  await fixture.run("admin.save", "alpha", { instances: ["one-0"] });
   await clock.advance(scriptMs + 5_000);
-  story.told.length = 0;
+  fixture.log.length = 0;
   for (const { life } of hosts) {
     life!.faults.add({
       operations: ["list"],
@@ -240,36 +243,39 @@ Deno.test("a run waits for no listing that a network's file system keeps", async
       fault: { staleListMs: 10 * 60_000 },
     });
   }
-  const { id } = await story.run("all");
+  const { id } = await fixture.run("all");
   await clock.advance(3 * scriptMs + 5_000);
-  assert.deepEqual([(await story.state(id)).state, story.told], ["done", order]);
-  await story.cluster.close();
+  assert.deepEqual([(await fixture.state(id)).state, fixture.log], ["done", order]);
+  await fixture.cluster.close();
 });
 
-Deno.test("a cancelled run begins nothing more", async () => {
-  const story = await Story.begun();
-  const { id } = await story.run("all");
-  await story.cluster.clock.advance(scriptMs / 2);
-  const { services } = story.cluster.agent("bravo").useCases;
-  await story.cluster.clock.run(services.changeRun(helloRef, id, { cancel: true }));
-  await story.cluster.clock.advance(4 * scriptMs);
-  assert.deepEqual([(await story.state(id)).state, story.told], ["cancelled", order.slice(0, 2)]);
-  await story.cluster.close();
+Deno.test("a cancelled run starts no more tasks", async () => {
+  const fixture = await WorkflowCluster.started();
+  const { id } = await fixture.run("all");
+  await fixture.cluster.clock.advance(scriptMs / 2);
+  const { services } = fixture.cluster.agent("bravo").useCases;
+  await fixture.cluster.clock.run(services.changeRun(helloRef, id, { cancel: true }));
+  await fixture.cluster.clock.advance(4 * scriptMs);
+  assert.deepEqual([(await fixture.state(id)).state, fixture.log], [
+    "cancelled",
+    order.slice(0, 2),
+  ]);
+  await fixture.cluster.close();
 });
 
-Deno.test("a trigger runs once for what happens, whoever sees it, and not for ever", async () => {
-  const story = await Story.begun({
+Deno.test("a trigger fires once per event across all hosts, and repeated firing is limited", async () => {
+  const fixture = await WorkflowCluster.started({
     triggers: [{ name: "up", event: "standard.ready", action: [call("admin.tell")], source }],
   });
-  const { cluster } = story;
+  const { cluster } = fixture;
   await cluster.clock.advance(scriptMs + 5_000);
-  assert.deepEqual(story.told, ["bravo begins two-0", "bravo ends two-0"]);
+  assert.deepEqual(fixture.log, ["bravo begins two-0", "bravo ends two-0"]);
   const { services } = cluster.agent("alpha").useCases;
   for (let time = 0; time < 8; time++) {
     await cluster.clock.run(services.restart(helloRef, ["two-0"]));
     await cluster.clock.advance(60_000);
   }
-  assert.equal(story.told.length, 2 * 5);
+  assert.equal(fixture.log.length, 2 * 5);
   const events = await cluster.clock.run(
     cluster.agent("alpha").useCases.events({ ref: helloRef, limit: 200 }),
   );
@@ -277,39 +283,39 @@ Deno.test("a trigger runs once for what happens, whoever sees it, and not for ev
   await cluster.close();
 });
 
-Deno.test("a trigger tells a change from the beginning", async () => {
+Deno.test("a standard.changed trigger fires on a change but not on the first deploy", async () => {
   const changed = { name: "new", event: "standard.changed", action: [call("admin.tell")], source };
-  const story = await Story.begun({ triggers: [changed] });
-  const { clock } = story.cluster;
+  const fixture = await WorkflowCluster.started({ triggers: [changed] });
+  const { clock } = fixture.cluster;
   await clock.advance(30_000);
-  assert.deepEqual(story.told, []);
-  await story.deploy({ triggers: [changed], colour: "red" });
+  assert.deepEqual(fixture.log, []);
+  await fixture.deploy({ triggers: [changed], colour: "red" });
   await clock.advance(30_000);
-  assert.deepEqual(story.told, ["bravo begins two-0", "bravo ends two-0"]);
-  await story.cluster.close();
+  assert.deepEqual(fixture.log, ["bravo begins two-0", "bravo ends two-0"]);
+  await fixture.cluster.close();
 });
 
 for (const how of ["moves", "is taken over"]) {
-  Deno.test(`a task goes with its instance when that ${how} before it begins`, async () => {
-    const story = await Story.begun({ isFree: true });
-    const { cluster } = story;
-    const before = await story.hostOf("two-0");
+  Deno.test(`a pending task follows its instance to another host if the instance ${how}`, async () => {
+    const fixture = await WorkflowCluster.started({ isFree: true });
+    const { cluster } = fixture;
+    const before = await fixture.hostOf("two-0");
     const asked = before === "alpha" ? "bravo" : "alpha";
-    const { id } = await story.run("all", asked);
+    const { id } = await fixture.run("all", asked);
     await cluster.clock.advance(1_000);
     if (how === "moves") {
       const { services } = cluster.agent(asked).useCases;
       const to = ["alpha", "bravo", "charlie"].find((each) => each !== before)!;
       await cluster.clock.run(services.move(helloRef, { instance: "two-0", to }));
     } else {
-      // What else was on that host has to be there for the run to end.
-      assert.equal(before, "bravo", "it is alone there");
+      // The run could not finish if the lost host had other instances with tasks.
+      assert.equal(before, "bravo", "the instance is the only one on its host");
       await cluster.powerOff(before);
     }
     await cluster.clock.advance(300_000);
-    assert.equal((await story.state(id, asked)).state, "done");
-    const [begins, ...more] = story.told.filter((each) => /begins two-0/.test(each));
-    assert.deepEqual([begins, more], [`${await story.hostOf("two-0")} begins two-0`, []]);
+    assert.equal((await fixture.state(id, asked)).state, "done");
+    const [begins, ...more] = fixture.log.filter((each) => /begins two-0/.test(each));
+    assert.deepEqual([begins, more], [`${await fixture.hostOf("two-0")} begins two-0`, []]);
     assert.notEqual(begins, `${before} begins two-0`);
     await cluster.close();
   });

@@ -19,7 +19,7 @@ writes: [ "{data}/**", "{runtime}/*.pid", "{logs}/*.log" ]
 
 const image = "other:image:web";
 
-/** Processes that all use one image, which goes with the last of them. */
+/** A process plugin whose processes share one image, which is removed with the last process. */
 const sharing: PluginModel = async (request, host) => {
   const owning = (name: "spawn", input: Parameters<ModelHost>[1]) => {
     if (name !== "spawn") return host(name, input as never);
@@ -35,7 +35,7 @@ const sharing: PluginModel = async (request, host) => {
   return answers;
 };
 
-Deno.test("an image goes with the last item of all services that uses it", async () => {
+Deno.test("an image is removed when the last item that uses it, in any service, is removed", async () => {
   const host = new SimulatedHost({}, { process: sharing });
   const unloaded: string[] = [];
   host.surroundings = {

@@ -1,4 +1,4 @@
-/** Instances that somebody has stopped, on a cluster of three hosts in virtual time. */
+/** Deploys a service on three simulated hosts, for tests of manually stopped instances. */
 import { deepEqual, equal, match, ok } from "node:assert/strict";
 import {
   deployAndFollow,
@@ -67,7 +67,7 @@ Deno.test("stop() keeps an instance stopped until it is started", async () => {
   await cluster.close();
 });
 
-Deno.test("what needs a stopped instance runs on, and does not start without it", async () => {
+Deno.test("a dependent of a stopped instance keeps running, but cannot be started until the instance is started", async () => {
   const { cluster, clock, useCases, settled, service, why } = await deployed();
   const [client] = cluster.running("client");
   await settled(useCases.services.stop(helloRef, { instances: ["web-0"] }));
@@ -86,7 +86,7 @@ Deno.test("what needs a stopped instance runs on, and does not start without it"
   await cluster.close();
 });
 
-Deno.test("stopped instances restart where they are named, move and are deleted", async () => {
+Deno.test("stopped instances can be restarted by name, moved and deleted", async () => {
   const { cluster, clock, home, helper, useCases, settled, service } = await deployed({
     content: "data",
     isAlone: true,
@@ -130,7 +130,7 @@ Deno.test("a stopped instance without data stays stopped when its host dies", as
   await cluster.close();
 });
 
-Deno.test("stop() refuses what it cannot stop", async () => {
+Deno.test("stop() rejects instances that are unknown or cannot be stopped", async () => {
   const { cluster, clock, useCases } = await deployed();
   const refused = (instance: string) =>
     clock.run(

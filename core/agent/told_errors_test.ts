@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { deployHello } from "../../tests/support/simulated_service.ts";
 import { SimulatedHost } from "../../tests/support/simulated_host.ts";
 
-Deno.test("an error is told once, and no longer once another request is made true", async () => {
+Deno.test("a repeated error is reported once, and disappears after a newer deploy is applied", async () => {
   const host = await SimulatedHost.seeded({
     program: (argv, { GREETING }) =>
       argv[0] === "web" && GREETING !== "hello"
@@ -20,7 +20,7 @@ Deno.test("an error is told once, and no longer once another request is made tru
   };
   const one = await deploy("one");
   assert.match(one.said, /cannot say one/);
-  assert.ok(one.all.match(/cannot say one/g)!.length <= 2, one.all); // how it is, and the event
+  assert.ok(one.all.match(/cannot say one/g)!.length <= 2, one.all); // once in the status and once in the events
   assert.match(one.all, /cannot say one \(\d+ times\)/);
   const two = await deploy("two");
   assert.match(two.said, /cannot say two/);

@@ -7,7 +7,7 @@ function policy(type: string, properties: JsonObject = {}): JsonObject {
   return { name: type, types: [`org.khutulun:1.0::${type}`], properties, targets: ["web"] };
 }
 
-/** Three hosts, on which web servers that are to greet with "weak" end two seconds after their start. */
+/** Starts three hosts on which a web server with the greeting "weak" exits after two seconds. */
 function cluster() {
   return SimulatedCluster.started(
     3,
@@ -19,14 +19,17 @@ function cluster() {
   );
 }
 
-/** The hosts on which a web server greets so. */
+/** Returns the hosts that run a web server with this greeting. */
 function greeting(hosts: SimulatedCluster, text: string): string[] {
   return hosts.hosts.filter(({ host }) =>
     host.machine.running().some(({ env }) => env.GREETING === text)
   ).map(({ name }) => name);
 }
 
-/** Deploys what does not stay up, and returns the fewest that greeted as before at any moment until long after. */
+/**
+ * Deploys a version that crashes. Returns the minimum number of old-version servers that ran during and after the
+ * deploy.
+ */
 async function deployWeak(hosts: SimulatedCluster, policies: readonly JsonObject[]) {
   let least = Infinity;
   const stops = hosts.hosts.map(({ host }) =>
@@ -39,7 +42,7 @@ async function deployWeak(hosts: SimulatedCluster, policies: readonly JsonObject
   return { end, least };
 }
 
-Deno.test("a deploy stops at the first copy that does not stay up, whichever host has it, and is taken back", async () => {
+Deno.test("a rolling update stops and rolls back at the first replica that does not stay up, on any host", async () => {
   const hosts = await cluster();
   const policies = [policy("Redundancy", { min: 3, max: 3 }), policy("Scattering")];
   await hosts.clock.run(deployAndFollow(hosts.agent("bravo"), { isAlone: true, policies }));
@@ -50,7 +53,7 @@ Deno.test("a deploy stops at the first copy that does not stay up, whichever hos
   await hosts.close();
 });
 
-Deno.test("what moves with a deploy serves until its successor has stayed up, and on where it does not", async () => {
+Deno.test("an instance that a deploy moves keeps serving until its replacement has stayed up, and remains if the replacement crashes", async () => {
   const hosts = await cluster();
   const at = (name: string) => [policy("Placement", { hosts: [name] })];
   await hosts.clock.run(

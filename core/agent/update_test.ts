@@ -31,8 +31,8 @@ function policies(update?: JsonObject): JsonObject[] {
   ];
 }
 
-/** A web server that listens a second after its start, and never where it is to greet with "bad". */
-async function hostOfGreeters() {
+/** Starts a host whose web server listens one second after it starts, or never if its greeting is "bad". */
+async function hostWithWebServers() {
   const host: SimulatedHost = await SimulatedHost.seeded({
     program: (argv, env) => {
       if (argv[0] !== "web" || env.GREETING === "bad") return {};
@@ -53,7 +53,7 @@ function greetings({ machine }: SimulatedHost): string[] {
     .sort();
 }
 
-/** Runs some work, and returns the fewest web servers that answered at any moment meanwhile. */
+/** Runs an operation, and returns the minimum number of web servers that were listening during it. */
 async function fewest<T>(
   host: SimulatedHost,
   begin: () => Promise<T>,
@@ -74,8 +74,8 @@ async function update({ agent: { useCases } }: Life, greeting: string) {
   return await follow(useCases, answer.generation);
 }
 
-Deno.test("deploy() changes instances in turn where a policy says so, never fewer than the minimum", async () => {
-  const host = await hostOfGreeters();
+Deno.test("deploy() follows the rolling update policy and keeps the minimum number of instances available", async () => {
+  const host = await hostWithWebServers();
   const life = await host.start();
   await deployHello(host, life, { policies: policies({}) });
   assert.deepEqual(greetings(host), ["hello", "hello", "hello"]);
@@ -91,8 +91,8 @@ Deno.test("deploy() changes instances in turn where a policy says so, never fewe
   await life.stop();
 });
 
-Deno.test("deploy() takes an update back that fails, and says why", async () => {
-  const host = await hostOfGreeters();
+Deno.test("deploy() rolls back a failed update and reports the cause", async () => {
+  const host = await hostWithWebServers();
   const life = await host.start();
   const { useCases } = life.agent;
   await deployHello(host, life, { policies: policies({}) });
@@ -119,7 +119,7 @@ Deno.test("deploy() takes an update back that fails, and says why", async () => 
   await life.stop();
 });
 
-Deno.test("deploy() takes an update back whose first instance is ready for a moment and then no longer", async () => {
+Deno.test("deploy() rolls back an update whose first instance is ready only briefly", async () => {
   const host: SimulatedHost = await SimulatedHost.seeded({
     program: (argv, env) => {
       if (argv[0] !== "web") return {};
@@ -151,8 +151,8 @@ Deno.test("deploy() takes an update back whose first instance is ready for a mom
   await life.stop();
 });
 
-Deno.test("deploy() goes on with an update that another life of the agent has begun", async () => {
-  const host = await hostOfGreeters();
+Deno.test("deploy() resumes a rolling update after the agent restarts", async () => {
+  const host = await hostWithWebServers();
   const first = await host.start();
   await deployHello(host, first, { policies: policies({ pause: "10 s" }) });
   const { template } = helloRequest({ greeting: "hi", policies: policies({ pause: "10 s" }) });
@@ -164,7 +164,7 @@ Deno.test("deploy() goes on with an update that another life of the agent has be
     why.lines[0],
     /web-1 is ready in its previous version: it waits for its turn: web-0/,
   );
-  first.faults.stop(); // as kill -9
+  first.faults.stop(); // like kill -9
   const second = await host.start();
   const [least] = await fewest(
     host,
@@ -175,8 +175,8 @@ Deno.test("deploy() goes on with an update that another life of the agent has be
   await second.stop();
 });
 
-Deno.test("restart() starts instances anew, one of a node at a time", async () => {
-  const host = await hostOfGreeters();
+Deno.test("restart() restarts the instances of a node one at a time", async () => {
+  const host = await hostWithWebServers();
   const life = await host.start();
   const { useCases } = life.agent;
   await deployHello(host, life, { policies: policies() });
@@ -196,11 +196,11 @@ Deno.test("restart() starts instances anew, one of a node at a time", async () =
   await life.stop();
 });
 
-/** Web servers that end two seconds after their start where they are to greet with "weak", or while `isIll()`. */
-async function hostOfMortals(isIll: () => boolean = () => false) {
+/** Starts a host whose web servers exit after two seconds if their greeting is "weak" or the callback returns true. */
+async function hostWithCrashingServers(isCrashing: () => boolean = () => false) {
   return await SimulatedHost.seeded({
     program: (argv, { GREETING }) =>
-      argv[0] === "web" && (GREETING === "weak" || isIll())
+      argv[0] === "web" && (GREETING === "weak" || isCrashing())
         ? { exitsAfterMs: 2_000, exitCode: 1, output: `no database for ${GREETING}\n` }
         : {},
   });
@@ -208,7 +208,7 @@ async function hostOfMortals(isIll: () => boolean = () => false) {
 
 const three = [policies()[0]];
 
-/** Runs some work, and returns the fewest web servers that ran at any moment meanwhile. */
+/** Runs an operation, and returns the minimum number of web servers that were running during it. */
 async function fewestRunning<T>(
   host: SimulatedHost,
   begin: () => Promise<T>,
@@ -227,8 +227,8 @@ async function ask({ agent: { useCases } }: Life, request: Partial<DeployRequest
   return await follow(useCases, answer.generation);
 }
 
-Deno.test("deploy() stops at the first copy that does not stay up, and takes it back, without any policy", async () => {
-  const host = await hostOfMortals();
+Deno.test("deploy() stops and rolls back at the first replica that does not stay up, even without an update policy", async () => {
+  const host = await hostWithCrashingServers();
   const life = await host.start();
   await deployHello(host, life, { policies: three });
   const { template } = helloRequest({ greeting: "weak", policies: three });
@@ -241,8 +241,8 @@ Deno.test("deploy() stops at the first copy that does not stay up, and takes it 
   await life.stop();
 });
 
-Deno.test("deploy() leaves what fails as it is where that is asked, and the other copies too", async () => {
-  const host = await hostOfMortals();
+Deno.test("deploy() with rollback disabled leaves the failed replica in place and does not update the other replicas", async () => {
+  const host = await hostWithCrashingServers();
   const life = await host.start();
   await deployHello(host, life, { policies: three });
   const { template } = helloRequest({ greeting: "weak", policies: three });
@@ -257,8 +257,8 @@ Deno.test("deploy() leaves what fails as it is where that is asked, and the othe
   await life.stop();
 });
 
-Deno.test("deploy() starts new copies at once, and waits no longer for them than they take", async () => {
-  const host = await hostOfMortals();
+Deno.test("deploy() starts new replicas in parallel and finishes as soon as they are ready", async () => {
+  const host = await hostWithCrashingServers();
   const life = await host.start();
   const beganMs = host.clock.monotonicMs();
   await deployHello(host, life, { policies: three });
@@ -268,8 +268,8 @@ Deno.test("deploy() starts new copies at once, and waits no longer for them than
   await life.stop();
 });
 
-Deno.test("deploy() says of a new service that it fails where it is to stay up for longer than it does", async () => {
-  const host = await hostOfMortals();
+Deno.test("deploy() reports a new service as failed if it exits before the minimum uptime", async () => {
+  const host = await hostWithCrashingServers();
   const life = await host.start();
   const { template } = helloRequest({ greeting: "weak" });
   const end = await host.clock.run(ask(life, { template, turns: { minUptimeMs: 3_000 } }));
@@ -278,8 +278,8 @@ Deno.test("deploy() says of a new service that it fails where it is to stay up f
   await life.stop();
 });
 
-Deno.test("deploy() waits for nothing where copies need not stay up", async () => {
-  const host = await hostOfMortals();
+Deno.test("deploy() does not wait between replicas if the minimum uptime is zero", async () => {
+  const host = await hostWithCrashingServers();
   const life = await host.start();
   await deployHello(host, life, { policies: three });
   const { template } = helloRequest({ greeting: "hi", policies: three });
@@ -291,45 +291,45 @@ Deno.test("deploy() waits for nothing where copies need not stay up", async () =
   await life.stop();
 });
 
-Deno.test("deploy() takes nothing back because of copies that are new where none that runs has changed", async () => {
-  let isIll = false;
-  const host = await hostOfMortals(() => isIll);
+Deno.test("deploy() does not roll back a scale-up if only the new replicas fail", async () => {
+  let isCrashing = false;
+  const host = await hostWithCrashingServers(() => isCrashing);
   const life = await host.start();
   await deployHello(host, life, { policies: three });
-  isIll = true;
+  isCrashing = true;
   await host.clock.run(ask(life, { scale: { web: 4 } }));
   await host.clock.advance(3_000);
-  isIll = false;
+  isCrashing = false;
   await host.clock.advance(60_000);
   assert.equal(greetings(host).length, 4);
   await life.stop();
 });
 
-Deno.test("what was reached once stays as it is asked, whatever fails later", async () => {
-  let isIll = false;
-  const host = await hostOfMortals(() => isIll);
+Deno.test("a completed update is not rolled back by later failures", async () => {
+  let isCrashing = false;
+  const host = await hostWithCrashingServers(() => isCrashing);
   const life = await host.start();
   await deployHello(host, life, { policies: three });
   const { template } = helloRequest({ greeting: "hi", policies: three });
   assert.equal((await host.clock.run(ask(life, { template })))?.kind, "settled");
-  isIll = true;
+  isCrashing = true;
   for (const each of host.machine.running()) if (each.argv[0] === "web") host.machine.exit(each, 1);
   await host.clock.advance(60_000);
   assert.equal((await host.clock.run(life.agent.useCases.services.list()))[0].phase, "failed");
-  isIll = false;
+  isCrashing = false;
   await host.clock.advance(120_000);
   assert.deepEqual(greetings(host), ["hi", "hi", "hi"]);
   await life.stop();
 });
 
-Deno.test("restart() goes no further than a copy that fails, also once that is well again", async () => {
-  let isIll = false;
-  const host = await hostOfMortals(() => isIll);
+Deno.test("restart() stops at the first failing replica, and does not continue after that replica recovers", async () => {
+  let isCrashing = false;
+  const host = await hostWithCrashingServers(() => isCrashing);
   const life = await host.start();
   const { useCases } = life.agent;
   await deployHello(host, life, { policies: three });
   const before = host.machine.running().filter(({ argv }) => argv[0] === "web");
-  isIll = true;
+  isCrashing = true;
   const [least, end] = await fewestRunning(host, async () => {
     const { generation } = await useCases.services.restart(helloRef, []);
     return await follow(useCases, generation);
@@ -337,7 +337,7 @@ Deno.test("restart() goes no further than a copy that fails, also once that is w
   assert.equal(end?.problem?.code, "AGENT_ROLLED_BACK");
   assert.match(end!.problem!.what, /restart of "hello" failed and was stopped/);
   assert.equal(least, 2);
-  isIll = false;
+  isCrashing = false;
   await host.clock.advance(120_000);
   assert.equal(greetings(host).length, 3);
   assert.equal(before.filter((each) => host.machine.isRunning(each)).length, 2);
@@ -345,8 +345,8 @@ Deno.test("restart() goes no further than a copy that fails, also once that is w
   await life.stop();
 });
 
-Deno.test("plan() says of the only copy that it is away while it restarts", async () => {
-  const host = await hostOfMortals();
+Deno.test("plan() warns of downtime when the only replica restarts", async () => {
+  const host = await hostWithCrashingServers();
   const life = await host.start();
   await deployHello(host, life);
   const plan = await host.clock.run(
@@ -357,8 +357,8 @@ Deno.test("plan() says of the only copy that it is away while it restarts", asyn
   await life.stop();
 });
 
-Deno.test("deploy() keeps counts that were given, until another template is deployed", async () => {
-  const host = await hostOfGreeters();
+Deno.test("deploy() keeps manually scaled counts until another template is deployed", async () => {
+  const host = await hostWithWebServers();
   const life = await host.start();
   const { useCases } = life.agent;
   await deployHello(host, life, { policies: policies() });
@@ -377,8 +377,8 @@ Deno.test("deploy() keeps counts that were given, until another template is depl
   await life.stop();
 });
 
-Deno.test("why() says why an instance that is wanted is nowhere", async () => {
-  const host = await hostOfGreeters();
+Deno.test("why() explains why a desired instance cannot be placed", async () => {
+  const host = await hostWithWebServers();
   const life = await host.start();
   const { useCases } = life.agent;
   const apart = {
@@ -403,16 +403,16 @@ Deno.test("why() says why an instance that is wanted is nowhere", async () => {
   await life.stop();
 });
 
-Deno.test("deploy() takes an update back that never gets ready, whenever the agent is killed in it", async () => {
+Deno.test("deploy() rolls back an update that never becomes ready, even if the agent is killed during the update", async () => {
   for (const afterMs of [0, 40, 80, 120, 200, 400, 800, 2_000]) {
-    const host = await hostOfGreeters();
+    const host = await hostWithWebServers();
     const life = await host.start();
     const rules = [policies()[1]];
     await deployHello(host, life, { policies: rules });
     const { template } = helloRequest({ greeting: "bad", policies: rules });
     await host.clock.run(life.agent.useCases.services.deploy({ ref: helloRef, template }));
     await host.clock.advance(afterMs);
-    life.faults.stop(); // as kill -9
+    life.faults.stop(); // like kill -9
     const next = await host.start();
     await host.clock.advance(200_000);
     assert.deepEqual(greetings(host), ["hello"], `killed after ${afterMs} ms`);

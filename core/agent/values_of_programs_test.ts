@@ -3,7 +3,7 @@ import { client, greet, request } from "../../tests/support/polite_hello.ts";
 import { type Life, SimulatedHost } from "../../tests/support/simulated_host.ts";
 import { follow, helloRef } from "../../tests/support/simulated_service.ts";
 
-/** The web server has to answer within some time, which it never does where it is to greet with "bad". */
+/** A health check that the web server never passes if its greeting is "bad". */
 const answers = {
   name: "answers",
   types: ["org.khutulun:1.0::HealthCheck"],
@@ -32,7 +32,7 @@ async function inputsOf({ clock }: SimulatedHost, { agent: { useCases } }: Life)
   return (await clock.run(useCases.services.get(helloRef))).inputs;
 }
 
-Deno.test("an update that fails is rolled back, and what programs have set meanwhile stays", async () => {
+Deno.test("rolling back a failed update keeps the input values that programs set during the update", async () => {
   const { host, life } = await deployed(["size"]);
   const { mesh, useCases } = life.agent;
   await host.clock.run(useCases.services.deploy(wanted({ greeting: "bad" }, ["size"])));
@@ -45,7 +45,7 @@ Deno.test("an update that fails is rolled back, and what programs have set meanw
   await life.stop();
 });
 
-Deno.test("a value of a program that breaks the service is taken back, and may come again later only", async () => {
+Deno.test("an input value set by a program is rolled back if it breaks the service, and cannot be set again immediately", async () => {
   const { host, life } = await deployed(["greeting"]);
   const { mesh, useCases } = life.agent;
   const bad = greet("hello", "bad");
@@ -58,7 +58,7 @@ Deno.test("a value of a program that breaks the service is taken back, and may c
   await life.stop();
 });
 
-Deno.test("rollback() finds the last version of a user among those that are left", async () => {
+Deno.test("rollback() finds the last user-deployed generation among the retained generations", async () => {
   const { host, life } = await deployed(["greeting"]);
   const { mesh, useCases } = life.agent;
   const larger = { ref: helloRef, inputs: { size: "2" }, by: "admin:ada" };
@@ -67,7 +67,7 @@ Deno.test("rollback() finds the last version of a user among those that are left
     await host.clock.advance(20_000);
     await host.clock.run(mesh.propose(client, greet(from, to)));
   }
-  // As a service has them after many changes by programs.
+  // Remove a generation, as pruning does after many changes by programs.
   host.machine.disk.remove("/state/namespaces/default/service/hello/service.4");
   const history = await host.clock.run(useCases.services.history(helloRef));
   assert.deepEqual(history.map(({ generation }) => generation), [1, 2, 3, 5]);
@@ -77,7 +77,7 @@ Deno.test("rollback() finds the last version of a user among those that are left
   await life.stop();
 });
 
-Deno.test("an update whose first copy does not stay up is rolled back, however often programs change the service meanwhile", async () => {
+Deno.test("an update whose first replica does not stay up is rolled back, even if programs keep changing the service", async () => {
   const host: SimulatedHost = await SimulatedHost.seeded({
     program: (argv, env) => {
       if (argv[0] !== "web") return {};

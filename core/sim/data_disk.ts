@@ -2,11 +2,17 @@ import type { MemoryDisk } from "./memory_disk.ts";
 
 const encoder = new TextEncoder();
 
-/** A second disk of a machine, mounted on a directory. After a boot it may be missing: then the directory is empty. */
+/**
+ * A machine's second disk, mounted on a directory. The disk can be missing after a boot, which leaves the directory
+ * empty.
+ */
 export class DataDisk {
   readonly #disk: MemoryDisk;
   readonly #at: string;
-  /** Where what cannot be seen now is kept: the content of the disk, or what lies below it. */
+  /**
+   * Storage for the hidden directory: the disk's content while unmounted, or the files under the mount point while
+   * mounted.
+   */
   readonly #hidden: { readonly content: string; readonly below: string };
   #isMounted = true;
 
@@ -24,7 +30,10 @@ export class DataDisk {
     return this.#isMounted;
   }
 
-  /** Mounts it as a careful person does: what was written in its place meanwhile comes along, where it is nothing that it has. */
+  /**
+   * Mounts the disk. Like a careful administrator, it moves files written to the bare mount point onto the disk, unless
+   * the disk already has those names.
+   */
   mount(): void {
     if (this.#isMounted) return;
     const { below, content } = this.#hidden;
@@ -41,7 +50,7 @@ export class DataDisk {
     this.show();
   }
 
-  /** Puts a new disk in the place of one that is missing, and mounts it. */
+  /** Replaces a missing disk with an empty disk, and mounts it. */
   replace(): void {
     if (this.#isMounted) return;
     const { content } = this.#hidden;
@@ -50,7 +59,7 @@ export class DataDisk {
     this.mount();
   }
 
-  /** Nothing may run on the machine. */
+  /** Unmounts the disk. Call this only while no process runs on the machine. */
   unmount(): void {
     if (!this.#isMounted) return;
     this.#disk.rename(this.#at, this.#hidden.content);
@@ -60,7 +69,7 @@ export class DataDisk {
     this.show();
   }
 
-  /** Tells what is mounted, as proc_pid_mountinfo(5) says. */
+  /** Writes the mount table in the format of proc_pid_mountinfo(5). */
   show(): void {
     const lines = [
       "20 1 8:1 / / rw - ext4 /dev/sda1 rw",

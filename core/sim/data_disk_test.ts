@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { DataDisk } from "./data_disk.ts";
 import { MemoryDisk } from "./memory_disk.ts";
 
-Deno.test("DataDisk hides its content while it is missing, and takes what was written in its place", () => {
+Deno.test("DataDisk hides its content while unmounted, and on mount adopts files written to the mount point", () => {
   const disk = new MemoryDisk();
   const data = new DataDisk(disk, "/own/data");
   const write = (name: string) =>
@@ -11,7 +11,7 @@ Deno.test("DataDisk hides its content while it is missing, and takes what was wr
   const mounts = () => disk.texts("/proc")["/proc/self/mountinfo"];
   const losePower = () => {
     disk.powerLoss();
-    data.show(); // as a machine does
+    data.show(); // as `FakeMachine.powerLoss` does
   };
   write("rows");
   disk.syncAll();

@@ -1,4 +1,6 @@
-/** What is to happen, by time; of one instant, in the order in which it was put. A binary heap. */
+/**
+ * Priority queue of events by time, implemented as a binary heap. Events with equal times keep their insertion order.
+ */
 export class EventQueue<T> {
   readonly #heap: Event<T>[] = [];
   #orders = 0;
@@ -7,12 +9,12 @@ export class EventQueue<T> {
     return this.#heap.length;
   }
 
-  /** When the next happens; nothing where nothing is left. */
+  /** The time of the next event, or `undefined` if the queue is empty. */
   get nextMs(): number | undefined {
     return this.#heap[0]?.atMs;
   }
 
-  /** What happens next; nothing where nothing is left. */
+  /** The next event, or `undefined` if the queue is empty. */
   get next(): T | undefined {
     return this.#heap[0]?.what;
   }
@@ -30,7 +32,7 @@ export class EventQueue<T> {
     this.#heap[at] = event;
   }
 
-  /** Takes the next. */
+  /** Removes and returns the next event. */
   take(): T | undefined {
     const first = this.#heap[0];
     const last = this.#heap.pop();

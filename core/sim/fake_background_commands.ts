@@ -10,7 +10,7 @@ import type { FakeProcesses } from "./fake_processes.ts";
 import type { Faults } from "./faults.ts";
 import type { FakeBackgroundRun } from "./machine_core.ts";
 
-/** The background commands of one machine, as one run of the agent sees them. They use the command models of `FakeProcesses`. */
+/** One agent process's access to the background commands of its machine. Uses the command models of `FakeProcesses`. */
 export class FakeBackgroundCommands implements BackgroundCommands {
   readonly #machine: FakeMachine;
   readonly #faults: Faults;
@@ -62,7 +62,7 @@ export class FakeBackgroundCommands implements BackgroundCommands {
     if (run.output.line !== undefined) run.output.onLine(run.output.line);
     void whenAborted(stop).then(() => isAttached() && run.stop.abort());
     const result = await Promise.race([run.result, whenAborted(detach)]);
-    // A killed agent collects nothing.
+    // A killed agent never collects the command's result.
     if (this.#faults.isStopped) return await new Promise(() => {});
     if (result !== undefined) this.#machine.background.delete(run);
     this.#machine.clock.touch();

@@ -1,21 +1,22 @@
 import type { FakeProcess, MachineCore } from "./machine_core.ts";
 
-/** The name under which a guard is started: the word after its script. */
+/** The argument that identifies the fencing watchdog process. It follows the script on the command line. */
 export const guardName = "khutulun-fence";
 
 /**
- * Does what the shell script of a fence's guard does (`agent/fencing/fence.ts`): looks every so often whether its feed has changed, and
- * ends the processes on its list once it has not. `argv` ends with the feed, the list, and both times in seconds.
+ * Simulates the shell script of the fencing watchdog. It polls the feed file, and kills the listed processes if the
+ * file has not changed since the last poll. `argv` ends with the feed file, the process list, the poll interval and the
+ * grace period (both in seconds).
  */
-export function guardLikeShell(machine: MachineCore, guard: FakeProcess): void {
+export function simulateWatchdog(machine: MachineCore, guard: FakeProcess): void {
   const [feed, list, everySeconds, graceSeconds] = guard.argv.slice(-4);
   let last: string | undefined = "";
-  const look = () => {
+  const poll = () => {
     if (!machine.isRunning(guard)) return;
     const now = textOf(machine, feed);
     if (now === undefined || now === last) return end();
     last = now;
-    machine.clock.schedule(Number(everySeconds) * 1_000, look);
+    machine.clock.schedule(Number(everySeconds) * 1_000, poll);
   };
   const end = () => {
     const doomed = listed(machine, list);
@@ -26,10 +27,10 @@ export function guardLikeShell(machine: MachineCore, guard: FakeProcess): void {
       machine.exit(guard, 0);
     });
   };
-  look();
+  poll();
 }
 
-/** The processes that a list's pid files name, as far as they run. */
+/** Returns the running processes whose pid files are named in the list. */
 function listed(machine: MachineCore, list: string): FakeProcess[] {
   const lines = (textOf(machine, list) ?? "").split("\n").filter(Boolean);
   return lines.flatMap((line) => {

@@ -1,10 +1,12 @@
 import { cancelRestart, countStart, isRestarted, scheduleRestart } from "./fake_restarts.ts";
-import { gateLikeShell, startLikeShell } from "./fake_scripts.ts";
+import { simulateBootGate, simulateStartScript } from "./fake_scripts.ts";
 import { type FakeUnits, type LoadedUnit, uptimeMs } from "./fake_units.ts";
 import type { FakeProcess, MachineCore } from "./machine_core.ts";
 import { parseEnvironmentFile, splitCommand } from "./unit_file.ts";
 
-/** Starts and stops units, in the order that they ask for, and restarts them by their policies. */
+/**
+ * The job engine of the fake systemd: starts and stops units in dependency order, and applies their restart policies.
+ */
 export class FakeJobs {
   readonly #machine: MachineCore;
   readonly #units: FakeUnits;
@@ -19,14 +21,14 @@ export class FakeJobs {
     machine.onExit((process, code) => this.#onExit(process, code));
   }
 
-  /** Starts units as at a boot. */
+  /** Starts units as part of a boot. */
   boot(names: Iterable<string>): void {
     this.#isBooting = true;
     for (const name of names) this.queue(this.#units.load(name));
     this.dispatch();
   }
 
-  /** Queues the start of a unit and of what it wants. */
+  /** Queues start jobs for a unit and for the units in its `Wants=`. */
   queue(unit: LoadedUnit | undefined): void {
     if (!unit || unit.isQueued || unit.isStarting || unit.state === "active") return;
     unit.isQueued = true;
@@ -35,7 +37,7 @@ export class FakeJobs {
     }
   }
 
-  /** Starts the queued units that wait for no other. */
+  /** Starts the queued units whose `After=` dependencies are not pending. */
   dispatch(): void {
     const isReady = ({ isQueued, file }: LoadedUnit) =>
       isQueued &&
@@ -49,17 +51,17 @@ export class FakeJobs {
     for (const each of [...this.#onJobEnd]) each();
   }
 
-  /** Resolves once no start of these units is under way; nothing if none is now. */
+  /** Resolves when none of the units has a pending start job. Returns `undefined` if no job is pending. */
   whenStarted(names: readonly string[]): Promise<void> | undefined {
     const isPending = () => names.some((name) => this.#isPending(name));
     if (!isPending()) return undefined;
     return new Promise((resolve) => {
-      const look = () => {
+      const poll = () => {
         if (isPending()) return;
-        this.#onJobEnd.delete(look);
+        this.#onJobEnd.delete(poll);
         resolve();
       };
-      this.#onJobEnd.add(look);
+      this.#onJobEnd.add(poll);
     });
   }
 
@@ -72,10 +74,10 @@ export class FakeJobs {
       this.#machine.terminate(process);
       if (this.#machine.isRunning(process)) this.#machine.exit(process);
     }
-    if (unit.state !== "failed") this.#units.become(unit, "inactive");
+    if (unit.state !== "failed") this.#units.setState(unit, "inactive");
   }
 
-  /** Forgets which commands wait for a start, as a loss of power does. */
+  /** Drops the callbacks that wait for start jobs, to simulate a power loss. */
   clear(): void {
     this.#onJobEnd.clear();
   }
@@ -93,14 +95,14 @@ export class FakeJobs {
     const conditions = head.get("ConditionPathExists") ?? [];
     if (conditions.some((path) => !this.#machine.disk.find(path, false))) return;
     unit.isOverLimit = !countStart(unit, this.#machine.clock.monotonicMs());
-    if (unit.isOverLimit) return this.#units.become(unit, "failed");
-    // Other commands that prepare a start succeed, and do nothing here.
+    if (unit.isOverLimit) return this.#units.setState(unit, "failed");
+    // Only the start script is simulated. Other `ExecStartPre=` commands succeed without effect.
     const script = service.get("ExecStartPre")?.findLast((line) => /^\+?\/bin\/sh \//.test(line));
     if (script === undefined) return this.#run(unit);
     unit.isStarting = true;
-    this.#units.become(unit, "activating");
+    this.#units.setState(unit, "activating");
     const path = splitCommand(script).at(-1)!;
-    startLikeShell(this.#machine, path, { isBooting: this.#isBooting }, (isOk) => {
+    simulateStartScript(this.#machine, path, { isBooting: this.#isBooting }, (isOk) => {
       if (!unit.isStarting || this.#units.get(unit.name) !== unit) return;
       unit.isStarting = false;
       if (isOk) this.#run(unit);
@@ -112,7 +114,7 @@ export class FakeJobs {
   #run(unit: LoadedUnit): void {
     const { service } = unit.file;
     const command = service.get("ExecStart")?.at(-1);
-    if (!command) return this.#units.become(unit, "failed");
+    if (!command) return this.#units.setState(unit, "failed");
     const cwd = service.get("WorkingDirectory")?.at(-1);
     unit.isStopping = false;
     unit.startedMs = this.#machine.clock.nowMs();
@@ -125,15 +127,15 @@ export class FakeJobs {
     });
     unit.mainPid = unit.process.pid;
     if (!this.#mayExecute(unit.process.argv[0])) {
-      this.#units.become(unit, "active");
+      this.#units.setState(unit, "active");
       return this.#machine.exit(unit.process, 203);
     }
     const isOneshot = service.get("Type")?.at(-1) === "oneshot";
     unit.isStarting = isOneshot;
-    this.#units.become(unit, isOneshot ? "activating" : "active");
-    // Other commands that are to end succeed at once, unless the test says how they end.
-    const isTold = unit.process.behaviour.exitsAfterMs !== undefined;
-    if (isOneshot && !isTold && !gateLikeShell(this.#machine, unit.process)) {
+    this.#units.setState(unit, isOneshot ? "activating" : "active");
+    // Other oneshot commands succeed immediately, unless the test sets `exitsAfterMs`.
+    const hasExitTime = unit.process.behaviour.exitsAfterMs !== undefined;
+    if (isOneshot && !hasExitTime && !simulateBootGate(this.#machine, unit.process)) {
       this.#machine.exit(unit.process, 0);
     }
   }
@@ -156,7 +158,9 @@ export class FakeJobs {
     );
   }
 
-  /** SELinux, where it is on, lets the manager run nothing below `/var/lib`: a program that it has started may. */
+  /**
+   * If SELinux is enabled, systemd cannot directly execute files under `/var/lib`, although its child processes can.
+   */
   #mayExecute(path: string): boolean {
     return !path.startsWith("/var/lib/") || !this.#machine.disk.find("/sys/fs/selinux/enforce");
   }
@@ -167,23 +171,23 @@ export class FakeJobs {
     unit.process = undefined;
     unit.endedMs = uptimeMs(this.#machine.clock);
     unit.exitCode = code;
-    if (unit.isStopping) return this.#units.become(unit, "inactive");
+    if (unit.isStopping) return this.#units.setState(unit, "inactive");
     const isClean = code === 0 || code === 143;
     const wasStarting = unit.isStarting;
     unit.isStarting = false;
     if (isClean && unit.file.service.get("RemainAfterExit")?.at(-1) === "yes") {
-      this.#units.become(unit, "active");
+      this.#units.setState(unit, "active");
     } else this.#end(unit, isClean);
     if (wasStarting) this.dispatch();
   }
 
-  /** Handles a start that failed or a program that ended: its policy says whether it is restarted. */
+  /** Handles a failed start or a process exit according to the unit's restart policy. */
   #end(unit: LoadedUnit, isClean: boolean): void {
     unit.hasFailed = !isClean;
     if (!isRestarted(unit, isClean)) {
-      return this.#units.become(unit, isClean ? "inactive" : "failed");
+      return this.#units.setState(unit, isClean ? "inactive" : "failed");
     }
-    this.#units.become(unit, "activating");
+    this.#units.setState(unit, "activating");
     scheduleRestart(unit, this.#machine.clock, () => this.#start(unit));
   }
 }

@@ -10,7 +10,7 @@ import type {
 import { MemoryDisk } from "./memory_disk.ts";
 import type { Timers } from "./virtual_clock.ts";
 
-/** A model of every program that a machine may run. */
+/** Maps a command line and environment to the behaviour of the simulated process. */
 export type Program = (
   argv: readonly string[],
   env: Readonly<Record<string, string>>,
@@ -19,27 +19,25 @@ export type Program = (
 export interface FakeMachineOptions {
   readonly clock: Timers;
   readonly program?: Program;
-  /** Which systemd manager there is. */
+  /** The kind of systemd manager on the machine. */
   readonly systemd?: "system" | "user" | "none";
-  /** Which release of it; 252 unless told. */
+  /** The systemd version. Defaults to 252. */
   readonly systemdVersion?: number;
-  /** The directory that a second disk is mounted on; there is none unless told. */
+  /** The mount point of a second disk. By default, the machine has no second disk. */
   readonly dataDisk?: string;
-  /** Where the manager looks for units, the first place being where links go. */
+  /** The unit search path. Links are created in the first directory. */
   readonly unitDirectories?: readonly string[];
 }
 
 const firstPid = 1_000;
 
-/**
- * One host as the agent does not see it: its disk, its processes and its service manager, which outlive the agent.
- */
+/** A simulated machine: the disk, processes and service manager, all of which survive a restart of the agent. */
 export class FakeMachine implements MachineCore {
   readonly disk: MemoryDisk;
   readonly clock: Timers;
   readonly systemd?: FakeSystemd;
   readonly dataDisk?: DataDisk;
-  /** Every process that was started, for checkers: nothing may be started twice. */
+  /** Every process started so far, so that checkers can detect duplicate starts. */
   readonly started: FakeProcess[] = [];
   /** Background commands whose results no agent has collected. */
   readonly background = new Set<FakeBackgroundRun>();
@@ -65,7 +63,7 @@ export class FakeMachine implements MachineCore {
     }
   }
 
-  /** The processes that run, oldest first. */
+  /** Returns the running processes, oldest first. */
   running(): FakeProcess[] {
     return [...this.#running.values()];
   }
@@ -74,7 +72,7 @@ export class FakeMachine implements MachineCore {
     return this.#running.get(pid)?.startTicks === startTicks;
   }
 
-  /** The sockets that anything on the machine listens on. */
+  /** Returns all listening sockets on the machine. */
   listeners(): { readonly socket: string; readonly process: FakeProcess }[] {
     return this.running().flatMap((process) =>
       (process.behaviour.listens ?? []).map((socket) => ({ socket, process }))
@@ -105,7 +103,7 @@ export class FakeMachine implements MachineCore {
     return process;
   }
 
-  /** Sends TERM; the process ends when its behaviour lets it. */
+  /** Sends SIGTERM. The process exits after its `endsAfterTermMs`. */
   terminate(process: FakeProcess): void {
     const afterMs = process.behaviour.endsAfterTermMs ?? 0;
     if (afterMs === Infinity) return;
@@ -113,7 +111,7 @@ export class FakeMachine implements MachineCore {
     else this.clock.schedule(afterMs, () => this.exit(process, 143));
   }
 
-  /** Ends a process with an exit code; 137 is what KILL gives. */
+  /** Makes a process exit. The default code, 137, corresponds to SIGKILL. */
   exit(process: FakeProcess, code = 137): void {
     if (!this.isRunning(process)) return;
     this.#running.delete(process.pid);
@@ -122,19 +120,19 @@ export class FakeMachine implements MachineCore {
     for (const each of [...this.#onExit]) each(process, code);
   }
 
-  /** Calls back for each process that is about to run, for checkers. Returns how to stop. */
+  /** Registers a checker's callback that runs before each process starts. Returns a function that unsubscribes. */
   onStart(callback: (process: FakeProcess) => void): () => void {
     this.#onStart.add(callback);
     return () => this.#onStart.delete(callback);
   }
 
-  /** Calls back for each process that ends. Returns how to stop. */
+  /** Registers a callback for process exits. Returns a function that unsubscribes. */
   onExit(callback: (process: FakeProcess, code: number) => void): () => void {
     this.#onExit.add(callback);
     return () => this.#onExit.delete(callback);
   }
 
-  /** Cuts the power: processes are gone, and so is what was not synced. `/run` is empty after. */
+  /** Simulates a power loss: drops all processes and unsynced data, and empties `/run`. */
   powerLoss(): void {
     this.#running.clear();
     for (const { stop } of this.background) stop.abort();
@@ -153,7 +151,7 @@ export class FakeMachine implements MachineCore {
     this.systemd?.boot();
   }
 
-  /** Shows a process as /proc does: plugins look there. */
+  /** Creates the process's entries in `/proc`, which plugins read. */
   #show({ pid, startTicks, argv, unit }: FakeProcess): void {
     this.disk.makeDirectory(`/proc/${pid}`, 0o555, true);
     const name = argv[0]?.split("/").at(-1) ?? "";

@@ -8,7 +8,7 @@ const mountinfo = "/proc/self/mountinfo";
 /** The mount units of a service manager. */
 export class FakeMounts {
   readonly #clock: Clock;
-  /** By the name of their unit: since when they are mounted, or nothing while they are not. */
+  /** Mounts by unit name. `sinceMs` is the time of mounting, or `undefined` while unmounted. */
   readonly #mounts = new Map<string, { readonly path: string; readonly sinceMs?: number }>();
 
   constructor(clock: Clock) {
@@ -28,7 +28,7 @@ export class FakeMounts {
     );
   }
 
-  /** Tells of what a unit has mounted, or has not any more, as proc_pid_mountinfo(5) says. */
+  /** Adds a mount unit to the mount table (proc_pid_mountinfo(5)), or removes it. */
   show({ file: { mount } }: LoadedUnit, disk: MemoryDisk, isMounted: boolean): void {
     const [where, what, type] = ["Where", "What", "Type"].map((key) => mount.get(key)?.at(-1));
     disk.makeDirectory(where!, 0o755, true);
@@ -54,7 +54,7 @@ export class FakeMounts {
   }
 }
 
-/** Returns the unit of a mount point: `/srv/a-b` has `srv-a\x2db.mount`. */
+/** Returns the unit name for a mount point: `/srv/a-b` becomes `srv-a\x2db.mount`. */
 export function mountUnitOf(path: string): string {
   const escaped = path.slice(1).replaceAll(
     /[^a-zA-Z0-9:_./]/g,

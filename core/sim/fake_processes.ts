@@ -8,37 +8,37 @@ import {
   type ProcessIdentity,
   type UnitWatch,
 } from "../ports/mod.ts";
-import { guardLikeShell, guardName } from "./fake_fence.ts";
+import { guardName, simulateWatchdog } from "./fake_fence.ts";
 import type { FakeMachine } from "./fake_machine.ts";
 import { writeStamp } from "./fake_timers.ts";
 import { Faults } from "./faults.ts";
 
-/** A model of one command: what it does to the machine and what it prints. */
+/** Simulates one command: applies its effects to the machine and returns its output. */
 export type FakeCommand = (
   argv: readonly string[],
   machine: FakeMachine,
   command: Command,
 ) => FakeResult;
 
-/** How a command ends: at once, unless it takes its time. */
+/** The result of a simulated command. The command finishes immediately unless `lasts` is set. */
 export type FakeResult = Partial<CommandResult> & { readonly lasts?: FakeWork };
 
-/** What a command does that is not over at once. */
+/** The duration, output and effects of a long-running command. */
 export interface FakeWork {
   readonly forMs: number;
   /** Lines of output, spread evenly. */
   readonly says?: readonly string[];
   /** How long the command takes to exit after a signal. */
   readonly stopMs?: number;
-  /** What has changed when it is over; nothing has where it is ended before. */
+  /** Applies the command's effects on completion. Not called if the command is aborted or times out. */
   readonly end?: () => void;
 }
 
 /**
- * The processes of one machine as one life of the agent sees them.
+ * One agent process's access to the processes of its machine.
  *
- * Commands are models: `systemctl` drives the machine's service manager, `install -d`, `mkdir`, `rmdir` and `rm`
- * change its disk, `loginctl` agrees, others are given by the test. A command that has no model is not found.
+ * Commands are simulated: `systemctl` drives the fake service manager; `install -d`, `mkdir`, `rmdir` and `rm` change
+ * the disk; `loginctl` always succeeds. Tests supply other commands. Any other command fails with `not-found`.
  */
 export class FakeProcesses implements Processes {
   readonly #machine: FakeMachine;
@@ -117,7 +117,7 @@ export class FakeProcesses implements Processes {
         const unit = command.record && baseNameOf(command.record.path);
         const process = this.#machine.start({ ...command, ...(unit && { unit }) });
         const { pid, startTicks } = process;
-        if (command.argv.includes(guardName)) guardLikeShell(this.#machine, process);
+        if (command.argv.includes(guardName)) simulateWatchdog(this.#machine, process);
         if (command.record) {
           const { path, note } = command.record;
           const record = new TextEncoder().encode(`${pid} ${startTicks} ${note}\n`);
@@ -185,7 +185,7 @@ export class FakeProcesses implements Processes {
   }
 }
 
-/** The unit watch of one machine: its service manager's changes, or the ends of its processes. */
+/** Watches a machine's units: reports systemd state changes or, without systemd, process exits. */
 export class FakeUnitWatch implements UnitWatch {
   readonly #machine: FakeMachine;
 
@@ -202,12 +202,12 @@ export class FakeUnitWatch implements UnitWatch {
   }
 }
 
-/** The pid file is named after what runs. */
+/** Returns the unit name, which is the base name of the pid file. */
 function baseNameOf(path: string): string {
   return path.slice(path.lastIndexOf("/") + 1).replace(/\.pid$/, "");
 }
 
-/** Words that make a command one that only looks. */
+/** Verbs that mark a command as read-only. */
 const observingVerbs = new Set(["show", "is-active", "list-units", "cat", "status"]);
 
 function isObserving(argv: readonly string[]): boolean {
@@ -248,7 +248,7 @@ const diskCommands: Readonly<Record<string, FakeCommand>> = {
   ss: (argv, machine) => ({
     stdout: machine.listeners().map(({ socket, process }) => {
       const [protocol, port] = socket.split("/");
-      // The column "Netid" is there only where several kinds of sockets are asked for.
+      // `ss` prints the "Netid" column only if several socket types are requested.
       const kind = /^-\w*u/.test(argv[1] ?? "") ? `${protocol} ` : "";
       return `${kind}LISTEN 0 128 0.0.0.0:${port} 0.0.0.0:* users:(("${
         process.argv[0]

@@ -1,14 +1,14 @@
 import type { CommandResult } from "../ports/mod.ts";
 import type { MemoryDisk } from "./memory_disk.ts";
 
-/** Where podman's generator looks, and where a manager finds what generators have made. */
+/** The input directory of podman's quadlet generator, and the directory where systemd finds generated units. */
 const source = "/etc/containers/systemd";
 export const generated = "/run/systemd/generator";
 
 const knownKeys =
   /^(ContainerName|Image|Pull|Exec|Environment|EnvironmentFile|PublishPort|Volume|User|Network|Label|AddDevice|AddCapability|DropCapability|PodmanArgs)=/;
 
-/** A file of a container, with the text of its unit, or the key that is wrong in it. */
+/** A `.container` file with either the generated unit text or the unsupported key that prevents generation. */
 interface GeneratedUnit {
   readonly file: string;
   readonly unit: string;
@@ -16,7 +16,7 @@ interface GeneratedUnit {
   readonly wrong?: string;
 }
 
-/** A model of podman's generator, which makes services of the files of containers at each reload and at a boot. */
+/** Simulates podman's quadlet generator, which converts `.container` files to services at each reload and boot. */
 export class FakeQuadlets {
   readonly #disk: MemoryDisk;
 
@@ -33,28 +33,28 @@ export class FakeQuadlets {
     }
   }
 
-  /** The units that start with the host. */
+  /** Returns the generated units that start at boot. */
   installed(): string[] {
     return this.#read().flatMap(({ unit, text }) => text?.includes("\nWantedBy=") ? [unit] : []);
   }
 
-  /** Whether a unit's file was changed since the unit was made of it. */
+  /** Whether the `.container` file has changed since its unit was generated. */
   isOutdated(unit: string, text: string | undefined): boolean {
     const found = this.#read().find((each) => each.unit === unit);
     return found !== undefined && found.text !== text;
   }
 
-  /** Does what `--dryrun` does: says what is wrong with which file. */
+  /** Simulates `--dryrun`: reports the unsupported keys of each file. */
   dryRun(): Partial<CommandResult> {
-    const said = this.#read().flatMap(({ file, wrong }) => [
+    const lines = this.#read().flatMap(({ file, wrong }) => [
       `quadlet-generator[81]: Loading source unit file ${source}/${file}\n`,
       ...wrong === undefined ? [] : [
         `quadlet-generator[81]: converting "${file}": unsupported key '${wrong}' in group 'Container' in ${source}/${file}\n`,
       ],
     ]);
     return {
-      exit: said.some((line) => line.includes(" converting ")) ? 1 : 0,
-      stderr: said.join(""),
+      exit: lines.some((line) => line.includes(" converting ")) ? 1 : 0,
+      stderr: lines.join(""),
     };
   }
 

@@ -14,13 +14,13 @@ export function countStart(unit: LoadedUnit, nowMs: number): boolean {
   return true;
 }
 
-/** Whether a unit is restarted after its program has ended (`Restart=`). */
+/** Whether the unit's `Restart=` policy restarts it after its process has exited. */
 export function isRestarted({ file }: LoadedUnit, isClean: boolean): boolean {
   const policy = file.service.get("Restart")?.at(-1) ?? "no";
   return policy === "always" || (policy === "on-failure" && !isClean);
 }
 
-/** Restarts a unit after the delay that it has then (`RestartSec=`). */
+/** Schedules a restart after the unit's current `RestartSec=`. */
 export function scheduleRestart(unit: LoadedUnit, clock: Timers, start: () => void): void {
   const sinceMs = clock.nowMs();
   unit.awaitRestart = () => {
@@ -39,7 +39,7 @@ export function cancelRestart(unit: LoadedUnit): void {
   unit.awaitRestart = undefined;
 }
 
-/** Seconds of a systemd time span: `5`, `1s`, `100ms`, `2min`. */
+/** Parses a systemd time span (`5`, `1s`, `100ms`, `2min`) into seconds. */
 function secondsOf(text: string): number {
   const units: Record<string, number> = {
     "": 1,

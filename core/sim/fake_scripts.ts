@@ -1,35 +1,35 @@
 import type { FakeProcess, MachineCore } from "./machine_core.ts";
 
-/** How often the gate's script looks for its file, and how long at most. */
-const lookEveryMs = 100;
+/** The poll interval and timeout of the boot gate script. */
+const pollIntervalMs = 100;
 const gateMsMax = 60_000;
 
-/** How long a start script takes that cannot open a secret or find a disk. */
+/** Delay before a start script fails because a secret or disk is missing. */
 const retryMs = 10_000;
 
 /**
- * Does what the gate at a boot does (`agent/boot/gate_unit.ts`): ends once its file is there, or after a minute. Returns whether
- * the process is one.
+ * Simulates the boot gate script, which exits when its marker file exists or after one minute. Returns whether the
+ * process is the boot gate.
  */
-export function gateLikeShell(machine: MachineCore, gate: FakeProcess): boolean {
+export function simulateBootGate(machine: MachineCore, gate: FakeProcess): boolean {
   const path = gate.argv.at(-1)?.match(/until test -e ([^;]+);/)?.[1].replace("%t", "/run");
   if (path === undefined) return false;
   const sinceMs = machine.clock.monotonicMs();
-  const look = () => {
+  const poll = () => {
     if (!machine.isRunning(gate)) return;
     const isOver = machine.clock.monotonicMs() - sinceMs >= gateMsMax;
     if (machine.disk.find(path) || isOver) machine.exit(gate, 0);
-    else machine.clock.schedule(lookEveryMs, look);
+    else machine.clock.schedule(pollIntervalMs, poll);
   };
-  look();
+  poll();
   return true;
 }
 
 /**
- * Does what a start script does (`agent/boot/start_script.ts`): checks data disks, puts kept secrets where they are read, and waits at a boot for
- * ports that are to be open before. Calls back with whether the program may start.
+ * Simulates a unit's start script: checks that data disks are mounted, copies cached secrets into place and, during a
+ * boot, waits for the ports of dependencies. The callback receives whether the program may start.
  */
-export function startLikeShell(
+export function simulateStartScript(
   machine: MachineCore,
   path: string,
   { isBooting }: { readonly isBooting: boolean },
@@ -56,11 +56,11 @@ export function startLikeShell(
   }
   const ports = [...text.matchAll(/^await \S+ bash .* (\d+)$/gm)].map(([, port]) => `tcp/${port}`);
   const sinceMs = clock.monotonicMs();
-  const look = () => {
+  const poll = () => {
     const open = machine.listeners().map(({ socket }) => socket);
     const isOver = clock.monotonicMs() - sinceMs >= gateMsMax;
     if (!isBooting || isOver || ports.every((each) => open.includes(each))) callback(true);
-    else clock.schedule(lookEveryMs, look);
+    else clock.schedule(pollIntervalMs, poll);
   };
-  look();
+  poll();
 }

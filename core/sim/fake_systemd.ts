@@ -12,15 +12,18 @@ import { parseUnit } from "./unit_file.ts";
 export interface FakeSystemdOptions {
   readonly manager: "system" | "user";
   readonly unitDirectories: readonly string[];
-  /** The release that is modelled; 252 unless told. Before 248 variables with control characters were dropped. */
+  /**
+   * The simulated systemd version. Defaults to 252. Versions before 248 drop environment variables that contain control
+   * characters.
+   */
   readonly version?: number;
 }
 
 /**
- * A model of a service manager, driven by the argument vectors of `systemctl`.
+ * A fake systemd, driven by `systemctl` command lines.
  *
- * It has what services of one process need: load, start, stop, restart by policy, enable, link, show, and the order of units
- * that start together. A changed unit file is not seen before `daemon-reload`, as with the real one.
+ * It supports single-process services: load, start, stop, restart policies, enable, link, show, and start ordering.
+ * Like real systemd, it ignores changes to a unit file until `daemon-reload`.
  */
 export class FakeSystemd {
   readonly #machine: MachineCore;
@@ -34,7 +37,7 @@ export class FakeSystemd {
   /** Units that were disabled with `--no-reload`: the manager caches `UnitFileState`, and reports "enabled" until it reloads. */
   readonly #staleEnabled = new Set<string>();
   readonly quadlets: FakeQuadlets;
-  /** How often the manager was told to reload: once for any number of units, if all goes well. */
+  /** Number of `daemon-reload` calls, so that tests can check that reloads are batched. */
   reloads = 0;
 
   constructor(machine: MachineCore, options: FakeSystemdOptions) {
@@ -74,7 +77,7 @@ export class FakeSystemd {
         if (units.length === 0) return ok(`Version=${this.#version}.39-1~deb12u2\n`);
         return ok(
           units.flatMap((each) => {
-            // The only pattern that is known here: one letter in brackets.
+            // The only supported glob pattern is a single letter in brackets.
             const unit = each.replace(/^\[(.)\]/, "$1");
             const isMissed = unit !== each && !this.#units.get(unit);
             return isMissed ? [] : this.#show(unit, properties);
@@ -120,18 +123,24 @@ export class FakeSystemd {
     }
   }
 
-  /** Calls back with the name of a unit (without `.service`) whose state changed. Returns how to stop. */
+  /**
+   * Registers a callback that receives the name (without `.service`) of each unit whose state changes. Returns a
+   * function that unsubscribes.
+   */
   watch(onChange: (unit: string) => void): () => void {
     return this.#units.watch(onChange);
   }
 
-  /** The units that run, by name. */
+  /** Returns the sorted names of the active units. */
   active(): string[] {
     return this.#units.all().filter((unit) => unit.state === "active")
       .map((unit) => unit.name).sort();
   }
 
-  /** Mounts or unmounts a disk. As with the real one, an unmount first stops the units that require it, and a mount starts none. */
+  /**
+   * Mounts or unmounts a disk. As in real systemd, unmounting first stops the units that require the mount, and
+   * mounting starts no units.
+   */
   mount(path: string, isThere: boolean): void {
     if (!isThere) {
       for (const unit of this.#requiring(mountUnitOf(path))) {
@@ -141,14 +150,17 @@ export class FakeSystemd {
     this.#mounts.set(path, isThere);
   }
 
-  /** Resolves once the starts that a command has queued are done or cancelled: `systemctl start` takes that long. */
+  /**
+   * Resolves when the start jobs that a command queued have finished or been cancelled, because `systemctl start`
+   * blocks until then.
+   */
   whenStarted(argv: readonly string[]): Promise<void> | undefined {
     if (argv.includes("--no-block")) return undefined;
     const [verb, ...names] = argv.slice(1).filter((word) => !word.startsWith("-"));
     return /^(re)?start$/.test(verb) ? this.#jobs.whenStarted(names) : undefined;
   }
 
-  /** Tells timers that the wall clock was set. */
+  /** Reschedules the timers after the wall clock was set. */
   clockSet(): void {
     this.#timers.reschedule();
   }
@@ -160,7 +172,7 @@ export class FakeSystemd {
     this.#jobs.clear();
   }
 
-  /** Starts the enabled units, all at once: they say themselves which others they wait for. */
+  /** Queues all enabled units at once. Their `After=` settings determine the order. */
   boot(): void {
     const target = this.#options.manager === "user" ? "default.target" : "multi-user.target";
     for (const name of this.#wantedBy("timers.target")) {
@@ -193,7 +205,7 @@ export class FakeSystemd {
       if (verb !== "stop") this.#timers.start(unit);
       return ok("");
     }
-    // A unit that is about to be restarted keeps its count, as with the real one.
+    // As in real systemd, a unit that is waiting for an automatic restart keeps its restart count.
     if (unit.state !== "activating") unit.restarts = 0;
     if (verb !== "start") this.#jobs.stop(unit);
     if (verb !== "stop") this.#jobs.queue(unit);
@@ -203,7 +215,7 @@ export class FakeSystemd {
       : ok("");
   }
 
-  /** What the program makes of it is its own business. */
+  /** Simulates `systemctl reload`. The program's reaction to the reload is not simulated. */
   #reload(name: string): CommandResult {
     const unit = this.#units.get(name);
     if (unit?.state !== "active") return failed(1, `${name} is not active, cannot reload.`);
@@ -217,7 +229,10 @@ export class FakeSystemd {
     return ok("");
   }
 
-  /** What requires a mount stops with it, and is started again where the mount is restarted. */
+  /**
+   * Starts or stops a mount unit. Units that require the mount stop with it, and are restarted if the mount is
+   * restarted.
+   */
   #changeMount(verb: "start" | "stop" | "restart", unit: LoadedUnit): CommandResult {
     const path = unit.file.mount.get("Where")!.at(-1)!;
     const users = this.#requiring(unit.name).filter(({ state }) => state === "active");
@@ -225,7 +240,7 @@ export class FakeSystemd {
     if (verb !== "stop") this.mount(path, true);
     if (verb === "restart") { for (const each of users) this.#jobs.queue(each); }
     this.#mounts.show(unit, this.#machine.disk, verb !== "stop");
-    this.#units.become(unit, verb === "stop" ? "inactive" : "active");
+    this.#units.setState(unit, verb === "stop" ? "inactive" : "active");
     this.#jobs.dispatch();
     return ok("");
   }
@@ -240,7 +255,7 @@ export class FakeSystemd {
     if (unit.path.startsWith(generated)) {
       return failed(1, `Failed to enable unit: Unit ${unit.path} is transient or generated`);
     }
-    // As the real one, by the file as it is now, whether it was read again or not.
+    // Like real systemd, use the unit file on disk even if it has not been reloaded.
     this.#links.enable(unit, parseUnit(this.#units.textOf(unit.path) ?? unit.text));
     if (now) this.#change("start", name);
     return ok("");
@@ -270,7 +285,7 @@ export class FakeSystemd {
     unit.restarts = 0;
     unit.hasFailed = unit.isOverLimit = false;
     unit.counted = { sinceMs: -Infinity, starts: 0 };
-    if (unit.state === "failed") this.#units.become(unit, "inactive");
+    if (unit.state === "failed") this.#units.setState(unit, "inactive");
     return ok("");
   }
 
@@ -313,7 +328,7 @@ export class FakeSystemd {
   }
 }
 
-/** Options of the oldest release that is served (239): a newer one ends the command. */
+/** The `systemctl` options of the oldest supported systemd (239). Any newer option fails the command. */
 const knownOptions = /^--(user|system|quiet|now|no-\w+|what=state|property(=.*)?)?$/;
 
 function propertiesWanted(words: readonly string[]): string[] {
@@ -328,7 +343,7 @@ function isOption(word: string, before: string | undefined): boolean {
   return word.startsWith("-") || before === "-p" || before === "--property";
 }
 
-/** Makes a change to each unit; returns the first failure. */
+/** Applies a change to every unit and returns the first failure, if any. */
 function forAll(names: readonly string[], change: (name: string) => CommandResult): CommandResult {
   const results = names.map(change);
   return results.find((result) => result.exit !== 0) ?? ok("");

@@ -27,7 +27,7 @@ async function withUnit(program?: Program) {
   return { clock, machine, files, processes, run, show };
 }
 
-Deno.test("FakeSystemd starts what the unit file says and shows it", async () => {
+Deno.test("FakeSystemd starts the command in the unit file and reports the unit's state", async () => {
   const { machine, run, show } = await withUnit();
   assert.equal(await show("ActiveState"), "ActiveState=inactive");
   assert.equal((await run("systemctl start web.service")).exit, 0);
@@ -58,7 +58,7 @@ Deno.test("FakeSystemd runs the old definition until daemon-reload", async () =>
   assert.equal(machine.running()[0].argv[0], "/usr/bin/new");
 });
 
-Deno.test("FakeSystemd restarts by policy after its delay, and tells watchers", async () => {
+Deno.test("FakeSystemd restarts a crashed unit after RestartSec and notifies watchers", async () => {
   const { clock, machine, run } = await withUnit();
   const seen: (string | undefined)[] = [];
   await new FakeUnitWatch(machine).watch((unit) => seen.push(unit));
@@ -70,7 +70,7 @@ Deno.test("FakeSystemd restarts by policy after its delay, and tells watchers", 
   assert.deepEqual(seen, ["web", "web", "web"]);
 });
 
-Deno.test("FakeSystemd fails a unit that ends badly without a policy", async () => {
+Deno.test("FakeSystemd marks a unit as failed if it exits with an error and has no restart policy", async () => {
   const { clock, files, run, show } = await withUnit(() => ({ exitsAfterMs: 10, exitCode: 3 }));
   await files.remove("/etc/systemd/system/web.service");
   await files.writeNew("/etc/systemd/system/web.service", "[Service]\nExecStart=/bin/x\n");
@@ -80,7 +80,7 @@ Deno.test("FakeSystemd fails a unit that ends badly without a policy", async () 
   assert.equal(await show("ExecMainStatus"), "ExecMainStatus=3");
 });
 
-Deno.test("FakeSystemd gives up what is started more than five times within ten seconds, unless the unit says otherwise", async () => {
+Deno.test("FakeSystemd refuses more than five starts in ten seconds, unless the unit disables the start limit", async () => {
   const { clock, machine, files, run, show } = await withUnit();
   const restart = async () => {
     for (let at = 0; at < 5; at++) await run("systemctl restart web");
@@ -99,12 +99,12 @@ Deno.test("FakeSystemd gives up what is started more than five times within ten 
   assert.equal(await restart(), 0);
 });
 
-Deno.test("FakeSystemd knows the options of old releases alone", async () => {
+Deno.test("FakeSystemd rejects systemctl options that old systemd versions lack", async () => {
   const { run } = await withUnit();
   assert.match((await run("systemctl show --timestamp=us web")).stderr, /unrecognized option/);
 });
 
-Deno.test("FakeSystemd enables with links, and starts what is enabled at boot", async () => {
+Deno.test("FakeSystemd enables units with symbolic links and starts enabled units at boot", async () => {
   const { machine, run, show } = await withUnit();
   await run("systemctl enable web");
   assert.equal(await show("UnitFileState"), "UnitFileState=enabled");
@@ -118,7 +118,7 @@ Deno.test("FakeSystemd enables with links, and starts what is enabled at boot", 
   assert.deepEqual(Object.keys(machine.disk.texts("/etc")), ["/etc/systemd/system/web.service"]);
 });
 
-Deno.test("FakeSystemd links units from elsewhere, and knows no others", async () => {
+Deno.test("FakeSystemd finds a unit outside its search path only after systemctl link", async () => {
   const { files, run, show } = await withUnit();
   await files.makeDirectory("/srv/units", { parents: true });
   await files.writeNew("/srv/units/far.service", "[Service]\nExecStart=/bin/far\n");
@@ -129,7 +129,7 @@ Deno.test("FakeSystemd links units from elsewhere, and knows no others", async (
   assert.equal(await show("LoadState"), "LoadState=loaded");
 });
 
-Deno.test("FakeProcesses runs detached processes that outlive it, and ends them with grace", async () => {
+Deno.test("FakeProcesses starts detached processes that outlive the agent, and kills them after the grace period", async () => {
   const clock = new VirtualClock();
   const machine = new FakeMachine({
     clock,

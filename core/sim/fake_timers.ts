@@ -5,15 +5,15 @@ import type { MachineCore } from "./machine_core.ts";
 const stamps = "/var/lib/systemd/timers";
 
 /**
- * Timers that start a service by a calendar, as `Persistent=true` has them: what was due while the timer was not there is made up once.
- * When that was last is the date of a file; here it is what the file says.
+ * Simulates calendar timers with `Persistent=true`: runs missed while the timer was inactive trigger one catch-up run.
+ * systemd stores the last run as the modification time of a stamp file; this fake stores it as the file's content.
  */
 export class FakeTimers {
   readonly #machine: MachineCore;
   readonly #units: FakeUnits;
   readonly #start: (service: string) => void;
   readonly #cancels = new Map<string, () => void>();
-  /** When each that waits has fired last. */
+  /** The time at which each active timer last fired. */
   readonly #lastMs = new Map<LoadedUnit, number>();
 
   constructor(machine: MachineCore, units: FakeUnits, start: (service: string) => void) {
@@ -23,23 +23,23 @@ export class FakeTimers {
   }
 
   start(unit: LoadedUnit): void {
-    this.#units.become(unit, "active");
-    this.#await(unit, this.#stampMs(unit) ?? this.#note(unit));
+    this.#units.setState(unit, "active");
+    this.#await(unit, this.#stampMs(unit) ?? this.#recordRun(unit));
   }
 
   stop(unit: LoadedUnit): void {
     this.#cancels.get(unit.name)?.();
     this.#cancels.delete(unit.name);
     this.#lastMs.delete(unit);
-    this.#units.become(unit, "inactive");
+    this.#units.setState(unit, "inactive");
   }
 
-  /** What `systemctl clean --what=state` removes. */
+  /** Removes the timer's stamp file, like `systemctl clean --what=state`. */
   clean(name: string): void {
     this.#machine.disk.removeAll(`${stamps}/stamp-${name}`);
   }
 
-  /** Forgets all timers, as a loss of power does. */
+  /** Cancels all timers, to simulate a power loss. */
   clear(): void {
     for (const cancel of this.#cancels.values()) cancel();
     this.#cancels.clear();
@@ -65,7 +65,7 @@ export class FakeTimers {
     if (next === undefined) return;
     const { clock } = this.#machine;
     const cancel = clock.schedule(Math.max(0, next - clock.nowMs()), () => {
-      this.#await(unit, this.#note(unit));
+      this.#await(unit, this.#recordRun(unit));
       this.#start(unit.name.replace(/timer$/, "service"));
     });
     this.#cancels.set(unit.name, cancel);
@@ -77,14 +77,14 @@ export class FakeTimers {
     return lastMs <= this.#machine.clock.nowMs() ? lastMs : undefined;
   }
 
-  #note({ name }: LoadedUnit): number {
+  #recordRun({ name }: LoadedUnit): number {
     const nowMs = this.#machine.clock.nowMs();
     writeStamp(this.#machine, `${stamps}/stamp-${name}`, nowMs);
     return nowMs;
   }
 }
 
-/** Dates a file as `touch --date=@SECONDS` does. */
+/** Simulates `touch --date=@SECONDS` on a stamp file. */
 export function writeStamp({ disk }: MachineCore, path: string, timeMs: number): void {
   disk.makeDirectory(path.slice(0, path.lastIndexOf("/")), 0o755, true);
   disk.removeAll(path);

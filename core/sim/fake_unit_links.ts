@@ -2,7 +2,7 @@ import type { LoadedUnit } from "./fake_units.ts";
 import type { MemoryDisk } from "./memory_disk.ts";
 import { splitCommand, type UnitFile } from "./unit_file.ts";
 
-/** The links in a directory of units that `systemctl enable`, `disable` and `link` make and remove. */
+/** Manages the symbolic links that `systemctl enable`, `disable` and `link` create and remove in a unit directory. */
 export class FakeUnitLinks {
   readonly #disk: MemoryDisk;
   readonly #home: string;
@@ -20,7 +20,7 @@ export class FakeUnitLinks {
     }
   }
 
-  /** Removes links to a unit, as `disable` does: wants of targets, and what `link` made. */
+  /** Simulates `systemctl disable`: removes the unit's links in `.wants` directories and the link created by `link`. */
   disable(name: string): void {
     const [disk, home] = [this.#disk, this.#home];
     for (const entry of disk.list(home)) {

@@ -7,17 +7,17 @@ const subStates = {
   failed: "failed",
 } as const;
 
-/** What `systemctl show` prints of a unit beside what is in memory. */
+/** The properties of a unit that `systemctl show` derives from the disk. */
 export interface UnitOnDisk {
   /** The file that was loaded, without symbolic links. */
   readonly path: string;
   readonly fileState: string;
   readonly isChanged: boolean;
-  /** The mount units that it requires. */
+  /** The mount units that the unit requires. */
   readonly mounts: readonly string[];
 }
 
-/** Returns the properties of a unit, as `systemctl show` prints them; also of one that does not exist. */
+/** Returns a unit's properties as `systemctl show` prints them, even if the unit does not exist. */
 export function unitProperties(
   name: string,
   unit: LoadedUnit | undefined,
@@ -39,7 +39,7 @@ export function unitProperties(
     ExecMainStatus: String(unit?.exitCode ?? 0),
     InvocationID: unit?.startedMs ? unit.mainPid.toString(16).padStart(32, "0") : "",
     ExecMainStartTimestampMonotonic: String((unit?.beganMs ?? 0) * 1_000),
-    // A unit that is stopped leaves its state before its process ends.
+    // When a unit is stopped, it leaves the active state before its process exits.
     ExecMainExitTimestampMonotonic: String(
       (unit?.process ? 0 : Math.max(0, unit?.endedMs ?? 0)) * 1_000 + (unit?.isStopping ? 1 : 0),
     ),
@@ -59,7 +59,7 @@ function subStateOf(unit: LoadedUnit | undefined): string {
   return isKept ? "exited" : subStates[unit?.state ?? "inactive"];
 }
 
-/** Names with escapes are printed in quotes, with these escaped once more. */
+/** Quotes a name that contains backslashes, and doubles the backslashes, as systemd does. */
 function quoted(name: string): string {
   return name.includes("\\") ? `"${name.replaceAll("\\", "\\\\")}"` : name;
 }

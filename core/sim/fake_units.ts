@@ -6,39 +6,41 @@ import { parseUnit, type UnitFile } from "./unit_file.ts";
 export interface LoadedUnit {
   readonly name: string;
   readonly path: string;
-  /** The text that was loaded: another one on disk means `NeedDaemonReload`. */
+  /** The loaded text of the unit file. If the file on disk differs, `NeedDaemonReload` is set. */
   text: string;
   file: UnitFile;
   state: "active" | "activating" | "inactive" | "failed";
   process?: FakeProcess;
   restarts: number;
-  /** When its process was started, by the wall clock. */
+  /** Wall clock time at which the unit's process started. */
   startedMs: number;
-  /** The same by the monotonic clock, as all that follows. */
+  /** Monotonic time at which the unit's process started. The following times are also monotonic. */
   beganMs: number;
-  /** When its process ended last; less than 0 where none has. */
+  /** Time of the last process exit, or a negative value if no process has exited. */
   endedMs: number;
-  /** When it was no longer active, last. */
+  /** Time at which the unit last left the active state. */
   leftMs: number;
-  /** When its state changed last, or it was reloaded. */
+  /** Time of the unit's last state change or reload. */
   changedMs: number;
   exitCode: number;
-  /** Its last start or its last process failed. */
+  /** Whether the unit's last start or last process failed. */
   hasFailed: boolean;
-  /** Its starts since the interval of its limit began: by commands, restarts and boots. */
+  /** Number of starts in the current start limit interval, including automatic restarts and starts at boot. */
   counted: { readonly sinceMs: number; readonly starts: number };
-  /** The last start was refused: there were too many within its interval. */
+  /** Whether the last start was refused because the unit hit its start limit. */
   isOverLimit: boolean;
-  /** The process that was started last, whether it still runs or not. */
+  /** The pid of the most recently started process, even if it has exited. */
   mainPid: number;
-  /** Set while `stop` ends it, so that its end is no failure. */
+  /** Set by `stop`, so that the process's exit does not count as a failure. */
   isStopping: boolean;
-  /** Its start waits for the units in its `After=`: it counts as inactive, with a job. */
+  /**
+   * Whether the start job is waiting for the units in `After=`. Meanwhile the unit is reported as inactive, with a job.
+   */
   isQueued: boolean;
-  /** Its `ExecStartPre=` runs, or its program that is to end (`Type=oneshot`). */
+  /** Whether `ExecStartPre=` or a `Type=oneshot` program is still running. */
   isStarting: boolean;
   cancelRestart?: () => void;
-  /** Schedules its restart again, with the delay that the unit has now. */
+  /** Reschedules the pending restart with the unit's current `RestartSec=`. */
   awaitRestart?: () => void;
 }
 
@@ -97,7 +99,7 @@ export class FakeUnits {
     return known;
   }
 
-  /** Reads all files again, and forgets inactive units that are not enabled. */
+  /** Rereads all unit files, and unloads inactive units that are not enabled. */
   reload(isEnabled: (unit: LoadedUnit) => boolean): void {
     for (const unit of this.all()) {
       const text = this.textOf(unit.path);
@@ -113,8 +115,8 @@ export class FakeUnits {
     return node?.kind === "file" ? new TextDecoder().decode(node.bytes) : undefined;
   }
 
-  /** Changes the state of a unit, and signals that as the bus does. */
-  become(unit: LoadedUnit, state: LoadedUnit["state"]): void {
+  /** Sets a unit's state and notifies the watchers, as D-Bus signals would. */
+  setState(unit: LoadedUnit, state: LoadedUnit["state"]): void {
     if (unit.state === state) return;
     if (unit.state === "active") unit.leftMs = uptimeMs(this.#machine.clock);
     unit.state = state;
@@ -123,20 +125,23 @@ export class FakeUnits {
     for (const each of [...this.#watchers]) each(name);
   }
 
-  /** Calls back with the name of a unit (without `.service`) whose state changed. Returns how to stop. */
+  /**
+   * Registers a callback that receives the name (without `.service`) of each unit whose state changes. Returns a
+   * function that unsubscribes.
+   */
   watch(onChange: (unit: string) => void): () => void {
     this.#watchers.add(onChange);
     return () => this.#watchers.delete(onChange);
   }
 
-  /** Forgets all units, as a loss of power does. */
+  /** Unloads all units, to simulate a power loss. */
   clear(): void {
     for (const unit of this.#units.values()) unit.cancelRestart?.();
     this.#units.clear();
   }
 }
 
-/** Returns the time since the boot, more than 0: that stands for never. */
+/** Returns the time since boot. The result is always positive, because systemd uses 0 for "never". */
 export function uptimeMs(clock: Clock): number {
   return clock.monotonicMs() + 1;
 }

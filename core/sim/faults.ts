@@ -1,38 +1,38 @@
 import { FileError, type FileErrorCode } from "../ports/mod.ts";
 import type { Timers } from "./virtual_clock.ts";
 
-/** What a rule does to an operation. */
+/** A fault that a rule injects into an operation. */
 export type Fault =
-  /** It does nothing and fails. */
+  /** The operation fails without effect. */
   | { readonly fail: FileErrorCode }
-  /** It is done, and fails all the same: a lost reply (of `link`, on a network file system: `EEXIST`). */
+  /** The operation takes effect but reports an error, as after a lost reply (on NFS, `link` then returns `EEXIST`). */
   | { readonly doneButFails: FileErrorCode }
-  /** It comes back only when the rule is lifted. */
+  /** The operation blocks until the rule is removed. */
   | { readonly hang: true }
   | { readonly delayMs: number }
   /**
-   * It does not come back before its deadline (a mount that hangs) and fails with `ETIMEDOUT`; it is never done, or was
-   * done all the same, or will be when nobody waits for it any more.
+   * The operation fails with `ETIMEDOUT`, as on a hung mount. `isDone` selects whether it takes effect never, before
+   * the timeout, or after the timeout.
    */
   | { readonly timesOutMs: number; readonly isDone: "never" | "before" | "late" }
-  /** `list` answers what it answered before, up to that old. */
+  /** `list` returns a cached listing of up to this age. */
   | { readonly staleListMs: number }
-  /** `tryLock` succeeds though another holds the lock. */
+  /** `tryLock` succeeds although another process holds the lock. */
   | { readonly lostLock: true }
-  /** The process dies: before the operation, in the middle of it (a torn file), or after it. */
+  /** The process crashes before the operation, during it (leaving a torn file), or after it. */
   | { readonly stop: StopMoment };
 
 export type StopMoment = "before" | "torn" | "after";
 
-/** Which operations meet a fault. All conditions that are given must hold. */
+/** Selects the operations into which a fault is injected. All specified conditions must match. */
 export interface FaultRule {
   /** Names of port methods: `link`, `writeNew`, `run`, … */
   readonly operations?: readonly string[];
   /** Matches the path, or the command line. */
   readonly subject?: RegExp;
-  /** How many that match go well first. */
+  /** Number of matching operations that succeed before the fault begins. */
   readonly skip?: number;
-  /** How many meet it after that; all unless told. */
+  /** Number of matching operations that then get the fault. Defaults to unlimited. */
   readonly times?: number;
   readonly fault: Fault;
 }
@@ -40,26 +40,27 @@ export interface FaultRule {
 export interface FaultsOptions {
   readonly clock?: Timers;
   readonly rules?: readonly FaultRule[];
-  /** The process dies at its effect of this number, counted from 1. */
+  /** Crashes the process at the side effect with this number, counted from 1. */
   readonly stopAt?: { readonly effect: number; readonly moment: StopMoment };
 }
 
-/** What one operation is, as the faults see it. */
+/** An operation that is subject to fault injection. */
 export interface Attempt<T> {
   readonly operation: string;
   readonly subject: string;
-  /** Whether it changes anything: only effects are numbered. */
+  /** Whether the operation has a side effect. Only side effects are numbered. */
   readonly isEffect: boolean;
-  /** Does it; told the fault for those that only the port itself can do (`staleListMs`, `lostLock`). */
+  /** Performs the operation. Receives the fault, because only the port can implement `staleListMs` and `lostLock`. */
   readonly perform: (fault?: Fault) => T | Promise<T>;
-  /** What is left when the process dies in the middle; nothing where absent. */
+  /** Applies the partial effect of a crash during the operation. By default, such a crash has no effect. */
   readonly performTorn?: () => void;
 }
 
 /**
- * One life of one process: everything it does to the world passes here, is numbered, and may fail or be its last.
+ * Fault injector for one simulated process. All of the process's I/O passes through it, so any operation can fail or
+ * crash the process.
  *
- * Once it has stopped, nothing that it still waits for comes back, as in death. Start again with a new `Faults`.
+ * After the process has stopped, its pending operations never resolve. Use a new `Faults` to simulate a restart.
  */
 export class Faults {
   /** One line for each effect, in order: `link "/a" "/b"`. */
@@ -80,7 +81,7 @@ export class Faults {
     return this.#isStopped;
   }
 
-  /** Puts a rule in force. Returns how to lift it; what hangs by it goes on then. */
+  /** Adds a fault rule. Returns a function that removes the rule and resumes the operations that it blocked. */
   add(rule: FaultRule): () => void {
     const active: ActiveRule = { rule, seen: 0, waiting: [] };
     this.#rules.push(active);
@@ -90,14 +91,14 @@ export class Faults {
     };
   }
 
-  /** Ends the process now. */
+  /** Kills the simulated process. */
   stop(): void {
     if (this.#isStopped) return;
     this.#isStopped = true;
     for (const each of this.#onStop) each();
   }
 
-  /** Calls back when the process ends: its locks are let go, its children hear of it. */
+  /** Registers a callback for the process's exit, for example to release its locks or notify its children. */
   onStop(callback: () => void): void {
     if (this.#isStopped) callback();
     else this.#onStop.push(callback);
@@ -108,7 +109,7 @@ export class Faults {
     return new Promise((resolve) => this.onStop(resolve));
   }
 
-  /** Does one operation, with whatever fault it meets. */
+  /** Performs one operation, injecting the fault of the first active rule that matches. */
   async attempt<T>(attempt: Attempt<T>): Promise<T> {
     this.#clock?.touch();
     await this.#clock?.awake?.();
@@ -116,7 +117,7 @@ export class Faults {
     if (attempt.isEffect && this.#isLast(attempt)) {
       return await this.#stopIn(attempt, this.#stopAt!.moment);
     }
-    const active = this.#meet(attempt);
+    const active = this.#matchRule(attempt);
     const fault = active?.rule.fault;
     if (fault && "stop" in fault) return await this.#stopIn(attempt, fault.stop);
     if (fault && "fail" in fault) throw failure(fault.fail, attempt);
@@ -152,8 +153,8 @@ export class Faults {
     return this.#stopAt?.effect === this.effects.length;
   }
 
-  /** Returns the first rule in force for an operation; every rule that matches counts it. */
-  #meet({ operation, subject }: Attempt<unknown>): ActiveRule | undefined {
+  /** Returns the first active rule that matches an operation, and increments the counter of every matching rule. */
+  #matchRule({ operation, subject }: Attempt<unknown>): ActiveRule | undefined {
     let met: ActiveRule | undefined;
     for (const each of this.#rules) {
       if (!matches(each.rule, operation, subject)) continue;

@@ -1,6 +1,6 @@
 import type { Endpoint, Transport, Transports } from "../ports/mod.ts";
 
-/** A network with one host on it: nothing that is sent arrives anywhere. */
+/** The network of a single-host simulation: packets are dropped and connections fail. */
 export const loneTransports: Transports = {
   listen({ host, port }: Endpoint): Promise<Transport> {
     return Promise.resolve({

@@ -2,26 +2,26 @@ import type { CommandResult, ProcessIdentity } from "../ports/mod.ts";
 import type { MemoryDisk } from "./memory_disk.ts";
 import type { Timers } from "./virtual_clock.ts";
 
-/** How a program behaves, told once it starts. It runs on until told otherwise. */
+/** The behaviour of a simulated program, fixed when it starts. By default, the program runs until it is stopped. */
 export interface ProgramBehaviour {
-  /** Ends by itself after so long, with `exitCode` (0 unless told). */
+  /** The program exits after this time, with `exitCode` (default 0). */
   readonly exitsAfterMs?: number;
   readonly exitCode?: number;
-  /** How long it takes to end after TERM; never where `Infinity`. */
+  /** Time that the program takes to exit after SIGTERM. `Infinity` means that it ignores the signal. */
   readonly endsAfterTermMs?: number;
-  /** Sockets that it listens on: `tcp/9001`. */
+  /** The sockets on which the program listens, such as `tcp/9001`. */
   readonly listens?: readonly string[];
-  /** Written to its log at the start. */
+  /** Text that the program writes to its log at startup. */
   readonly output?: string;
 }
 
-/** A process that runs, or ran. */
+/** A running or exited simulated process. */
 export interface FakeProcess extends ProcessIdentity {
   readonly argv: readonly string[];
   readonly env: Readonly<Record<string, string>>;
   readonly cwd?: string;
   readonly behaviour: ProgramBehaviour;
-  /** The unit it runs for. */
+  /** The unit to which the process belongs. */
   readonly unit?: string;
 }
 

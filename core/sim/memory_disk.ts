@@ -1,7 +1,7 @@
 import { assert } from "../base/mod.ts";
 import { FileError, type FileErrorCode, type FileInfo } from "../ports/mod.ts";
 
-/** What a name in a directory leads to. */
+/** An inode: a file, directory or symbolic link. */
 export type DiskNode = DiskFile | DiskDirectory | DiskLink;
 
 interface NodeFacts {
@@ -10,7 +10,7 @@ interface NodeFacts {
   uid: number;
   gid: number;
   modifiedMs: number;
-  /** When anything about it changed last; nobody sets that. */
+  /** The inode's change time (ctime), which callers cannot set. */
   changedMs: number;
   links: number;
 }
@@ -18,14 +18,14 @@ interface NodeFacts {
 export interface DiskFile extends NodeFacts {
   readonly kind: "file";
   bytes: Uint8Array;
-  /** What a power loss leaves of it. */
+  /** The content that survives a power loss. */
   syncedBytes: Uint8Array;
 }
 
 export interface DiskDirectory extends NodeFacts {
   readonly kind: "directory";
   entries: Map<string, DiskNode>;
-  /** The names that a power loss leaves. */
+  /** The directory entries that survive a power loss. */
   syncedEntries: Map<string, DiskNode>;
 }
 
@@ -38,18 +38,19 @@ const symlinksMax = 40;
 let disks = 0;
 
 /**
- * A file system in memory with POSIX semantics: inodes, link counts, symbolic links, and what a power loss takes.
+ * An in-memory file system with POSIX semantics: inodes, link counts, symbolic links, and loss of unsynced data on
+ * power failure.
  *
- * It is the disk, not the process that uses it: it outlives simulated crashes, and hosts may share one.
+ * The disk survives simulated process crashes, and several hosts can share it.
  */
 export class MemoryDisk {
   readonly device = ++disks;
   readonly root: DiskDirectory;
-  /** Inodes that somebody holds a lock on. */
+  /** The holder of each file lock, by inode. */
   readonly locks = new Map<number, object>();
   /**
-   * Whether any sync makes every earlier change of names last too, as a journal does (ext4, xfs, btrfs). POSIX
-   * promises less, so that is off unless a test has commands that sync nothing.
+   * Whether any sync also persists all earlier directory changes, as on a journaling file system (ext4, xfs, btrfs).
+   * POSIX does not guarantee this, so enable it only for tests whose commands never sync.
    */
   isJournaled = false;
   #inodes = 1;
@@ -58,7 +59,7 @@ export class MemoryDisk {
     this.root = this.#newDirectory(0o755);
   }
 
-  /** Returns what a path leads to; nothing where there is none. Symbolic links on the way are followed. */
+  /** Returns the node at a path, or `undefined` if it does not exist. Follows symbolic links. */
   find(path: string, followLast = true): DiskNode | undefined {
     const plain = this.#walk(path);
     if (plain !== "other") return plain;
@@ -76,7 +77,10 @@ export class MemoryDisk {
     return node.bytes.slice();
   }
 
-  /** Makes a file. `isSynced` tells whether its content outlasts a power loss (its name does after `syncDirectory`). */
+  /**
+   * Creates a file. If `isSynced`, the content survives a power loss; the directory entry survives only after
+   * `syncDirectory`.
+   */
   writeNew(path: string, bytes: Uint8Array, mode: number, isSynced = true): DiskFile {
     const { directory, name, node } = this.#resolve(path, false);
     if (node) throw new FileError("EEXIST", "create", path);
@@ -171,7 +175,7 @@ export class MemoryDisk {
     directory.modifiedMs = directory.changedMs = this.nowMs();
   }
 
-  /** Removes a path with all below it; no error where it is not there. */
+  /** Removes a path recursively. A missing path is not an error. */
   removeAll(path: string): void {
     const found = this.find(path, false);
     if (!found) return;
@@ -219,8 +223,8 @@ export class MemoryDisk {
   }
 
   /**
-   * Makes what is at a path, or is there no more, outlast a power loss, with every name on the way that did not yet: what a
-   * journal does by the next sync of anything, and commands and programs rely on.
+   * Persists the creation or removal of a path, including its parent directories. Real commands and programs rely on
+   * the file system's journal to do this at the next sync.
    */
   syncNames(path: string): void {
     const names = partsOf(path);
@@ -231,7 +235,7 @@ export class MemoryDisk {
     }
   }
 
-  /** Writes the journal, where there is one: every name as it is now lasts. */
+  /** Commits the journal, if the disk has one, which persists all directory entries. */
   #commit(): void {
     if (!this.isJournaled) return;
     for (const each of everything(this.root, (directory) => directory.entries)) {
@@ -239,7 +243,7 @@ export class MemoryDisk {
     }
   }
 
-  /** Makes all there is last through a power loss. */
+  /** Syncs all files and directories, so that they survive a power loss. */
   syncAll(): void {
     for (const node of everything(this.root, (directory) => directory.entries)) {
       if (node.kind === "file") node.syncedBytes = node.bytes.slice();
@@ -247,7 +251,7 @@ export class MemoryDisk {
     }
   }
 
-  /** Takes what was not synced, and every lock. */
+  /** Simulates a power loss: discards unsynced changes and releases all locks. */
   powerLoss(): void {
     this.locks.clear();
     const left = new Set<DiskNode>();
@@ -263,7 +267,7 @@ export class MemoryDisk {
     }
   }
 
-  /** Every file with its text, by path: what a test compares. */
+  /** Returns the text of every file by path, for comparison in tests. */
   texts(under = "/"): Record<string, string> {
     const found: Record<string, string> = {};
     const start = this.find(under);
@@ -288,7 +292,7 @@ export class MemoryDisk {
     this.#enter(directory, name, this.#newDirectory(mode));
   }
 
-  /** The quick way to what a path leads to: by plain names, as far as there is no symbolic link. */
+  /** Fast path for lookups. Returns "other" if the path has a symbolic link or `..` and needs full resolution. */
   #walk(path: string): DiskNode | "other" | undefined {
     let node: DiskNode = this.root;
     for (let at = 1; at < path.length;) {
@@ -340,7 +344,7 @@ export class MemoryDisk {
     return { inode: this.#inodes++, mode, uid: 0, gid: 0, ...times, links: 1 };
   }
 
-  /** Finds the directory that holds the last name of a path; `node` is what the name leads to, if anything. */
+  /** Resolves a path to its parent directory and final name. `node` is `undefined` if the final name does not exist. */
   #resolve(path: string, followLast: boolean): Resolved {
     assert(path.startsWith("/"), `a path is absolute: "${path}"`);
     let names = partsOf(path);

@@ -10,23 +10,24 @@ import {
 import { type Fault, Faults } from "./faults.ts";
 import type { MemoryDisk } from "./memory_disk.ts";
 
-/** A disk at a path: the host's own at `/`, shared ones below. */
+/** A disk and its mount point. */
 export interface MemoryMount {
   readonly at: string;
   readonly disk: MemoryDisk;
 }
 
 /**
- * The files of one process in memory: disks for what is there, faults for what goes wrong.
+ * One process's file access, backed by in-memory disks and subject to fault injection.
  *
- * A mounted disk is seen from its root: `/mnt/khutulun/cluster.yaml` is `/cluster.yaml` on the disk at `/mnt/khutulun`.
+ * Paths are translated at mount points: `/mnt/khutulun/cluster.yaml` is `/cluster.yaml` on the disk mounted at
+ * `/mnt/khutulun`.
  */
 export class MemoryFiles implements Files {
   readonly #mounts: readonly MemoryMount[];
   readonly #faults: Faults;
   readonly #listings = new Map<string, { disk: MemoryDisk; atMs: number; names: string[] }>();
 
-  /** `disk` is the host's own; `mounts` lie over it. */
+  /** `disk` is the host's root disk, and `mounts` are mounted on top of it. */
   constructor(disk: MemoryDisk, faults = new Faults(), mounts: readonly MemoryMount[] = []) {
     this.#faults = faults;
     this.#mounts = [...mounts, { at: "", disk }]
@@ -34,17 +35,17 @@ export class MemoryFiles implements Files {
   }
 
   readText(path: string): Promise<string> {
-    return this.#look("readText", path, (disk, at) => decoder.decode(disk.readBytes(at)));
+    return this.#read("readText", path, (disk, at) => decoder.decode(disk.readBytes(at)));
   }
 
   readBytes(path: string): Promise<Uint8Array> {
-    return this.#look("readBytes", path, (disk, at) => disk.readBytes(at));
+    return this.#read("readBytes", path, (disk, at) => disk.readBytes(at));
   }
 
   readPart(path: string, offset: number, length: number): Promise<Uint8Array> {
-    const look = (disk: MemoryDisk, at: string) =>
+    const read = (disk: MemoryDisk, at: string) =>
       disk.readBytes(at).slice(offset, offset + length);
-    return this.#look("readPart", path, look);
+    return this.#read("readPart", path, read);
   }
 
   writeNew(
@@ -90,7 +91,7 @@ export class MemoryFiles implements Files {
     );
   }
 
-  /** One step after the other, so that a fault may come between any two of them. */
+  /** Replaces a file in separate operations, so that a fault can occur between any two of them. */
   async replace(
     path: string,
     content: string,
@@ -117,7 +118,7 @@ export class MemoryFiles implements Files {
   }
 
   recall(path: string): Promise<void> {
-    return this.#look("recall", path, (disk, at) => void disk.readBytes(at));
+    return this.#read("recall", path, (disk, at) => void disk.readBytes(at));
   }
 
   remove(path: string): Promise<void> {
@@ -138,10 +139,10 @@ export class MemoryFiles implements Files {
   }
 
   list(path: string): Promise<string[]> {
-    return this.#look("list", path, (disk, at, _mount, fault) => {
+    return this.#read("list", path, (disk, at, _mount, fault) => {
       const known = this.#listings.get(path);
       const staleMs = fault && "staleListMs" in fault ? fault.staleListMs : 0;
-      // The clock may have been set back since.
+      // The age can be negative if the clock was set back.
       const isStale = known?.disk === disk && Math.abs(disk.nowMs() - known.atMs) < staleMs;
       if (isStale) return [...known.names];
       const names = disk.list(at);
@@ -151,11 +152,11 @@ export class MemoryFiles implements Files {
   }
 
   stat(path: string): Promise<FileInfo | undefined> {
-    return this.#look("stat", path, (disk, at) => disk.stat(at));
+    return this.#read("stat", path, (disk, at) => disk.stat(at));
   }
 
   statMany(paths: readonly string[]): Promise<Float64Array> {
-    return this.#look("stat", paths[0], () => {
+    return this.#read("stat", paths[0], () => {
       const found = paths.map((path) => {
         const { disk, at } = this.on(path);
         return disk.stat(at);
@@ -167,7 +168,7 @@ export class MemoryFiles implements Files {
   }
 
   realPath(path: string): Promise<string> {
-    return this.#look("realPath", path, (disk, at, mount) => `${mount}${disk.realPath(at)}`);
+    return this.#read("realPath", path, (disk, at, mount) => `${mount}${disk.realPath(at)}`);
   }
 
   setMode(path: string, mode: number): Promise<void> {
@@ -182,23 +183,26 @@ export class MemoryFiles implements Files {
     return this.#change("syncDirectory", path, (disk, at) => disk.syncDirectory(at));
   }
 
-  /** Returns the disk that a path is on, and the path there. A call asks at its begin: a mount may come or go before it is done. */
+  /**
+   * Returns the disk that holds a path, and the path on that disk. Operations call this when they begin, because mounts
+   * can change before they finish.
+   */
   on(path: string): { disk: MemoryDisk; at: string; mount: string } {
     const mount = this.#mounts.find(({ at }) => path === at || path.startsWith(`${at}/`))!;
     return { disk: mount.disk, at: path.slice(mount.at.length) || "/", mount: mount.at };
   }
 
-  #look<T>(
+  #read<T>(
     operation: string,
     path: string,
-    look: (disk: MemoryDisk, at: string, mount: string, fault?: Fault) => T,
+    read: (disk: MemoryDisk, at: string, mount: string, fault?: Fault) => T,
   ): Promise<T> {
     const { disk, at, mount } = this.on(path);
     return this.#faults.attempt({
       operation,
       subject: path,
       isEffect: false,
-      perform: (fault) => look(disk, at, mount, fault),
+      perform: (fault) => read(disk, at, mount, fault),
     });
   }
 
@@ -237,7 +241,7 @@ export class MemoryFiles implements Files {
   }
 }
 
-/** The locks of one process: they go with it. */
+/** The file locks of one process, which are released when the process exits. */
 export class MemoryLocks implements Locks {
   readonly #files: MemoryFiles;
   readonly #faults: Faults;

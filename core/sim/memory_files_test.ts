@@ -17,7 +17,7 @@ async function rejects(work: Promise<unknown>, code: string): Promise<void> {
   await assert.rejects(work, (error) => error instanceof FileError && error.code === code);
 }
 
-Deno.test("MemoryFiles keeps to POSIX: errors, links, renames", async () => {
+Deno.test("MemoryFiles follows POSIX for errors, hard links and renames", async () => {
   const { files } = await withFiles();
   await files.writeNew("/a/one", "1");
   await rejects(files.writeNew("/a/one", "2"), "EEXIST");
@@ -39,7 +39,7 @@ Deno.test("MemoryFiles keeps to POSIX: errors, links, renames", async () => {
   assert.equal(await files.stat("/a/two"), undefined);
 });
 
-Deno.test("MemoryFiles follows symbolic links, but not a last one in stat()", async () => {
+Deno.test("MemoryFiles follows symbolic links, except for the last path component in stat()", async () => {
   const { disk, files } = await withFiles();
   await files.writeNew("/a/b/file", "text");
   disk.symlink("/a/b", "/link");
@@ -51,7 +51,7 @@ Deno.test("MemoryFiles follows symbolic links, but not a last one in stat()", as
   await rejects(files.readText("/loop"), "ELOOP");
 });
 
-Deno.test("powerLoss() takes names that no directory sync kept, and unsynced bytes", async () => {
+Deno.test("powerLoss() discards unsynced directory entries and unsynced file content", async () => {
   const { disk, files } = await withFiles();
   await files.writeNew("/a/kept", "1");
   await files.syncDirectory("/a");
@@ -64,7 +64,7 @@ Deno.test("powerLoss() takes names that no directory sync kept, and unsynced byt
   assert.equal((await files.stat("/a/kept"))!.links, 1);
 });
 
-Deno.test("syncNames() keeps a name with those on the way to it, and takes one that is gone", () => {
+Deno.test("syncNames() persists the creation of a path with its parents, and the removal of a path", () => {
   const disk = new MemoryDisk();
   disk.makeDirectory("/a/b", 0o755, true);
   disk.writeNew("/a/b/x", new Uint8Array(), 0o644);
@@ -101,7 +101,7 @@ Deno.test("Faults stops the process before, in the middle of, or after an effect
   });
 });
 
-Deno.test("Faults fails by rule, with the deed done where the reply was lost", async () => {
+Deno.test("Faults fails the operations that match a rule, and can simulate a lost reply after a successful operation", async () => {
   const { disk } = await withFiles();
   const faults = new Faults();
   const files = new MemoryFiles(disk, faults);
@@ -133,7 +133,7 @@ Deno.test("Faults hangs an operation until its rule is lifted", async () => {
   assert.equal(clock.monotonicMs(), 1_000);
 });
 
-Deno.test("list() may be stale for as long as a rule says", async () => {
+Deno.test("list() returns a stale listing for the duration that the fault rule sets", async () => {
   const clock = new VirtualClock();
   const disk = new MemoryDisk(() => clock.nowMs());
   const stale = new MemoryFiles(
@@ -147,7 +147,7 @@ Deno.test("list() may be stale for as long as a rule says", async () => {
   assert.deepEqual(await stale.list("/"), ["new"]);
 });
 
-Deno.test("list() is not stale where a clock was set back", async () => {
+Deno.test("list() returns a fresh listing after the clock was set back", async () => {
   let nowMs = 100_000;
   const files = new MemoryFiles(new MemoryDisk(() => nowMs));
   assert.deepEqual(await files.list("/"), []);
@@ -167,7 +167,7 @@ Deno.test("MemoryFiles sees mounted disks, and cannot link across them", async (
   assert.deepEqual(await files.list("/mnt/state"), ["cluster.yaml"]);
 });
 
-Deno.test("an operation that hangs while a disk is unmounted is done on that disk, and a list of it says nothing of the next", async () => {
+Deno.test("an operation that hangs during an unmount completes on the original disk, and that disk's cached listing is not reused", async () => {
   const mounted = new MemoryDisk();
   const below = new MemoryDisk();
   let disk = mounted;
@@ -191,7 +191,7 @@ Deno.test("an operation that hangs while a disk is unmounted is done on that dis
   assert.deepEqual(await files.list("/state"), []);
 });
 
-Deno.test("MemoryLocks are exclusive, go with their process, and may be lost", async () => {
+Deno.test("MemoryLocks are exclusive, are released when their process exits, and can be lost through a fault", async () => {
   const { disk } = await withFiles();
   const faults = new Faults();
   const mine = new MemoryLocks(new MemoryFiles(disk, faults), faults);

@@ -23,8 +23,8 @@ import { type PackedNode, packNode, putNode, settleNode } from "./packed_node.ts
 const letters = { file: "f", directory: "d", symlink: "l" } as const;
 
 /**
- * Copies directories of disks in memory. Each file that is written or removed is an effect of its own: the process may die, or
- * the disk be full, between any two of them and in the middle of one. Names are plain ASCII.
+ * Copies directory trees on in-memory disks. Each file write or removal is a separate side effect, so a crash or a full
+ * disk can occur between or during them. File names must be ASCII.
  */
 export class MemoryTrees implements Trees {
   readonly #files: MemoryFiles;
@@ -41,7 +41,7 @@ export class MemoryTrees implements Trees {
     return Promise.resolve({ canChown: true });
   }
 
-  /** Every simulated host has the same users: root. */
+  /** The only user and group on a simulated host is root. */
   lookUpIds(users: readonly string[], groups: readonly string[]): Promise<OwnerIds> {
     const root = (names: readonly string[]) =>
       Object.fromEntries(names.filter((each) => each === "root").map((each) => [each, 0]));
@@ -49,11 +49,11 @@ export class MemoryTrees implements Trees {
   }
 
   flush(path: string): Promise<void> {
-    return this.#do("flush", path, ({ disk }) => disk.syncAll());
+    return this.#write("flush", path, ({ disk }) => disk.syncAll());
   }
 
   async *list(path: string): Output {
-    const lines = await this.#look("list", path, ({ disk, at }) => {
+    const lines = await this.#read("list", path, ({ disk, at }) => {
       const found: string[] = [];
       for (const [name, node] of below(disk.find(at)!, ".")) found.push(lineOf(name, node));
       return found;
@@ -66,21 +66,21 @@ export class MemoryTrees implements Trees {
     const sorted = (await textOf(lines)).split("\0").slice(0, -1)
       .sort((a, b) => a < b ? -1 : a > b ? 1 : 0);
     const bytes = encoder.encode(sorted.map((each) => `${each}\0`).join(""));
-    await this.#do("sort", file, ({ disk, at }) => {
+    await this.#write("sort", file, ({ disk, at }) => {
       disk.removeAll(at);
       disk.writeNew(at, bytes, 0o600, false);
     });
   }
 
   async *read(file: string): Chunks {
-    yield await this.#look("read", file, ({ disk, at }) => disk.readBytes(at));
+    yield await this.#read("read", file, ({ disk, at }) => disk.readBytes(at));
   }
 
   async *pack(path: string, names: readonly string[], owners?: OwnerMap): Output {
     const complaints: string[] = [];
     const first = new Map<number, string>();
     for (const name of names) {
-      const packed = await this.#look("pack", `${path}/${name}`, ({ disk, at }) => {
+      const packed = await this.#read("pack", `${path}/${name}`, ({ disk, at }) => {
         const node = disk.find(at, false);
         if (node === undefined) return complaints.push(`${name} is gone`), undefined;
         const linkOf = node.kind === "file" ? first.get(node.inode) : undefined;
@@ -93,7 +93,7 @@ export class MemoryTrees implements Trees {
   }
 
   async *archive(path: string): Output {
-    const names = await this.#look("list", path, ({ disk, at }) => [...below(disk.find(at)!, ".")]);
+    const names = await this.#read("list", path, ({ disk, at }) => [...below(disk.find(at)!, ".")]);
     return yield* this.pack(path, names.map(([name]) => name));
   }
 
@@ -107,7 +107,7 @@ export class MemoryTrees implements Trees {
     for await (const line of linesOf(archive)) {
       const packed = JSON.parse(line) as PackedNode;
       const at = `${path}/${packed.name}`;
-      await this.#do(
+      await this.#write(
         "unpack",
         at,
         ({ disk, at }) => {
@@ -121,9 +121,9 @@ export class MemoryTrees implements Trees {
       );
       if (packed.kind === "directory") directories.push(packed);
     }
-    // A directory has its time once nothing is put into it any more.
+    // Set the modification times of directories last, because adding entries changes them.
     for (const packed of directories) {
-      await this.#do("unpack", `${path}/${packed.name}`, ({ disk, at }) => {
+      await this.#write("unpack", `${path}/${packed.name}`, ({ disk, at }) => {
         settleNode(disk.find(at)!, packed, disk);
       });
     }
@@ -133,20 +133,20 @@ export class MemoryTrees implements Trees {
   async remove(path: string, names: AsyncIterable<readonly string[]>): Promise<Complaints> {
     for await (const some of names) {
       for (const name of some) {
-        await this.#do("removeAll", `${path}/${name}`, ({ disk, at }) => disk.removeAll(at));
+        await this.#write("removeAll", `${path}/${name}`, ({ disk, at }) => disk.removeAll(at));
       }
     }
     return [];
   }
 
-  /** There are no attributes here. */
+  /** A no-op, because in-memory directories have no extended attributes. */
   recreateDirectory(): Promise<void> {
     return Promise.resolve();
   }
 
   async *digests(path: string, names: readonly string[]): AsyncGenerator<Digest> {
     for (const name of names) {
-      const digest = await this.#look("digests", `${path}/${name}`, ({ disk, at }) => {
+      const digest = await this.#read("digests", `${path}/${name}`, ({ disk, at }) => {
         const node = disk.find(at, false);
         if (node === undefined) return undefined;
         const bytes = node.kind === "file" ? node.bytes : new Uint8Array();
@@ -157,7 +157,7 @@ export class MemoryTrees implements Trees {
   }
 
   async *readPieces(path: string, name: string, { first, count }: PieceRange): Output {
-    yield await this.#look(
+    yield await this.#read(
       "readPieces",
       `${path}/${name}`,
       ({ disk, at }) =>
@@ -169,7 +169,7 @@ export class MemoryTrees implements Trees {
   async writePieces(path: string, name: string, first: number, bytes: Chunks): Promise<void> {
     const offset = first * pieceBytes;
     const pieces = Uint8Array.from((await Array.fromAsync(bytes)).flatMap((each) => [...each]));
-    await this.#do("writePieces", `${path}/${name}`, ({ disk, at }) => {
+    await this.#write("writePieces", `${path}/${name}`, ({ disk, at }) => {
       const file = disk.find(at);
       if (file?.kind !== "file") throw new FileError("ENOENT", "writePieces", at);
       const whole = new Uint8Array(Math.max(file.bytes.length, offset + pieces.length));
@@ -180,7 +180,7 @@ export class MemoryTrees implements Trees {
   }
 
   setMetadata(path: string, name: string, facts: FileMetadata): Promise<void> {
-    return this.#do("settle", `${path}/${name}`, ({ disk, at }) => {
+    return this.#write("settle", `${path}/${name}`, ({ disk, at }) => {
       const file = disk.find(at);
       if (file?.kind !== "file") throw new FileError("ENOENT", "settle", at);
       file.bytes = file.bytes.slice(0, facts.sizeBytes);
@@ -191,27 +191,27 @@ export class MemoryTrees implements Trees {
   }
 
   sizeOf(path: string): Promise<number> {
-    return this.#look("sizeOf", path, ({ disk, at }) => {
+    return this.#read("sizeOf", path, ({ disk, at }) => {
       const nodes = [...below(disk.find(at)!, ".")].map(([, node]) => node);
       return nodes.reduce((sum, each) => sum + (each.kind === "file" ? each.bytes.length : 0), 0);
     });
   }
 
   freeSpace(path: string): Promise<{ readonly bytes: number; readonly files: number }> {
-    return this.#look("roomAt", path, () => ({ bytes: Infinity, files: Infinity }));
+    return this.#read("roomAt", path, () => ({ bytes: Infinity, files: Infinity }));
   }
 
-  #look<T>(operation: string, path: string, look: (place: Place) => T): Promise<T> {
+  #read<T>(operation: string, path: string, read: (place: Place) => T): Promise<T> {
     this.#signal.throwIfAborted();
     return this.#faults.attempt({
       operation,
       subject: path,
       isEffect: false,
-      perform: () => look(this.#files.on(plain(path))),
+      perform: () => read(this.#files.on(plain(path))),
     });
   }
 
-  async #do(
+  async #write(
     operation: string,
     path: string,
     change: (place: Place) => void,
@@ -239,7 +239,7 @@ interface Place {
   readonly at: string;
 }
 
-/** Names of entries begin with a dot, and that of a directory itself is one. */
+/** Removes `.` components from a path. Entry names start with `./`, and the root entry is `.`. */
 function plain(path: string): string {
   return path.replace(/\/\.(?=\/|$)/g, "");
 }
@@ -280,7 +280,7 @@ function digestOf(bytes: Uint8Array): string {
   return Uint8Array.from(digests.flatMap((each) => [...each])).toBase64();
 }
 
-/** Yields a text in several parts, so that something may happen in between. */
+/** Yields a text in two chunks, so that other events can occur between them. */
 function* inParts(text: string): Generator<Uint8Array> {
   const half = text.length >> 1;
   for (const part of [text.slice(0, half), text.slice(half)]) yield encoder.encode(part);

@@ -1,9 +1,9 @@
 /**
- * The ports in memory under one seed: a whole host, and what can go wrong with it, in one process and no time.
+ * Deterministic in-memory implementations of the agent's ports, for simulating a host and its faults in virtual time.
  *
- * `VirtualClock` passes time, `SeededRandom` decides, `FakeMachine` is the host that outlives its agent (disk, processes,
- * service manager), and `Faults` is one life of the agent: everything it does passes there, is numbered, and may fail or be
- * its last.
+ * `VirtualClock` provides time and `SeededRandom` provides randomness. `FakeMachine` holds the disk, processes and
+ * service manager, which survive agent restarts. `Faults` represents one agent process and can fail any of its
+ * operations or crash it.
  *
  *     const clock = new VirtualClock();
  *     const machine = new FakeMachine({ clock });

@@ -4,25 +4,27 @@ import type { HostFunctionInputs, HostFunctionOutputs, Request, Response } from 
 import { Faults } from "./faults.ts";
 import type { Timers } from "./virtual_clock.ts";
 
-/** The host functions as a model plugin calls them: the same messages that a guest sends. */
+/** Calls a host function from a model plugin, with the same messages that a WASM plugin sends. */
 export type ModelHost = <Name extends keyof HostFunctionInputs>(
   name: Name,
   input: HostFunctionInputs[Name],
 ) => Promise<Name extends keyof HostFunctionOutputs ? HostFunctionOutputs[Name] : unknown>;
 
-/** A plugin as a TypeScript function over the messages of the contract. */
+/** A plugin implemented as a TypeScript function that handles the plugin contract's messages. */
 export type PluginModel = (request: Request, host: ModelHost) => Promise<Response> | Response;
 
 export interface ModelPluginsOptions {
   readonly clock?: Timers;
-  /** A rule for operation `plugin` with the plugin's name as subject makes it fail, hang or slow. */
+  /**
+   * To make a plugin fail, hang or run slowly, add a rule with the operation `plugin` and the plugin's name as subject.
+   */
   readonly faults?: Faults;
 }
 
 /**
- * A plugin runtime whose plugins are functions, by name: no WASM, no workers, the same bytes in and out.
+ * A plugin runtime that runs TypeScript functions instead of WASM workers, with the same serialised messages.
  *
- * A model that throws is a guest that traps; one that hangs past its deadline is ended.
+ * A model that throws is treated as a WASM trap. A call that exceeds its deadline fails.
  */
 export class ModelPlugins implements PluginRuntime {
   readonly #models: Readonly<Record<string, PluginModel>>;
@@ -56,7 +58,7 @@ export class ModelPlugins implements PluginRuntime {
       operation: "plugin",
       subject: module.name,
       isEffect: false,
-      perform: () => model(request, speaker(host)),
+      perform: () => model(request, toModelHost(host)),
     });
     const output = encoder.encode(JSON.stringify(await this.#within(module, answer, limits)));
     if (output.length > limits.outputBytesMax) {
@@ -94,7 +96,7 @@ export class ModelPlugins implements PluginRuntime {
   }
 }
 
-function speaker(host: HostFunction): ModelHost {
+function toModelHost(host: HostFunction): ModelHost {
   return async (name, input) => {
     const output = await host(name, encoder.encode(JSON.stringify(input)));
     return output.length === 0 ? {} : JSON.parse(decoder.decode(output));

@@ -26,7 +26,7 @@ async function failsWith(work: Promise<unknown>, expected: RegExp): Promise<void
   });
 }
 
-Deno.test("ModelPlugins passes the messages of the contract both ways", async () => {
+Deno.test("ModelPlugins passes contract messages between the host and the plugin in both directions", async () => {
   const output = await call(async (request, host) => {
     const read = await host("read_file", { path: "/a" });
     return { items: [{ id: request.verb, why: read.text! }] };
@@ -37,7 +37,7 @@ Deno.test("ModelPlugins passes the messages of the contract both ways", async ()
   );
 });
 
-Deno.test("ModelPlugins turns traps, late answers and long ones into problems", async () => {
+Deno.test("ModelPlugins reports traps, timeouts and oversized responses as problems", async () => {
   await failsWith(
     call(() => {
       throw new Error("trap");
@@ -48,14 +48,14 @@ Deno.test("ModelPlugins turns traps, late answers and long ones into problems", 
   await failsWith(call(() => ({ items: [{ id: "x".repeat(1_000) }] })), /too long/);
 });
 
-Deno.test("ModelPlugins meets faults by the plugin's name", async () => {
+Deno.test("ModelPlugins applies fault rules that match the plugin's name", async () => {
   const faults = new Faults({
     rules: [{ operations: ["plugin"], subject: /^tcp$/, fault: { hang: true } }],
   });
   await failsWith(call(() => ({ items: [] }), faults), /within 1000 ms/);
 });
 
-Deno.test("SeededRandom gives the same numbers for the same seed, others for each stream", () => {
+Deno.test("SeededRandom returns the same numbers for the same seed, and different numbers for each stream", () => {
   const draw = (random: SeededRandom) => Array.from({ length: 5 }, () => random.next());
   assert.deepEqual(draw(new SeededRandom(1)), draw(new SeededRandom(1)));
   const streams = [

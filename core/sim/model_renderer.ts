@@ -1,6 +1,6 @@
 import type { Renderer } from "../ports/mod.ts";
 
-/** Leaves files as they are: what Jinja makes of them is the business of other tests. */
+/** A renderer that returns templates unchanged. Jinja rendering has its own tests. */
 export const modelRenderer: Renderer = {
   render: ({ text }) => Promise.resolve(text),
   close: () => Promise.resolve(),

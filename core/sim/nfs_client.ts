@@ -49,7 +49,7 @@ export class NfsClient {
     this.#mount.server.clientBooted(this.#mount.client);
   }
 
-  /** Gives this host a delegation whatever the version, as `cat` does. */
+  /** Gives this host a read delegation regardless of the NFS version, as reading the file with `cat` would. */
   readByHand(path: string): void {
     const inode = this.#actual(path)?.inode;
     if (inode !== undefined) this.#mount.server.delegate(this.#mount.client, inode);

@@ -1,7 +1,7 @@
 import type { OwnerMap } from "../copy/mod.ts";
 import type { DiskNode, MemoryDisk } from "./memory_disk.ts";
 
-/** An entry as it is on its way; of the names of one file, the first has the content. */
+/** A serialised directory entry. If a file has several hard links, only the first entry carries the content. */
 export interface PackedNode {
   readonly name: string;
   readonly kind: DiskNode["kind"];
@@ -14,7 +14,7 @@ export interface PackedNode {
   readonly modifiedMs: number;
 }
 
-/** Returns a node as it is sent; `linkOf` is an earlier name of the same file. */
+/** Serialises a node for transfer. `linkOf` is the name of an earlier hard link to the same file. */
 export function packNode(
   name: string,
   node: DiskNode,
@@ -36,7 +36,7 @@ export function packNode(
   };
 }
 
-/** Puts a node in its place. `linkOf` is where its earlier name is, if there is one. */
+/** Creates a serialised node on the disk. `linkOf` is the path of an earlier hard link to the same file, if any. */
 export function putNode(
   disk: MemoryDisk,
   at: string,
@@ -58,7 +58,7 @@ export function putNode(
   settleNode(disk.find(at, false)!, packed, disk);
 }
 
-/** Gives a node its owner, mode and time. */
+/** Sets a node's owner, mode and modification time. */
 export function settleNode(
   node: DiskNode,
   { gid, mode, modifiedMs, uid }: Pick<PackedNode, "gid" | "mode" | "modifiedMs" | "uid">,

@@ -3,24 +3,24 @@ import type { PluginModel } from "./model_plugins.ts";
 import { models } from "../../tests/support/model_plugins.ts";
 import { liveThrough } from "../../tests/support/random_story.ts";
 
-/** Seeds that found something once, with what it was. */
+/** Regression seeds, each with the situation that exposed a bug. */
 const named: Readonly<Record<string, string>> = {
-  "395311": "a claim in a directory whose maker died before it was to last",
-  "320181": "a claim that stayed for as long as the wall clock had jumped back",
-  "600968": "a deploy that died before its first document",
+  "395311": "a claim in a directory whose creator crashed before syncing it",
+  "320181": "a claim that outlasted its expiry because the wall clock jumped back",
+  "600968": "a deploy that crashed before writing its first document",
 };
 
 for (const [seed, what] of Object.entries(named)) {
-  Deno.test(`an agent comes through ${what} (seed ${seed})`, async () => {
+  Deno.test(`an agent recovers from ${what} (seed ${seed})`, async () => {
     await liveThrough({ seed, lives: 6 });
   });
 }
 
-Deno.test("an agent comes through faults of every kind, and all is as asked afterwards", async () => {
+Deno.test("an agent converges to the desired state after faults of every kind", async () => {
   for (const seed of ["1", "2", "3", "4"]) await liveThrough({ seed, lives: 5 });
 });
 
-Deno.test("a story is the same each time it is told", async () => {
+Deno.test("a single-host simulation is deterministic for a given seed", async () => {
   const [one, other] = [
     await liveThrough({ seed: "5", lives: 3 }),
     await liveThrough({
@@ -31,21 +31,21 @@ Deno.test("a story is the same each time it is told", async () => {
   assert.deepEqual(one, other);
 });
 
-/** Plugins that do not do what they are there for, each to be caught. */
+/** Deliberately broken plugins, each of which the simulation must detect. */
 const broken: Readonly<Record<string, Readonly<Record<string, PluginModel>>>> = {
-  "never ends a process": {
+  "never stops a process": {
     process: async (request, host) =>
       request.verb === "remove"
         ? { items: request.items.map(({ id }) => ({ id, phase: "absent", owned: [] })) }
         : await models.process(request, host),
   },
-  "leaves its directory": {
+  "does not remove its directory": {
     directory: async (request, host) =>
       request.verb === "remove"
         ? { items: request.items.map(({ id }) => ({ id, phase: "absent", owned: [] })) }
         : await models.directory(request, host),
   },
-  "tells a client of another port": {
+  "gives a client the wrong port": {
     tcp: async (request, host) => {
       const { items } = await models.tcp(request, host);
       return {
@@ -60,7 +60,7 @@ const broken: Readonly<Record<string, Readonly<Record<string, PluginModel>>>> = 
 };
 
 for (const [what, plugins] of Object.entries(broken)) {
-  Deno.test(`a story catches a plugin that ${what}`, async () => {
+  Deno.test(`the simulation detects a plugin that ${what}`, async () => {
     await assert.rejects(liveThrough({ seed: "1", lives: 2, plugins }), /replay: deno task sim/);
   });
 }

@@ -1,13 +1,12 @@
 import type { Logger, LogLevel } from "../ports/mod.ts";
 
-/** One line that was logged. */
 export interface LogLine {
   readonly level: LogLevel;
   readonly message: string;
   readonly fields?: Readonly<Record<string, unknown>>;
 }
 
-/** Keeps what is logged, the newest `linesMax` lines. */
+/** A logger that retains the newest `linesMax` lines in memory. */
 export class RecordingLogger implements Logger {
   readonly lines: LogLine[] = [];
 
@@ -18,7 +17,7 @@ export class RecordingLogger implements Logger {
     if (this.lines.length > this.linesMax) this.lines.shift();
   }
 
-  /** The lines as text, one each. */
+  /** Formats the log as text, one entry per line. */
   text(): string {
     return this.lines.map(({ level, message, fields }) =>
       `${level}: ${message}${fields ? ` ${JSON.stringify(fields)}` : ""}`

@@ -1,10 +1,10 @@
 import type { Random } from "../ports/mod.ts";
 
 /**
- * Randomness from one seed.
+ * Seeded pseudorandom generator (sfc32, not suitable for cryptography).
  *
- * `stream` derives independent streams by purpose and host, so that one more draw in one place reshuffles nothing in
- * another. (sfc32; not for keys.)
+ * `stream` derives an independent generator per purpose and host, so that an extra draw in one stream does not change
+ * the other streams.
  */
 export class SeededRandom implements Random {
   readonly #name: string;
@@ -16,7 +16,7 @@ export class SeededRandom implements Random {
     for (let round = 0; round < 12; round++) this.#nextWord();
   }
 
-  /** Returns the stream of this seed for a purpose, and for a host where each has its own. */
+  /** Derives an independent generator for a purpose and, optionally, a host. */
   stream(purpose: string, host = ""): SeededRandom {
     return new SeededRandom(`${this.#name}/${purpose}/${host}`);
   }
@@ -34,12 +34,12 @@ export class SeededRandom implements Random {
     return low + Math.floor(this.next() * (high - low + 1));
   }
 
-  /** Returns one of the items. */
+  /** Returns a random item. */
   pick<T>(items: readonly T[]): T {
     return items[this.integer(0, items.length - 1)];
   }
 
-  /** Whether something of this probability happens. */
+  /** Returns true with the given probability. */
   chance(probability: number): boolean {
     return this.next() < probability;
   }
@@ -55,7 +55,7 @@ export class SeededRandom implements Random {
   }
 }
 
-/** Four words from a text: FNV-1a with another start for each. */
+/** Hashes a text into four 32-bit words, using FNV-1a with a different offset for each word. */
 function hashState(text: string): Uint32Array {
   return Uint32Array.from([0x811c9dc5, 0x9e3779b9, 0x85ebca6b, 1], (start) => {
     let hash = start;

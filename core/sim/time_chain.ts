@@ -1,44 +1,44 @@
 /**
- * So many timers may follow from each other within `spanMs`: in the busiest story some dozens do. What is done each millisecond, as a
- * long exchange of packets is, has room.
+ * Maximum length of a timer chain within `spanMs`. The busiest simulation run reaches a few dozen, and one timer per
+ * millisecond, as in a long packet exchange, stays below the limit.
  */
 const linksMax = 1_000;
 const spanMs = 900;
 
-/** Of so many timers before that it is told where they were set. */
-const toldMax = 30;
+/** Stack traces are captured for this many timers before the chain reaches its limit. */
+const stacksMax = 30;
 
-/** Of where a timer was set, these say nothing. */
-const ownFile = /new Promise|(?:host_clock|time_chain|virtual_clock)\.ts:/;
+/** Stack frames to omit, because they do not help to locate the code that set a timer. */
+const ignoredFrames = /new Promise|(?:host_clock|time_chain|virtual_clock)\.ts:/;
 
-/** Where a timer stands in a row of timers, each of which was set by what the one before has woken. */
+/** A timer's position in a chain, in which each timer was set by code that the previous timer woke. */
 export interface Link {
-  /** When the row began. */
+  /** The time at which the chain began. */
   readonly sinceMs: number;
   readonly number: number;
-  /** Where it was set, as far as that is of interest. */
+  /** The stack trace of the code that set the timer. Captured only near the limit. */
   readonly stack?: string;
 }
 
-/** Notices when something is woken again and again while time hardly passes: a simulation would never end. */
+/** Livelock detector: fails a simulation in which timers keep setting new timers while virtual time barely advances. */
 export class TimeChain {
   #last: Link = { sinceMs: -Infinity, number: 0 };
   #stacks: string[] = [];
 
-  /** Begins a new row: what happens now does not follow from a timer. */
+  /** Starts a new chain, for work that was not triggered by a timer. */
   begin(): void {
     this.#last = { sinceMs: -Infinity, number: 0 };
   }
 
-  /** Returns the place of a timer that is set now, for `atMs`. */
+  /** Returns the chain position of a new timer that is due at `atMs`. */
   set(atMs: number): Link {
     const { sinceMs, number } = this.#last;
     if (atMs - sinceMs > spanMs) return { sinceMs: atMs, number: 0 };
     const link = { sinceMs, number: number + 1 };
-    return link.number > linksMax - toldMax ? { ...link, stack: stackHere() } : link;
+    return link.number > linksMax - stacksMax ? { ...link, stack: stackHere() } : link;
   }
 
-  /** Goes on from a timer that fires. Throws where the row is too long. */
+  /** Continues the chain from a timer that fires. Throws if the chain is too long. */
   fire(link: Link, nowMs: number): void {
     this.#last = link;
     if (link.stack === undefined) return;
@@ -46,19 +46,21 @@ export class TimeChain {
     if (link.number < linksMax) return;
     const stacks = [...new Set(this.#stacks.splice(0))];
     throw new Error(
-      `at ${nowMs} ms something happens again and again: ${linksMax} timers, each set by what the one before ` +
-        `had woken, in ${(nowMs - link.sinceMs).toFixed(3)} ms. The last were set here:\n${
-          stacks.join("\n\n")
-        }`,
+      `at ${nowMs} ms livelock detected: a chain of ${linksMax} timers, each set by code that the previous timer ` +
+        `woke, fired within ${
+          (nowMs - link.sinceMs).toFixed(3)
+        } ms. The last timers were set here:\n${stacks.join("\n\n")}`,
     );
   }
 }
 
-/** Stories leave out the traces of errors, which cost time. */
+/** Captures a stack trace. Raises the trace limit temporarily, because simulations disable stack traces for speed. */
 function stackHere(): string {
   const limit = Error.stackTraceLimit;
   Error.stackTraceLimit = 20;
   const { stack = "" } = new Error();
   Error.stackTraceLimit = limit;
-  return stack.split("\n").filter((line) => /^ +at /.test(line) && !ownFile.test(line)).join("\n");
+  return stack.split("\n").filter((line) => /^ +at /.test(line) && !ignoredFrames.test(line)).join(
+    "\n",
+  );
 }

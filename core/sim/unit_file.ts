@@ -1,4 +1,4 @@
-/** A unit file as far as the model reads it: keys may repeat, an empty value clears what came before. */
+/** The parsed sections of a unit file. Keys can repeat, and an empty value clears the key's earlier values. */
 export interface UnitFile {
   readonly unit: ReadonlyMap<string, readonly string[]>;
   readonly service: ReadonlyMap<string, readonly string[]>;
@@ -80,7 +80,7 @@ export function splitCommand(line: string): string[] {
   return words;
 }
 
-/** Returns what an escape stands for, and how many characters after the backslash it takes. */
+/** Decodes an escape sequence. Returns its value and the number of characters consumed after the backslash. */
 function unescape(rest: string): [string, number] {
   const hex = rest.match(/^x([0-9a-fA-F]{2})/);
   if (hex) return [String.fromCharCode(parseInt(hex[1], 16)), 3];

@@ -5,13 +5,13 @@ import { type Link, TimeChain } from "./time_chain.ts";
 
 const idleTurnsDefault = 4;
 
-/** Time in which callbacks can be set: the world's, or what one host or process has of it. */
+/** A clock that can schedule callbacks: the simulation's global clock, or the clock of one host or process. */
 export interface Timers extends Clock {
-  /** Calls back after `durationMs`. Returns how to cancel. */
+  /** Schedules a callback after `durationMs`. Returns a function that cancels it. */
   schedule(durationMs: number, callback: () => void): () => void;
-  /** Tells that something happened, so that the world is not idle yet. */
+  /** Records activity, so that the simulation does not count as idle yet. */
   touch(): void;
-  /** Resolves once whoever lives in this time may go on; nothing where it may at once. */
+  /** If the host is frozen, returns a promise that resolves when it thaws. Otherwise returns `undefined`. */
   awake?(): Promise<void> | undefined;
 }
 
@@ -19,18 +19,18 @@ export interface VirtualClockOptions {
   /** Wall time at the start, in milliseconds since 1970. */
   readonly startMs?: number;
   /**
-   * How often the event loop turns with nothing done before the world counts as idle; 4 unless told. None is needed in a
-   * world of promises alone: all of them have run before the loop turns.
+   * Number of event loop turns without activity after which the simulation counts as idle. Defaults to 4. Code that
+   * uses only promises needs 0, because all microtasks run before the next turn.
    */
   readonly idleTurns?: number;
 }
 
 /**
- * Time that moves only when nothing else can happen: a day passes in the time its work takes.
+ * Virtual clock: time jumps to the next timer whenever all tasks are idle, so waiting costs no real time.
  *
- * Whoever drives it calls `run` or `advance`. Between two timers all that was woken runs until the event loop has
- * turned idle, so that the same seed gives the same order. What waits outside the ports (a real timer, a real
- * file, a thread as behind `crypto.subtle`) is invisible to it but for `hold`, and must not be in a simulation.
+ * Call `run` or `advance` to drive the clock. All work woken by one timer finishes before the next timer fires, which
+ * makes the order deterministic. The clock cannot see real timers, files or threads (such as `crypto.subtle`), so a
+ * simulation must not use them without `hold`.
  */
 export class VirtualClock implements Timers {
   readonly #startMs: number;
@@ -41,7 +41,7 @@ export class VirtualClock implements Timers {
   #holds = 0;
   /** Drivers that wait for the last hold to be released. */
   readonly #parked: (() => void)[] = [];
-  /** A timer that was cancelled stays, and is passed over. */
+  /** Cancelled timers stay in the queue and are skipped. */
   readonly #timers = new EventQueue<Timer>();
   readonly #chain = new TimeChain();
 
@@ -73,7 +73,10 @@ export class VirtualClock implements Timers {
     });
   }
 
-  /** Calls back after `durationMs`; timers of one instant fire in the order in which they were set. Returns how to cancel. */
+  /**
+   * Schedules a callback after `durationMs`. Timers with the same due time fire in creation order. Returns a function
+   * that cancels the timer.
+   */
   schedule(durationMs: number, callback: () => void): () => void {
     const atMs = this.#elapsedMs + Math.max(0, durationMs);
     const timer: Timer = { callback, link: this.#chain.set(atMs) };
@@ -83,12 +86,12 @@ export class VirtualClock implements Timers {
     };
   }
 
-  /** Makes wall time jump, as NTP or a person does; monotonic time does not notice. */
+  /** Steps the wall clock, as NTP or an administrator would. Monotonic time is unaffected. */
   stepWall(byMs: number): void {
     this.#wallStepMs += byMs;
   }
 
-  /** Returns a host's own view of this time, whose wall clock is off by `skewMs`. */
+  /** Returns a view of this clock whose wall time is offset by `skewMs`. */
   skewed(skewMs: number): Clock {
     return {
       nowMs: () => this.nowMs() + skewMs,
@@ -97,13 +100,14 @@ export class VirtualClock implements Timers {
     };
   }
 
-  /** Tells that something happened, so that the world is not idle yet. Ports in memory call it. */
+  /** Records activity, so that the simulation does not count as idle yet. Called by the in-memory ports. */
   touch(): void {
     this.#activity++;
   }
 
   /**
-   * Keeps time from passing while something real is waited for that will come (a thread's answer). Returns how to let go.
+   * Pauses virtual time while real asynchronous work, such as a thread's response, is pending. Returns a function that
+   * releases the hold.
    */
   hold(): () => void {
     this.#holds++;
@@ -115,12 +119,12 @@ export class VirtualClock implements Timers {
     };
   }
 
-  /** Resolves once nothing can happen without time passing. */
+  /** Resolves when all tasks are idle, without advancing time. */
   settle(): Promise<void> {
     return this.#drive(() => false);
   }
 
-  /** Lets `durationMs` pass, with all that happens meanwhile. */
+  /** Advances time by `durationMs`, firing all timers that become due. */
   async advance(durationMs: number): Promise<void> {
     const untilMs = this.#elapsedMs + durationMs;
     await this.#drive(() => {
@@ -132,9 +136,9 @@ export class VirtualClock implements Timers {
   }
 
   /**
-   * Lets time pass until `work` is done, and returns its result.
+   * Advances time until `work` settles, and returns its result.
    *
-   * Throws where nothing is left that could finish it, or after `limitMs` of virtual time.
+   * Throws on a deadlock (no timers are left) or after `limitMs` of virtual time.
    */
   async run<T>(work: Promise<T>, limitMs = 3_600_000): Promise<T> {
     const untilMs = this.#elapsedMs + limitMs;
@@ -155,15 +159,15 @@ export class VirtualClock implements Timers {
   }
 
   /**
-   * Calls `next` whenever the world is idle, until it returns false. Each call is a task of the event loop of its own: one turn
-   * of it, with nothing awaited in between, is what a timer costs.
+   * Calls `next` whenever the simulation is idle, until `next` returns false. Each call is a separate event loop task
+   * without any `await`, so a timer costs one turn of the loop.
    */
   #drive(next: () => boolean): Promise<void> {
     this.#chain.begin();
     return new Promise((resolve, reject) => {
       let quiet = 0;
       let seen = this.#activity;
-      const look = () => {
+      const poll = () => {
         quiet = this.#holds === 0 && this.#activity === seen ? quiet + 1 : 0;
         try {
           if (this.#holds === 0 && quiet >= this.#idleTurns) {
@@ -174,9 +178,9 @@ export class VirtualClock implements Timers {
           return reject(error);
         }
         seen = this.#activity;
-        this.#afterTurn(look);
+        this.#afterTurn(poll);
       };
-      this.#afterTurn(look);
+      this.#afterTurn(poll);
     });
   }
 
@@ -186,7 +190,7 @@ export class VirtualClock implements Timers {
     else setImmediate(callback);
   }
 
-  /** When the next timer fires; those that were cancelled are forgotten on the way. */
+  /** Returns the due time of the next timer, discarding cancelled timers at the head of the queue. */
   #nextMs(): number | undefined {
     while (this.#timers.next !== undefined && this.#timers.next.callback === undefined) {
       this.#timers.take();

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { VirtualClock } from "./virtual_clock.ts";
 
-Deno.test("run() passes a day in no time, timers in order of their instants", async () => {
+Deno.test("run() simulates a day without real waiting, and fires timers in order of their due times", async () => {
   const clock = new VirtualClock();
   const seen: string[] = [];
   const after = async (ms: number, name: string) => {
@@ -15,7 +15,7 @@ Deno.test("run() passes a day in no time, timers in order of their instants", as
   assert.deepEqual(seen, ["c@5", "a@10", "b@10", "day@86400000"]);
 });
 
-Deno.test("run() says when nothing is left that could finish the work", async () => {
+Deno.test("run() reports a deadlock if the work is pending and no timers are left", async () => {
   await assert.rejects(new VirtualClock().run(new Promise(() => {})), /deadlock/);
 });
 
@@ -27,17 +27,17 @@ Deno.test("run() gives up after its limit of virtual time", async () => {
   await assert.rejects(clock.run(forever, 10_000), /not done after 10000 ms/);
 });
 
-Deno.test("advance() ends where something is woken again and again while no time passes", async () => {
+Deno.test("advance() throws on a livelock of timers that do not advance time", async () => {
   const clock = new VirtualClock();
   const lookAgain = async () => {
     for (;;) await clock.sleep(0);
   };
   await clock.advance(1_000);
   void lookAgain();
-  await assert.rejects(clock.advance(1), /at 1000 ms something happens again[^]*lookAgain/);
+  await assert.rejects(clock.advance(1), /at 1000 ms livelock detected[^]*lookAgain/);
 });
 
-Deno.test("advance() lets many wait for the same instant, and one for many instants", async () => {
+Deno.test("advance() does not report a livelock for many simultaneous timers or for a long polling loop", async () => {
   const clock = new VirtualClock({ idleTurns: 0 });
   let woken = 0;
   for (let one = 0; one < 10_000; one++) void clock.sleep(0).then(() => woken++);
@@ -58,14 +58,14 @@ Deno.test("sleep() rejects with the signal's reason and leaves no timer", async 
   await assert.rejects(clock.run(new Promise(() => {})), /deadlock/);
 });
 
-Deno.test("stepWall() moves wall time alone, skewed() shows another wall", () => {
+Deno.test("stepWall() changes only the wall time, and skewed() returns a clock with an offset wall time", () => {
   const clock = new VirtualClock({ startMs: 1_000 });
   clock.stepWall(-500);
   assert.deepEqual([clock.nowMs(), clock.monotonicMs()], [500, 0]);
   assert.equal(clock.skewed(60_000).nowMs(), 60_500);
 });
 
-Deno.test("advance() lets long chains of promises end between timers", async () => {
+Deno.test("advance() runs long promise chains to completion before the next timer fires", async () => {
   const clock = new VirtualClock();
   let links = 0;
   clock.schedule(5, async () => {

@@ -1,10 +1,10 @@
-/** What receivers are told of a simulated cluster. */
+/** Tests of the alerts that a simulated cluster sends to receivers. */
 import { deepEqual, equal, match, ok } from "node:assert/strict";
 import { SimulatedCluster } from "../support/simulated_cluster.ts";
 
 const minuteMs = 60_000;
 
-/** Three hosts whose mail goes to one list, unless `down` has them. */
+/** Starts three hosts that deliver mail to one shared list. Sending fails on the hosts in `down`. */
 async function started(receiver = {}) {
   const cluster = new SimulatedCluster();
   const mails: string[] = [];
@@ -28,7 +28,7 @@ async function started(receiver = {}) {
 const names = ["alpha", "bravo", "charlie"];
 
 for (const name of names) {
-  Deno.test(`that ${name} is down is told when it begins, lasts and ends`, async () => {
+  Deno.test(`an alert is sent when ${name} goes down, while it stays down, and when it returns`, async () => {
     const { cluster, clock, mails, subjects } = await started();
     await cluster.powerOff(name);
     await clock.advance(2 * minuteMs);
@@ -41,7 +41,7 @@ for (const name of names) {
     await cluster.close();
   });
 
-  Deno.test(`${name} flaps 50 times, and makes at most three messages`, async () => {
+  Deno.test(`at most three alerts are sent if ${name} flaps 50 times`, async () => {
     const { cluster, clock, subjects } = await started();
     for (let flap = 0; flap < 50; flap++) {
       await cluster.powerOff(name);
@@ -55,7 +55,7 @@ for (const name of names) {
   });
 }
 
-Deno.test("a mail server that is down loses nothing, though all agents restart meanwhile", async () => {
+Deno.test("no alerts are lost while the mail server is down, even if all agents restart", async () => {
   const { cluster, clock, mails, down } = await started();
   for (const name of names) down.add(name);
   await cluster.powerOff("bravo");
@@ -75,7 +75,7 @@ Deno.test("a mail server that is down loses nothing, though all agents restart m
   await cluster.close();
 });
 
-Deno.test("one host tells that the cluster has lost its state, in spite of quiet hours", async () => {
+Deno.test("exactly one host alerts that the cluster has lost shared storage, even during quiet hours", async () => {
   const { cluster, clock, subjects } = await started({
     quiet: { from: 0, to: 1_439, zone: "UTC" },
   });
@@ -88,7 +88,7 @@ Deno.test("one host tells that the cluster has lost its state, in spite of quiet
   await cluster.close();
 });
 
-Deno.test("a host that alone has lost the state says so", async () => {
+Deno.test("a host sends an alert if it alone loses shared storage", async () => {
   for (const name of names) {
     const { cluster, clock, subjects } = await started();
     cluster.of(name).isStoreAway = true;
@@ -98,7 +98,7 @@ Deno.test("a host that alone has lost the state says so", async () => {
   }
 });
 
-Deno.test("the last host tells that it is alone, in one message with the others' loss", async () => {
+Deno.test("the last surviving host alerts that it is alone, batched with the alerts for the lost hosts", async () => {
   const { cluster, clock, mails } = await started();
   await cluster.powerOff("alpha");
   await cluster.powerOff("charlie");
@@ -111,7 +111,7 @@ Deno.test("the last host tells that it is alone, in one message with the others'
   await cluster.close();
 });
 
-Deno.test("messages wait until quiet hours are over", async () => {
+Deno.test("alerts are held until quiet hours end", async () => {
   const { cluster, clock, subjects } = await started();
   const minute = Math.floor(clock.nowMs() / minuteMs);
   const quiet = { from: minute % 1_440, to: (minute + 20) % 1_440, zone: "UTC" };

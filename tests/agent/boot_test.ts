@@ -1,4 +1,4 @@
-/** What a host with a service manager starts at a boot, and when: real guests on a machine in memory. */
+/** Tests of what systemd starts at boot, and when. Uses the real plugins on a simulated machine. */
 import assert from "node:assert/strict";
 import { bootChecks } from "../../core/agent/engine/reconcile/boot_gate.ts";
 import { gateUnit, gateUnitName } from "../../core/agent/features/hosts/boot/gate_unit.ts";
@@ -7,7 +7,7 @@ import { unitDirectory } from "../support/service_story.ts";
 import type { SimulatedHost } from "../support/simulated_host.ts";
 import { deployAndFollow } from "../support/simulated_service.ts";
 
-/** A host with a service that has data, and with the gate where that is wanted. */
+/** Deploys a service with data to a host. `isInstalled` controls whether the boot gate is installed. */
 async function deployed(seeded: () => Promise<SimulatedHost>, isInstalled = true) {
   const host = await seeded();
   const { disk } = host.machine;
@@ -38,9 +38,9 @@ function programs({ machine }: SimulatedHost): string[] {
     .sort();
 }
 
-Deno.test("a boot", async (test) => {
+Deno.test("boot order", async (test) => {
   await IncludedPluginsHost.with(async (seeded) => {
-    await test.step("has what has data wait for the agent, which starts nothing twice", async () => {
+    await test.step("services with data wait for the agent, and the agent starts no process twice", async () => {
       const host = await deployed(seeded);
       boot(host);
       await host.clock.advance(20_000);
@@ -54,7 +54,7 @@ Deno.test("a boot", async (test) => {
       await life.stop();
     });
 
-    await test.step("waits a minute for an agent that does not come", async () => {
+    await test.step("services start after one minute if the agent does not start", async () => {
       const host = await deployed(seeded);
       boot(host);
       await host.clock.advance(59_000);
@@ -63,13 +63,13 @@ Deno.test("a boot", async (test) => {
       assert.deepEqual(programs(host), ["client", "web"]);
     });
 
-    await test.step("waits for nobody where Khutulun is gone", async () => {
+    await test.step("services start immediately if Khutulun is uninstalled", async () => {
       const host = await deployed(seeded, false);
       boot(host);
       assert.deepEqual(programs(host), ["client", "web"]);
     });
 
-    await test.step("is prepared by files that are brought back without a word of a restart", async () => {
+    await test.step("missing boot files are restored without reporting a restart", async () => {
       const host = await seeded();
       const policies = [{
         name: "well",
@@ -94,7 +94,7 @@ Deno.test("a boot", async (test) => {
       await next.stop();
     });
 
-    await test.step("stops what a check bars before anything starts", async () => {
+    await test.step("instances that a boot check blocks are stopped before any service starts", async () => {
       const host = await deployed(seeded);
       boot(host);
       const barring = (state: Parameters<typeof bootChecks[0]>[0]) =>

@@ -1,4 +1,4 @@
-/** Child services whose templates are written in TOSCA. */
+/** Tests of child services with TOSCA templates. */
 import { deepEqual, equal, match, ok } from "node:assert/strict";
 import { toscaLanguage } from "../../core/agent/mod.ts";
 import { statusOf } from "../../core/api/problem_kind.ts";
@@ -12,7 +12,7 @@ imports: [ { profile: "org.khutulun:1.0" } ]
 service_template:
 `;
 
-/** A database for all sites, and a program that has them deployed. */
+/** A template with a database shared by all sites, and a program that deploys the sites as child services. */
 const shop = `${head}
   node_templates:
     sql: { type: Port }
@@ -41,7 +41,7 @@ const site = `${head}
       requirements: [ { connection: rows } ]
 `;
 
-Deno.test("a program has sites within the bounds of their template, which use its service and go with it", async () => {
+Deno.test("a program deploys child services within their template's limits; they use the parent service and are deleted with it", async () => {
   const files = await readTree(`${root}/profiles/org.khutulun/1.0`);
   const host = await SimulatedHost.seeded({}, {}, new Map([["org.khutulun:1.0", files]]));
   host.language = toscaLanguage();

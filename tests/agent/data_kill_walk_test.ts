@@ -1,4 +1,7 @@
-/** The agent is ended at each effect of what touches the data of a service; nothing that was written is lost, or in no list. */
+/**
+ * Fault sweep: kills the agent at each side effect of an operation on a service's data, and checks that no data is lost
+ * or unlisted.
+ */
 import assert from "node:assert/strict";
 import type { Agent } from "../../core/agent/mod.ts";
 import type { StopMoment } from "../../core/sim/mod.ts";
@@ -16,7 +19,7 @@ const stride = testSize({ sample: 9, full: 1 });
 
 const page = "/own/data/khutulun.hello.site-0/page";
 
-/** Writes a page as the service would, lasting. */
+/** Writes and syncs a file, as the service would. */
 function write({ machine }: SimulatedHost, text: string): void {
   machine.disk.append(page, new TextEncoder().encode(text), 0o644, true);
   machine.disk.syncAll();
@@ -44,15 +47,18 @@ async function live(host: SimulatedHost, ...commands: ((agent: Agent) => Promise
   return data.map(({ directory, state }) => `${directory} ${state}`);
 }
 
-interface Walk {
+interface Sweep {
   readonly command: (agent: Agent) => Promise<unknown>;
-  /** What is on the disk, and what is listed, once the agent is back: as before, or as it should be after the command. */
+  /**
+   * The allowed disk contents and data listings after the agent restarts: the state before the command or the state
+   * after it.
+   */
   readonly ends: readonly (readonly [pages: readonly string[], data: readonly string[]])[];
-  /** Before the command, the service was deleted and deployed again. */
+  /** Whether the service was deleted and redeployed before the command. */
   readonly isSecond?: boolean;
 }
 
-const walks: Readonly<Record<string, Walk>> = {
+const sweeps: Readonly<Record<string, Sweep>> = {
   delete: {
     command: deleteAndFollow,
     ends: [[["used one"], ["site-0 used"]], [["aside one"], ["site-0 aside"]]],
@@ -68,7 +74,7 @@ const walks: Readonly<Record<string, Walk>> = {
 };
 
 async function killOnce(
-  { command, ends, isSecond }: Walk,
+  { command, ends, isSecond }: Sweep,
   stopAt: { readonly effect: number; readonly moment: StopMoment },
   isPowerLost: boolean,
 ): Promise<"killed" | "survived" | "past"> {
@@ -92,14 +98,14 @@ async function killOnce(
   return "killed";
 }
 
-for (const [name, walk] of Object.entries(walks)) {
-  Deno.test(`data is whole and listed, at whichever effect of a ${name} the agent is killed`, async () => {
+for (const [name, sweep] of Object.entries(sweeps)) {
+  Deno.test(`data stays intact and listed if the agent is killed at any side effect of a ${name}`, async () => {
     let count = 0;
     for (let effect = 1; effect < 1_000; effect += stride) {
       let isPast = false;
-      // After one effect is before the next.
+      // A crash after one side effect is equivalent to a crash before the next.
       for (const moment of ["before", "torn"] as const) {
-        const end = await killOnce(walk, { effect, moment }, effect % 2 === 0);
+        const end = await killOnce(sweep, { effect, moment }, effect % 2 === 0);
         if (end === "past") isPast = true;
         if (end === "killed") count++;
       }

@@ -1,4 +1,4 @@
-/** Programs that connect to nodes of other services. */
+/** Tests of connections to nodes in other services. */
 import { deepEqual, equal, match } from "node:assert/strict";
 import {
   type Agent,
@@ -47,7 +47,7 @@ const shop = `${head}
     stock: { value: { $get_attribute: [ summary, RELATIONSHIP, connection, endpoints ] } }
 `;
 
-/** Deploys, and lets time pass until there is nothing more to do. */
+/** Deploys a service and advances time until the agent is idle. */
 async function deploy(
   host: SimulatedHost,
   { useCases }: Agent,
@@ -69,7 +69,7 @@ function damage({ machine: { disk } }: SimulatedHost, file: string): void {
   disk.writeNew(path, new TextEncoder().encode("damaged"), 0o644);
 }
 
-/** Returns a host whose agents know the language and the profile. */
+/** Returns a host with the TOSCA compiler and the Khutulun profile. */
 async function prepared(): Promise<SimulatedHost> {
   const files = await readTree(`${root}/profiles/org.khutulun/1.0`);
   const host = await SimulatedHost.seeded({}, {}, new Map([["org.khutulun:1.0", files]]));
@@ -77,7 +77,7 @@ async function prepared(): Promise<SimulatedHost> {
   return host;
 }
 
-Deno.test("a program knows the copies of a node of another service that allows it, as they are now", async () => {
+Deno.test("a program receives the current replicas of a node in another service that allows the connection", async () => {
   const host = await prepared();
   const { agent, stop } = await host.start();
   const told = () => {
@@ -129,7 +129,7 @@ Deno.test("a program knows the copies of a node of another service that allows i
   await stop();
 });
 
-Deno.test("a service goes on and can be changed while another one that it connects to is damaged", async () => {
+Deno.test("a service keeps running and can be changed while a service that it connects to has corrupt state", async () => {
   const host = await prepared();
   const render: Renderer["render"] = (_file, { to }) => Promise.resolve(JSON.stringify(to));
   host.surroundings = { renderer: { render, close: () => Promise.resolve() } };
@@ -165,7 +165,7 @@ Deno.test("a service goes on and can be changed while another one that it connec
   await next.stop();
 });
 
-Deno.test("a service to which others may connect can be deleted while one of the others is damaged", async () => {
+Deno.test("a service that accepts connections from other services can be deleted while another service has corrupt state", async () => {
   const host = await prepared();
   const { agent, stop } = await host.start();
   await deploy(host, agent, "warehouse", warehouse("internal, external"));

@@ -1,4 +1,6 @@
-/** Relationships that lead to every copy of a node: what programs are told of them, and when these start. */
+/**
+ * Tests of relationships to all replicas of a node: the variables that programs receive, and when the programs start.
+ */
 import { deepEqual, equal, match, ok } from "node:assert/strict";
 import { type Agent, type DeployAnswer, toscaLanguage } from "../../core/agent/mod.ts";
 import type { Program } from "../../core/sim/mod.ts";
@@ -49,7 +51,7 @@ async function follow({ useCases }: Agent, generation: number): Promise<void> {
   for await (const _ of useCases.services.follow(ref, generation, new AbortController().signal));
 }
 
-/** Starts an agent; `program` says how the programs of its machine behave. */
+/** Starts an agent on a machine whose processes behave as `program` defines. */
 async function withAgent(
   program: Program,
   run: (host: SimulatedHost, life: Life) => Promise<void>,
@@ -63,7 +65,7 @@ async function withAgent(
   await life.stop();
 }
 
-/** Returns the environment of each program that runs, by its command. */
+/** Returns the environment of each running program, grouped by command. */
 function environments({ machine }: SimulatedHost): Record<string, Record<string, string>[]> {
   const all = machine.running().map(({ argv, env }) => [argv[0], env] as const);
   return Object.fromEntries(
@@ -73,13 +75,13 @@ function environments({ machine }: SimulatedHost): Record<string, Record<string,
   );
 }
 
-/** Returns where the copies of a port are, by index. */
+/** Returns the address of each replica of a port, ordered by index. */
 function placesOf(name: string, { plan }: DeployAnswer): string[] {
   const ports = plan!.service.instances.filter(({ vertex }) => vertex === name);
   return ports.sort((a, b) => a.index - b.index).map(({ claims }) => `10.0.0.1:${claims[0].key}`);
 }
 
-Deno.test("a program knows every copy of its target, and each member of a cluster all members", () =>
+Deno.test("a program receives all replicas of its target, and each member of a clustered node receives all members", () =>
   withAgent(() => ({}), async (host, { agent }) => {
     const { deploy, connections } = agent.useCases.services;
     const upload = uploadOf({ "shop.yaml": template });
@@ -108,7 +110,7 @@ Deno.test("a program knows every copy of its target, and each member of a cluste
     );
   }));
 
-Deno.test("a program starts without a copy of its target that has failed, and not before the others are ready", () => {
+Deno.test("a program waits for the healthy replicas of its target, but not for a replica that has failed", () => {
   let broken: string | undefined;
   const program: Program = ([name], { PORT }) => {
     if (name === "web") broken ??= PORT;

@@ -18,7 +18,7 @@ async function follow({ useCases }: Agent, generation: number): Promise<void> {
   for await (const _ of useCases.services.follow(ref, generation, new AbortController().signal));
 }
 
-Deno.test("scaling a node with a fixed count says what to write, and that is right as it stands", async () => {
+Deno.test("scaling a node with a fixed count fails with a suggested template change that works as written", async () => {
   const files = await readTree(`${root}/profiles/org.khutulun/1.0`);
   const host = await SimulatedHost.seeded({}, {}, new Map([["org.khutulun:1.0", files]]));
   host.language = toscaLanguage();

@@ -1,4 +1,4 @@
-/** Jobs on a host whose wall clock is set: they go on by the new time, with and without systemd. */
+/** Tests that job schedules follow changes of the wall clock, with and without systemd. */
 import assert from "node:assert/strict";
 import { processWithJobs } from "../support/job_model.ts";
 import { IncludedPluginsHost } from "../support/included_plugins_host.ts";
@@ -11,7 +11,7 @@ const yearMs = 365 * 24 * hourMs;
 
 const program = () => ({ exitsAfterMs: 2_000 });
 
-/** Starts a service with one job, at a quarter past some hour. */
+/** Starts a service with one job, at a quarter past the hour. */
 async function started(host: SimulatedHost, schedule: string) {
   await host.clock.advance(hourMs - (host.clock.nowMs() % hourMs) + 15 * minuteMs);
   const life = await host.start();
@@ -36,7 +36,7 @@ async function started(host: SimulatedHost, schedule: string) {
       host.clock.stepWall(byMs);
       host.machine.systemd?.clockSet();
     },
-    /** Lets time pass, and returns what has run in it: when, why, and for how many others. */
+    /** Advances time, and returns the job's new runs with their time, trigger and number of skipped runs. */
     async within(durationMs: number): Promise<string[]> {
       const known = await host.clock.run(jobs.history(helloRef, "job"));
       await host.clock.advance(durationMs);
@@ -67,17 +67,17 @@ async function check(host: SimulatedHost): Promise<void> {
   const [first, ...more] = await within(30 * minuteMs);
   assert.match(first, / schedule and 1000$/, "one run stands for all that were due");
   assert.deepEqual(more, []);
-  // As a time server does that corrects itself.
+  // Simulate a time server that corrects its own error.
   setClock(-yearMs);
   next = hour() + hourMs;
   assert.deepEqual(await within(hourMs), [due()], "after it was wrong for half an hour");
   await life.stop();
 }
 
-Deno.test("jobs that the agent starts go on by the new time once the clock is set", async () => {
+Deno.test("jobs scheduled by the agent follow the new time after the clock is set", async () => {
   await check(await SimulatedHost.seeded({ program }, { process: processWithJobs }));
 });
 
-Deno.test("jobs that systemd starts go on by the new time once the clock is set", async () => {
+Deno.test("jobs scheduled by systemd follow the new time after the clock is set", async () => {
   await IncludedPluginsHost.with(async (seeded) => check(await seeded(program)));
 });

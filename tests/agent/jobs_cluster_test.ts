@@ -1,4 +1,4 @@
-/** Jobs of a cluster: what was due runs once, wherever the job is by then. */
+/** Tests that a due job runs exactly once in a cluster, even if the job moves to another host. */
 import assert from "node:assert/strict";
 import type { PluginModel } from "../../core/sim/mod.ts";
 import { processWithJobs } from "../support/job_model.ts";
@@ -27,7 +27,7 @@ function requestOf(schedules: Readonly<Record<string, string>>) {
 
 const program = () => ({ exitsAfterMs: 60_000 });
 
-/** Where a job was started, in that order: the hosts' names. */
+/** Returns the name of the host for each start of a job. */
 function startsOf({ hosts }: SimulatedCluster, id: string): string[] {
   return hosts.flatMap(({ name, host }) =>
     host.machine.started.filter(({ argv }) => argv[1] === id)
@@ -55,7 +55,7 @@ async function started(
   return { cluster, home: home.name, witness, historyOf };
 }
 
-Deno.test("a job that has run once never runs again where another host takes it over", async () => {
+Deno.test("a completed one-time job does not run again after a failover", async () => {
   const { cluster, home, historyOf } = await started({ job: "once" });
   await cluster.clock.advance(120_000);
   await cluster.powerOff(home);
@@ -67,7 +67,7 @@ Deno.test("a job that has run once never runs again where another host takes it 
   await cluster.close();
 });
 
-Deno.test("a run that its host cut off is repeated once by the host that takes the job over", async () => {
+Deno.test("a job run interrupted by a host failure is repeated once by the host that takes over", async () => {
   const { cluster, home, historyOf } = await started({ job: "hourly" });
   await cluster.clock.advance(hourMs - (cluster.clock.nowMs() % hourMs) + 10_000);
   assert.deepEqual(startsOf(cluster, "job"), [home]);
@@ -84,7 +84,7 @@ Deno.test("a run that its host cut off is repeated once by the host that takes t
   await cluster.close();
 });
 
-Deno.test("what was due while no host had the job is made up once, and a drain waits for no run", async () => {
+Deno.test("runs missed while all hosts were down cause one catch-up run, and a drain does not wait for a run", async () => {
   const { cluster, home, witness, historyOf } = await started({ job: "hourly" });
   const others = cluster.hosts.filter(({ name }) => name !== home).map(({ name }) => name);
   for (const name of [home, ...others]) await cluster.powerOff(name);
@@ -106,7 +106,7 @@ Deno.test("what was due while no host had the job is made up once, and a drain w
   await cluster.close();
 });
 
-Deno.test("what is due while the run before is under way begins after it, once", async () => {
+Deno.test("runs that become due during an active run cause one run after it finishes", async () => {
   let calls = 0;
   const { cluster, historyOf } = await started({ job: "*-*-* *:*:0/20" }, (request, host) => {
     calls++;

@@ -1,4 +1,6 @@
-/** Jobs on one host, with systemd and the included plugins: each run that was due happens once, whatever becomes of the agent. */
+/**
+ * Tests of jobs on one host with systemd and the built-in plugins. Each due run happens once, even if the agent stops.
+ */
 import assert from "node:assert/strict";
 import type { JobRunView } from "../../core/agent/mod.ts";
 import type { Program } from "../../core/sim/mod.ts";
@@ -12,7 +14,7 @@ const hourMs = 3_600_000;
 
 type Properties = Record<string, string | number | Record<string, string>>;
 
-/** A job, and a process that needs it. */
+/** Returns a request for a job and a process that depends on the job. */
 function requestOf(job: Properties, web = "first") {
   const node = (id: string, properties: Properties, edges: object[] = []) => ({
     id,
@@ -56,13 +58,13 @@ const inShort = (runs: readonly JobRunView[]) =>
 const starts = (host: SimulatedHost, id: string) =>
   host.machine.started.filter(({ argv }) => argv.includes(id)).length;
 
-/** A job that takes two seconds, and ends as it is told. */
+/** A job that takes two seconds and exits with the code in `EXIT`. */
 const program: Program = (argv, { EXIT = "0" }) =>
   argv.includes("job") ? { exitsAfterMs: 2_000, exitCode: Number(EXIT) } : {};
 
 Deno.test("jobs on a host with systemd", async (test) => {
   await IncludedPluginsHost.with(async (seeded) => {
-    await test.step("a job gets a calendar, another calendar and a stop without running", async () => {
+    await test.step("setting or changing a job's schedule, or stopping the job, does not trigger a run", async () => {
       const host = await seeded(program);
       const life = await host.start();
       const { useCases } = life.agent;
@@ -72,7 +74,7 @@ Deno.test("jobs on a host with systemd", async (test) => {
       const beforeMs = host.clock.nowMs();
       assert.equal((await deploy(host, life, { schedule: inHours(12) }))?.kind, "settled");
       assert.ok(host.clock.nowMs() - beforeMs < 10_000, "the job is ready at once");
-      // The new time lies between the start of the timer and now.
+      // The new scheduled time is in the past, but after the timer started.
       await host.clock.advance(180_000);
       assert.equal((await deploy(host, life, { schedule: inHours(-1 / 60) }))?.kind, "settled");
       const { generation } = await host.clock.run(useCases.services.stop(helloRef, {}));
@@ -81,7 +83,7 @@ Deno.test("jobs on a host with systemd", async (test) => {
       await life.stop();
     });
 
-    await test.step("one that runs once holds back what needs it, and runs again for a new version alone", async () => {
+    await test.step("a one-time job blocks its dependents, and runs again only for a new version", async () => {
       const host = await seeded(program);
       let life = await host.start();
       assert.equal((await deploy(host, life, { schedule: "once" }))?.kind, "settled");
@@ -109,7 +111,7 @@ Deno.test("jobs on a host with systemd", async (test) => {
       await life.stop();
     });
 
-    await test.step("one that fails is told with its exit code, and fulfils nothing until it succeeds", async () => {
+    await test.step("a failed job is reported with its exit code, and blocks its dependents until it succeeds", async () => {
       const host = await seeded(program);
       const life = await host.start();
       const end = await deploy(host, life, { schedule: "once", environment: { EXIT: "3" } });
@@ -125,7 +127,7 @@ Deno.test("jobs on a host with systemd", async (test) => {
       await life.stop();
     });
 
-    await test.step("one that is due each hour runs each hour, also while the agent is away", async () => {
+    await test.step("an hourly job runs every hour, even while the agent is stopped", async () => {
       const host = await seeded(program);
       let life = await host.start();
       assert.equal((await deploy(host, life, { schedule: "hourly" }))?.kind, "settled");
@@ -144,7 +146,7 @@ Deno.test("jobs on a host with systemd", async (test) => {
       await life.stop();
     });
 
-    await test.step("what was due while the host was off is made up once", async () => {
+    await test.step("runs missed while the host was off cause one catch-up run", async () => {
       const host = await seeded(program);
       let life = await host.start();
       await deploy(host, life, { schedule: "hourly" });
@@ -162,7 +164,7 @@ Deno.test("jobs on a host with systemd", async (test) => {
       await life.stop();
     });
 
-    await test.step("one runs when a person asks for it, never twice at a time, and can be canceled", async () => {
+    await test.step("a manual job runs on request, never concurrently with itself, and can be cancelled", async () => {
       const host = await seeded(program);
       const life = await host.start();
       const { jobs } = life.agent.useCases;
@@ -189,7 +191,7 @@ Deno.test("jobs on a host with systemd", async (test) => {
       await life.stop();
     });
 
-    await test.step("what a person has asked for is done once, however many runs come after it", async () => {
+    await test.step("a manually requested run is not repeated after many later scheduled runs", async () => {
       const host = await seeded(program);
       const life = await host.start();
       await deploy(host, life, { schedule: "minutely" });
@@ -201,7 +203,7 @@ Deno.test("jobs on a host with systemd", async (test) => {
       await life.stop();
     });
 
-    await test.step("one that runs once is ready at once where its service is as it was before again", async () => {
+    await test.step("a one-time job is ready without rerunning if the service returns to an earlier version", async () => {
       const host = await seeded(program);
       const life = await host.start();
       const version = (VERSION: string) => ({ schedule: "once", environment: { VERSION } });
@@ -212,7 +214,7 @@ Deno.test("jobs on a host with systemd", async (test) => {
       await life.stop();
     });
 
-    await test.step("a service whose last run has failed is degraded, and can be changed all the same", async () => {
+    await test.step("a service whose last job run failed is degraded, but can still be changed", async () => {
       const host = await seeded(program);
       const life = await host.start();
       const job = { schedule: "by-hand", environment: { EXIT: "1" } };

@@ -1,4 +1,4 @@
-/** What an agent answers to questions of DNS, from the services that it has. */
+/** Tests of an agent's DNS responses for its services. */
 import assert from "node:assert/strict";
 import { type Agent, type DeployAnswer, toscaLanguage } from "../../core/agent/mod.ts";
 import { readReply, writeQuestion } from "../../core/mesh/_dns_examples.ts";
@@ -27,7 +27,7 @@ service_template:
     api.1: { type: Process, properties: { command: [ web ] }, requirements: [ { port: second } ] }
 `;
 
-/** A network with one who asks, and waits for each reply. */
+/** Returns a fake network with one DNS client that waits for each reply. */
 function asking() {
   let listener: TransportListener | undefined;
   const replies: ((bytes: Uint8Array) => void)[] = [];
@@ -50,7 +50,7 @@ function asking() {
   return { transports, ask, isListening: () => listener !== undefined };
 }
 
-Deno.test("an agent answers names of its services and hosts, and others than these have none", async () => {
+Deno.test("an agent resolves the DNS names of its services and hosts, and no other names", async () => {
   const files = await readTree(`${root}/profiles/org.khutulun/1.0`);
   const host = await SimulatedHost.seeded({}, {}, new Map([["org.khutulun:1.0", files]]));
   host.language = toscaLanguage();

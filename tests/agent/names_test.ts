@@ -1,4 +1,4 @@
-/** Names over real sockets on loopback, asked for by a resolver that is not ours. */
+/** Tests the DNS server over real loopback sockets, with Deno's resolver as an independent client. */
 import assert from "node:assert/strict";
 import { NameDesk } from "../../core/agent/features/mesh/name_desk.ts";
 import { serveNames } from "../../core/agent/features/mesh/serve_names.ts";
@@ -14,7 +14,7 @@ const clock: Clock = {
   sleep: (durationMs, signal) => systemClock.sleep(durationMs, signal),
 };
 
-/** Serves a service with so many copies at a port that the system gives. */
+/** Starts a DNS server on an ephemeral port, for a service with this number of replicas. */
 async function served(copies: number, during = clock) {
   const web = Array.from(
     { length: copies },
@@ -34,7 +34,7 @@ async function served(copies: number, during = clock) {
   );
 }
 
-Deno.test("a resolver finds addresses and ports, and asks again by TCP where there are many", async () => {
+Deno.test("a resolver finds addresses and ports, and retries over TCP if the response is large", async () => {
   const transport = await served(200);
   const { host: ipAddr, port } = transport.local;
   const nameServer = { ipAddr, port };
@@ -58,7 +58,7 @@ Deno.test("a resolver finds addresses and ports, and asks again by TCP where the
   }
 });
 
-Deno.test("connections are bounded, and end with what is no question", async () => {
+Deno.test("the DNS server limits TCP connections, and closes a connection that sends an invalid query", async () => {
   const timeless = { ...clock, sleep: () => new Promise<never>(() => {}) };
   const transport = await served(1, timeless);
   const { host: hostname, port } = transport.local;

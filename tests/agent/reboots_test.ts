@@ -1,4 +1,4 @@
-/** Rounds of reboots in a simulated cluster. */
+/** Tests of rolling reboots in a simulated cluster. */
 import { deepEqual, equal, match, ok, rejects } from "node:assert/strict";
 import type { UseCases } from "../../core/agent/mod.ts";
 import { SimulatedCluster } from "../support/simulated_cluster.ts";
@@ -12,7 +12,10 @@ const policies = [{
   properties: { min: 3, max: 3 },
 }];
 
-/** Three copies on three hosts. `log` has what the machines were told; those in `gone` do not come back. */
+/**
+ * Starts three replicas on three hosts. `log` records the commands that the machines receive. Hosts in `gone` do not
+ * return from a reboot.
+ */
 async function started(
   {
     needing = ["alpha", "bravo", "charlie"],
@@ -46,7 +49,9 @@ async function started(
   await clock.run(deployAndFollow(cluster.agent("alpha"), service));
   const ask = <T>(question: (agent: UseCases) => Promise<T>) =>
     clock.run(question(cluster.agent("alpha").useCases));
-  /** Lets time pass until the round is over. Three copies run all the while, and no two hosts are down. */
+  /**
+   * Advances time until the rolling reboot ends, asserting that three replicas always run and at most one host is down.
+   */
   const play = async (meanwhile = async (_second: number) => {}) => {
     for (let second = 0; second < 1_000; second++) {
       await clock.advance(1_000);
@@ -73,7 +78,7 @@ async function started(
   return { cluster, ask, play, told, cordoned };
 }
 
-Deno.test("hosts reboot one after the other, the one that was asked last, and a cordon stays", async () => {
+Deno.test("hosts reboot one at a time, the host that received the request reboots last, and existing cordons remain", async () => {
   const { cluster, ask, play, told, cordoned } = await started();
   await ask(({ hosts }) => hosts.change("charlie", { cordoned: true }));
   await ask(({ reboots }) => reboots.begin({ run: "upgrade" }));
@@ -87,7 +92,7 @@ Deno.test("hosts reboot one after the other, the one that was asked last, and a 
   await cluster.close();
 });
 
-Deno.test("only hosts reboot that need it, once, though their agents are killed again and again", async () => {
+Deno.test("only hosts that need a reboot are rebooted, once each, even if their agents are killed repeatedly", async () => {
   const { cluster, ask, play, told, cordoned } = await started({ needing: ["bravo", "charlie"] });
   await ask(({ reboots }) => reboots.begin({ ifNeeded: true }));
   const round = await play(async (second) => {
@@ -102,7 +107,7 @@ Deno.test("only hosts reboot that need it, once, though their agents are killed 
   await cluster.close();
 });
 
-Deno.test("a host that does not come back stops the round, which is a cause", async () => {
+Deno.test("a host that does not return stops the rolling reboot, and the cluster status reports this", async () => {
   const { cluster, ask, play, told } = await started({ gone: ["bravo"] });
   await ask(({ reboots }) => reboots.begin({ waitMs: 120_000 }));
   const { state, why } = await play();
@@ -117,7 +122,7 @@ Deno.test("a host that does not come back stops the round, which is a cause", as
   await cluster.close();
 });
 
-Deno.test("a command that fails stops the round before a reboot, and a cancel undoes the drain", async () => {
+Deno.test("a failing command stops the rolling reboot before the host reboots, and cancelling undoes the drain", async () => {
   const { cluster, ask, play, told, cordoned } = await started({ failing: "bravo" });
   await ask(({ reboots }) => reboots.begin({ run: "upgrade" }));
   match((await play()).why!, /The command failed on "bravo"/);
@@ -128,7 +133,7 @@ Deno.test("a command that fails stops the round before a reboot, and a cancel un
   await cluster.close();
 });
 
-/** Returns the notes that the first host of the round shows within some seconds. */
+/** Returns the status notes that the first host of the rolling reboot shows within `seconds`. */
 async function notesWithin({ cluster, ask }: Awaited<ReturnType<typeof started>>, seconds: number) {
   const notes = new Set<string | undefined>();
   for (let step = 0; step < 4 * seconds; step++) {
@@ -138,7 +143,7 @@ async function notesWithin({ cluster, ask }: Awaited<ReturnType<typeof started>>
   return [...notes].join("\n");
 }
 
-Deno.test("a round waits for an inhibitor lock, and names the cause of each wait", async () => {
+Deno.test("a rolling reboot waits for an inhibitor lock, and reports the cause of each wait", async () => {
   const inhibitors = ['"backup" (pid 7: copying)'];
   const round = await started({ inhibitors });
   const { cluster, ask, play, told } = round;
@@ -173,7 +178,7 @@ Deno.test("the preview of a reboot shows the downtime of an instance with data, 
   await cluster.close();
 });
 
-Deno.test("a round stops before the reboot if data cannot be moved", async () => {
+Deno.test("a rolling reboot stops before rebooting a host whose data cannot be moved", async () => {
   const round = await started({ service: withData });
   const { cluster, ask, told } = round;
   const [host] = cluster.running("web");

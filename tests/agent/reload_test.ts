@@ -1,4 +1,4 @@
-/** A program that reads its rendered file again upon a signal, with systemd and the included plugins. */
+/** Tests of a program that reloads its rendered file on a signal, with systemd and the built-in plugins. */
 import assert from "node:assert/strict";
 import type { JsonObject } from "../../core/base/mod.ts";
 import { IncludedPluginsHost } from "../support/included_plugins_host.ts";
@@ -7,7 +7,7 @@ import { follow, helloRef } from "../support/simulated_service.ts";
 
 const typed = (...names: string[]) => names.map((name) => `org.khutulun:1.0::${name}`);
 
-/** Copies of "web", and a balancer whose file names them. */
+/** Returns a request for replicas of "web" and a load balancer whose file lists the replicas. */
 function requestOf(count: number, more: JsonObject = {}) {
   const toAll = { "khutulun.leads_to": "all" };
   const balancer = {
@@ -40,7 +40,7 @@ function requestOf(count: number, more: JsonObject = {}) {
   return { ref: helloRef, template: { upload: uploadOf({ ...files }) } };
 }
 
-/** Names of copies, as the balancer's file has them. */
+/** Renders the load balancer's file as a list of replica names. */
 const renderer = {
   render: (_file: unknown, { to }: JsonObject) => {
     const { web } = to as unknown as { readonly web: readonly { instance: string }[] };
@@ -49,7 +49,7 @@ const renderer = {
   close: () => Promise.resolve(),
 };
 
-Deno.test("copies restart one after the other, each once the load balancer has read a file without it", async () => {
+Deno.test("replicas restart one at a time, each after the load balancer has reloaded a file that omits the replica", async () => {
   await IncludedPluginsHost.with(async (seeded) => {
     const host = await seeded();
     host.surroundings = { renderer };
@@ -87,7 +87,7 @@ Deno.test("copies restart one after the other, each once the load balancer has r
   });
 });
 
-Deno.test("a load balancer is told twice of each change of its file, and never restarted", async () => {
+Deno.test("a load balancer receives two reload signals for each change of its file, and is never restarted", async () => {
   await IncludedPluginsHost.with(async (seeded) => {
     const host = await seeded();
     host.surroundings = { renderer };
@@ -114,7 +114,7 @@ Deno.test("a load balancer is told twice of each change of its file, and never r
   });
 });
 
-Deno.test("a copy with an open connection runs on for its drain_timeout, and keeps its port", async () => {
+Deno.test("a replica with an open connection keeps running and keeps its port until its drain_timeout", async () => {
   await IncludedPluginsHost.with(async (seeded) => {
     const host = await seeded();
     host.surroundings = { renderer };

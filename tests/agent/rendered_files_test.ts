@@ -1,4 +1,4 @@
-/** Files that are rendered from what their node's relationships lead to. */
+/** Tests of files that are rendered from the targets of a node's relationships. */
 import { deepEqual, equal, match, notEqual } from "node:assert/strict";
 import { type Agent, toscaLanguage } from "../../core/agent/mod.ts";
 import { JinjaRenderer } from "../../core/platform/jinja/mod.ts";
@@ -28,13 +28,13 @@ service_template:
     - copies: { type: Redundancy, targets: [ web ], properties: { min: 1, max: 1 } }
 `;
 
-/** Waits until a deploy is over; returns what was told of it, as JSON. */
+/** Waits for a deploy to finish, and returns its progress messages as JSON. */
 async function follow({ useCases }: Agent, generation: number): Promise<string> {
   const { signal } = new AbortController();
   return JSON.stringify(await Array.fromAsync(useCases.services.follow(ref, generation, signal)));
 }
 
-/** Runs an agent that has its files rendered by Jinja; no time passes meanwhile. */
+/** Runs an agent with the real Jinja renderer. Virtual time is paused during rendering. */
 async function withAgent(run: (host: SimulatedHost, life: Life) => Promise<void>): Promise<void> {
   const jinja = new JinjaRenderer();
   const files = await readTree(`${root}/profiles/org.khutulun/1.0`);
@@ -61,7 +61,7 @@ async function withAgent(run: (host: SimulatedHost, life: Life) => Promise<void>
   await life.stop();
 }
 
-Deno.test("a rendered file names the copies that are there, and its program restarts when they change", () =>
+Deno.test("a rendered file lists the current replicas, and its program restarts when the replicas change", () =>
   withAgent(async (host, { agent }) => {
     const { deploy } = agent.useCases.services;
     const upload = (text: string) => uploadOf({ "shop.yaml": template, "web.cfg.j2": text });
@@ -97,12 +97,12 @@ Deno.test("a rendered file names the copies that are there, and its program rest
     const bad = { ref, template: { upload: upload("bad") }, scale: { web: 2 } };
     const refused = await host.clock.run(deploy(bad));
     match(await host.clock.run(follow(agent, refused.generation)), /line 1: bad/);
-    // The template alone wants one copy: the second is started again.
+    // The template specifies only one replica, so the second replica is started again.
     await host.clock.advance(60_000);
     equal(host.files()[file], before, "all is as before");
   }));
 
-Deno.test("a file that names a copy which is gone refuses no plan, and a change that needs it is rolled back", () =>
+Deno.test("a file that refers to a removed replica does not fail the plan, but the change is rolled back", () =>
   withAgent(async (host, { agent }) => {
     const { deploy } = agent.useCases.services;
     const files = { "shop.yaml": template, "web.cfg.j2": "{{ all.web[1].instance }}" };

@@ -1,4 +1,4 @@
-/** A service that takes the place of one that its host had before, on the very port. */
+/** Tests of a service that replaces an existing systemd service on the same port. */
 import assert from "node:assert/strict";
 import { IncludedPluginsHost } from "../support/included_plugins_host.ts";
 import { unitDirectory } from "../support/service_story.ts";
@@ -37,7 +37,7 @@ function requestOf(properties: object) {
 
 const nginx = "[Service]\nExecStart=nginx\n\n[Install]\nWantedBy=multi-user.target\n";
 
-Deno.test("a process takes the port of what it replaces in the first go, and leaves it to that if it is started again", async () => {
+Deno.test("a process takes over the port of the service that it replaces on the first attempt, and yields the port if that service is restarted", async () => {
   await IncludedPluginsHost.with(async (seeded) => {
     const host = await seeded(() => ({ listens: ["tcp/80"] }));
     const { machine, clock } = host;

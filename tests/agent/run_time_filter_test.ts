@@ -6,7 +6,7 @@ import { readTree } from "../tosca/files.ts";
 const root = new URL("../..", import.meta.url).pathname;
 const ref = { namespace: "default", service: "shop" };
 
-/** Which port is reserved is known only once it is. */
+/** A template whose node filter depends on a port number that is known only after the port is reserved. */
 const template = (limit: number) =>
   `tosca_definitions_version: tosca_2_0
 imports: [ { profile: "org.khutulun:1.0" } ]
@@ -25,7 +25,7 @@ async function follow({ useCases }: Agent, generation: number): Promise<void> {
   for await (const _ of useCases.services.follow(ref, generation, never));
 }
 
-Deno.test("services.get() tells which targets their node filters do not admit, once that is known", async () => {
+Deno.test("services.get() reports targets that violate a node filter once the filtered value is known", async () => {
   const files = await readTree(`${root}/profiles/org.khutulun/1.0`);
   const host = await SimulatedHost.seeded({}, {}, new Map([["org.khutulun:1.0", files]]));
   host.language = toscaLanguage();

@@ -1,4 +1,4 @@
-/** Runs of a cluster whose hosts come and go. */
+/** Tests of workflow runs while hosts fail and return. */
 import assert from "node:assert/strict";
 import { Faults, MemoryDisk, MemoryFiles, MemoryLocks, SeededRandom } from "../../core/sim/mod.ts";
 import { openStore } from "../../core/store/mod.ts";
@@ -27,7 +27,7 @@ const graphOf = (version: string) => ({
   }],
 });
 
-/** The state as a host's agent writes to it. */
+/** Returns a store that writes to shared storage as the given host. */
 function storeOf({ clock, shared }: SimulatedCluster, host: string) {
   const faults = new Faults({ clock });
   const files = new MemoryFiles(new MemoryDisk(() => clock.nowMs()), faults, [{
@@ -40,7 +40,7 @@ function storeOf({ clock, shared }: SimulatedCluster, host: string) {
   return openStore({ clock, random, files, locks, root: "/state", writer });
 }
 
-Deno.test("a host gives up what it was doing for an instance that has moved before its agent ended", async () => {
+Deno.test("a host abandons its interrupted task for an instance that moved to another host before the agent stopped", async () => {
   const cluster = await SimulatedCluster.started(3);
   const { clock } = cluster;
   const deploy = async (name: string, version: string) => {
@@ -62,7 +62,7 @@ Deno.test("a host gives up what it was doing for an instance that has moved befo
   await clock.advance(300_000);
   assert.notDeepEqual(cluster.running("client"), [home]);
 
-  // Its agent ends in the middle of a script that it had begun before the instance moved.
+  // Kill the agent during a script that it started before the instance moved.
   await cluster.killAgent(home);
   const at = "2026-01-01T00:00:00.000Z";
   const task = { id: "save/db-0", does: "set", name: "saved", instance: "db-0", host: home };
@@ -85,7 +85,7 @@ Deno.test("a host gives up what it was doing for an instance that has moved befo
   })());
   cluster.of(home).host.machine.disk.makeDirectory("/own/runs/default.hello.abc", 0o700, true);
 
-  // Nothing in the service tells of that host any more.
+  // After this deploy, the service no longer refers to the instance's former host.
   await clock.run(deploy(other, "2"));
   const run = () => clock.run(cluster.agent(other).useCases.services.runOf(helloRef, "abc"));
   assert.equal((await run()).state, "running");

@@ -11,7 +11,9 @@ imports:
   - profile: org.khutulun:1.0
 `;
 
-/** What the shop wants and what a template offers have to speak of one type: it comes from a profile of both. */
+/**
+ * The shop's abstract node and the substituting template must use the same type, so both import it from this profile.
+ */
 const profile = `${head}profile: shop:1.0
 node_types:
   Backend:
@@ -94,7 +96,7 @@ async function shopHost() {
   return { host, life, useCases, where };
 }
 
-Deno.test("deploy() runs the nodes of a template that stands in for a node, and removes them", async () => {
+Deno.test("deploy() runs the nodes of a substituting template, and a delete removes them", async () => {
   const { host, life, useCases, where } = await shopHost();
   const registered = await host.clock.run(useCases.packages.register(
     "template",
@@ -133,7 +135,7 @@ Deno.test("deploy() runs the nodes of a template that stands in for a node, and 
   deepEqual(traces(host), before);
 });
 
-Deno.test("deploy() says what is missing where no template stands in for a node", async () => {
+Deno.test("deploy() fails with TOSCA_SUBSTITUTE if no template substitutes for an abstract node", async () => {
   const { host, life, useCases } = await shopHost();
   const upload = uploadOf({ "shop.yaml": shop });
   const answer = await host.clock.run(useCases.services.deploy({ ref, template: { upload } }));
@@ -141,7 +143,7 @@ Deno.test("deploy() says what is missing where no template stands in for a node"
   await life.stop();
 });
 
-Deno.test("deploy() finds stand-ins in the same package, where its TOSCA.meta names them", async () => {
+Deno.test("deploy() finds substituting templates in the same package if TOSCA.meta lists them", async () => {
   const { host, life, useCases } = await shopHost();
   const upload = uploadOf({
     "TOSCA.meta":

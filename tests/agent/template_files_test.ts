@@ -1,4 +1,4 @@
-/** Files that come from registered profiles, and files that are private at their source. */
+/** Tests of files from registered profiles, and of files whose source has private permissions. */
 import { deepEqual, equal } from "node:assert/strict";
 import { toscaLanguage } from "../../core/agent/mod.ts";
 import { privateFilesName } from "../../core/base/mod.ts";
@@ -25,7 +25,7 @@ async function startHost() {
   return { host, life, useCases, deploy };
 }
 
-Deno.test("deploy() brings the artifacts of a registered profile's types", async () => {
+Deno.test("deploy() copies the artifacts of a registered profile's types to the host", async () => {
   const { host, life, useCases, deploy } = await startHost();
   const profile = `${head}profile: web:1.0
 node_types:

@@ -1,11 +1,14 @@
-/** What is ready together is carried out together: counted on a simulated host with systemd and the included plugins. */
+/**
+ * Tests that steps which are ready at the same time run as a batch, on a simulated host with systemd and the built-in
+ * plugins.
+ */
 import assert from "node:assert/strict";
 import type { Agent } from "../../core/agent/mod.ts";
 import { IncludedPluginsHost } from "../support/included_plugins_host.ts";
 import { type SimulatedHost, uploadOf } from "../support/simulated_host.ts";
 import { deleteAndFollow, follow, helloRef } from "../support/simulated_service.ts";
 
-/** Every so many effects are tried. */
+/** The fault sweep crashes the agent at every nth side effect. */
 const stride = 5;
 
 const copies = 5;
@@ -39,7 +42,7 @@ async function deploy({ useCases }: Agent): Promise<void> {
   assert.equal((await follow(useCases, generation))?.kind, "settled");
 }
 
-Deno.test("many processes are one command of each kind and one line of thought in the ledger", async () => {
+Deno.test("deploying many processes batches the systemctl commands and the ledger writes", async () => {
   await IncludedPluginsHost.with(async (seeded) => {
     const host = await seeded();
     const life = await host.start();
@@ -69,7 +72,7 @@ Deno.test("many processes are one command of each kind and one line of thought i
   });
 });
 
-Deno.test("an agent that dies while it carries out many steps together completes them the next time", async () => {
+Deno.test("an agent that crashes during a batch of steps completes the steps after it restarts", async () => {
   await IncludedPluginsHost.with(async (seeded) => {
     let kills = 0;
     for (let effect = 1; effect < 1_000; effect += stride) {
@@ -82,7 +85,10 @@ Deno.test("an agent that dies while it carries out many steps together completes
   });
 });
 
-/** Kills an agent at one of its effects and tells how that ended: it may have fewer, or survive the failure of one. */
+/**
+ * Kills an agent at one side effect and returns the outcome. The agent may finish before that side effect, or survive
+ * its failure.
+ */
 async function surviveDeath(
   host: SimulatedHost,
   stopAt: { readonly effect: number; readonly moment: "before" | "torn" | "after" },

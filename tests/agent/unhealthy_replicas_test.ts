@@ -31,7 +31,7 @@ Deno.test("replicas that become unhealthy during a rolling update do not wait fo
   await web.cluster.close();
 });
 
-Deno.test("the restart that why suggests restarts an unhealthy replica while the others are unhealthy too", async () => {
+Deno.test("the restart command that `why` suggests restarts an unhealthy replica even if all other replicas are unhealthy", async () => {
   const web = await WebCluster.started(2);
   await web.deploy("shop", appTemplate(2));
   web.passwords = [];

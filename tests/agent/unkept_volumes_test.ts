@@ -1,4 +1,4 @@
-/** An image that declares a volume which no Directory keeps: who deploys it is told, once. */
+/** Tests the one-time deploy warning for an image volume that no Directory persists. */
 import assert from "node:assert/strict";
 import { FakePodman } from "../support/fake_podman.ts";
 import { IncludedPluginsHost } from "../support/included_plugins_host.ts";
@@ -22,7 +22,7 @@ const graph = {
   }],
 };
 
-Deno.test("a deploy warns of a volume that no Directory keeps, at once where the image is there", async () => {
+Deno.test("a deploy warns of an image volume that no Directory persists, immediately if the image is already pulled", async () => {
   await IncludedPluginsHost.with(async (seeded) => {
     for (const isThere of [false, true]) {
       const podman = new FakePodman("4.3.1");

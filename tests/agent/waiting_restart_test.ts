@@ -1,4 +1,4 @@
-/** A restart that has to wait for something else, with systemd and the included plugins. */
+/** Tests of a restart that waits for a dependency, with systemd and the built-in plugins. */
 import assert from "node:assert/strict";
 import { IncludedPluginsHost } from "../support/included_plugins_host.ts";
 import { uploadOf } from "../support/simulated_host.ts";
@@ -6,7 +6,7 @@ import { follow, helloRef } from "../support/simulated_service.ts";
 
 const typed = (name: string) => `org.khutulun:1.0::${name}`;
 
-/** A process "web" that needs "db"; each is told a word. */
+/** Returns a request for a process "web" that depends on "db". Each process gets a `WORD` environment variable. */
 function requestOf(words: { readonly db: string; readonly web: string }) {
   const process = (id: "db" | "web") => ({
     id,
@@ -37,7 +37,7 @@ function requestOf(words: { readonly db: string; readonly web: string }) {
   };
 }
 
-Deno.test("a process that could not be restarted, as what it needs had failed, is restarted once that is ready", async () => {
+Deno.test("a restart that was blocked by a failed dependency happens once the dependency is ready", async () => {
   await IncludedPluginsHost.with(async (seeded) => {
     const host = await seeded((_argv, { WORD }) =>
       WORD === "broken" ? { exitsAfterMs: 10, exitCode: 1 } : {}

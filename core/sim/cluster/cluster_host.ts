@@ -27,35 +27,35 @@ import type { SimNetwork } from "./sim_network.ts";
 import { servePeer, simPeers } from "./sim_peers.ts";
 import type { NetworkHost } from "./sim_stream.ts";
 
-/** What the hosts of a simulation run, and what stands in for the rest of the product. */
+/** The fakes that simulated hosts use for plugins, commands and programs. */
 export interface ClusterParts {
   readonly language: Language;
   readonly models: Readonly<Record<string, PluginModel>>;
   readonly commands: Readonly<Record<string, FakeCommand>>;
   readonly program: (host: string) => Program;
-  /** Whether a process that listens on its port passes its health check. By default, it does. */
+  /** Whether a process that listens on its port passes its health check. Defaults to true. */
   readonly isHealthy?: (process: FakeProcess) => boolean;
-  /** Makes files of Jinja files; they stay as they are where absent. */
+  /** Renders Jinja templates. By default, templates are returned unchanged. */
   readonly renderer?: AgentPorts["renderer"];
-  /** Wraps the ports of an agent's life: how mutation tests break it. */
+  /** Wraps the ports of each agent process, so that mutation tests can inject bugs. */
   readonly bend?: (ports: AgentPorts, host: string) => AgentPorts;
 }
 
-/** One life of a host's agent. */
-export interface AgentLife {
+/** One agent process on a host, from its start to its exit or crash. */
+export interface AgentProcess {
   readonly faults: Faults;
   readonly clock: ProcessClock;
   readonly logger: RecordingLogger;
-  /** Tells it to end. */
+  /** Requests a graceful shutdown of the agent. */
   readonly end: AbortController;
-  /** Once it has started. */
+  /** Set after the agent has started. */
   agent?: Agent;
-  /** Its service manager ends it, to start it again after so long. */
+  /** Set if the service manager is restarting the agent: the delay between exit and start. */
   restartsAfterMs?: number;
 }
 
-/** The places of a cluster that a host is in. */
-export interface ClusterPlaces {
+/** The resources that all hosts of a simulated cluster share. */
+export interface ClusterEnvironment {
   readonly clock: VirtualClock;
   readonly network: SimNetwork;
   readonly shared: MemoryDisk;
@@ -67,42 +67,42 @@ export interface ClusterPlaces {
 const statePath = "/state";
 const dataPath = "/own/data";
 
-/** How long until an agent that ended or did not start is started again, as a service manager does it. */
+/** Delay before the simulated service manager restarts an agent that exited or failed to start. */
 const restartMs = 5_000;
 
-/** What a service manager leaves an agent to end by itself. */
-const endMsMax = 90_000;
+/** Time that the service manager allows for a graceful shutdown before it kills the agent. */
+const shutdownTimeoutMs = 90_000;
 
 const apiPort = 7947;
 
-/** A machine of the cluster: its own disk, clock and processes, the shared disk as it sees it, and its agent's lives. */
+/** A simulated host: its local disk, clock, processes, mount of the shared disk, and agent process. */
 export class ClusterHost implements NetworkHost {
   readonly clock: HostClock;
   readonly machine: FakeMachine;
   readonly nfs?: NfsClient;
   isPowered = true;
-  life?: AgentLife;
-  /** What an agent did that none may: an end that says no problem. */
+  life?: AgentProcess;
+  /** Invariant violations by this host's agent, such as a crash with an unexpected error. */
   readonly findings: string[] = [];
-  readonly #places: ClusterPlaces;
+  readonly #environment: ClusterEnvironment;
   readonly #parts: ClusterParts;
   readonly #rules = new Map<FaultRule, (() => void) | undefined>();
-  /** How to lift crashes that wait for an effect. */
+  /** Functions that cancel the crashes scheduled by `crashAt`. */
   readonly #crashes: (() => void)[] = [];
-  /** The directory of its own disk on which the state is mounted. */
+  /** The local directory under the mount point of the shared storage. */
   readonly #below: MemoryDisk;
   #isStateMounted = true;
-  #lives = 0;
+  #processCount = 0;
   #boots = 1;
-  #isWanted = false;
+  #shouldRun = false;
 
   constructor(
     readonly name: string,
     readonly address: string,
-    places: ClusterPlaces,
+    places: ClusterEnvironment,
     parts: ClusterParts,
   ) {
-    this.#places = places;
+    this.#environment = places;
     this.#parts = parts;
     const random = places.random.stream("clock", name);
     const options = { skewMs: random.integer(-2_000, 2_000), startMs: random.integer(0, 1e9) };
@@ -150,17 +150,17 @@ export class ClusterHost implements NetworkHost {
     };
   }
 
-  /** The ports of a new life, and that life. */
+  /** Creates a new agent process and its ports, without starting the agent. */
   open(): {
     readonly ports: AgentPorts;
-    readonly life: AgentLife;
+    readonly life: AgentProcess;
     listenApi(): Promise<Transport>;
   } {
     const clock = new ProcessClock(this.clock);
     const faults = new Faults({ clock });
     faults.onStop(() => clock.end());
     for (const rule of this.#rules.keys()) this.#rules.set(rule, faults.add(rule));
-    const diskOfState = () => this.#isStateMounted ? this.#places.shared : this.#below;
+    const diskOfState = () => this.#isStateMounted ? this.#environment.shared : this.#below;
     const mounts = [{
       at: statePath,
       get disk() {
@@ -171,13 +171,13 @@ export class ClusterHost implements NetworkHost {
     const locks = new MemoryLocks(files, faults);
     const state = this.nfs?.wrap(files, locks, (ms) => clock.sleep(ms)) ?? { files, locks };
     const logger = new RecordingLogger(200);
-    const transports = this.#places.network.transports(this, faults);
+    const transports = this.#environment.network.transports(this, faults);
     let api: Transport | undefined;
-    const life: AgentLife = { faults, clock, logger, end: new AbortController() };
+    const life: AgentProcess = { faults, clock, logger, end: new AbortController() };
     const processes = new FakeProcesses(this.machine, faults, this.#parts.commands);
     const ports: AgentPorts = {
       clock,
-      random: this.#places.random.stream("life", `${this.name}/${++this.#lives}`),
+      random: this.#environment.random.stream("life", `${this.name}/${++this.#processCount}`),
       files,
       stateFiles: state.files,
       stateLocks: state.locks,
@@ -206,55 +206,61 @@ export class ClusterHost implements NetworkHost {
     return { ports: this.#parts.bend?.(ports, this.name) ?? ports, life, listenApi };
   }
 
-  /** Starts the agent, and again whenever it ends or does not start, until `stop` or the power goes. */
+  /** Starts the agent, and restarts it after every exit until `stop` is called or the host loses power. */
   start(): void {
-    this.#isWanted = true;
-    if (this.life === undefined && this.isPowered) void this.#live();
+    this.#shouldRun = true;
+    if (this.life === undefined && this.isPowered) void this.#runAgent();
   }
 
-  async #live(): Promise<void> {
+  async #runAgent(): Promise<void> {
     const { ports, life, listenApi } = this.open();
     this.life = life;
     const { faults } = life;
-    faults.onStop(() => this.#ended(life));
+    faults.onStop(() => this.#onAgentExit(life));
     try {
       const api = await listenApi();
       life.agent = await createAgent(ports, this.options, this.#parts.language);
       await life.agent.announce({ api: api.local }).catch(() => {});
       await life.agent.run(life.end.signal);
       if (life.end.signal.aborted) await life.agent.close();
-      else this.#find(life, new Error("its run ended"));
+      else {this.#recordUnexpectedError(
+          life,
+          new Error("run() returned without a shutdown request"),
+        );}
     } catch (error) {
-      this.#find(life, error);
+      this.#recordUnexpectedError(life, error);
     }
     faults.stop();
   }
 
-  /** An agent may refuse to start while its file system fails; a bug is something else. */
-  #find(life: AgentLife, error: unknown): void {
+  /**
+   * Records an unexpected error as a finding. A `Problem` is expected, because an agent may refuse to start while its
+   * file system fails.
+   */
+  #recordUnexpectedError(life: AgentProcess, error: unknown): void {
     if (life.faults.isStopped) return;
     const isProblem = error instanceof ProblemError && error.problem.code !== "BASE_INTERNAL";
     if (isProblem) return;
     const text = error instanceof Error ? error.stack ?? error.message : String(error);
-    this.findings.push(`the agent of ${this.name} ended by a bug: ${text}`);
+    this.findings.push(`the agent of ${this.name} crashed with an unexpected error: ${text}`);
   }
 
-  #ended(life: AgentLife): void {
+  #onAgentExit(life: AgentProcess): void {
     if (this.life !== life) return;
     this.life = undefined;
-    this.#places.clock.schedule(life.restartsAfterMs ?? restartMs, () => {
-      if (this.#isWanted && this.isPowered && this.life === undefined) void this.#live();
+    this.#environment.clock.schedule(life.restartsAfterMs ?? restartMs, () => {
+      if (this.#shouldRun && this.isPowered && this.life === undefined) void this.#runAgent();
     });
   }
 
-  /** Has the agent end in good order, and starts it again so long after that. */
+  /** Shuts the agent down gracefully and restarts it `afterMs` after it exits. */
   restart(afterMs: number): void {
     const { life } = this;
     if (life === undefined) return;
     life.restartsAfterMs = afterMs;
     life.end.abort();
-    // One that has not started yet does not hear it.
-    this.#places.clock.schedule(life.agent ? endMsMax : 0, () => life.faults.stop());
+    // An agent that is still starting does not handle the shutdown signal, so kill it immediately.
+    this.#environment.clock.schedule(life.agent ? shutdownTimeoutMs : 0, () => life.faults.stop());
   }
 
   /** Kills the agent; the service manager starts it again. */
@@ -262,7 +268,7 @@ export class ClusterHost implements NetworkHost {
     this.life?.faults.stop();
   }
 
-  /** Kills the agent at its effect of this number from now on. */
+  /** Schedules a crash of the agent at a file system write, after `effectsFromNow` more writes have succeeded. */
   crashAt(effectsFromNow: number, moment: "before" | "torn" | "after"): void {
     const operations = ["writeNew", "append", "link", "rename", "remove", "syncDirectory"];
     const fault = { stop: moment } as const;
@@ -270,12 +276,11 @@ export class ClusterHost implements NetworkHost {
     if (lift) this.#crashes.push(lift);
   }
 
-  /** Lets the agent live: crashes that were to come at one of its next effects do not come. */
+  /** Cancels the pending crashes that `crashAt` scheduled. */
   spare(): void {
     for (const lift of this.#crashes.splice(0)) lift();
   }
 
-  /** Cuts the power. */
   powerOff(): void {
     this.isPowered = false;
     this.life?.faults.stop();
@@ -294,13 +299,13 @@ export class ClusterHost implements NetworkHost {
     this.start();
   }
 
-  /** Ends the agent for good, without a goodbye. */
+  /** Kills the agent without a graceful shutdown, and does not restart it. */
   stop(): void {
-    this.#isWanted = false;
+    this.#shouldRun = false;
     this.life?.faults.stop();
   }
 
-  /** Puts a fault in force for this life of the agent and later ones. Returns how to lift it. */
+  /** Injects a fault into the current agent process and all later ones. Returns a function that removes the fault. */
   afflict(rule: FaultRule): () => void {
     this.#rules.set(rule, this.life?.faults.add(rule));
     return () => {
@@ -311,11 +316,11 @@ export class ClusterHost implements NetworkHost {
   }
 
   /**
-   * Unmounts the state under whoever uses it. Its mount point is an ordinary directory then, with all directories that the
-   * state has, so that every write would succeed there. Returns how to mount it again.
+   * Unmounts the shared storage while it is in use. The mount point becomes a local directory with the same
+   * subdirectories, so stray writes succeed and can be detected. Returns a function that remounts the storage.
    */
   unmountState(): () => void {
-    makeDirectoriesOf(this.#places.shared, this.#below);
+    makeDirectoriesOf(this.#environment.shared, this.#below);
     this.#isStateMounted = false;
     return () => {
       this.#isStateMounted = true;
@@ -345,7 +350,7 @@ export class ClusterHost implements NetworkHost {
   }
 }
 
-/** Makes the directories of one disk on another, without what is in them. */
+/** Copies the directory tree of one disk to another disk, without the files. */
 function makeDirectoriesOf(disk: MemoryDisk, other: MemoryDisk, above = ""): void {
   for (const name of disk.list(above || "/")) {
     const path = `${above}/${name}`;

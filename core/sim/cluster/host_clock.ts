@@ -1,15 +1,17 @@
 import type { Timers } from "../virtual_clock.ts";
 
-/** Late enough to be seen, too little to matter: what a thread that thaws needs to read what arrived. */
+/**
+ * After a thaw, the queued callbacks are spread over this period, like a resumed thread that works through its input.
+ */
 const thawSpreadMs = 5;
 
 /**
- * Time as one host has it: its wall clock is off and jumps, it may be slow, and while it is frozen its timers wait.
+ * The clock of one host. It simulates wall clock skew and jumps, slowness, and freezes that hold back all timers.
  *
- * Monotonic time goes on while a host is frozen, as it does for a process that was stopped.
+ * Monotonic time keeps advancing while the host is frozen, as it does for a stopped process.
  */
 export class HostClock implements Timers {
-  /** How much later than others it does everything. */
+  /** Extra delay added to every timer of this host. */
   slowMs = 0;
   readonly #world: Timers;
   readonly #startMs: number;
@@ -17,7 +19,9 @@ export class HostClock implements Timers {
   #skewMs: number;
   #isFrozen = false;
 
-  /** `skewMs` is how far its wall clock is off, `startMs` what its monotonic clock shows at the start of the world. */
+  /**
+   * `skewMs` is the offset of the wall clock. `startMs` is the value of the monotonic clock when the simulation starts.
+   */
   constructor(
     world: Timers,
     options: { readonly skewMs?: number; readonly startMs?: number } = {},
@@ -39,7 +43,7 @@ export class HostClock implements Timers {
     return this.#world.monotonicMs() + this.#startMs;
   }
 
-  /** Makes the wall clock jump, as NTP or a person does. */
+  /** Steps the wall clock, as NTP or an administrator would. */
   stepWall(byMs: number): void {
     this.#skewMs += byMs;
   }
@@ -68,7 +72,7 @@ export class HostClock implements Timers {
     return this.#isFrozen ? new Promise((resolve) => this.#frozen.push(resolve)) : undefined;
   }
 
-  /** Calls back now, or when the host thaws: in the order in which things came to it. */
+  /** Runs the callback immediately or, if the host is frozen, queues it in order until the host thaws. */
   whenAwake(callback: () => void): void {
     if (this.#isFrozen) this.#frozen.push(callback);
     else callback();
@@ -78,7 +82,7 @@ export class HostClock implements Timers {
     this.#isFrozen = true;
   }
 
-  /** Lets it go on. What waits is done within a few milliseconds. */
+  /** Resumes a frozen host. The queued callbacks run within a few milliseconds. */
   thaw(): void {
     this.#isFrozen = false;
     const waiting = this.#frozen.splice(0);
@@ -89,7 +93,7 @@ export class HostClock implements Timers {
   }
 }
 
-/** The time of one process: once it has ended, nothing that it waited for happens. */
+/** The clock of one process. Its timers never fire after the process has exited. */
 export class ProcessClock implements Timers {
   readonly #host: HostClock;
   #isEnded = false;

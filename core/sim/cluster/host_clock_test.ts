@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { VirtualClock } from "../virtual_clock.ts";
 import { HostClock, ProcessClock } from "./host_clock.ts";
 
-Deno.test("HostClock keeps timers of a frozen host until it thaws, in their order", async () => {
+Deno.test("HostClock holds the timers of a frozen host and fires them in order after the thaw", async () => {
   const world = new VirtualClock();
   const host = new HostClock(world, { skewMs: 60_000, startMs: 5_000 });
   const fired: string[] = [];
@@ -21,7 +21,7 @@ Deno.test("HostClock keeps timers of a frozen host until it thaws, in their orde
   assert.deepEqual(fired, ["a@1000", "b@1002"]);
 });
 
-Deno.test("HostClock of a slow host does everything later", async () => {
+Deno.test("HostClock delays the timers of a slow host", async () => {
   const world = new VirtualClock();
   const host = new HostClock(world);
   host.slowMs = 300;
@@ -29,7 +29,7 @@ Deno.test("HostClock of a slow host does everything later", async () => {
   assert.equal(await world.run(slept), 400);
 });
 
-Deno.test("ProcessClock never calls back once its process has ended", async () => {
+Deno.test("ProcessClock fires no timers after its process has exited", async () => {
   const world = new VirtualClock();
   const process = new ProcessClock(new HostClock(world));
   let fired = 0;

@@ -1,16 +1,17 @@
 /**
- * A whole cluster under one seed: hosts with clocks of their own, the network between them, the disk that they share.
+ * Deterministic simulation of a cluster. `SimulatedCluster` creates the hosts (`ClusterHost`), each with its own clock,
+ * the network between them (`SimNetwork`), and the shared disk.
  *
- *     const cluster = await SimulatedCluster.formed({ seed: 7, hosts: 5, parts, embedded, enrol });
+ *     const cluster = await SimulatedCluster.formed({ seed: 7, hosts: 5, parts, embedded });
  *     await cluster.start();
  *     cluster.hosts[2].powerOff();
  *     await cluster.clock.advance(60_000);
  */
 export {
-  type AgentLife,
+  type AgentProcess,
+  type ClusterEnvironment,
   ClusterHost,
   type ClusterParts,
-  type ClusterPlaces,
 } from "./cluster_host.ts";
 export { HostClock, ProcessClock } from "./host_clock.ts";
 export { SimNetwork, type SimNetworkOptions } from "./sim_network.ts";

@@ -17,22 +17,22 @@ export interface SimNetworkOptions {
   readonly faults?: Partial<NetworkFaults>;
 }
 
-/** Ports that are given out where 0 is asked for. */
+/** The first ephemeral port, assigned to listeners that request port 0. */
 const freePortsFrom = 40_000;
 
-/** A connection that is cut is tried again after so long, as TCP sends again. */
+/** Retransmission interval of a connection while the network is cut. */
 const resendMs = 500;
 
 /**
- * The network between hosts in memory: datagrams and streams, with every fault that `NetworkFaults` and `Cut` name.
+ * In-memory network of datagrams and streams, with the faults defined by `NetworkFaults` and `Cut`.
  *
- * Streams lose nothing and keep order; a cut makes them wait, and the end of a process breaks its streams.
+ * Streams are reliable and ordered. A cut stalls a stream, and the exit of a process resets its streams.
  */
 export class SimNetwork {
   readonly faults: NetworkFaults;
-  /** Sees each datagram as it is sent. */
+  /** Called for each datagram when it is sent. */
   onPacket?: (from: NetworkHost, to: NetworkHost, bytes: Uint8Array) => void;
-  /** What was sent so far. */
+  /** Counters of the traffic sent so far. */
   readonly traffic = { packets: 0, packetBytes: 0, streams: 0, streamBytes: 0 };
   readonly #clock: Timers;
   readonly #random: SeededRandom;
@@ -51,7 +51,7 @@ export class SimNetwork {
     this.#hosts.set(host.address, host);
   }
 
-  /** Returns the network as one process on a host has it. */
+  /** Returns the network interface for one process on a host. */
   transports(host: NetworkHost, process: NetworkProcess): Transports {
     return {
       listen: (at, listener) => {
@@ -75,13 +75,13 @@ export class SimNetwork {
     };
   }
 
-  /** Puts a cut in force. Returns how to lift it. */
+  /** Applies a network cut. Returns a function that removes the cut. */
   cut(cut: Cut): () => void {
     this.#cuts.add(cut);
     return () => this.#cuts.delete(cut);
   }
 
-  /** Whether what one host sends another cannot arrive. */
+  /** Whether a cut blocks this kind of traffic from one host to the other. */
   isCut(from: NetworkHost, to: NetworkHost, what: Cut["what"]): boolean {
     for (const cut of this.#cuts) {
       if ((cut.what === "all" || what === "datagrams") && cut.stops(from.name, to.name)) {
@@ -128,7 +128,7 @@ export class SimNetwork {
     }
   }
 
-  /** Knocks until somebody answers, refuses, or the time is up. */
+  /** Retries the connection until the target accepts it, refuses it, or the timeout expires. */
   #dial(
     host: NetworkHost,
     process: NetworkProcess,
@@ -147,10 +147,10 @@ export class SimNetwork {
       };
       this.#clock.schedule(timeoutMs, () => end(() => reject(new Error("connection timed out"))));
       if (!target) return;
-      const knock = () => {
+      const tryConnect = () => {
         if (isOver || process.isStopped) return;
         if (!target.isPowered || this.isCutEitherWay(host, target)) {
-          this.#clock.schedule(resendMs, knock);
+          this.#clock.schedule(resendMs, tryConnect);
           return;
         }
         const met = this.#listeners.get(keyOf(to));
@@ -160,7 +160,7 @@ export class SimNetwork {
         target.clock.whenAwake(() => met.process.isStopped || met.listener.connection(accepted));
         end(() => resolve(stream.end("dialler", to)));
       };
-      this.#clock.schedule(2 * this.delayMs(), knock);
+      this.#clock.schedule(2 * this.delayMs(), tryConnect);
     });
   }
 
@@ -182,12 +182,12 @@ export class SimNetwork {
     });
   }
 
-  /** A connection needs both ways. */
+  /** Whether either direction is cut. A TCP connection needs both directions. */
   isCutEitherWay(one: NetworkHost, other: NetworkHost): boolean {
     return this.isCut(one, other, "all") || this.isCut(other, one, "all");
   }
 
-  /** How long the next thing is on its way. */
+  /** Draws a random one-way network delay. */
   delayMs(): number {
     const { delayMinMs, delayMaxMs } = this.faults;
     return delayMinMs + this.#random.next() * (delayMaxMs - delayMinMs);

@@ -10,7 +10,7 @@ import { HostClock, ProcessClock } from "./host_clock.ts";
 import { SimNetwork } from "./sim_network.ts";
 import type { NetworkHost } from "./sim_stream.ts";
 
-/** Hosts `h1`, `h2`, … with one process each. */
+/** Creates a network whose hosts `h1`, `h2`, … have one process each. */
 function world(seed: number | string = 1) {
   const clock = new VirtualClock();
   const network = new SimNetwork({ clock, random: new SeededRandom(seed) });
@@ -42,7 +42,7 @@ async function listening(
   });
 }
 
-/** Sends back what it reads. */
+/** Echoes all received bytes back to the sender. */
 async function echo(connection: Connection): Promise<void> {
   for (let bytes = await connection.read(); bytes; bytes = await connection.read()) {
     await connection.write(bytes);
@@ -53,7 +53,7 @@ async function echo(connection: Connection): Promise<void> {
 const text = (bytes: Uint8Array | undefined) => bytes && new TextDecoder().decode(bytes);
 const bytesOf = (content: string) => new TextEncoder().encode(content);
 
-Deno.test("sendPacket() arrives, is lost, doubled or stopped one way as the faults say", async () => {
+Deno.test("sendPacket() delivers, drops, duplicates or blocks packets according to the configured faults", async () => {
   const { clock, network, add } = world();
   const [one, other] = [add(), add()];
   const got: string[] = [];
@@ -84,7 +84,7 @@ Deno.test("sendPacket() arrives, is lost, doubled or stopped one way as the faul
   assert.deepEqual(await say("dead"), []);
 });
 
-Deno.test("dial() gives a stream that keeps order and waits while it is cut", async () => {
+Deno.test("dial() returns a stream that preserves order and stalls while the network is cut", async () => {
   const { clock, network, add } = world();
   const [one, other] = [add(), add()];
   const a = await listening(one);
@@ -103,7 +103,7 @@ Deno.test("dial() gives a stream that keeps order and waits while it is cut", as
   assert.ok(clock.monotonicMs() - startMs >= 5_000);
 });
 
-Deno.test("dial() is refused where nobody listens, and times out where nothing answers", async () => {
+Deno.test("dial() is refused if no process listens, and times out if the host is unreachable", async () => {
   const { clock, network, add } = world();
   const [one, other] = [add(), add()];
   const a = await listening(one);
@@ -116,7 +116,7 @@ Deno.test("dial() is refused where nobody listens, and times out where nothing a
   await assert.rejects(clock.run(a.dial(to, 1_000)), /timed out/);
 });
 
-Deno.test("a stream breaks with its process, and goes silent with its host", async () => {
+Deno.test("a stream is reset if the peer process exits, and hangs if the peer host loses power", async () => {
   for (const [isPowered, ends] of [[true, /reset/], [false, /not done/]] as const) {
     const { clock, add } = world();
     const [one, other] = [add(), add()];
@@ -131,7 +131,7 @@ Deno.test("a stream breaks with its process, and goes silent with its host", asy
   }
 });
 
-Deno.test("gossip runs over the network: members meet, miss a dead one, and it is all the same again from one seed", async () => {
+Deno.test("gossip members on the simulated network find each other and detect a dead member, identically for the same seed", async () => {
   const tell = async () => {
     const { clock, network, add } = world(9);
     network.faults.loss = 0.05;

@@ -2,7 +2,7 @@ import { type Problem, problem, ProblemError, toProblem } from "../../base/mod.t
 import type { PeerAddress, Peers, PeerUseCases } from "../../agent/mod.ts";
 import type { Clock, Connection, Transport } from "../../ports/mod.ts";
 
-/** How long an agent waits for a connection to another, and then for its answer. */
+/** Timeouts for connecting to another agent and for receiving its response. */
 const dialMs = 5_000;
 const answerMs = 60_000;
 
@@ -12,23 +12,23 @@ type Answer =
   | { readonly isBytes: true };
 
 /**
- * The agents of other hosts, asked over the simulated network: one connection for each question, JSON both ways, ended by a
- * closed side. What is answered in bytes follows a line that says so.
+ * Peer API client over the simulated network. Each request uses its own connection and is one line of JSON, as is the
+ * response. A binary response follows a line with `isBytes` and ends when either side closes the connection.
  */
 export function simPeers(transport: () => Transport | undefined, clock: Clock): Peers {
   return {
     of: (address) =>
       new Proxy({} as PeerUseCases, {
-        // Whatever has a method of that name is taken for a promise where an async function returns it.
+        // The proxy must have no `then` method, or an async function that returns it would treat it as a promise.
         get: (_target, name) =>
           name === "then"
             ? undefined
-            : (...request: unknown[]) => ask(transport, clock, address, String(name), request),
+            : (...request: unknown[]) => callPeer(transport, clock, address, String(name), request),
       }),
   };
 }
 
-async function ask(
+async function callPeer(
   transport: () => Transport | undefined,
   clock: Clock,
   { id, api }: PeerAddress,
@@ -41,7 +41,7 @@ async function ask(
     let isKept = false;
     try {
       await connection.write(encoder.encode(`${JSON.stringify({ name, request })}\n`));
-      const { line, rest } = await inTime(clock, readLine(connection));
+      const { line, rest } = await withTimeout(clock, readLine(connection));
       answer = JSON.parse(line);
       isKept = "isBytes" in answer;
       if (isKept) return bytesOf(connection, rest);
@@ -59,7 +59,7 @@ async function ask(
   return "value" in answer ? answer.value : undefined;
 }
 
-/** Answers one connection with what the agent says. */
+/** Handles one peer API request on a connection. */
 export async function servePeer(connection: Connection, peer: PeerUseCases): Promise<void> {
   try {
     const { name, request } = JSON.parse((await readLine(connection)).line);
@@ -76,14 +76,14 @@ export async function servePeer(connection: Connection, peer: PeerUseCases): Pro
     await connection.write(encoder.encode(`${JSON.stringify(answer)}\n`));
     if (bytes) await sendBytes(connection, bytes);
   } catch {
-    // The asker went away: it will ask again.
+    // The client disconnected and will retry.
   } finally {
     connection.close();
   }
 }
 
-/** Whoever is asked may stand still, or be cut off when it answers. */
-async function inTime<T>(clock: Clock, work: Promise<T>): Promise<T> {
+/** Applies the response timeout, because the peer may be frozen or partitioned. */
+async function withTimeout<T>(clock: Clock, work: Promise<T>): Promise<T> {
   const done = new AbortController();
   const late = clock.sleep(answerMs, done.signal).then(() => {
     throw new Error(`no answer within ${answerMs} ms`);
@@ -97,7 +97,7 @@ async function inTime<T>(clock: Clock, work: Promise<T>): Promise<T> {
   }
 }
 
-/** Reads a line, and what has come after it already. */
+/** Reads one line. Also returns the bytes that were already received after the line. */
 async function readLine(
   connection: Connection,
 ): Promise<{ readonly line: string; readonly rest: Uint8Array }> {
@@ -113,7 +113,10 @@ async function readLine(
 
 const lineEnd = "\n".charCodeAt(0);
 
-/** Sends bytes until they end, or the asker does not want more: it says nothing else, so that any word of it is its end. */
+/**
+ * Sends a byte stream until it ends or the client disconnects. The client sends no further data, so any completed read
+ * means a disconnect.
+ */
 async function sendBytes(connection: Connection, bytes: ReadableStream<Uint8Array>): Promise<void> {
   const reader = bytes.getReader();
   const leave = () => reader.cancel().catch(() => {});
@@ -123,7 +126,7 @@ async function sendBytes(connection: Connection, bytes: ReadableStream<Uint8Arra
   }
 }
 
-/** What comes over a connection, until either side closes it. */
+/** Returns a stream of the bytes received on a connection, until either side closes it. */
 function bytesOf(connection: Connection, first: Uint8Array): ReadableStream<Uint8Array> {
   return new ReadableStream({
     start: (controller) => {

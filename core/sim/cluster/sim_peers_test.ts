@@ -8,7 +8,7 @@ import { HostClock } from "./host_clock.ts";
 import { SimNetwork } from "./sim_network.ts";
 import { servePeer, simPeers } from "./sim_peers.ts";
 
-/** Lets one host read bytes of another, chunk by chunk. */
+/** Sets up one host that reads a byte stream from another host, chunk by chunk. */
 async function reading(chunks: readonly string[]) {
   const clock = new VirtualClock();
   const network = new SimNetwork({ clock, random: new SeededRandom(1) });
@@ -48,7 +48,7 @@ async function reading(chunks: readonly string[]) {
 
 const encode = (text: string) => new TextEncoder().encode(text);
 
-Deno.test("simPeers() answers with bytes as they come", async () => {
+Deno.test("simPeers() streams a binary response", async () => {
   const { clock, reader } = await reading(["one", "two"]);
   let text = "";
   for (;;) {
@@ -59,7 +59,7 @@ Deno.test("simPeers() answers with bytes as they come", async () => {
   assert.equal(text, "7f3c one 7f3c two ");
 });
 
-Deno.test("simPeers() ends bytes at both sides where either goes away", async () => {
+Deno.test("simPeers() ends a binary stream on both sides if either side disconnects", async () => {
   const many = Array.from({ length: 1_000 }, String);
   const broken = await reading(many);
   broken.process.stop();
@@ -74,7 +74,7 @@ Deno.test("simPeers() ends bytes at both sides where either goes away", async ()
   assert.ok(left.isCancelled());
 });
 
-Deno.test("simPeers() returns peers that no async function takes for a promise", async () => {
+Deno.test("simPeers() returns a client that async functions do not mistake for a promise", async () => {
   const clock = new VirtualClock();
   const peers = simPeers(() => undefined, clock);
   const find = async () =>

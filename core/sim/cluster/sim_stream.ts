@@ -11,32 +11,32 @@ export interface SimStreamOptions {
     delayMs(): number;
   };
   readonly clock: Timers;
-  /** How long until what could not pass is tried again. */
+  /** Retransmission interval while the network is cut. */
   readonly resendMs: number;
-  /** The stream breaks instead of passing the chunk after so many. */
+  /** The stream is reset after this many chunks have been written. */
   readonly breaksAfterChunks: number;
   readonly hosts: Readonly<Record<Side, NetworkHost>>;
   readonly processes: Readonly<Record<Side, NetworkProcess>>;
 }
 
-/** What is on its way to one side: bytes, the end, or a break. */
-type Parcel = { readonly bytes: Uint8Array } | "end" | "reset";
+/** A segment in transit: data, the end of the stream, or a reset. */
+type Segment = { readonly bytes: Uint8Array } | "end" | "reset";
 
-/** What one side has received and not read yet. */
+/** The receive buffer of one side of the connection. */
 interface Inbox {
-  readonly parcels: Parcel[];
-  /** What is on the wire, in order. */
-  readonly wire: Parcel[];
+  readonly segments: Segment[];
+  /** Segments still in transit, in order. */
+  readonly wire: Segment[];
   isMoving: boolean;
   wake?: () => void;
 }
 
-/** One TCP connection: two ordered ways, through the faults of the network between its hosts. */
+/** A simulated TCP connection: one ordered stream in each direction, subject to the network's faults. */
 export class SimStream {
   readonly #options: SimStreamOptions;
   readonly #inboxes: Readonly<Record<Side, Inbox>> = {
-    dialler: { parcels: [], wire: [], isMoving: false },
-    acceptor: { parcels: [], wire: [], isMoving: false },
+    dialler: { segments: [], wire: [], isMoving: false },
+    acceptor: { segments: [], wire: [], isMoving: false },
   };
   readonly #closed = new Set<Side>();
   #chunks = 0;
@@ -44,7 +44,7 @@ export class SimStream {
   constructor(options: SimStreamOptions) {
     this.#options = options;
     for (const side of ["dialler", "acceptor"] as const) {
-      // The kernel closes what a process leaves; a host without power says nothing any more.
+      // The kernel resets the connections of a process that exits. A host without power sends no reset.
       options.processes[side].onStop(() => {
         if (options.hosts[side].isPowered) this.#put(otherOf(side), "reset");
         this.#closed.add(side);
@@ -52,7 +52,7 @@ export class SimStream {
     }
   }
 
-  /** Returns the connection as one side has it. */
+  /** Returns one side's end of the connection. */
   end(side: Side, peer: Endpoint): Connection {
     return {
       peer,
@@ -65,14 +65,14 @@ export class SimStream {
   async #read(side: Side): Promise<Uint8Array | undefined> {
     const inbox = this.#inboxes[side];
     while (!this.#closed.has(side)) {
-      const next = inbox.parcels[0];
+      const next = inbox.segments[0];
       if (next === undefined) {
         await new Promise<void>((resolve) => inbox.wake = resolve);
         continue;
       }
       if (next === "reset") throw new Error("connection reset by peer");
       if (next === "end") return undefined;
-      inbox.parcels.shift();
+      inbox.segments.shift();
       return next.bytes;
     }
     return undefined;
@@ -80,7 +80,7 @@ export class SimStream {
 
   #write(side: Side, bytes: Uint8Array): Promise<void> {
     if (this.#closed.has(side)) return Promise.reject(new Error("the connection is closed"));
-    if (this.#inboxes[side].parcels.includes("reset")) {
+    if (this.#inboxes[side].segments.includes("reset")) {
       return Promise.reject(new Error("broken pipe"));
     }
     this.#options.network.traffic.streamBytes += bytes.length;
@@ -97,14 +97,14 @@ export class SimStream {
     this.#inboxes[side].wake?.();
   }
 
-  #put(to: Side, parcel: Parcel): void {
+  #put(to: Side, parcel: Segment): void {
     if (this.#closed.has(to)) return;
     const inbox = this.#inboxes[to];
     inbox.wire.push(parcel);
     if (!inbox.isMoving) this.#move(to);
   }
 
-  /** Brings one parcel after the other across. */
+  /** Delivers the segments in transit, one at a time. */
   #move(to: Side): void {
     const { network, clock, resendMs, hosts } = this.#options;
     const inbox = this.#inboxes[to];
@@ -122,7 +122,7 @@ export class SimStream {
       if (!hosts[to].isPowered) return;
       const parcel = inbox.wire.shift()!;
       hosts[to].clock.whenAwake(() => {
-        inbox.parcels.push(parcel);
+        inbox.segments.push(parcel);
         const wake = inbox.wake;
         inbox.wake = undefined;
         wake?.();
@@ -142,11 +142,11 @@ export interface NetworkHost {
   readonly name: string;
   readonly address: string;
   readonly clock: HostClock;
-  /** Without power nothing answers, not even to say that nobody listens. */
+  /** A host without power sends no response, not even "connection refused". */
   isPowered: boolean;
 }
 
-/** One process that may listen and dial: what it opened goes with it. */
+/** A process that can listen and dial. Its sockets are closed when it exits. */
 export interface NetworkProcess {
   readonly isStopped: boolean;
   onStop(callback: () => void): void;

@@ -13,11 +13,11 @@ export interface SimulatedClusterOptions {
   readonly parts: ClusterParts;
   readonly embedded: Embedded;
   readonly faults?: Partial<NetworkFaults>;
-  /** The hosts mount the shared disk by this version of NFS. */
+  /** The NFS version with which the hosts mount the shared disk. */
   readonly nfs?: NfsVersion;
 }
 
-/** Machines with their agents, the network between them and the disk that they share, in one process under one seed. */
+/** A deterministic cluster in one process: hosts with their agents, the network, and the shared disk. */
 export class SimulatedCluster {
   readonly clock = new VirtualClock({ idleTurns: 0 });
   readonly random: SeededRandom;
@@ -25,7 +25,6 @@ export class SimulatedCluster {
   readonly shared: WatchedDisk;
   readonly nfs?: NfsServer;
   readonly hosts: readonly ClusterHost[];
-  /** The cluster's own id. */
   id = "";
 
   private constructor(options: SimulatedClusterOptions) {
@@ -45,7 +44,7 @@ export class SimulatedCluster {
     });
   }
 
-  /** Makes the cluster on the first host and lets the others join. No agent runs yet. */
+  /** Creates the cluster on the first host and joins the other hosts to it. Does not start the agents. */
   static async formed(options: SimulatedClusterOptions): Promise<SimulatedCluster> {
     const cluster = new SimulatedCluster(options);
     const [first, ...others] = cluster.hosts;
@@ -67,7 +66,7 @@ export class SimulatedCluster {
     return cluster;
   }
 
-  /** Starts every agent, one shortly after the other. */
+  /** Starts all agents, `spreadMs` apart. */
   async start(spreadMs = 100): Promise<void> {
     for (const host of this.hosts) {
       host.start();
@@ -75,7 +74,7 @@ export class SimulatedCluster {
     }
   }
 
-  /** What went wrong in agents so far, and may not. */
+  /** Returns the invariant violations recorded on all hosts so far. */
   findings(): string[] {
     return this.hosts.flatMap((host) => host.findings);
   }

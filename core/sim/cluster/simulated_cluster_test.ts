@@ -3,16 +3,16 @@ import { clusterParts, embedded } from "../../../tests/support/cluster/cluster_s
 import { liveThroughCluster } from "../../../tests/support/cluster/cluster_story.ts";
 import { SimulatedCluster } from "./simulated_cluster.ts";
 
-Deno.test("a cluster comes through faults of every kind, and all is as asked afterwards", async () => {
+Deno.test("a simulated cluster converges to the desired state after faults of every kind", async () => {
   for (const seed of ["1", "2", "3"]) await liveThroughCluster({ seed, hosts: 5, minutes: 4 });
 });
 
-Deno.test("a story of a cluster is the same each time it is told", async () => {
+Deno.test("a cluster simulation is deterministic for a given seed", async () => {
   const story = { seed: "7", hosts: 5, minutes: 3 };
   assert.deepEqual(await liveThroughCluster(story), await liveThroughCluster(story));
 });
 
-Deno.test("an agent that is spared answers all that it is asked: no crash is left that waits for an effect", async () => {
+Deno.test("cancelCrashes() cancels a pending crash of the agent, but not a crash that is scheduled later", async () => {
   const cluster = await SimulatedCluster.formed({
     seed: 1,
     hosts: 1,
@@ -31,5 +31,5 @@ Deno.test("an agent that is spared answers all that it is asked: no crash is lef
   host.crashAt(0, "before");
   void cordon(false);
   await cluster.clock.advance(1_000);
-  assert.notEqual(host.life, life, "what is armed later comes all the same");
+  assert.notEqual(host.life, life, "a crash scheduled after the cancellation still happens");
 });

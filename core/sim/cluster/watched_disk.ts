@@ -1,13 +1,16 @@
 import { MemoryDisk } from "../memory_disk.ts";
 
-/** One change of names on the disk. */
+/** A link, rename or removal on the disk. */
 export interface NameChange {
   readonly operation: "link" | "rename" | "remove";
   readonly from: string;
   readonly to?: string;
 }
 
-/** A disk whose changes of names somebody watches: a witness of what was written, whatever becomes of it later. */
+/**
+ * A disk that reports every link, rename and removal, so that checkers also see files that are later replaced or
+ * deleted.
+ */
 export class WatchedDisk extends MemoryDisk {
   onChange?: (change: NameChange) => void;
 
@@ -26,7 +29,7 @@ export class WatchedDisk extends MemoryDisk {
     this.onChange?.({ operation: "remove", from: path });
   }
 
-  /** Returns a file's text; nothing where there is none. */
+  /** Returns a file's text, or `undefined` if the file does not exist. */
   text(path: string): string | undefined {
     const node = this.find(path);
     return node?.kind === "file" ? new TextDecoder().decode(node.bytes) : undefined;

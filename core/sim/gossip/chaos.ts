@@ -1,4 +1,4 @@
-/** Runs of random trouble: what the nightly thousands of seeds run. */
+/** Options for a gossip simulation with random faults, which the nightly job runs for thousands of seeds. */
 import { gossipProfiles } from "../../gossip/mod.ts";
 import { SeededRandom } from "../seeded_random.ts";
 import { disagreement, GossipChecker } from "./gossip_checkers.ts";
@@ -8,23 +8,25 @@ import { oneWay, partition } from "./network_faults.ts";
 export interface ChaosOptions {
   readonly seed: number;
   readonly members: number;
-  /** For how much virtual time there is trouble. */
+  /** Duration of the fault phase, in virtual time. */
   readonly minutes: number;
   readonly step?: GossipSimulatorOptions["step"];
 }
 
-/** What one run found: nothing where all held. */
+/** The result of one simulation run. `findings` is empty if all invariants held. */
 export interface ChaosResult {
   readonly findings: readonly string[];
   readonly fingerprint: number;
-  /** How long the members took to agree once the trouble was over. */
+  /** Time that the members took to converge after the faults ended. */
   readonly agreedMs: number | undefined;
 }
 
-/** How long members may take to agree after the trouble: the longest pause of healing, and one round of everything. */
+/**
+ * Time limit for convergence after the faults end: the longest rejoin backoff plus one round of every periodic task.
+ */
 export const agreementLimitMs = 120_000;
 
-/** Runs random trouble on a cluster, ends all faults, and checks that the members agree. */
+/** Injects random faults into a cluster, removes all faults, and checks that the members converge. */
 export function runChaos(options: ChaosOptions): ChaosResult {
   const random = new SeededRandom(options.seed).stream("chaos");
   const checker = new GossipChecker();
@@ -49,7 +51,7 @@ export function runChaos(options: ChaosOptions): ChaosResult {
   simulator.run(5_000);
   for (let leftMs = options.minutes * 60_000; leftMs > 0;) {
     const lastsMs = Math.min(leftMs, random.integer(1_000, 60_000));
-    trouble(simulator, names, random, lastsMs);
+    injectRandomFault(simulator, names, random, lastsMs);
     leftMs -= lastsMs;
   }
   for (const name of names) {
@@ -67,8 +69,8 @@ export function runChaos(options: ChaosOptions): ChaosResult {
   return { findings, fingerprint: simulator.fingerprint, agreedMs };
 }
 
-/** One kind of trouble, for a while. */
-function trouble(
+/** Injects one randomly chosen fault and runs the simulation for `lastsMs`. */
+function injectRandomFault(
   simulator: GossipSimulator,
   names: readonly string[],
   random: SeededRandom,

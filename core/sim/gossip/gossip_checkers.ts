@@ -1,14 +1,14 @@
 /**
- * What must always hold of a cluster's gossip, and what must hold once its faults are over. Checkers read what members
- * believe and what they said; they know nothing of how the protocol works.
+ * Safety and convergence checks for the gossip simulation. The checks read only the members' views and notifications,
+ * and are independent of the protocol's implementation.
  */
 import { isPresent } from "../../gossip/mod.ts";
 import type { GossipSimulator, SimulatedMember } from "./gossip_simulator.ts";
 
-/** Collects what was violated, one sentence each; at most `findingsMax`. */
+/** Collects up to `findingsMax` invariant violations, one message each. */
 export class GossipChecker {
   readonly findings: string[] = [];
-  /** The highest incarnation seen, by observer and life, and member. */
+  /** The last incarnation number seen, keyed by observer process and then by member. */
   readonly #incarnations = new Map<string, Map<string, number>>();
 
   /** Checks one member after each of its steps. */
@@ -16,15 +16,17 @@ export class GossipChecker {
     this.#checkIncarnations(member, nowMs);
     const self = member.swim.self();
     if (self && !member.swim.isLeaving && self.liveness !== "alive") {
-      this.#find(`${member.name} believes itself ${self.liveness}`, nowMs);
+      this.#report(`${member.name} believes itself ${self.liveness}`, nowMs);
     }
     if (self && self.incarnation !== member.swim.incarnation) {
-      this.#find(`${member.name} announces another incarnation than it holds`, nowMs);
+      this.#report(`${member.name} announces another incarnation than it holds`, nowMs);
     }
   };
 
-  /** An incarnation never falls, but for a name that was forgotten or is back from elsewhere. */
-  #checkIncarnations({ name, life, swim }: SimulatedMember, nowMs: number): void {
+  /**
+   * Checks that a member's incarnation number never decreases, unless the member was forgotten or is no longer present.
+   */
+  #checkIncarnations({ name, generation: life, swim }: SimulatedMember, nowMs: number): void {
     const observer = `${name}/${life}`;
     const before = this.#incarnations.get(observer) ?? new Map<string, number>();
     this.#incarnations.set(observer, before);
@@ -32,8 +34,8 @@ export class GossipChecker {
       const last = before.get(member.name) ?? 0;
       const hadLeft = member.liveness === "left";
       if (member.incarnation < last && !hadLeft && isPresent(member)) {
-        this.#find(
-          `${name} took ${member.name} back from incarnation ${last} to ${member.incarnation}`,
+        this.#report(
+          `${name} decreased the incarnation of ${member.name} from ${last} to ${member.incarnation}`,
           nowMs,
         );
       }
@@ -44,7 +46,7 @@ export class GossipChecker {
     }
   }
 
-  #find(finding: string, nowMs: number): void {
+  #report(finding: string, nowMs: number): void {
     if (this.findings.length < findingsMax) {
       this.findings.push(`${Math.round(nowMs)} ms: ${finding}`);
     }
@@ -53,7 +55,10 @@ export class GossipChecker {
 
 const findingsMax = 20;
 
-/** Why the running members do not agree that exactly they are alive, with their newest metadata; nothing where they do. */
+/**
+ * Checks convergence: every running member must see exactly the running members as alive, with their latest metadata.
+ * Returns the first discrepancy, or `undefined` if there is none.
+ */
 export function disagreement(simulator: GossipSimulator): string | undefined {
   const running = [...simulator.members.values()].filter(({ isRunning, swim }) =>
     isRunning && !swim.isLeaving
@@ -78,7 +83,7 @@ export function disagreement(simulator: GossipSimulator): string | undefined {
   return undefined;
 }
 
-/** How many times a running member was told that another running one failed, since a time. */
+/** Counts false positives since `sinceMs`: notifications to a running member that another running member has failed. */
 export function falseFailures(simulator: GossipSimulator, sinceMs = 0): number {
   let count = 0;
   for (const { notifications, isRunning } of simulator.members.values()) {
@@ -91,7 +96,9 @@ export function falseFailures(simulator: GossipSimulator, sinceMs = 0): number {
   return count;
 }
 
-/** When each running member was told something of another, since a time: by observer. */
+/**
+ * Returns, for each observer, the time of its first notification of this kind about the named member since `sinceMs`.
+ */
 export function toldAtMs(
   simulator: GossipSimulator,
   kind: "joined" | "updated" | "failed" | "left",

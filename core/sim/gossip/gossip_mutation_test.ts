@@ -1,4 +1,4 @@
-/** Variants of the protocol that are broken on purpose: each must be caught by what is checked. */
+/** Mutation tests: each deliberately broken variant of the gossip protocol must be detected by the checks. */
 import assert from "node:assert/strict";
 import { gossipProfiles, type GossipSettings, type Outputs, step } from "../../gossip/mod.ts";
 import {
@@ -25,7 +25,7 @@ const nothing = (): Outputs => ({
   reports: [],
 });
 
-/** Returns a `step()` that sees other packets than arrived. */
+/** Returns a `step()` that modifies or drops incoming messages. */
 function tampered(
   change: (name: string, message: PacketMessage) => PacketMessage | undefined,
 ): typeof step {
@@ -47,7 +47,10 @@ function cluster(members: number, settings: Partial<GossipSettings>, take = step
   return simulator;
 }
 
-/** A member that stands still for a while and comes back: without refutation it is killed or stays dead. */
+/**
+ * Returns whether the cluster converges after one member freezes and resumes. Without refutation, the member stays
+ * marked as dead.
+ */
 function thaws(take: typeof step): boolean {
   const simulator = cluster(6, { rejoinIntervalMs: 0, pushPullIntervalMs: 3_600_000 }, take);
   simulator.run(10_000);
@@ -56,7 +59,7 @@ function thaws(take: typeof step): boolean {
   return disagreement(simulator) === undefined;
 }
 
-Deno.test("mutation: refutation off is caught", () => {
+Deno.test("mutation: disabling refutation prevents convergence after a member freezes", () => {
   const deaf = tampered((name, message) => {
     const accuses = (message.type === "suspect" || message.type === "dead") &&
       message.node === name;
@@ -66,7 +69,7 @@ Deno.test("mutation: refutation off is caught", () => {
   assert.equal(thaws(deaf), false);
 });
 
-Deno.test("mutation: incarnations ignored are caught by news that never ends", () => {
+Deno.test("mutation: ignoring incarnation numbers causes endless rebroadcasts", () => {
   const known = new Map<string, number>();
   const credulous = tampered((name, message) => {
     if (message.type !== "alive" || message.node === name) return message;
@@ -83,7 +86,7 @@ Deno.test("mutation: incarnations ignored are caught by news that never ends", (
   assert.ok(waiting(credulous) > 0);
 });
 
-Deno.test("mutation: suspicion skipped is caught by false deaths", () => {
+Deno.test("mutation: skipping the suspicion period causes live members to be declared dead", () => {
   const deaths = (settings: Partial<GossipSettings>) => {
     const simulator = cluster(8, { streamPing: false, ...settings });
     simulator.faults.loss = 0.12;
@@ -94,7 +97,7 @@ Deno.test("mutation: suspicion skipped is caught by false deaths", () => {
   assert.ok(deaths({ suspicionMultiplier: 0.1 }) > 0);
 });
 
-Deno.test("mutation: indirect pings off are caught where one way is cut", () => {
+Deno.test("mutation: disabling indirect pings causes false suspicions if one direction of a link is cut", () => {
   const deaths = (indirectChecks: number) => {
     const simulator = cluster(6, { streamPing: false, indirectChecks });
     simulator.run(5_000);
@@ -106,7 +109,7 @@ Deno.test("mutation: indirect pings off are caught where one way is cut", () => 
   assert.ok(deaths(0) > 0);
 });
 
-Deno.test("mutation: healing off is caught by a partition that stays", () => {
+Deno.test("mutation: disabling periodic rejoins leaves the cluster split after a partition ends", () => {
   const heals = (rejoinIntervalMs: number) => {
     const simulator = cluster(4, { rejoinIntervalMs });
     simulator.run(10_000);
@@ -119,7 +122,7 @@ Deno.test("mutation: healing off is caught by a partition that stays", () => {
   assert.equal(heals(0), false);
 });
 
-Deno.test("mutation: the echo off is caught by a mass join with a long tail", () => {
+Deno.test("mutation: disabling the echo slows convergence after many members join at once", () => {
   const slow = (echoMs: number) => {
     let count = 0;
     for (let seed = 0; seed < 4; seed++) {

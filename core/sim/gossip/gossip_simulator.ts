@@ -17,19 +17,19 @@ import { SeededRandom } from "../seeded_random.ts";
 import { EventQueue } from "../event_queue.ts";
 import { calmNetwork, type Cut, type NetworkFaults } from "./network_faults.ts";
 
-/** What a simulation is made of. The same options give the same run, to the last packet. */
+/** Options of a gossip simulation. Equal options produce an identical run, packet for packet. */
 export interface GossipSimulatorOptions {
   readonly seed: number | string;
   readonly settings: GossipSettings;
   readonly faults?: Partial<NetworkFaults>;
   readonly keys?: readonly Uint8Array[];
-  /** Stands in for `step()`: how mutation tests break the protocol. */
+  /** Replaces `step()`, so that mutation tests can break the protocol. */
   readonly step?: typeof step;
-  /** Called after each input of each member: how checkers watch. */
+  /** Hook for checkers, called after a member has processed an input. */
   readonly onStep?: (member: SimulatedMember, nowMs: number) => void;
 }
 
-/** What one member sent so far: payloads of datagrams, and connections that it opened. */
+/** Counters of the datagrams and connections that one member has sent. */
 export interface Traffic {
   packets: number;
   packetBytes: number;
@@ -37,29 +37,29 @@ export interface Traffic {
   streamBytes: number;
 }
 
-/** One member: a host that stays, and the life of the process that runs on it. */
+/** A simulated gossip member: a host and the process that currently runs on it. */
 export interface SimulatedMember {
   readonly name: string;
   readonly endpoint: Endpoint;
   swim: Swim;
-  /** Counts its lives: what an earlier one asked for does not reach a later one. */
-  life: number;
+  /** Incremented at each crash and restart, so that inputs for an earlier process do not reach a later process. */
+  generation: number;
   isRunning: boolean;
-  /** Until when the process stands still; what arrives meanwhile waits. */
+  /** The process is frozen until this time. Inputs that arrive earlier are delayed. */
   frozenUntilMs: number;
-  /** How much later than others it does everything. */
+  /** Extra delay added to every input of this member. */
   slowMs: number;
   readonly traffic: Traffic;
   readonly notifications: { readonly atMs: number; readonly it: Notification }[];
   readonly reports: Problem[];
 }
 
-/** Notifications and reports that are kept of each member, the newest. */
-const keptMax = 2_000;
+/** Maximum number of notifications and reports retained per member. The oldest are dropped. */
+const historyMax = 2_000;
 
 /**
- * Many members in one process: packets pass through the codec as they would on a wire, over a network of which every fault
- * is an option, in virtual time, from one seed.
+ * Deterministic simulator of many gossip members in virtual time. Packets pass through the real codec and a network
+ * with configurable faults.
  */
 export class GossipSimulator {
   readonly members = new Map<string, SimulatedMember>();
@@ -72,9 +72,9 @@ export class GossipSimulator {
   readonly #cuts = new Set<Cut>();
   #nowMs = 0;
   #streams = 0;
-  /** How an accepted stream is answered: by its number. */
+  /** The callback that sends the reply on each accepted stream, by stream number. */
   readonly #answers = new Map<number, (bytes: Uint8Array) => void>();
-  /** What was done so far, folded to one number: two runs of one seed must agree. */
+  /** Hash of all traffic so far. Two runs with the same seed must produce the same value. */
   #fingerprint = 0;
 
   constructor(options: GossipSimulatorOptions) {
@@ -92,7 +92,7 @@ export class GossipSimulator {
     return this.#fingerprint;
   }
 
-  /** Starts a member on a host of its own. The name is the host's too. */
+  /** Starts a member on a new host with the same name. */
   add(name: string, options: { readonly meta?: Uint8Array } = {}): SimulatedMember {
     const number = this.members.size + 1;
     const host = `10.${number >> 16}.${(number >> 8) & 255}.${number & 255}`;
@@ -101,7 +101,7 @@ export class GossipSimulator {
       name,
       endpoint,
       swim: this.#newSwim(name, endpoint, 0),
-      life: 0,
+      generation: 0,
       isRunning: true,
       frozenUntilMs: 0,
       slowMs: 0,
@@ -121,14 +121,14 @@ export class GossipSimulator {
     return member;
   }
 
-  /** Lets one member join by another. */
+  /** Makes a member join the cluster through the `seed` member. */
   join(name: string, seed: string): void {
     this.input(name, { kind: "join", seeds: [this.get(seed).endpoint] });
   }
 
   /**
-   * Lets all running members know each other, as after days together, without a message. (A thousand that join at once are
-   * a minute's work to simulate.)
+   * Adds every running member to every other member's list without sending messages. This is a shortcut: simulating a
+   * thousand simultaneous joins takes a minute.
    */
   acquaint(): void {
     const running = [...this.members.values()].filter(({ isRunning }) => isRunning);
@@ -139,45 +139,45 @@ export class GossipSimulator {
     }
   }
 
-  /** Gives a member an input now. */
+  /** Delivers an input to a member immediately. */
   input(name: string, input: Input): void {
     this.#step(this.get(name), input);
   }
 
-  /** Ends the process; its host refuses connections. */
+  /** Kills the member's process. Its host then refuses connections. */
   crash(name: string): void {
     const member = this.get(name);
     member.isRunning = false;
-    member.life++;
+    member.generation++;
   }
 
-  /** Starts the process anew, as one that remembers nothing. */
+  /** Restarts the member's process with empty state. */
   restart(name: string, seeds: readonly string[], meta: Uint8Array = new Uint8Array(0)): void {
     const member = this.get(name);
-    member.life++;
+    member.generation++;
     member.isRunning = true;
-    member.swim = this.#newSwim(name, member.endpoint, member.life);
+    member.swim = this.#newSwim(name, member.endpoint, member.generation);
     this.input(name, { kind: "start", meta });
     this.input(name, { kind: "join", seeds: seeds.map((seed) => this.get(seed).endpoint) });
   }
 
-  /** Stops the process for a while, as a pause of a virtual machine does. */
+  /** Freezes the member's process for a period, like a paused virtual machine. */
   freeze(name: string, durationMs: number): void {
     this.get(name).frozenUntilMs = this.#nowMs + durationMs;
   }
 
-  /** Puts a cut in force. Returns how to lift it. */
+  /** Applies a network cut. Returns a function that removes the cut. */
   cut(cut: Cut): () => void {
     this.#cuts.add(cut);
     return () => this.#cuts.delete(cut);
   }
 
-  /** Calls back at a time of the simulation. */
+  /** Schedules a callback at a virtual time. */
   at(atMs: number, act: () => void): void {
     this.#events.put(atMs, act);
   }
 
-  /** Lets `durationMs` pass. */
+  /** Advances virtual time by `durationMs`. */
   run(durationMs: number): void {
     const untilMs = this.#nowMs + durationMs;
     for (let next = this.#events.nextMs; next !== undefined && next <= untilMs;) {
@@ -188,7 +188,10 @@ export class GossipSimulator {
     this.#nowMs = untilMs;
   }
 
-  /** Lets time pass until something is true. Returns how long that took; nothing where it was not within `limitMs`. */
+  /**
+   * Advances virtual time until the condition holds. Returns the elapsed time, or `undefined` if `limitMs` expires
+   * first.
+   */
   runUntil(isTrue: () => boolean, limitMs: number, stepMs = 20): number | undefined {
     const startMs = this.#nowMs;
     while (!isTrue()) {
@@ -204,12 +207,12 @@ export class GossipSimulator {
     return new Swim({ name, address: addressOf(endpoint), settings, random, keys });
   }
 
-  /** Gives an input to a member when its process gets to it. */
+  /** Schedules an input for a member, delayed if its process is slow or frozen. */
   #deliver(member: SimulatedMember, life: number, input: Input, atMs: number): void {
     this.#events.put(atMs + member.slowMs, () => {
-      if (!member.isRunning || member.life !== life) return;
+      if (!member.isRunning || member.generation !== life) return;
       if (member.frozenUntilMs > this.#nowMs) {
-        // An event loop that thaws runs its timers first, then reads what arrived.
+        // After a freeze, an event loop runs its timers before it reads from the network.
         const readMs = input.kind === "timer" ? 0 : 1 + this.#network.next() * 20;
         this.#deliver(member, life, input, member.frozenUntilMs + readMs);
       } else this.#step(member, input);
@@ -233,7 +236,12 @@ export class GossipSimulator {
       this.#answers.delete(stream);
     }
     for (const { timer, atMs } of schedules) {
-      this.#deliver(member, member.life, { kind: "timer", timer }, Math.max(atMs, this.#nowMs));
+      this.#deliver(
+        member,
+        member.generation,
+        { kind: "timer", timer },
+        Math.max(atMs, this.#nowMs),
+      );
     }
     for (const it of notifies) keep(member.notifications, { atMs: this.#nowMs, it });
     for (const report of reports) keep(member.reports, report);
@@ -254,17 +262,17 @@ export class GossipSimulator {
       }
       const input = { kind: "packet", from: member.endpoint, bytes: packet } as const;
       this.#events.put(this.#nowMs + delayMs, () => {
-        if (target.isRunning) this.#deliver(target, target.life, input, this.#nowMs);
+        if (target.isRunning) this.#deliver(target, target.generation, input, this.#nowMs);
       });
     }
   }
 
-  /** One exchange over TCP, as two messages that arrive whole or not at all. */
+  /** Simulates a TCP exchange as a request and a reply, each of which arrives completely or not at all. */
   #dial(member: SimulatedMember, dial: Dial): void {
     member.traffic.streams++;
     member.traffic.streamBytes += dial.bytes.length;
     this.#fold(dial.bytes.length);
-    const { life } = member;
+    const { generation: life } = member;
     const startMs = this.#nowMs;
     let isOver = false;
     const end = (input: Input, atMs: number) => {
@@ -298,7 +306,7 @@ export class GossipSimulator {
       const from = member.endpoint;
       this.#deliver(
         target,
-        target.life,
+        target.generation,
         "code" in message
           ? { kind: "unreadable", stream, from, problem: message }
           : { kind: "stream", stream, from, message },
@@ -307,7 +315,7 @@ export class GossipSimulator {
     });
   }
 
-  /** A connection needs both ways. */
+  /** Whether either direction is cut. A TCP connection needs both directions. */
   #isCutBothWays(one: SimulatedMember, other: SimulatedMember): boolean {
     return this.#isCut(one.name, other.name, "all") || this.#isCut(other.name, one.name, "all");
   }
@@ -335,7 +343,7 @@ function keyOf({ host, port }: Endpoint): string {
 
 function keep<T>(list: T[], item: T): void {
   list.push(item);
-  if (list.length > keptMax) list.shift();
+  if (list.length > historyMax) list.shift();
 }
 
 function read(

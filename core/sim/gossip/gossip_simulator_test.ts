@@ -11,7 +11,7 @@ interface ClusterOptions {
   readonly faults?: Partial<NetworkFaults>;
   readonly settings?: Partial<GossipSettings>;
   readonly keys?: readonly Uint8Array[];
-  /** Whether they have yet to join, all by the first at once; else they know each other already. */
+  /** If true, all members join at once through the first member. Otherwise they start with complete member lists. */
   readonly joins?: boolean;
 }
 
@@ -30,13 +30,13 @@ function cluster(options: ClusterOptions): GossipSimulator {
 }
 const agreed = (simulator: GossipSimulator, limitMs: number) =>
   simulator.runUntil(() => disagreement(simulator) === undefined, limitMs);
-/** How long after `sinceMs` the first and the last were told. */
+/** Returns how many members were notified, and the delays of the first and last notification after `sinceMs`. */
 function told(simulator: GossipSimulator, kind: "failed" | "left", name: string, sinceMs: number) {
   const times = [...toldAtMs(simulator, kind, name, sinceMs).values()].map((at) => at - sinceMs);
   return { count: times.length, firstMs: Math.min(...times), lastMs: Math.max(...times) };
 }
 
-Deno.test("simulator repeats a run to the last packet by its seed", () => {
+Deno.test("simulator: the same seed produces exactly the same packets", () => {
   const fingerprint = (seed: number) => {
     const simulator = cluster({
       members: 8,
@@ -55,7 +55,7 @@ Deno.test("simulator: 64 members that join at once through one seed know each ot
   assert.ok(agreed(cluster({ members: 64, joins: true }), 5_000) !== undefined, "within 5 s");
 });
 
-Deno.test("simulator: an idle member sends two packets a second and no connection", () => {
+Deno.test("simulator: an idle member sends about two packets per second", () => {
   const simulator = cluster({ members: 16 });
   simulator.run(20_000);
   const before = simulator.get("m3").traffic.packets;
@@ -64,7 +64,7 @@ Deno.test("simulator: an idle member sends two packets a second and no connectio
   assert.ok(packets >= 100 && packets <= 140, `${packets} packets in a minute`);
 });
 
-Deno.test("simulator: a crash is found within Lifeguard's time, by all at about the same moment", () => {
+Deno.test("simulator: all members detect a crash at about the same time, within Lifeguard's time bounds", () => {
   const simulator = cluster({ members: 16 });
   simulator.run(10_000);
   const sinceMs = simulator.nowMs;
@@ -76,7 +76,7 @@ Deno.test("simulator: a crash is found within Lifeguard's time, by all at about 
   assert.ok(lastMs - firstMs < 2_000);
 });
 
-Deno.test("simulator: a crash among 300 is told to all, and nobody else is doubted", () => {
+Deno.test("simulator: all members of a cluster of 300 detect a crash, with no false positives", () => {
   const simulator = cluster({ members: 300 });
   simulator.run(2_000);
   const sinceMs = simulator.nowMs;
@@ -86,7 +86,7 @@ Deno.test("simulator: a crash among 300 is told to all, and nobody else is doubt
   assert.equal(falseFailures(simulator), 0);
 });
 
-Deno.test("simulator: a goodbye is told to all within two seconds", () => {
+Deno.test("simulator: all members learn of a graceful leave within two seconds", () => {
   const simulator = cluster({ members: 32 });
   simulator.run(10_000);
   const sinceMs = simulator.nowMs;
@@ -96,13 +96,13 @@ Deno.test("simulator: a goodbye is told to all within two seconds", () => {
   assert.ok(simulator.get("m5").notifications.some(({ it }) => it.kind === "departed"));
 });
 
-Deno.test("simulator: what members pass on to each other misses nobody, in a cluster of nine as well", () => {
+Deno.test("simulator: broadcasts reach every member, even in a small cluster of nine", () => {
   assert.equal(missedOf(60, gossipProfiles.lan.missedOnceIn), 0);
-  // Four copies, as memberlist counts them for fewer than ten members.
+  // Four retransmissions, which memberlist uses for fewer than ten members.
   assert.ok(missedOf(60, Math.E ** 4 / 9 - 0.01) > 0);
 });
 
-/** Returns how many of `count` payloads did not come to all of nine members within three seconds. */
+/** Returns how many of `count` broadcasts failed to reach all nine members within three seconds. */
 function missedOf(count: number, missedOnceIn: number): number {
   const simulator = cluster({ members: 9, settings: { missedOnceIn } });
   const members = [...simulator.members.values()];
@@ -128,7 +128,7 @@ function missedOf(count: number, missedOnceIn: number): number {
   return missed;
 }
 
-Deno.test("simulator: nobody is declared dead by mistake while a fifth of all packets are lost", () => {
+Deno.test("simulator: no live member is declared dead at 20% packet loss", () => {
   const simulator = cluster({ members: 16, faults: { loss: 0.2 } });
   simulator.run(120_000);
   assert.equal(falseFailures(simulator), 0);
@@ -144,7 +144,7 @@ Deno.test("simulator: a member whose UDP is cut both ways stays alive by TCP", (
   assert.equal(falseFailures(simulator), 0);
 });
 
-Deno.test("simulator: a way that is cut between two members alone is bridged by the others", () => {
+Deno.test("simulator: indirect pings prevent false failures if the link between two members is cut", () => {
   const simulator = cluster({ members: 6, settings: { streamPing: false } });
   simulator.run(5_000);
   simulator.cut(oneWay(["m1"], ["m2"]));
@@ -169,7 +169,7 @@ Deno.test("simulator: a five-minute partition heals within a minute", () => {
   }
 });
 
-Deno.test("simulator: two that were parted while alone find each other again", () => {
+Deno.test("simulator: a cluster of two members reunites after a long partition", () => {
   const simulator = cluster({ members: 2 });
   simulator.run(10_000);
   const lift = simulator.cut(partition(["m1"]));
@@ -178,7 +178,7 @@ Deno.test("simulator: two that were parted while alone find each other again", (
   assert.ok(agreed(simulator, 60_000) !== undefined);
 });
 
-Deno.test("simulator: a member that comes back at once is believed, with its new metadata", () => {
+Deno.test("simulator: a member that restarts quickly is accepted with its new metadata", () => {
   const simulator = cluster({ members: 8 });
   simulator.run(10_000);
   simulator.crash("m3");
@@ -196,32 +196,32 @@ Deno.test("simulator: a frozen member is declared dead and refutes when it thaws
   assert.ok(agreed(simulator, 60_000) !== undefined, disagreement(simulator));
 });
 
-Deno.test("simulator: a member that stands still again and again accuses nobody", () => {
+Deno.test("simulator: a member that freezes repeatedly does not suspect healthy members", () => {
   const simulator = cluster({ members: 8, faults: { delayMinMs: 150, delayMaxMs: 200 } });
   simulator.run(10_000);
   for (let pause = 0; pause < 20; pause++) {
     simulator.freeze("m3", 2_500);
-    simulator.run(4_600 + pause * 61); // so that it falls at every moment of a probe
+    simulator.run(4_600 + pause * 61); // so that the freeze hits every phase of a probe
   }
   const accused = simulator.get("m3").notifications
     .filter(({ it }) => it.kind === "suspected" || it.kind === "failed");
   assert.deepEqual(accused, []);
 });
 
-Deno.test("simulator: encrypted and labelled members agree as plain ones do", () => {
+Deno.test("simulator: members converge with encryption and a cluster label enabled", () => {
   const key = new Uint8Array(32).fill(1);
   const simulator = cluster({ members: 6, keys: [key], settings: { label: "shop" }, joins: true });
   assert.ok(agreed(simulator, 5_000) !== undefined);
 });
 
-Deno.test("chaos: members agree once random trouble ends, and incarnations never fall", () => {
+Deno.test("chaos: members converge after random faults end, and incarnation numbers never decrease", () => {
   for (let seed = 1; seed <= 6; seed++) {
     const { findings } = runChaos({ seed, members: 5, minutes: 2 });
     assert.deepEqual(findings, [], `seed ${seed}`);
   }
 });
 
-Deno.test("GossipChecker finds an incarnation that fell and a member that doubts itself", () => {
+Deno.test("GossipChecker reports a decreased incarnation number and a member that considers itself dead", () => {
   const checker = new GossipChecker();
   const simulator = new GossipSimulator({
     seed: 1,
@@ -236,6 +236,8 @@ Deno.test("GossipChecker finds an incarnation that fell and a member that doubts
   simulator.get("m0").swim.members.get("m1")!.incarnation = 0;
   simulator.get("m0").swim.self()!.liveness = "dead";
   simulator.run(2_000);
-  assert.ok(checker.findings.some((finding) => finding.includes("took m1 back")));
+  assert.ok(
+    checker.findings.some((finding) => finding.includes("decreased the incarnation of m1")),
+  );
   assert.ok(checker.findings.some((finding) => finding.includes("believes itself dead")));
 });

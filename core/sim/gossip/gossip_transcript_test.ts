@@ -1,6 +1,7 @@
 /**
- * Plays the transcripts in `tests/transcripts/gossip/`: prose, commands after `>`, and below each what members were told
- * until then, at whole seconds. To renew them after a change that is meant, and review the difference:
+ * Golden tests for the transcripts in `tests/transcripts/gossip/`. A transcript has prose, commands after `>`, and
+ * below each command the resulting notifications, timed in whole seconds. After an intended change, regenerate the
+ * transcripts and review the diff:
  *
  *     UPDATE_GOLDEN=1 deno test -A core/sim/gossip/gossip_transcript_test.ts
  */
@@ -23,12 +24,12 @@ for (const { name } of [...Deno.readDirSync(folder)].sort((a, b) => a.name < b.n
   });
 }
 
-/** Returns the transcript with what really happens below each command. */
+/** Runs a transcript's commands and returns the transcript with the actual output below each command. */
 function play(text: string): string {
   const stage = new Stage();
   const lines: string[] = [];
   for (const line of text.split("\n")) {
-    if (line.startsWith("    ")) continue; // what was recorded
+    if (line.startsWith("    ")) continue; // skip the recorded output
     lines.push(line);
     if (line.startsWith("> ")) lines.push(...stage.act(line.slice(2)).map((each) => `    ${each}`));
   }
@@ -83,11 +84,11 @@ class Stage {
       default:
         throw new Error(`No command "${verb}"`);
     }
-    return this.#news();
+    return this.#newNotifications();
   }
 
-  /** What members were told since the last command, in the order in which it happened. */
-  #news(): string[] {
+  /** Returns the notifications that members received since the last command, in chronological order. */
+  #newNotifications(): string[] {
     const news: { atMs: number; line: string }[] = [];
     for (const { name, notifications } of this.#simulator.members.values()) {
       for (const { atMs, it } of notifications.slice(this.#seen.get(name) ?? 0)) {

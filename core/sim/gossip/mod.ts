@@ -1,8 +1,8 @@
 /**
- * Gossip alone, under one seed: any number of members in one process, over a network of which every fault is an option.
+ * Deterministic simulation of the gossip protocol alone, with any number of members and configurable network faults.
  *
- * Members are the real `step()` and the real codec; only sockets and time are simulated. Checkers stand apart from the
- * protocol. A run is repeated to the last packet by its seed:
+ * `GossipSimulator` runs the real `step()` and codec; only sockets and time are simulated. `GossipChecker` checks
+ * invariants independently of the protocol. The same seed reproduces a run exactly:
  *
  *     const simulator = new GossipSimulator({ seed: 7, settings: gossipProfiles.lan, faults: { loss: 0.2 } });
  *     simulator.add("alpha");

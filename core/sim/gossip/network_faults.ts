@@ -1,6 +1,6 @@
-/** Every fault that the network may have. It can be changed while the simulation runs. */
+/** The fault settings of the simulated network. They can be changed while the simulation runs. */
 export interface NetworkFaults {
-  /** One way from member to member, in milliseconds, evenly between the two. */
+  /** The one-way delay is uniformly distributed between these bounds. */
   delayMinMs: number;
   delayMaxMs: number;
   /** The share of datagrams that are lost, in [0, 1]. */
@@ -10,11 +10,11 @@ export interface NetworkFaults {
   /** The share of datagrams that are held back by up to `reorderMs`, so that later ones overtake them. */
   reordering: number;
   reorderMs: number;
-  /** The share of connections that break: half of them before the request arrives, half before the answer does. */
+  /** The share of connections that break: half before the request arrives, half before the reply arrives. */
   brokenStreams: number;
 }
 
-/** A network on which all is well, as between hosts in one room. */
+/** A local network with low latency and no faults. */
 export const calmNetwork: Readonly<NetworkFaults> = {
   delayMinMs: 0.2,
   delayMaxMs: 2,
@@ -25,21 +25,21 @@ export const calmNetwork: Readonly<NetworkFaults> = {
   brokenStreams: 0,
 };
 
-/** What cannot pass from one member to another, one way. */
+/** A network cut, which blocks traffic between certain hosts. */
 export interface Cut {
-  /** Whether this cut stops what goes from one host to the other. */
+  /** Whether the cut blocks traffic from one host to the other. */
   readonly stops: (from: string, to: string) => boolean;
-  /** `datagrams` leaves connections alone, as a firewall does that drops UDP. */
+  /** `datagrams` blocks only UDP and leaves TCP connections working, as some firewalls do. */
   readonly what: "all" | "datagrams";
 }
 
-/** Returns the cut that parts these hosts from all others, both ways. */
+/** Returns a cut that separates these hosts from all other hosts, in both directions. */
 export function partition(hosts: readonly string[]): Cut {
   const side = new Set(hosts);
   return { stops: (from, to) => side.has(from) !== side.has(to), what: "all" };
 }
 
-/** Returns the cut that stops what goes from some hosts to some others, and lets the way back open. */
+/** Returns a cut that blocks traffic from the `from` hosts to the `to` hosts, but not in the opposite direction. */
 export function oneWay(
   from: readonly string[],
   to: readonly string[],
