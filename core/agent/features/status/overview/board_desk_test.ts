@@ -23,7 +23,7 @@ function open(parts: Partial<BoardParts> = {}) {
     clock: { nowMs: () => 0, monotonicMs: () => cluster.nowMs },
     store: {
       hosts: () => Promise.resolve(["a"]),
-      upkeep: { failures: () => ({ listed: () => Promise.resolve(undefined) }) },
+      maintenance: { failures: () => ({ listed: () => Promise.resolve(undefined) }) },
       host: () => ({ read: () => Promise.resolve({ name: "a.lan", address: "10.0.0.1" }) }),
       wanted: () => ({ listed: () => Promise.resolve({ spec: { drained: cluster.drained } }) }),
       heartbeat: () => Promise.resolve("boot 7 cpu=0.10 2026-01-02T03:04:05.000Z\n"),
