@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { Step } from "../plan/mod.ts";
 import { deleteHello, deployHello, helloRequest } from "../../tests/support/simulated_service.ts";
 import type { HelloOptions } from "../../tests/support/hello_graph.ts";
-import { type Life, SimulatedHost } from "../../tests/support/simulated_host.ts";
+import { type AgentProcess, SimulatedHost } from "../../tests/support/simulated_host.ts";
 
 /** Formats a step's effect on the host as one line. */
 function formatStep({ do: effect }: Step): string {
@@ -33,7 +33,11 @@ function performedSteps(effects: readonly string[], planned: readonly string[]):
  * Plans and applies a change. Asserts that planning has no side effects and that the applied steps equal the planned
  * steps.
  */
-async function check(host: SimulatedHost, life: Life, options: HelloOptions): Promise<string[]> {
+async function check(
+  host: SimulatedHost,
+  life: AgentProcess,
+  options: HelloOptions,
+): Promise<string[]> {
   const { useCases } = life.agent;
   const before = life.faults.effects.length;
   const plan = await host.clock.run(useCases.services.plan(helloRequest(options)));

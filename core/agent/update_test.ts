@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { type Life, SimulatedHost } from "../../tests/support/simulated_host.ts";
+import { type AgentProcess, SimulatedHost } from "../../tests/support/simulated_host.ts";
 import {
   deployHello,
   follow,
@@ -68,7 +68,7 @@ async function fewest<T>(
   return [least, await end];
 }
 
-async function update({ agent: { useCases } }: Life, greeting: string) {
+async function update({ agent: { useCases } }: AgentProcess, greeting: string) {
   const { template, inputs } = helloRequest({ greeting, policies: policies({}) });
   const answer = await useCases.services.deploy({ ref: helloRef, template, inputs, update: {} });
   return await follow(useCases, answer.generation);
@@ -222,7 +222,7 @@ async function fewestRunning<T>(
   return [least, result];
 }
 
-async function ask({ agent: { useCases } }: Life, request: Partial<DeployRequest>) {
+async function ask({ agent: { useCases } }: AgentProcess, request: Partial<DeployRequest>) {
   const answer = await useCases.services.deploy({ ref: helloRef, ...request });
   return await follow(useCases, answer.generation);
 }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { client, greet, request } from "../../tests/support/polite_hello.ts";
-import { type Life, SimulatedHost } from "../../tests/support/simulated_host.ts";
+import { type AgentProcess, SimulatedHost } from "../../tests/support/simulated_host.ts";
 import { follow, helloRef } from "../../tests/support/simulated_service.ts";
 
 /** A health check that the web server never passes if its greeting is "bad". */
@@ -15,7 +15,7 @@ function wanted(inputs: { greeting?: string }, allowed: string[]) {
   return request(inputs, { allowed, policies: [answers] });
 }
 
-async function deployed(allowed: string[]): Promise<{ host: SimulatedHost; life: Life }> {
+async function deployed(allowed: string[]): Promise<{ host: SimulatedHost; life: AgentProcess }> {
   const host = await SimulatedHost.seeded({
     program: (argv, env) =>
       argv[0] === "web" && env.GREETING !== "bad" ? { listens: [`tcp/${env.PORT}`] } : {},
@@ -28,7 +28,7 @@ async function deployed(allowed: string[]): Promise<{ host: SimulatedHost; life:
   return { host, life };
 }
 
-async function inputsOf({ clock }: SimulatedHost, { agent: { useCases } }: Life) {
+async function inputsOf({ clock }: SimulatedHost, { agent: { useCases } }: AgentProcess) {
   return (await clock.run(useCases.services.get(helloRef))).inputs;
 }
 

@@ -7,13 +7,13 @@ import {
   serveInMemory,
 } from "../../tests/support/fake_agent.ts";
 import {
-  type CliWorld,
+  type FakeCliOptions,
   interruptOnOutput,
   runInMemory,
 } from "../../tests/support/fake_surroundings.ts";
 
 /** Runs a command line against a fake agent. */
-async function run(line: string, overrides: FakeAnswers = {}, world: CliWorld = {}) {
+async function run(line: string, overrides: FakeAnswers = {}, world: FakeCliOptions = {}) {
   const agent = fakeAgent(overrides);
   const connection = serveInMemory(agent);
   return { agent, ...await runInMemory(line.split(" "), { connection, ...world }) };

@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import {
   alive,
   at,
-  Bench,
   codes,
   dead,
   gossiped,
   kinds,
+  MemberHarness,
   sent,
   streamed,
   suspect,
@@ -15,7 +15,7 @@ import { ProblemError } from "../base/mod.ts";
 import { type Alive, encodePacketMessage, noBytes, sealPacket, utf8 } from "./codec/mod.ts";
 
 Deno.test("a leaving member broadcasts its leave, does not refute, and notifies the application when the broadcast is done", () => {
-  const bench = new Bench(2);
+  const bench = new MemberHarness(2);
   bench.take({ kind: "leave" });
   bench.hear(suspect(1, 1), dead(1, 1));
   assert.equal(bench.swim.incarnation, 1);
@@ -28,11 +28,15 @@ Deno.test("a leaving member broadcasts its leave, does not refute, and notifies 
     }
   }
   assert.ok(told.includes("departed"));
-  assert.deepEqual(kinds(new Bench(0).take({ kind: "leave" })), ["departed"], "nobody to tell");
+  assert.deepEqual(
+    kinds(new MemberHarness(0).take({ kind: "leave" })),
+    ["departed"],
+    "nobody to tell",
+  );
 });
 
 Deno.test("a metadata update is broadcast with the next incarnation, and oversized metadata is rejected", () => {
-  const bench = new Bench(1);
+  const bench = new MemberHarness(1);
   const outputs = bench.take({ kind: "update", meta: utf8("v2") });
   const [message] = gossiped(outputs, bench) as Alive[];
   assert.deepEqual([message.incarnation, message.meta], [2, utf8("v2")]);
@@ -43,7 +47,7 @@ Deno.test("a metadata update is broadcast with the next incarnation, and oversiz
 });
 
 Deno.test("a share of each gossip packet is reserved for application broadcasts", () => {
-  const bench = new Bench(4);
+  const bench = new MemberHarness(4);
   for (let number = 10; number < 80; number++) {
     bench.hear(alive(number, 1, { meta: new Uint8Array(60) }));
   }
@@ -59,7 +63,7 @@ Deno.test("a share of each gossip packet is reserved for application broadcasts"
 
 Deno.test("gossip packets stay within the configured size, even with encryption and a label", () => {
   const key = new Uint8Array(32).fill(3);
-  const bench = new Bench(0, {
+  const bench = new MemberHarness(0, {
     keys: [key],
     settings: { label: "shop", acceptPlain: true, compress: false },
   });
@@ -79,13 +83,13 @@ Deno.test("gossip packets stay within the configured size, even with encryption 
 
 Deno.test("gossip keys can be rotated without losing a packet", () => {
   const [older, newer] = [new Uint8Array(16).fill(1), new Uint8Array(32).fill(2)];
-  const bench = new Bench(0, { keys: [older] });
-  const from = new Bench(0, { keys: [older] });
+  const bench = new MemberHarness(0, { keys: [older] });
+  const from = new MemberHarness(0, { keys: [older] });
   const passes = () => {
     const { sends: [{ packet }] } = from.take({ kind: "packet", from: at(2), bytes: pingTo(from) });
     return codes(bench.take({ kind: "packet", from: at(2), bytes: packet })).length === 0;
   };
-  const pingTo = ({ swim }: Bench) =>
+  const pingTo = ({ swim }: MemberHarness) =>
     sealPacket(
       encodePacketMessage({
         type: "ping",
@@ -110,7 +114,7 @@ Deno.test("gossip keys can be rotated without losing a packet", () => {
 });
 
 Deno.test("application payloads are delivered, and can be sent over UDP or TCP", () => {
-  const bench = new Bench(1);
+  const bench = new MemberHarness(1);
   const payload = utf8("hello");
   assert.deepEqual(kinds(bench.hear({ type: "user", payload })), ["message"]);
   const best = bench.take({ kind: "message", to: "m2", payload, isReliable: false });

@@ -3,32 +3,32 @@ import fc from "fast-check";
 import {
   alive,
   at,
-  Bench,
   bytesOf,
   codes,
   dead,
   gossiped,
   kinds,
+  MemberHarness,
   suspect,
 } from "../../tests/support/member_bench.ts";
 import { type Alive, utf8 } from "./codec/mod.ts";
 
 Deno.test("an alive message for an unknown member adds the member and is rebroadcast", () => {
-  const bench = new Bench(1);
+  const bench = new MemberHarness(1);
   const outputs = bench.hear(alive(3, 1, { meta: utf8("x") }));
   assert.deepEqual(kinds(outputs), ["joined"]);
   assert.deepEqual(gossiped(outputs, bench)[0], alive(3, 1, { meta: utf8("x") }));
 });
 
 Deno.test("an alive message is applied only if its incarnation is newer", () => {
-  const bench = new Bench(1);
+  const bench = new MemberHarness(1);
   assert.deepEqual(kinds(bench.hear(alive(2, 1, { meta: utf8("x") }))), []);
   assert.deepEqual(kinds(bench.hear(alive(2, 2, { meta: utf8("x") }))), ["updated"]);
   assert.deepEqual(kinds(bench.hear(alive(2, 3, { meta: utf8("x") }))), []);
 });
 
 Deno.test("invalid or vetoed alive messages are rejected", () => {
-  const bench = new Bench(1, {
+  const bench = new MemberHarness(1, {
     vetoes: ({ name }) => name === "m7" ? "It is not ours" : undefined,
   });
   const refused = [
@@ -47,14 +47,14 @@ Deno.test("invalid or vetoed alive messages are rejected", () => {
 });
 
 Deno.test("the member table does not grow beyond membersMax", () => {
-  const bench = new Bench(2, { settings: { membersMax: 3 } });
+  const bench = new MemberHarness(2, { settings: { membersMax: 3 } });
   assert.deepEqual(codes(bench.hear(alive(4))), ["GOSSIP_REFUSED"]);
   assert.deepEqual(kinds(bench.hear(alive(3, 2, { meta: utf8("x") }))), ["updated"]);
 });
 
 Deno.test("a member's name can move to another address only if the member has left or has been dead for reclaimMs", () => {
   const elsewhere = alive(2, 5, { addr: bytesOf(77) });
-  const bench = new Bench(1, { settings: { reclaimMs: 10_000 } });
+  const bench = new MemberHarness(1, { settings: { reclaimMs: 10_000 } });
   assert.deepEqual(codes(bench.hear(elsewhere)), ["GOSSIP_NAME_TAKEN"]);
   bench.hear(dead(2));
   assert.deepEqual(codes(bench.hear(elsewhere)), ["GOSSIP_NAME_TAKEN"]);
@@ -67,7 +67,7 @@ Deno.test("a member's name can move to another address only if the member has le
 });
 
 Deno.test("the 4-byte and 16-byte forms of an IPv4 address count as different, and are rebroadcast unchanged", () => {
-  const bench = new Bench(1);
+  const bench = new MemberHarness(1);
   const mapped = Uint8Array.of(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 255, 255, 10, 0, 0, 3);
   const outputs = bench.hear(alive(3, 1, { addr: mapped }));
   assert.deepEqual(bench.swim.members.get("m3")?.endpoint, at(3));
@@ -76,7 +76,7 @@ Deno.test("the 4-byte and 16-byte forms of an IPv4 address count as different, a
 });
 
 Deno.test("a suspect is declared dead when the suspicion times out, with the local member as the sender", () => {
-  const bench = new Bench(1);
+  const bench = new MemberHarness(1);
   const outputs = bench.hear(suspect(2));
   assert.deepEqual(kinds(outputs), ["suspected"]);
   const { atMs } = outputs.schedules.find(({ timer }) => timer.kind === "suspicion")!;
@@ -92,7 +92,7 @@ Deno.test("a suspect is declared dead when the suspicion times out, with the loc
 });
 
 Deno.test("a suspect can refute only with a higher incarnation", () => {
-  const bench = new Bench(1);
+  const bench = new MemberHarness(1);
   bench.hear(suspect(2));
   assert.deepEqual(kinds(bench.hear(alive(2, 1))), []);
   assert.deepEqual(kinds(bench.hear(alive(2, 2))), ["recovered"]);
@@ -101,7 +101,7 @@ Deno.test("a suspect can refute only with a higher incarnation", () => {
 });
 
 Deno.test("suspect and dead messages are ignored for unknown members and older incarnations", () => {
-  const bench = new Bench(1);
+  const bench = new MemberHarness(1);
   bench.hear(alive(2, 5));
   for (const message of [suspect(8), dead(8), suspect(2, 4), dead(2, 4)]) {
     assert.deepEqual(kinds(bench.hear(message)), []);
@@ -118,7 +118,7 @@ Deno.test("a member refutes claims about itself by raising its incarnation", () 
       [alive(1, 1, { meta: utf8("foreign") }), 2],
     ] as const
   ) {
-    const bench = new Bench(1);
+    const bench = new MemberHarness(1);
     const outputs = bench.hear(message);
     const [answer] = gossiped(outputs, bench) as Alive[];
     assert.deepEqual([answer.node, answer.incarnation, answer.type], ["m1", incarnation, "alive"]);
@@ -129,7 +129,7 @@ Deno.test("a member refutes claims about itself by raising its incarnation", () 
 });
 
 Deno.test("a member does not refute its own alive message or claims about an older incarnation", () => {
-  const bench = new Bench(1);
+  const bench = new MemberHarness(1);
   for (const message of [alive(1, 1, { meta: utf8("v1") }), suspect(1, 0), dead(1, 0)]) {
     bench.hear(message);
   }
@@ -137,7 +137,7 @@ Deno.test("a member does not refute its own alive message or claims about an old
 });
 
 Deno.test("a member does not wrap its incarnation around at the maximum value", () => {
-  const bench = new Bench(1);
+  const bench = new MemberHarness(1);
   assert.deepEqual(codes(bench.hear(dead(1, 0xffff_ffff))), ["GOSSIP_REFUSED"]);
   assert.equal(bench.swim.incarnation, 1);
 });
@@ -164,7 +164,7 @@ Deno.test("a member's final state does not depend on the order in which gossip a
           list.every(({ type, incarnation }) => type !== "suspect" || incarnation <= deadFirst),
         );
         const end = (order: typeof list) => {
-          const bench = new Bench(6);
+          const bench = new MemberHarness(6);
           for (const { type, incarnation } of order) {
             bench.hear(
               type === "alive"

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import {
   at,
-  Bench,
   bytesOf,
   codes,
   kinds,
+  MemberHarness,
   sent,
   streamed,
   suspect,
@@ -12,7 +12,7 @@ import {
 import { noBytes } from "./codec/mod.ts";
 
 Deno.test("a probe pings one member per interval, and succeeds when the ack arrives", () => {
-  const bench = new Bench(1);
+  const bench = new MemberHarness(1);
   bench.swim.awareness.add(3);
   const [{ to, messages: [ping] }] = sent(bench.probe());
   assert.equal(to, "10.0.0.2");
@@ -26,7 +26,7 @@ Deno.test("a probe pings one member per interval, and succeeds when the ack arri
 });
 
 Deno.test("a late ack triggers indirect pings and a TCP ping with the same sequence number", () => {
-  const bench = new Bench(5);
+  const bench = new MemberHarness(5);
   const [{ messages: [ping] }] = sent(bench.probe());
   assert.ok(ping.type === "ping");
   const outputs = bench.fire({ kind: "probeTimeout", seqNo: ping.seqNo }, 500);
@@ -43,7 +43,7 @@ Deno.test("a late ack triggers indirect pings and a TCP ping with the same seque
 });
 
 Deno.test("a failed probe marks the member as suspect, and missing nacks raise the local health score", () => {
-  const bench = new Bench(5);
+  const bench = new MemberHarness(5);
   const [{ messages: [ping] }] = sent(bench.probe());
   assert.ok(ping.type === "ping");
   bench.fire({ kind: "probeTimeout", seqNo: ping.seqNo }, 500);
@@ -54,7 +54,7 @@ Deno.test("a failed probe marks the member as suspect, and missing nacks raise t
 });
 
 Deno.test("an ack over TCP keeps the member alive, and reports that UDP is blocked", () => {
-  const bench = new Bench(1);
+  const bench = new MemberHarness(1);
   const [{ messages: [ping] }] = sent(bench.probe());
   assert.ok(ping.type === "ping");
   const { dials: [{ exchange }] } = bench.fire({ kind: "probeTimeout", seqNo: ping.seqNo }, 500);
@@ -69,7 +69,7 @@ Deno.test("an ack over TCP keeps the member alive, and reports that UDP is block
 });
 
 Deno.test("a ping to a suspect carries the suspect message in the same packet", () => {
-  const bench = new Bench(1);
+  const bench = new MemberHarness(1);
   bench.hear(suspect(2));
   bench.drain();
   const [{ messages }] = sent(bench.probe());
@@ -77,7 +77,7 @@ Deno.test("a ping to a suspect carries the suspect message in the same packet", 
 });
 
 Deno.test("a higher local health score lengthens the probe deadline", () => {
-  const bench = new Bench(1);
+  const bench = new MemberHarness(1);
   bench.swim.awareness.add(7);
   const outputs = bench.probe();
   const { atMs } = outputs.schedules.find(({ timer }) => timer.kind === "probeDeadline")!;
@@ -85,7 +85,7 @@ Deno.test("a higher local health score lengthens the probe deadline", () => {
 });
 
 Deno.test("an ack goes to the ping's source address if it has one, or else to the packet's sender", () => {
-  const bench = new Bench(1);
+  const bench = new MemberHarness(1);
   const ping = { type: "ping", seqNo: 7, node: "m1", sourceNode: "m5" } as const;
   const given = bench.hear({ ...ping, sourceAddr: bytesOf(5), sourcePort: 80 });
   assert.deepEqual(given.sends[0].to, { host: "10.0.0.5", port: 80 });
@@ -97,7 +97,7 @@ Deno.test("an ack goes to the ping's source address if it has one, or else to th
 });
 
 Deno.test("an indirect ping relays the ack with the requester's sequence number, or sends a nack on timeout", () => {
-  const bench = new Bench(2);
+  const bench = new MemberHarness(2);
   const request = {
     type: "indirectPing",
     seqNo: 70,
@@ -128,7 +128,7 @@ Deno.test("an indirect ping relays the ack with the requester's sequence number,
 });
 
 Deno.test("the number of concurrent indirect pings is limited", () => {
-  const bench = new Bench(1);
+  const bench = new MemberHarness(1);
   const request = {
     type: "indirectPing",
     seqNo: 1,

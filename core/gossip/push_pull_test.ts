@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import {
   alive,
   at,
-  Bench,
   codes,
   dead,
   kinds,
+  MemberHarness,
   nodeState,
   pushPull,
   streamed,
@@ -14,7 +14,7 @@ import {
 import { noBytes } from "./codec/mod.ts";
 
 Deno.test("the reply to a push/pull contains the state from before the merge", () => {
-  const bench = new Bench(1);
+  const bench = new MemberHarness(1);
   const message = pushPull(nodeState(3), nodeState(2, { state: 2 }), nodeState(4, { state: 3 }));
   const outputs = bench.take({ kind: "stream", stream: 5, from: at(3), message });
   const answer = streamed(outputs.replies[0].bytes);
@@ -25,7 +25,7 @@ Deno.test("the reply to a push/pull contains the state from before the merge", (
 
 Deno.test("a push/pull is rejected entirely if one member has an incompatible version", () => {
   for (const wrong of [noBytes, Uint8Array.of(3, 5, 3, 0, 0, 0), Uint8Array.of(1, 5, 2, 2, 5, 4)]) {
-    const bench = new Bench(1);
+    const bench = new MemberHarness(1);
     const message = pushPull(nodeState(3), nodeState(4, { vsn: wrong }));
     const outputs = bench.take({ kind: "stream", stream: 5, from: at(3), message });
     assert.deepEqual([kinds(outputs), codes(outputs)], [[], ["GOSSIP_MERGE_REFUSED"]]);
@@ -33,7 +33,7 @@ Deno.test("a push/pull is rejected entirely if one member has an incompatible ve
 });
 
 Deno.test("a join does a push/pull with the seed, reports success, and retries after a failure", () => {
-  const bench = new Bench(0);
+  const bench = new MemberHarness(0);
   const { dials: [dial] } = bench.take({ kind: "join", seeds: [at(2)] });
   const request = streamed(dial.bytes, "acceptor");
   assert.ok(request.type === "pushPull" && request.join && dial.wantsAnswer);
@@ -53,7 +53,7 @@ Deno.test("a join does a push/pull with the seed, reports success, and retries a
 });
 
 Deno.test("a failed member is retried long after its entry is removed, but a member that left is not", () => {
-  const bench = new Bench(2);
+  const bench = new MemberHarness(2);
   bench.hear(dead(2), dead(3, 1, "m3"));
   let dials = 0;
   for (let minutes = 0; minutes < 30; minutes++) {
@@ -71,7 +71,7 @@ Deno.test("a failed member is retried long after its entry is removed, but a mem
 });
 
 Deno.test("a peer with the wrong key gets an error reply, and a peer of another cluster gets no reply", () => {
-  const bench = new Bench(1);
+  const bench = new MemberHarness(1);
   const problem = { severity: "error", what: "x", why: "no key fits" } as const;
   const refused = bench.take({
     kind: "unreadable",
@@ -90,7 +90,7 @@ Deno.test("a peer with the wrong key gets an error reply, and a peer of another 
 });
 
 Deno.test("a joining member that knows no other members retries an unresponsive seed quickly, a limited number of times", () => {
-  const bench = new Bench(0);
+  const bench = new MemberHarness(0);
   let outputs = bench.take({ kind: "join", seeds: [at(2)] });
   let asked = 0;
   for (let tries = 0; tries < 20; tries++) {
@@ -105,14 +105,14 @@ Deno.test("a joining member that knows no other members retries an unresponsive 
 });
 
 Deno.test("a joining member does a push/pull with another member only if the seed's reply was lost", () => {
-  const lost = new Bench(0);
+  const lost = new MemberHarness(0);
   const { schedules: [{ timer }] } = lost.take({ kind: "join", seeds: [at(2)] });
   lost.hear(alive(3));
   const outputs = lost.fire(timer, 900);
   assert.deepEqual([outputs.dials.length, timers(outputs)], [0, ["echo"]]);
   assert.deepEqual(lost.fire({ kind: "echo" }, 1_800).dials.map(({ to }) => to), [at(3)]);
 
-  const answered = new Bench(0);
+  const answered = new MemberHarness(0);
   const { dials: [{ exchange }] } = answered.take({ kind: "join", seeds: [at(2)] });
   answered.take({ kind: "answer", exchange, message: pushPull(nodeState(2)) });
   const quiet = answered.fire(timer, 900);
@@ -121,7 +121,7 @@ Deno.test("a joining member does a push/pull with another member only if the see
 
 Deno.test("an unanswered echo push/pull is retried with other members, at most four times in total", () => {
   for (const isAnswered of [true, false]) {
-    const bench = new Bench(0);
+    const bench = new MemberHarness(0);
     for (let number = 2; number < 6; number++) bench.hear(alive(number));
     let asked = 0;
     for (let tries = 0; tries < 10; tries++) {
@@ -136,7 +136,7 @@ Deno.test("an unanswered echo push/pull is retried with other members, at most f
 });
 
 Deno.test("the numbers of tracked seeds and lost members are limited", () => {
-  const bench = new Bench(0);
+  const bench = new MemberHarness(0);
   for (let number = 0; number < 1_000; number++) {
     bench.take({ kind: "join", seeds: [{ host: "10.9.9.9", port: 1_000 + number }] });
   }
@@ -151,7 +151,7 @@ Deno.test("the numbers of tracked seeds and lost members are limited", () => {
 });
 
 Deno.test("a push/pull with thousands of invalid entries produces only a limited number of reports", () => {
-  const bench = new Bench(1);
+  const bench = new MemberHarness(1);
   const nodes = Array.from(
     { length: 5_000 },
     (_, i) => nodeState(3, { name: `x${i}`, addr: noBytes }),
@@ -167,7 +167,7 @@ Deno.test("a push/pull with thousands of invalid entries produces only a limited
 });
 
 Deno.test("a member that already knows other members does no fast retries of a seed", () => {
-  const bench = new Bench(3);
+  const bench = new MemberHarness(3);
   const outputs = bench.take({ kind: "join", seeds: [at(9)] });
   assert.deepEqual([outputs.dials.length, timers(outputs)], [1, ["rejoin"]]);
 });

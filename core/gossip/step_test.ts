@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { at, Bench, bytesOf, lehmer, timers } from "../../tests/support/member_bench.ts";
+import { at, bytesOf, lehmer, MemberHarness, timers } from "../../tests/support/member_bench.ts";
 import { type PacketMessage, utf8 } from "./codec/mod.ts";
 import { gossipProfiles } from "./settings.ts";
 import { step } from "./step.ts";
@@ -64,7 +64,7 @@ Deno.test("malicious packets and streams do not crash step() or change the local
       fc.array(messages, { maxLength: 20 }),
       fc.uint8Array({ maxLength: 100 }),
       (list, noise) => {
-        const bench = new Bench(2);
+        const bench = new MemberHarness(2);
         for (const message of list) {
           bench.hear(message);
           bench.take({ kind: "packet", from: at(4), bytes: noise });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { PluginModel } from "./model_plugins.ts";
 import { models } from "../../tests/support/model_plugins.ts";
-import { liveThrough } from "../../tests/support/random_story.ts";
+import { runHostSimulation } from "../../tests/support/random_story.ts";
 
 /** Regression seeds, each with the situation that exposed a bug. */
 const named: Readonly<Record<string, string>> = {
@@ -12,18 +12,18 @@ const named: Readonly<Record<string, string>> = {
 
 for (const [seed, what] of Object.entries(named)) {
   Deno.test(`an agent recovers from ${what} (seed ${seed})`, async () => {
-    await liveThrough({ seed, lives: 6 });
+    await runHostSimulation({ seed, lives: 6 });
   });
 }
 
 Deno.test("an agent converges to the desired state after faults of every kind", async () => {
-  for (const seed of ["1", "2", "3", "4"]) await liveThrough({ seed, lives: 5 });
+  for (const seed of ["1", "2", "3", "4"]) await runHostSimulation({ seed, lives: 5 });
 });
 
 Deno.test("a single-host simulation is deterministic for a given seed", async () => {
   const [one, other] = [
-    await liveThrough({ seed: "5", lives: 3 }),
-    await liveThrough({
+    await runHostSimulation({ seed: "5", lives: 3 }),
+    await runHostSimulation({
       seed: "5",
       lives: 3,
     }),
@@ -61,6 +61,9 @@ const broken: Readonly<Record<string, Readonly<Record<string, PluginModel>>>> = 
 
 for (const [what, plugins] of Object.entries(broken)) {
   Deno.test(`the simulation detects a plugin that ${what}`, async () => {
-    await assert.rejects(liveThrough({ seed: "1", lives: 2, plugins }), /replay: deno task sim/);
+    await assert.rejects(
+      runHostSimulation({ seed: "1", lives: 2, plugins }),
+      /replay: deno task sim/,
+    );
   });
 }

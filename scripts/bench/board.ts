@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
 import { IsolatedFiles, systemClock, systemRandom } from "../../core/platform/mod.ts";
 import { createCluster } from "../../core/store/mod.ts";
-import { openLargeBoard } from "../../tests/support/large_board.ts";
+import { openLargeOverview } from "../../tests/support/large_board.ts";
 import { type Benchmark, timeMs } from "./runner/benchmark.ts";
 import { temporaryDirectory } from "./runner/cleanup.ts";
 
@@ -30,7 +30,7 @@ function row(name: string, isChanged: boolean): Benchmark {
         { ...ports, writer, root: `${root}/state` },
         { name: "bench", mode: "user" },
       );
-      const { change, desk, directories } = await openLargeBoard(
+      const { change, desk, directories } = await openLargeOverview(
         store,
         `${root}/state`,
         isShort ? sizeShort : size,

@@ -2,7 +2,7 @@ import { type ClusterHost, SimulatedCluster } from "../../core/sim/cluster/mod.t
 import {
   clusterParts,
   embedded,
-  wholeRequest,
+  fullDeployRequest,
 } from "../../tests/support/cluster/cluster_service.ts";
 import { type Benchmark, replaySamples } from "./runner/benchmark.ts";
 
@@ -83,8 +83,8 @@ async function measure(hosts: number, rounds: number): Promise<Measured> {
   const cluster = await SimulatedCluster.formed(options);
   await cluster.start(20);
   const agreedMs = await untilAllAgree(cluster);
-  const { useCases } = cluster.hosts[0].life!.agent!;
-  const request = wholeRequest("alpha", { version: "v1", count: instances });
+  const { useCases } = cluster.hosts[0].agentProcess!.agent!;
+  const request = fullDeployRequest("alpha", { version: "v1", count: instances });
   await cluster.clock.run(useCases.services.deploy(request));
   await cluster.clock.advance(30_000);
   const failovers: Failover[] = [];
@@ -98,7 +98,7 @@ async function measure(hosts: number, rounds: number): Promise<Measured> {
 
 async function untilAllAgree({ clock, hosts }: SimulatedCluster): Promise<number> {
   const startMs = clock.monotonicMs();
-  const agrees = ({ life }: ClusterHost) =>
+  const agrees = ({ agentProcess: life }: ClusterHost) =>
     life?.agent !== undefined &&
     hosts.every(({ name }) => life.agent!.membership.liveness(name) === "alive");
   for (const host of hosts) {
@@ -123,7 +123,7 @@ async function failOver(cluster: SimulatedCluster): Promise<Failover> {
   const every = Math.ceil(hosts.length / polledMax);
   const polled = hosts.filter((host, index) => host !== victim && index % every === 0);
   const isDetected = () =>
-    polled.some(({ life }) =>
+    polled.some(({ agentProcess: life }) =>
       life?.agent?.membership.list().some(({ id, gossip }) =>
         id === victim.name && gossip === "dead"
       )

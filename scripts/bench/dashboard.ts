@@ -1,4 +1,4 @@
-import { chromiumPath, lacking } from "../../tests/support/needs.ts";
+import { chromiumPath, unmetReason } from "../../tests/support/needs.ts";
 import { type Benchmark, timeMs } from "./runner/benchmark.ts";
 
 /** The scroll distance per frame, and the number of frames. */
@@ -28,7 +28,7 @@ export const rows: readonly Benchmark[] = [{
   rounds: 9,
   floor: "the browser loads an image from the same server",
   target: { atMost: 1_000 },
-  skipReason: () => lacking("chromium"),
+  skipReason: () => unmetReason("chromium"),
   prepare: async () => {
     const { address, browser, close } = await start();
     const loadMs = async (path: string, shown: string) => {
@@ -48,7 +48,7 @@ export const rows: readonly Benchmark[] = [{
   rounds: 3,
   // Two frames at 60 Hz.
   target: { atMost: 34 },
-  skipReason: () => lacking("chromium"),
+  skipReason: () => unmetReason("chromium"),
   prepare: async () => {
     const { address, browser, close } = await start();
     const page = await browser.newPage({ viewport: { width: 1440, height: 900 } });

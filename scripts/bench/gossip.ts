@@ -1,5 +1,10 @@
 import { gossipProfiles } from "../../core/gossip/mod.ts";
-import { disagreement, GossipSimulator, partition, toldAtMs } from "../../core/sim/gossip/mod.ts";
+import {
+  disagreement,
+  GossipSimulator,
+  notifiedAtMs,
+  partition,
+} from "../../core/sim/gossip/mod.ts";
 import { whyNoPeer } from "../../tests/release/interop/memberlist_peer.ts";
 import { type Benchmark, type PreparedBench, replaySamples } from "./runner/benchmark.ts";
 import { registerCleanup } from "./runner/cleanup.ts";
@@ -200,7 +205,7 @@ function crashMs(members: number, seed: number): number {
   const simulator = simulatedCluster(members, seed);
   const sinceMs = simulator.nowMs;
   simulator.crash("m5");
-  const told = () => toldAtMs(simulator, "failed", "m5", sinceMs);
+  const told = () => notifiedAtMs(simulator, "failed", "m5", sinceMs);
   const allMs = simulator.runUntil(() => told().size >= members - 1, 120_000, 500);
   if (allMs === undefined) return Infinity;
   return Math.max(...told().values()) - sinceMs;

@@ -1,7 +1,7 @@
 import { assemblyscriptModule, javascriptModule } from "../../tests/plugin/golden.ts";
 import { kitExample, whyNoKit } from "../../tests/release/plugin/kit_examples.ts";
 import { type CompiledLanguage, toolchains } from "../../tests/release/plugin/toolchains.ts";
-import { lacking } from "../../tests/support/needs.ts";
+import { unmetReason } from "../../tests/support/needs.ts";
 import { item, request } from "../../tests/support/plugin_requests.ts";
 import { moduleOf, PluginBench } from "./support/plugin_runtime.ts";
 import type { Benchmark, BenchTarget } from "./runner/benchmark.ts";
@@ -14,7 +14,11 @@ interface Example {
 
 const examples: readonly Example[] = [
   { language: "assemblyscript", code: assemblyscriptModule },
-  { language: "javascript", code: javascriptModule, lacking: () => lacking("javascriptEngine") },
+  {
+    language: "javascript",
+    code: javascriptModule,
+    lacking: () => unmetReason("javascriptEngine"),
+  },
   ...(Object.keys(toolchains) as CompiledLanguage[]).map((language) => ({
     language,
     code: () => kitExample(language),

@@ -1,6 +1,6 @@
 import {
+  type RehearsalOptions,
   rehearseAndChange,
-  type RehearsedStory,
 } from "../../tests/support/cluster/rehearsed_change.ts";
 
 /**
@@ -8,7 +8,7 @@ import {
  * Returns the number of seeds that failed.
  */
 export async function runRehearsals(
-  change: RehearsedStory["change"],
+  change: RehearsalOptions["change"],
   seeds: readonly string[],
 ): Promise<number> {
   let [failed, certain, unsure] = [0, 0, 0];

@@ -2,7 +2,7 @@
  * `deno task sim`: runs seeded simulations of one host or of a cluster, in virtual time and with faults of every kind. Only
  * `--explore` uses a seed that is not fixed. The exit code is 1 if a simulation fails.
  */
-import { meshedIn } from "../../tests/support/cluster/cluster_story.ts";
+import { meshedServiceForSeed } from "../../tests/support/cluster/cluster_story.ts";
 import { readArguments } from "../lib/read_arguments.ts";
 import { regressionSimulations } from "./regression_seeds.ts";
 import { runRehearsals } from "./rehearsals.ts";
@@ -83,7 +83,7 @@ function selectSeeds(): string[] {
   console.log(`Starting from seed ${first}`);
   const seeds: string[] = [];
   for (let seed = first; seeds.length < (values.seeds ?? defaultSeedCount); seed++) {
-    if (!values.meshed || meshedIn(String(seed))) seeds.push(String(seed));
+    if (!values.meshed || meshedServiceForSeed(String(seed))) seeds.push(String(seed));
   }
   return seeds;
 }

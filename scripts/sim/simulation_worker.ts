@@ -1,8 +1,8 @@
 /** Runs one simulation per message, and replies with its result. */
 /// <reference lib="deno.worker" />
 import { createHash } from "node:crypto";
-import { liveThroughCluster } from "../../tests/support/cluster/cluster_story.ts";
-import { liveThrough } from "../../tests/support/random_story.ts";
+import { runClusterSimulation } from "../../tests/support/cluster/cluster_story.ts";
+import { runHostSimulation } from "../../tests/support/random_story.ts";
 import type { Simulation, SimulationResult } from "./simulation.ts";
 
 export interface SimulationRequest {
@@ -20,8 +20,8 @@ async function simulate({ simulation, isVerbose }: SimulationRequest): Promise<S
   if (!isVerbose) Error.stackTraceLimit = 0;
   try {
     const report = "lives" in simulation
-      ? await liveThrough(simulation)
-      : await liveThroughCluster(simulation);
+      ? await runHostSimulation(simulation)
+      : await runClusterSimulation(simulation);
     const trace = createHash("sha256").update(report.lines.join("\n")).digest("hex");
     return { ...report, lines: isVerbose ? report.lines : [], trace };
   } catch (error) {

@@ -4,7 +4,7 @@
 import { deepEqual, equal, match, ok } from "node:assert/strict";
 import { type Agent, type DeployAnswer, toscaLanguage } from "../../core/agent/mod.ts";
 import type { Program } from "../../core/sim/mod.ts";
-import { type Life, SimulatedHost, uploadOf } from "../support/simulated_host.ts";
+import { type AgentProcess, SimulatedHost, uploadOf } from "../support/simulated_host.ts";
 import { readTree } from "../tosca/files.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
@@ -54,7 +54,7 @@ async function follow({ useCases }: Agent, generation: number): Promise<void> {
 /** Starts an agent on a machine whose processes behave as `program` defines. */
 async function withAgent(
   program: Program,
-  run: (host: SimulatedHost, life: Life) => Promise<void>,
+  run: (host: SimulatedHost, life: AgentProcess) => Promise<void>,
 ): Promise<void> {
   const files = await readTree(`${root}/profiles/org.khutulun/1.0`);
   const host = await SimulatedHost.seeded({ program }, {}, new Map([["org.khutulun:1.0", files]]));

@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import type { JobRunView } from "../../core/agent/mod.ts";
 import type { Program } from "../../core/sim/mod.ts";
 import { IncludedPluginsHost } from "../support/included_plugins_host.ts";
-import type { Life, SimulatedHost } from "../support/simulated_host.ts";
+import type { AgentProcess, SimulatedHost } from "../support/simulated_host.ts";
 import { uploadOf } from "../support/simulated_host.ts";
 import { follow, helloRef } from "../support/simulated_service.ts";
 
@@ -41,7 +41,7 @@ function requestOf(job: Properties, web = "first") {
   };
 }
 
-async function deploy(host: SimulatedHost, life: Life, job: Properties, web?: string) {
+async function deploy(host: SimulatedHost, life: AgentProcess, job: Properties, web?: string) {
   return await host.clock.run((async () => {
     const { generation, problems } = await life.agent.useCases.services.deploy(requestOf(job, web));
     assert.deepEqual(problems.filter(({ severity }) => severity === "error"), []);
@@ -49,7 +49,7 @@ async function deploy(host: SimulatedHost, life: Life, job: Properties, web?: st
   })());
 }
 
-const history = (host: SimulatedHost, life: Life) =>
+const history = (host: SimulatedHost, life: AgentProcess) =>
   host.clock.run(life.agent.useCases.jobs.history(helloRef, "job"));
 
 const inShort = (runs: readonly JobRunView[]) =>

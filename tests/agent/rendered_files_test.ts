@@ -2,7 +2,7 @@
 import { deepEqual, equal, match, notEqual } from "node:assert/strict";
 import { type Agent, toscaLanguage } from "../../core/agent/mod.ts";
 import { JinjaRenderer } from "../../core/platform/jinja/mod.ts";
-import { type Life, SimulatedHost, uploadOf } from "../support/simulated_host.ts";
+import { type AgentProcess, SimulatedHost, uploadOf } from "../support/simulated_host.ts";
 import { readTree } from "../tosca/files.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
@@ -35,7 +35,9 @@ async function follow({ useCases }: Agent, generation: number): Promise<string> 
 }
 
 /** Runs an agent with the real Jinja renderer. Virtual time is paused during rendering. */
-async function withAgent(run: (host: SimulatedHost, life: Life) => Promise<void>): Promise<void> {
+async function withAgent(
+  run: (host: SimulatedHost, life: AgentProcess) => Promise<void>,
+): Promise<void> {
   const jinja = new JinjaRenderer();
   const files = await readTree(`${root}/profiles/org.khutulun/1.0`);
   const host = await SimulatedHost.seeded({}, {}, new Map([["org.khutulun:1.0", files]]));

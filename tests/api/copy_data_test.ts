@@ -9,7 +9,7 @@ import { tlsPeers } from "../../core/wiring/tls.ts";
 import { localParts, withCopy } from "../support/copied_directory.ts";
 import { eventually } from "../support/eventually.ts";
 import { fakeAgent, silent } from "../support/fake_agent.ts";
-import { anAuthority, cluster, credentialsOf } from "../support/trust_material.ts";
+import { cluster, createTestAuthority, credentialsOf } from "../support/trust_material.ts";
 
 const chunkBytes = 64 * 1024;
 
@@ -53,7 +53,7 @@ async function withPeer(
     version: "0.1.0",
     logger: silent,
   });
-  const authority = await anAuthority();
+  const authority = await createTestAuthority();
   const server = await serveByTls({
     at: { host: "127.0.0.1", port: 0 },
     credentials: await credentialsOf(authority, { role: "host", name: "b" }),

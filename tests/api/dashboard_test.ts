@@ -8,7 +8,7 @@ import type { Connection } from "../../core/api/mod.ts";
 import { identityOf, type Revocation } from "../../core/trust/mod.ts";
 import { serveDashboard } from "../../core/wiring/dashboard.ts";
 import { fakeAgent, silent } from "../support/fake_agent.ts";
-import { anAuthority, credentialsOf, serverName } from "../support/trust_material.ts";
+import { createTestAuthority, credentialsOf, serverName } from "../support/trust_material.ts";
 
 function anApi(agent = fakeAgent()) {
   return new ApiServer({
@@ -110,7 +110,7 @@ Deno.test("a dashboard passes events on as they happen, and tells the agent when
 });
 
 Deno.test("a dashboard by a context sees what that may see, and nothing once it is revoked", async () => {
-  const authority = await anAuthority();
+  const authority = await createTestAuthority();
   const revoked: Revocation[] = [];
   const api = anApi();
   const server = await serveByTls({

@@ -6,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import { upgradeToWebSocket } from "../../core/platform/http/mod.ts";
 import { connectByTls, serveByTls } from "../../core/platform/tls/mod.ts";
 import { silent } from "../support/fake_agent.ts";
-import { anAuthority, credentialsOf, serverName } from "../support/trust_material.ts";
+import { createTestAuthority, credentialsOf, serverName } from "../support/trust_material.ts";
 
 const alpha = { role: "host", name: "alpha" } as const;
 const root = { role: "admin", name: "root" } as const;
@@ -24,7 +24,7 @@ async function timersOf(port: number): Promise<string[]> {
 }
 
 Deno.test("both ends of a stream by TLS have the kernel look for a peer that is lost", async () => {
-  const authority = await anAuthority();
+  const authority = await createTestAuthority();
   const endless = new ReadableStream({
     start: (controller) => controller.enqueue(new TextEncoder().encode("first\n")),
   });
@@ -52,7 +52,7 @@ Deno.test("both ends of a stream by TLS have the kernel look for a peer that is 
 });
 
 Deno.test("a WebSocket by TLS ends when its server answers nothing more", async () => {
-  const authority = await anAuthority();
+  const authority = await createTestAuthority();
   const { certificate, privateKey } = await credentialsOf(authority, alpha);
   const server = https.createServer({ cert: certificate, key: privateKey });
   server.on("upgrade", ({ headers }, socket) => {

@@ -18,7 +18,12 @@ import { fingerprintOf, hostServerName } from "../../core/trust/mod.ts";
 import type { UseCases } from "../../core/agent/mod.ts";
 import { eventually } from "../support/eventually.ts";
 import { fakeAgent, type FakeAnswers, silent } from "../support/fake_agent.ts";
-import { anAuthority, cluster, credentialsOf, serverName } from "../support/trust_material.ts";
+import {
+  cluster,
+  createTestAuthority,
+  credentialsOf,
+  serverName,
+} from "../support/trust_material.ts";
 
 const alpha = { role: "host", name: "alpha" } as const;
 const root = { role: "admin", name: "root" } as const;
@@ -28,7 +33,7 @@ const hello = { namespace: "default", name: "hello" };
 interface Scene {
   readonly server: TlsServer;
   readonly peers: TlsPeer[];
-  readonly authority: Awaited<ReturnType<typeof anAuthority>>;
+  readonly authority: Awaited<ReturnType<typeof createTestAuthority>>;
   /** A way to it for an administrator, unless told otherwise. */
   connect(options?: Partial<TlsClientOptions>): Promise<Client>;
 }
@@ -37,7 +42,7 @@ async function withServer(
   test: (scene: Scene) => Promise<void>,
   overrides: FakeAnswers = {},
 ): Promise<void> {
-  const authority = await anAuthority();
+  const authority = await createTestAuthority();
   const processes = new SystemProcesses(systemClock);
   const peers: TlsPeer[] = [];
   const api = new ApiServer({
@@ -79,7 +84,7 @@ async function withServer(
 Deno.test("serveByTls() hands on who asks, with and without a certificate", async () => {
   await withServer(async ({ connect, peers, authority }) => {
     assert.equal((await (await connect()).call("status", {})).host, "alpha");
-    const other = await credentialsOf(await anAuthority(), root);
+    const other = await credentialsOf(await createTestAuthority(), root);
     const expired = await credentialsOf(authority, root, {
       nowMs: Date.now() - 7_200_000,
       lifeMs: 3_600_000,
@@ -109,7 +114,7 @@ Deno.test("connectByTls() refuses whoever is not the host or cluster that it ask
   await withServer(async ({ connect, authority }) => {
     const named = await connect({ serverName: hostServerName(cluster, "alpha") });
     await named.call("status", {});
-    const foreign = await credentialsOf(await anAuthority(), root);
+    const foreign = await credentialsOf(await createTestAuthority(), root);
     const wrong = [
       { serverName: hostServerName(cluster, "beta") },
       { serverName: "other.khutulun.internal" },

@@ -3,10 +3,10 @@ import type { HostTrust } from "../../core/agent/mod.ts";
 import { problem, ProblemError } from "../../core/base/mod.ts";
 import { serveByTls } from "../../core/platform/tls/mod.ts";
 import { tlsPeers } from "../../core/wiring/tls.ts";
-import { anAuthority, cluster, credentialsOf } from "../support/trust_material.ts";
+import { cluster, createTestAuthority, credentialsOf } from "../support/trust_material.ts";
 
 Deno.test("tlsPeers() throws the problem from another agent's error response", async () => {
-  const authority = await anAuthority();
+  const authority = await createTestAuthority();
   const refusal = problem("AGENT_NOT_SEEDED", { what: "Cannot answer yet" });
   const server = await serveByTls({
     at: { host: "127.0.0.1", port: 0 },

@@ -5,12 +5,12 @@
 import assert from "node:assert/strict";
 import { encodePacketMessage, labelBytes, sealPacket } from "../../core/gossip/codec/mod.ts";
 import { SimulatedCluster } from "../../core/sim/cluster/mod.ts";
-import { ProcessWatch, settlementFindings } from "../support/cluster/cluster_checkers.ts";
+import { ProcessChecker, settlementFindings } from "../support/cluster/cluster_checkers.ts";
 import {
   clusterParts,
   embedded,
+  fullDeployRequest,
   type ServiceParts,
-  wholeRequest,
 } from "../support/cluster/cluster_service.ts";
 import { dataFindings } from "../support/cluster/data_checkers.ts";
 import { DataClient } from "../support/cluster/data_client.ts";
@@ -26,13 +26,13 @@ async function watched(parts: ServiceParts = {}) {
     embedded,
   });
   const witness = new StateWitness(cluster.shared, () => cluster.clock.monotonicMs());
-  const processes = new ProcessWatch(cluster);
+  const processes = new ProcessChecker(cluster);
   const incarnations = new IncarnationChecker(cluster, cluster.id);
   const client = new DataClient(cluster);
   await cluster.start();
   await cluster.clock.advance(5_000);
-  const { useCases } = cluster.hosts[0].life!.agent!;
-  const request = wholeRequest("alpha", { version: "v1", count: 2 }, parts);
+  const { useCases } = cluster.hosts[0].agentProcess!.agent!;
+  const request = fullDeployRequest("alpha", { version: "v1", count: 2 }, parts);
   await cluster.clock.run(useCases.services.deploy(request));
   await cluster.clock.advance(20_000);
   return { cluster, witness, processes, incarnations, client };

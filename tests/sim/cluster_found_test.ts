@@ -2,8 +2,13 @@
 import assert from "node:assert/strict";
 import type { HostChange } from "../../core/agent/mod.ts";
 import { type ClusterHost, SimulatedCluster } from "../../core/sim/cluster/mod.ts";
-import { ProcessWatch } from "../support/cluster/cluster_checkers.ts";
-import { clusterParts, embedded, refOf, wholeRequest } from "../support/cluster/cluster_service.ts";
+import { ProcessChecker } from "../support/cluster/cluster_checkers.ts";
+import {
+  clusterParts,
+  embedded,
+  fullDeployRequest,
+  refOf,
+} from "../support/cluster/cluster_service.ts";
 import { partition } from "../../core/sim/gossip/mod.ts";
 import { disagreements } from "../support/cluster/membership_checkers.ts";
 
@@ -16,7 +21,7 @@ async function clusterOf(hosts: number): Promise<SimulatedCluster> {
 }
 
 function useCases(cluster: SimulatedCluster, host: number) {
-  return cluster.hosts[host].life!.agent!.useCases;
+  return cluster.hosts[host].agentProcess!.agent!.useCases;
 }
 
 function claimsIn(cluster: SimulatedCluster): string[] {
@@ -28,7 +33,7 @@ function claimsIn(cluster: SimulatedCluster): string[] {
 Deno.test("a claim leaked by a deploy is released on a host that never ran the service", async () => {
   const cluster = await clusterOf(2);
   await cluster.clock.run(
-    useCases(cluster, 0).services.deploy(wholeRequest("alpha", { version: "v1", count: 1 })),
+    useCases(cluster, 0).services.deploy(fullDeployRequest("alpha", { version: "v1", count: 1 })),
   );
   await cluster.clock.advance(10_000);
   const [held] = claimsIn(cluster);
@@ -48,9 +53,9 @@ Deno.test("a claim leaked by a deploy is released on a host that never ran the s
 Deno.test("a service that is deleted between writing its first desired state and its first graph ends up with both documents", async () => {
   const cluster = await clusterOf(2);
   const directory = "/namespaces/default/service/alpha";
-  const lift = cluster.hosts[0].afflict({ subject: /\/state/, fault: { delayMs: 400 } });
+  const lift = cluster.hosts[0].injectFault({ subject: /\/state/, fault: { delayMs: 400 } });
   const deployed = useCases(cluster, 0).services.deploy(
-    wholeRequest("alpha", { version: "v1", count: 2 }),
+    fullDeployRequest("alpha", { version: "v1", count: 2 }),
   );
   for (let look = 0; look < 600 && !cluster.shared.find(`${directory}/service.1`); look++) {
     await cluster.clock.advance(100);
@@ -70,10 +75,10 @@ Deno.test("a service that is deleted between writing its first desired state and
 Deno.test("a host with a stale directory listing does not release the claims of a graph that it cannot see yet", async () => {
   const cluster = await clusterOf(2);
   const deploy = (host: number, inputs: { readonly version: string; readonly count: number }) =>
-    cluster.clock.run(useCases(cluster, host).services.deploy(wholeRequest("alpha", inputs)));
+    cluster.clock.run(useCases(cluster, host).services.deploy(fullDeployRequest("alpha", inputs)));
   await deploy(0, { version: "v1", count: 1 });
   await cluster.clock.advance(10_000);
-  const lift = cluster.hosts[1].afflict({
+  const lift = cluster.hosts[1].injectFault({
     operations: ["list"],
     subject: /\/service\/alpha$/,
     fault: { staleListMs: 60_000 },
@@ -94,13 +99,15 @@ Deno.test("a host that aborts a deploy does not release the claims of another ho
   const cluster = await clusterOf(2);
   const graph = /\/service\/alpha\/\.?clout\.1/;
   const deploy = (host: number) =>
-    useCases(cluster, host).services.deploy(wholeRequest("alpha", { version: "v1", count: 1 }));
+    useCases(cluster, host).services.deploy(
+      fullDeployRequest("alpha", { version: "v1", count: 1 }),
+    );
   const rules = [
     { host: 0, operations: ["writeNew"], subject: graph, fault: { delayMs: 3_000 } },
     { host: 0, operations: ["link"], subject: graph, fault: { fail: "EIO" } },
     { host: 1, operations: ["writeNew"], subject: graph, fault: { delayMs: 6_000 } },
   ] as const;
-  const lifts = rules.map(({ host, ...rule }) => cluster.hosts[host].afflict(rule));
+  const lifts = rules.map(({ host, ...rule }) => cluster.hosts[host].injectFault(rule));
   const givenUp = deploy(0).catch(({ problem }) => problem.code);
   await cluster.clock.advance(1_000);
   assert.equal(claimsIn(cluster).length, 1, "the first one has taken its claim");
@@ -120,12 +127,12 @@ Deno.test("a host that aborts a deploy does not release the claims of another ho
 Deno.test("a host that sees a new graph but only an old desired state does not reapply the old desired state", async () => {
   const cluster = await clusterOf(3);
   const deploy = (host: number, inputs: { readonly version: string; readonly count: number }) =>
-    cluster.clock.run(useCases(cluster, host).services.deploy(wholeRequest("alpha", inputs)));
+    cluster.clock.run(useCases(cluster, host).services.deploy(fullDeployRequest("alpha", inputs)));
   await deploy(0, { version: "v1", count: 3 });
   await cluster.clock.advance(10_000);
   const directory = "/namespaces/default/service/alpha";
   // The host's listing of the service's desired states is stale, but gossip announces each new graph by name.
-  cluster.hosts[1].afflict({
+  cluster.hosts[1].injectFault({
     operations: ["list"],
     subject: /\/service\/alpha$/,
     fault: { staleListMs: 600_000 },
@@ -142,14 +149,14 @@ Deno.test("a host that sees a new graph but only an old desired state does not r
 Deno.test("a dead host's instances restart on other hosts without waiting for a reply from the dead host", async () => {
   const cluster = await clusterOf(4);
   await cluster.clock.run(
-    useCases(cluster, 0).services.deploy(wholeRequest("alpha", { version: "v1", count: 4 })),
+    useCases(cluster, 0).services.deploy(fullDeployRequest("alpha", { version: "v1", count: 4 })),
   );
   await cluster.clock.advance(20_000);
   const running = () => cluster.hosts.flatMap(({ machine }) => machine.running()).length;
   assert.equal(running(), 4);
   const [first, , , victim] = cluster.hosts;
   victim.powerOff();
-  const isDead = () => first.life!.agent!.membership.liveness(victim.name) === "dead";
+  const isDead = () => first.agentProcess!.agent!.membership.liveness(victim.name) === "dead";
   for (let look = 0; look < 600 && !isDead(); look++) await cluster.clock.advance(100);
   assert.ok(isDead());
   await cluster.clock.advance(2_500);
@@ -170,7 +177,7 @@ Deno.test("a host with a stale directory listing does not report a reopened host
   await change(0, { drained: true });
   await cluster.clock.advance(10_000);
   await change(1, { cordoned: true }); // a no-op, which makes this host read the drained state
-  const lift = cluster.hosts[1].afflict({
+  const lift = cluster.hosts[1].injectFault({
     operations: ["list"],
     subject: /\/hosts\/h3$/,
     fault: { staleListMs: 60_000 },
@@ -187,12 +194,12 @@ Deno.test("a host with a stale directory listing does not report a reopened host
 Deno.test("a deletion that was interrupted before its graph does not prevent a failover", async () => {
   const cluster = await clusterOf(3);
   await cluster.clock.run(
-    useCases(cluster, 0).services.deploy(wholeRequest("alpha", { version: "v1", count: 3 })),
+    useCases(cluster, 0).services.deploy(fullDeployRequest("alpha", { version: "v1", count: 3 })),
   );
   await cluster.clock.advance(10_000);
   const [, , asked] = cluster.hosts;
   const stop = { operations: ["link"], subject: /clout\.2$/, fault: { stop: "before" } } as const;
-  asked.life!.faults.add(stop);
+  asked.agentProcess!.faults.add(stop);
   void useCases(cluster, 2).services.delete(refOf("alpha"), {});
   await cluster.clock.advance(2_000);
   const directory = "/namespaces/default/service/alpha";
@@ -208,11 +215,11 @@ Deno.test("a host with a stale directory listing does not report a deploy as a n
   const cluster = await clusterOf(2);
   const deploy = (host: number, version: string) =>
     cluster.clock.run(
-      useCases(cluster, host).services.deploy(wholeRequest("alpha", { version, count: 1 })),
+      useCases(cluster, host).services.deploy(fullDeployRequest("alpha", { version, count: 1 })),
     );
   await deploy(1, "v1");
   await cluster.clock.advance(10_000);
-  const lift = cluster.hosts[1].afflict({
+  const lift = cluster.hosts[1].injectFault({
     operations: ["list"],
     subject: /\/service\/alpha$/,
     fault: { staleListMs: 60_000 },
@@ -230,7 +237,7 @@ Deno.test("an exclusive instance is not taken over while a host that was frozen 
   // interval.
   for (let thawMs = 0; thawMs < 12_000; thawMs += 750) {
     const cluster = await clusterOf(3);
-    const watch = new ProcessWatch(cluster);
+    const watch = new ProcessChecker(cluster);
     const [still, ...others] = cluster.hosts;
     for (const { name } of others) {
       await cluster.clock.run(useCases(cluster, 0).hosts.change(name, { cordoned: true }));
@@ -239,7 +246,7 @@ Deno.test("an exclusive instance is not taken over while a host that was frozen 
     cluster.network.cut({ what: "all", stops: (...hosts) => hosts.includes(still.name) });
     still.clock.freeze();
     const deployed = useCases(cluster, 0).services.deploy(
-      wholeRequest("only-one", { version: "v1", count: 1 }),
+      fullDeployRequest("only-one", { version: "v1", count: 1 }),
     );
     await cluster.clock.advance(150_000 + thawMs);
     still.clock.thaw();
@@ -260,12 +267,12 @@ Deno.test("a heartbeat check returns a current result even if other checks run c
   const [one, other] = cluster.hosts;
   other.powerOff();
   await cluster.clock.advance(120_000);
-  const { membership } = one.life!.agent!;
+  const { membership } = one.agentProcess!.agent!;
   assert.ok(membership.stillMs(other.name) > 60_000);
   const path = `/hosts/${other.name}/heartbeat`;
   cluster.shared.remove(path);
   cluster.shared.writeNew(path, new TextEncoder().encode("it goes on\n"), 0o644);
-  one.afflict({ subject: /\/heartbeat$/, fault: { delayMs: 400 } });
+  one.injectFault({ subject: /\/heartbeat$/, fault: { delayMs: 400 } });
   const first = membership.look(other.name);
   await cluster.clock.advance(100);
   void membership.look(other.name);
@@ -276,7 +283,7 @@ Deno.test("a heartbeat check returns a current result even if other checks run c
 Deno.test("a deletion completes if the last hosts acknowledge it simultaneously and receive no gossip from each other", async () => {
   const cluster = await clusterOf(3);
   await cluster.clock.run(
-    useCases(cluster, 0).services.deploy(wholeRequest("alpha", { version: "v1", count: 3 })),
+    useCases(cluster, 0).services.deploy(fullDeployRequest("alpha", { version: "v1", count: 3 })),
   );
   await cluster.clock.advance(20_000);
   const [first, ...others] = cluster.hosts;
@@ -288,7 +295,11 @@ Deno.test("a deletion completes if the last hosts acknowledge it simultaneously 
   first.powerOff();
   // Delay the status writes, so that each host reads the other host's status before writing its own.
   for (const host of others) {
-    host.afflict({ operations: ["rename"], subject: /\/observed\//, fault: { delayMs: 1_000 } });
+    host.injectFault({
+      operations: ["rename"],
+      subject: /\/observed\//,
+      fault: { delayMs: 1_000 },
+    });
     host.powerOn();
   }
   await cluster.clock.advance(60_000);
@@ -299,7 +310,9 @@ Deno.test("a deleted and recreated service is started by a host that was notifie
   const cluster = await clusterOf(2);
   const deploy = (at: number) =>
     cluster.clock.run(
-      useCases(cluster, at).services.deploy(wholeRequest("alpha", { version: "v1", count: 1 })),
+      useCases(cluster, at).services.deploy(
+        fullDeployRequest("alpha", { version: "v1", count: 1 }),
+      ),
     );
   const isRunningOn = ({ machine }: ClusterHost) => machine.running().length > 0;
   assert.equal((await deploy(0)).generation, 1);

@@ -27,7 +27,7 @@ Deno.test("changes in the fault-free phase wait for hosts that are slow to detec
   const meshed = await MeshedCluster.started(1, {}, 2);
   const { clock, hosts } = meshed.cluster;
   const fault = { timesOutMs: 10_000, isDone: "never" } as const;
-  const lifts = hosts.map((host) => host.afflict({ subject: /\/state/, fault }));
+  const lifts = hosts.map((host) => host.injectFault({ subject: /\/state/, fault }));
   await clock.advance(25_000);
   for (const lift of lifts) lift();
   const lines = await runFaultFreePhase(meshed);

@@ -2,7 +2,7 @@
 import { deepEqual, equal, ok } from "node:assert/strict";
 import { SimulatedCluster } from "../../core/sim/cluster/mod.ts";
 import type { NfsVersion } from "../../core/sim/mod.ts";
-import { clusterParts, embedded, wholeRequest } from "../support/cluster/cluster_service.ts";
+import { clusterParts, embedded, fullDeployRequest } from "../support/cluster/cluster_service.ts";
 
 async function started(nfs?: NfsVersion) {
   const options = { seed: 1, hosts: 3, parts: clusterParts, embedded, nfs };
@@ -10,7 +10,7 @@ async function started(nfs?: NfsVersion) {
   const { clock, hosts } = cluster;
   await cluster.start();
   await clock.advance(5_000);
-  const useCases = (index: number) => hosts[index].life!.agent!.useCases;
+  const useCases = (index: number) => hosts[index].agentProcess!.agent!.useCases;
   const versions = (service: string) =>
     hosts.flatMap(({ machine }) => machine.running())
       .filter(({ env }) => env.SERVICE === service).map(({ env }) => env.VERSION);
@@ -20,12 +20,14 @@ async function started(nfs?: NfsVersion) {
     return clock.monotonicMs() - startMs;
   };
   const deploy = async (service: string, version: string, count: number) => {
-    await clock.run(useCases(0).services.deploy(wholeRequest(service, { version, count })));
+    await clock.run(useCases(0).services.deploy(fullDeployRequest(service, { version, count })));
     return await timeUntil(() => versions(service).filter((v) => v === version).length === count);
   };
   const events = async (index = 0) => await clock.run(useCases(index).events({ limit: 1_000 }));
   const isolated = () =>
-    hosts.filter(({ life }) => life?.logger.text().includes("The shared state does not answer"))
+    hosts.filter(({ agentProcess: life }) =>
+      life?.logger.text().includes("The shared state does not answer")
+    )
       .map(({ name }) => name);
   return { cluster, clock, hosts, useCases, versions, timeUntil, deploy, events, isolated };
 }
@@ -78,7 +80,7 @@ Deno.test("an idle host on NFS changes one file every two seconds", async () => 
   const { clock, deploy, hosts } = await started("4.2");
   await deploy("alpha", "v1", 3);
   await clock.advance(120_000);
-  const { effects } = hosts[1].life!.faults;
+  const { effects } = hosts[1].agentProcess!.faults;
   effects.length = 0;
   await clock.advance(120_000);
   const writes = effects.filter((each) => each.includes(" /state/"));

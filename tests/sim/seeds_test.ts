@@ -1,8 +1,8 @@
 /** A few fixed seeds of a single host. `deno task sim --regression` runs the longer list. */
-import { liveThrough } from "../support/random_story.ts";
+import { runHostSimulation } from "../support/random_story.ts";
 
 for (let seed = 1; seed <= 10; seed++) {
   Deno.test(`one host converges after faults of every kind (seed ${seed})`, async () => {
-    await liveThrough({ seed: String(seed), lives: 6 });
+    await runHostSimulation({ seed: String(seed), lives: 6 });
   });
 }

@@ -2,13 +2,13 @@
 import { deepEqual, equal, match, ok, rejects } from "node:assert/strict";
 import { SimulatedCluster } from "../../core/sim/cluster/mod.ts";
 import { guardName, SeededRandom } from "../../core/sim/mod.ts";
-import { ProcessWatch } from "../support/cluster/cluster_checkers.ts";
+import { ProcessChecker } from "../support/cluster/cluster_checkers.ts";
 import {
   clusterParts,
   embedded,
+  fullDeployRequest,
   refOf,
   type ServiceParts,
-  wholeRequest,
 } from "../support/cluster/cluster_service.ts";
 import { backUpState, restoreState } from "../support/cluster/state_backup.ts";
 
@@ -16,16 +16,17 @@ async function started(seed = 1) {
   const options = { seed, hosts: 4, parts: clusterParts, embedded };
   const cluster = await SimulatedCluster.formed({ ...options, nfs: seed % 2 ? "4.2" : undefined });
   const { clock, hosts } = cluster;
-  const watch = new ProcessWatch(cluster);
+  const watch = new ProcessChecker(cluster);
   await cluster.start();
   await clock.advance(5_000);
-  const useCases = () => hosts.find(({ life }) => life?.agent)!.life!.agent!.useCases;
+  const useCases = () =>
+    hosts.find(({ agentProcess: life }) => life?.agent)!.agentProcess!.agent!.useCases;
   const settle = async (change: Promise<unknown>) => {
     await clock.run(change);
     await clock.advance(40_000);
   };
   const deploy = (service: string, version: string, count: number, parts?: ServiceParts) =>
-    settle(useCases().services.deploy(wholeRequest(service, { version, count }, parts)));
+    settle(useCases().services.deploy(fullDeployRequest(service, { version, count }, parts)));
   const remove = (service: string) => settle(useCases().services.delete(refOf(service), {}));
   const running = () =>
     hosts.flatMap(({ name, machine }) =>
@@ -187,7 +188,7 @@ Deno.test("random changes survive a restore during which agents crash", async ()
       await clock.advance(random.integer(0, 10_000));
     }
     await clock.advance(30_000);
-    for (const host of hosts) host.spare();
+    for (const host of hosts) host.cancelCrashes();
     await clock.advance(300_000);
     deepEqual(await facts(), before, `seed ${seed}`);
   }

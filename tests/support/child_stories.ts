@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { Agent } from "../../core/agent/mod.ts";
 import { client } from "./polite_hello.ts";
-import { type Life, SimulatedHost } from "./simulated_host.ts";
+import { type AgentProcess, SimulatedHost } from "./simulated_host.ts";
 import { helloRef } from "./simulated_service.ts";
 import { deployParent, site } from "./tenants.ts";
 
@@ -17,9 +17,9 @@ export function greetings({ machine }: SimulatedHost): string[] {
 /** Kills the agent at successive side effects of an operation, until the operation finishes before the kill point. */
 async function sweepCrashes(
   stride: number,
-  prepare: (life: Life, host: SimulatedHost) => Promise<void>,
+  prepare: (life: AgentProcess, host: SimulatedHost) => Promise<void>,
   work: (agent: Agent) => Promise<unknown>,
-  check: (life: Life, host: SimulatedHost, where: string) => Promise<void>,
+  check: (life: AgentProcess, host: SimulatedHost, where: string) => Promise<void>,
   settleMs = 30_000,
 ): Promise<void> {
   const host = await SimulatedHost.seeded();
@@ -41,7 +41,7 @@ async function sweepCrashes(
   }
 }
 
-export const childStories = {
+export const childServiceSweeps = {
   "an acknowledged child service exists, wherever the agent is killed during its creation": (
     stride,
   ) =>

@@ -16,7 +16,7 @@ export interface CliRun {
   readonly written: ReadonlyMap<string, string>;
 }
 
-export interface CliWorld {
+export interface FakeCliOptions {
   readonly connection?: Connection;
   /** File contents by path. A folder exists if it contains a file. */
   readonly files?: Readonly<Record<string, string>>;
@@ -62,7 +62,10 @@ export interface CliWorld {
 }
 
 /** Runs one command line in an isolated in-memory environment. */
-export async function runInMemory(args: readonly string[], world: CliWorld = {}): Promise<CliRun> {
+export async function runInMemory(
+  args: readonly string[],
+  world: FakeCliOptions = {},
+): Promise<CliRun> {
   const stdout = output(world.isTerminal ?? false, world.onStdout);
   const stderr = output(world.isTerminal ?? false);
   const written = new Map<string, string>();
@@ -205,7 +208,7 @@ export async function runInMemory(args: readonly string[], world: CliWorld = {})
 }
 
 /** Presses Ctrl-C once stdout matches. */
-export function interruptOnOutput(pattern: RegExp): Pick<CliWorld, "interrupt" | "onStdout"> {
+export function interruptOnOutput(pattern: RegExp): Pick<FakeCliOptions, "interrupt" | "onStdout"> {
   const matched = Promise.withResolvers<void>();
   return {
     interrupt: (press) => void matched.promise.then(press),

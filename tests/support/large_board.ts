@@ -13,7 +13,7 @@ type Large = ReturnType<typeof largeCluster>;
  * Opens the overview of a large cluster with a warm cache. `change` modifies one service; `directories` lists the
  * directories to poll.
  */
-export async function openLargeBoard(
+export async function openLargeOverview(
   store: Store,
   root: string,
   size: Parameters<typeof largeCluster>[0],

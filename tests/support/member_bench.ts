@@ -32,7 +32,7 @@ export function lehmer(seed = 1): Random {
 }
 
 /** The member under test, `m1`. Other members are identified by number: `m2` is at 10.0.0.2. */
-export class Bench {
+export class MemberHarness {
   readonly swim: Swim;
   nowMs = 0;
 
@@ -129,6 +129,6 @@ export const codes = ({ reports }: Outputs) => reports.map(({ code }) => code);
 export const timers = ({ schedules }: Outputs) => schedules.map(({ timer }) => timer.kind);
 export const streamed = (bytes: Uint8Array, role: "dialler" | "acceptor" = "dialler") =>
   new StreamReader({ label: noBytes, role }).push(bytes) as StreamMessage;
-export const gossiped = (outputs: Outputs, bench: Bench) =>
+export const gossiped = (outputs: Outputs, bench: MemberHarness) =>
   [outputs, bench.fire({ kind: "gossip" })].flatMap((each) => sent(each))
     .flatMap(({ messages }) => messages);

@@ -58,7 +58,7 @@ export interface SweepStep {
  * Crash sweep: kills `work` before, during and after each of its side effects, with and without a power loss, and
  * passes each outcome to `check`. `prepare` creates a fresh state for each iteration.
  */
-export async function walkCrashes(
+export async function sweepCrashes(
   prepare: () => Promise<MemoryState>,
   work: (options: StoreOptions) => Promise<unknown>,
   check: (step: SweepStep) => Promise<void>,
@@ -90,7 +90,7 @@ export async function walkCrashes(
 }
 
 /** Failure sweep: fails each operation of `work` once with `fault`, and passes each outcome to `check`. */
-export async function walkFailures(
+export async function sweepFailures(
   prepare: () => Promise<MemoryState>,
   fault: FaultRule["fault"],
   work: (options: StoreOptions) => Promise<unknown>,

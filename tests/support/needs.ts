@@ -95,7 +95,7 @@ export function corpusPath(): string {
 }
 
 /** Returns the reason why a prerequisite is not met, or `undefined` if it is met. */
-export function lacking(need: Need): string | undefined {
+export function unmetReason(need: Need): string | undefined {
   return needs[need]();
 }
 
@@ -106,7 +106,7 @@ export function testWith(
   fn: (context: Deno.TestContext) => Promise<void> | void,
 ): void {
   Deno.test(name, (context) => {
-    const reasons = wanted.flatMap((need) => lacking(need) ?? []);
+    const reasons = wanted.flatMap((need) => unmetReason(need) ?? []);
     if (reasons.length === 0) return fn(context);
     throw new Error(`This test ${reasons.join(", and ")}. See "Tools" in docs/design/testing.md.`);
   });

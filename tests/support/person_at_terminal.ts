@@ -13,7 +13,7 @@ export interface TerminalScript {
 }
 
 /** The result of a scripted terminal session. */
-export interface Played {
+export interface TerminalResult {
   readonly said: string;
   /** The exit code, or the negated signal number if a signal killed the program. */
   readonly code: number;
@@ -22,7 +22,9 @@ export interface Played {
 }
 
 /** Runs a scripted session in a pseudo-terminal of 40 rows and 120 columns. Needs `python3`. */
-export async function personAtTerminal({ argv, env, script }: TerminalScript): Promise<Played> {
+export async function runInTerminal(
+  { argv, env, script }: TerminalScript,
+): Promise<TerminalResult> {
   const { code, stdout, stderr } = await new Deno.Command("python3", {
     args: ["-c", person, script.join("\n"), ...argv],
     env: { DENO_NO_UPDATE_CHECK: "1", ...env },

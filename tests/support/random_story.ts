@@ -38,7 +38,7 @@ const healMs = 240_000;
 const yearMs = 365 * 86_400_000;
 
 /** Runs a single-host simulation. If an invariant is violated, throws an error whose message contains the full log. */
-export async function liveThrough(
+export async function runHostSimulation(
   { seed, lives, plugins }: HostSimulationOptions,
 ): Promise<HostSimulationReport> {
   const simulation = new HostSimulation(seed, plugins);

@@ -19,8 +19,8 @@ import {
 import type { PluginModel, Program } from "../../core/sim/mod.ts";
 import { MemoryDisk, MemoryFiles, VirtualClock } from "../../core/sim/mod.ts";
 import {
+  type AgentProcess,
   type HostDependencies,
-  type Life,
   modelLanguage,
   SimulatedHost,
 } from "./simulated_host.ts";
@@ -139,7 +139,7 @@ export interface ClusterHost {
   readonly host: SimulatedHost;
   readonly name: string;
   readonly address: string;
-  life?: Life;
+  life?: AgentProcess;
   /** Whether shared storage is unreachable from this host. */
   isStoreAway: boolean;
   /** Whether shared storage is unmounted, which exposes the mount point on the host's local disk. */

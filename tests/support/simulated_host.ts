@@ -50,7 +50,7 @@ function machineProbes(machine: FakeMachine): AgentPorts["probes"] {
 }
 
 /** One agent process, from start to exit. */
-export interface Life {
+export interface AgentProcess {
   readonly agent: Agent;
   readonly faults: Faults;
   readonly logger: RecordingLogger;
@@ -207,7 +207,7 @@ export class SimulatedHost {
   }
 
   /** Starts an agent, which runs until `stop` is called or a fault kills it. */
-  async start(faulty: Omit<FaultsOptions, "clock"> = {}): Promise<Life> {
+  async start(faulty: Omit<FaultsOptions, "clock"> = {}): Promise<AgentProcess> {
     const { ports, faults, logger, processes } = this.ports(faulty);
     const { builtIn } = this;
     const options = { ...this.options, ...(builtIn && { builtIn }) };

@@ -1,7 +1,7 @@
 /** Helpers that deploy and inspect the hello service on a simulated host. */
 import type { Agent, DeployRequest, Progress, UseCases } from "../../core/agent/mod.ts";
 import { helloGraph, type HelloOptions } from "./hello_graph.ts";
-import { type Life, type SimulatedHost, uploadOf } from "./simulated_host.ts";
+import { type AgentProcess, type SimulatedHost, uploadOf } from "./simulated_host.ts";
 
 export const helloRef = { namespace: "default", service: "hello" };
 
@@ -32,11 +32,15 @@ export async function follow(
   return last;
 }
 
-export function deployHello(host: SimulatedHost, { agent }: Life, options: HelloOptions = {}) {
+export function deployHello(
+  host: SimulatedHost,
+  { agent }: AgentProcess,
+  options: HelloOptions = {},
+) {
   return host.clock.run(deployAndFollow(agent, options));
 }
 
-export function deleteHello(host: SimulatedHost, { agent }: Life) {
+export function deleteHello(host: SimulatedHost, { agent }: AgentProcess) {
   return host.clock.run(deleteAndFollow(agent));
 }
 

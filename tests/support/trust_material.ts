@@ -15,7 +15,7 @@ export const cluster = "0123456789abcdef0123456789abcdef";
 export const serverName = clusterServerName(cluster);
 
 /** Creates a cluster's certificate authority. */
-export function anAuthority(): Promise<Authority> {
+export function createTestAuthority(): Promise<Authority> {
   return createAuthority({ cluster, nowMs: Date.now() });
 }
 

@@ -10,7 +10,7 @@ import {
   serveInMemory,
 } from "../../../tests/support/fake_agent.ts";
 import {
-  type CliWorld,
+  type FakeCliOptions,
   interruptOnOutput,
   runInMemory,
 } from "../../../tests/support/fake_surroundings.ts";
@@ -20,7 +20,7 @@ type Answers = readonly (readonly Partial<ServiceView>[] | "away")[];
 
 const [service] = await fakeAgent().services.list();
 
-async function watch(line: string, answers: Answers, world: CliWorld = {}) {
+async function watch(line: string, answers: Answers, world: FakeCliOptions = {}) {
   const left = [...answers];
   const pressed = Promise.withResolvers<() => void>();
   const services = async (): Promise<ServiceView[]> => {

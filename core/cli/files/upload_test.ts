@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { deepEqual, equal, match, notEqual } from "node:assert/strict";
 import { zipSync } from "fflate";
 import { fakeAgent, serveInMemory } from "../../../tests/support/fake_agent.ts";
-import { type CliWorld, runInMemory } from "../../../tests/support/fake_surroundings.ts";
+import { type FakeCliOptions, runInMemory } from "../../../tests/support/fake_surroundings.ts";
 import type { Upload } from "../../api/mod.ts";
 
 const version = "tosca_definitions_version: tosca_2_0\n";
@@ -13,7 +13,7 @@ const template = (url: string) =>
 const decode = (bytes: Uint8Array) => new TextDecoder().decode(bytes);
 
 /** Registers a template, and returns the contents of the uploaded files by path. */
-async function register(path: string, world: CliWorld) {
+async function register(path: string, world: FakeCliOptions) {
   const agent = fakeAgent();
   const connection = serveInMemory(agent);
   const run = await runInMemory(["template", "register", path], { ...world, connection });

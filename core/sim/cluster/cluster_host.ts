@@ -38,7 +38,7 @@ export interface ClusterParts {
   /** Renders Jinja templates. By default, templates are returned unchanged. */
   readonly renderer?: AgentPorts["renderer"];
   /** Wraps the ports of each agent process, so that mutation tests can inject bugs. */
-  readonly bend?: (ports: AgentPorts, host: string) => AgentPorts;
+  readonly wrapPorts?: (ports: AgentPorts, host: string) => AgentPorts;
 }
 
 /** One agent process on a host, from its start to its exit or crash. */
@@ -81,7 +81,7 @@ export class ClusterHost implements NetworkHost {
   readonly machine: FakeMachine;
   readonly nfs?: NfsClient;
   isPowered = true;
-  life?: AgentProcess;
+  agentProcess?: AgentProcess;
   /** Invariant violations by this host's agent, such as a crash with an unexpected error. */
   readonly findings: string[] = [];
   readonly #environment: ClusterEnvironment;
@@ -153,7 +153,7 @@ export class ClusterHost implements NetworkHost {
   /** Creates a new agent process and its ports, without starting the agent. */
   open(): {
     readonly ports: AgentPorts;
-    readonly life: AgentProcess;
+    readonly agentProcess: AgentProcess;
     listenApi(): Promise<Transport>;
   } {
     const clock = new ProcessClock(this.clock);
@@ -173,7 +173,7 @@ export class ClusterHost implements NetworkHost {
     const logger = new RecordingLogger(200);
     const transports = this.#environment.network.transports(this, faults);
     let api: Transport | undefined;
-    const life: AgentProcess = { faults, clock, logger, end: new AbortController() };
+    const agentProcess: AgentProcess = { faults, clock, logger, end: new AbortController() };
     const processes = new FakeProcesses(this.machine, faults, this.#parts.commands);
     const ports: AgentPorts = {
       clock,
@@ -189,7 +189,7 @@ export class ClusterHost implements NetworkHost {
       transports,
       peers: simPeers(() => api, clock),
       unitWatch: new FakeUnitWatch(this.machine),
-      isRestart: () => Promise.resolve(life.restartsAfterMs !== undefined),
+      isRestart: () => Promise.resolve(agentProcess.restartsAfterMs !== undefined),
       openTrees: (signal) => new MemoryTrees(files, faults, signal),
       pluginRuntime: new ModelPlugins(this.#parts.models, { clock, faults }),
       renderer: this.#parts.renderer ?? modelRenderer,
@@ -199,22 +199,24 @@ export class ClusterHost implements NetworkHost {
       api = await transports.listen(this.options.listen.api, {
         packet: () => {},
         connection: (connection) =>
-          life.agent ? void servePeer(connection, life.agent.peer) : connection.close(),
+          agentProcess.agent
+            ? void servePeer(connection, agentProcess.agent.peer)
+            : connection.close(),
       });
       return api;
     };
-    return { ports: this.#parts.bend?.(ports, this.name) ?? ports, life, listenApi };
+    return { ports: this.#parts.wrapPorts?.(ports, this.name) ?? ports, agentProcess, listenApi };
   }
 
   /** Starts the agent, and restarts it after every exit until `stop` is called or the host loses power. */
   start(): void {
     this.#shouldRun = true;
-    if (this.life === undefined && this.isPowered) void this.#runAgent();
+    if (this.agentProcess === undefined && this.isPowered) void this.#runAgent();
   }
 
   async #runAgent(): Promise<void> {
-    const { ports, life, listenApi } = this.open();
-    this.life = life;
+    const { ports, agentProcess: life, listenApi } = this.open();
+    this.agentProcess = life;
     const { faults } = life;
     faults.onStop(() => this.#onAgentExit(life));
     try {
@@ -246,16 +248,18 @@ export class ClusterHost implements NetworkHost {
   }
 
   #onAgentExit(life: AgentProcess): void {
-    if (this.life !== life) return;
-    this.life = undefined;
+    if (this.agentProcess !== life) return;
+    this.agentProcess = undefined;
     this.#environment.clock.schedule(life.restartsAfterMs ?? restartMs, () => {
-      if (this.#shouldRun && this.isPowered && this.life === undefined) void this.#runAgent();
+      if (this.#shouldRun && this.isPowered && this.agentProcess === undefined) {
+        void this.#runAgent();
+      }
     });
   }
 
   /** Shuts the agent down gracefully and restarts it `afterMs` after it exits. */
   restart(afterMs: number): void {
-    const { life } = this;
+    const { agentProcess: life } = this;
     if (life === undefined) return;
     life.restartsAfterMs = afterMs;
     life.end.abort();
@@ -265,25 +269,30 @@ export class ClusterHost implements NetworkHost {
 
   /** Kills the agent; the service manager starts it again. */
   crash(): void {
-    this.life?.faults.stop();
+    this.agentProcess?.faults.stop();
   }
 
   /** Schedules a crash of the agent at a file system write, after `effectsFromNow` more writes have succeeded. */
   crashAt(effectsFromNow: number, moment: "before" | "torn" | "after"): void {
     const operations = ["writeNew", "append", "link", "rename", "remove", "syncDirectory"];
     const fault = { stop: moment } as const;
-    const lift = this.life?.faults.add({ operations, skip: effectsFromNow, times: 1, fault });
+    const lift = this.agentProcess?.faults.add({
+      operations,
+      skip: effectsFromNow,
+      times: 1,
+      fault,
+    });
     if (lift) this.#crashes.push(lift);
   }
 
   /** Cancels the pending crashes that `crashAt` scheduled. */
-  spare(): void {
+  cancelCrashes(): void {
     for (const lift of this.#crashes.splice(0)) lift();
   }
 
   powerOff(): void {
     this.isPowered = false;
-    this.life?.faults.stop();
+    this.agentProcess?.faults.stop();
     this.machine.powerLoss();
     this.nfs?.powerOff();
   }
@@ -302,12 +311,12 @@ export class ClusterHost implements NetworkHost {
   /** Kills the agent without a graceful shutdown, and does not restart it. */
   stop(): void {
     this.#shouldRun = false;
-    this.life?.faults.stop();
+    this.agentProcess?.faults.stop();
   }
 
   /** Injects a fault into the current agent process and all later ones. Returns a function that removes the fault. */
-  afflict(rule: FaultRule): () => void {
-    this.#rules.set(rule, this.life?.faults.add(rule));
+  injectFault(rule: FaultRule): () => void {
+    this.#rules.set(rule, this.agentProcess?.faults.add(rule));
     return () => {
       const lift = this.#rules.get(rule);
       this.#rules.delete(rule);

@@ -49,13 +49,13 @@ export class SimulatedCluster {
     const cluster = new SimulatedCluster(options);
     const [first, ...others] = cluster.hosts;
     const form = async () => {
-      const { ports, life } = first.open();
+      const { ports, agentProcess: life } = first.open();
       const seed = { name: "test", address: first.address };
       const { cluster: { id } } = await seedCluster(ports, first.options, seed, options.embedded);
       life.faults.stop();
       cluster.id = id;
       for (const host of others) {
-        const { ports, life } = host.open();
+        const { ports, agentProcess: life } = host.open();
         await joinCluster(ports, host.options, { address: host.address, cluster: id });
         life.faults.stop();
       }

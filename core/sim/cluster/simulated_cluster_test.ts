@@ -1,15 +1,15 @@
 import assert from "node:assert/strict";
 import { clusterParts, embedded } from "../../../tests/support/cluster/cluster_service.ts";
-import { liveThroughCluster } from "../../../tests/support/cluster/cluster_story.ts";
+import { runClusterSimulation } from "../../../tests/support/cluster/cluster_story.ts";
 import { SimulatedCluster } from "./simulated_cluster.ts";
 
 Deno.test("a simulated cluster converges to the desired state after faults of every kind", async () => {
-  for (const seed of ["1", "2", "3"]) await liveThroughCluster({ seed, hosts: 5, minutes: 4 });
+  for (const seed of ["1", "2", "3"]) await runClusterSimulation({ seed, hosts: 5, minutes: 4 });
 });
 
 Deno.test("a cluster simulation is deterministic for a given seed", async () => {
   const story = { seed: "7", hosts: 5, minutes: 3 };
-  assert.deepEqual(await liveThroughCluster(story), await liveThroughCluster(story));
+  assert.deepEqual(await runClusterSimulation(story), await runClusterSimulation(story));
 });
 
 Deno.test("cancelCrashes() cancels a pending crash of the agent, but not a crash that is scheduled later", async () => {
@@ -22,14 +22,18 @@ Deno.test("cancelCrashes() cancels a pending crash of the agent, but not a crash
   await cluster.start();
   await cluster.clock.advance(5_000);
   const [host] = cluster.hosts;
-  const { life } = host;
+  const { agentProcess: life } = host;
   const cordon = (cordoned: boolean) => life!.agent!.useCases.hosts.change("h1", { cordoned });
   host.crashAt(0, "before");
-  host.spare();
+  host.cancelCrashes();
   await cluster.clock.run(cordon(true));
-  assert.equal(host.life, life);
+  assert.equal(host.agentProcess, life);
   host.crashAt(0, "before");
   void cordon(false);
   await cluster.clock.advance(1_000);
-  assert.notEqual(host.life, life, "a crash scheduled after the cancellation still happens");
+  assert.notEqual(
+    host.agentProcess,
+    life,
+    "a crash scheduled after the cancellation still happens",
+  );
 });

@@ -99,7 +99,7 @@ export function falseFailures(simulator: GossipSimulator, sinceMs = 0): number {
 /**
  * Returns, for each observer, the time of its first notification of this kind about the named member since `sinceMs`.
  */
-export function toldAtMs(
+export function notifiedAtMs(
   simulator: GossipSimulator,
   kind: "joined" | "updated" | "failed" | "left",
   name: string,

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { gossipProfiles, type GossipSettings } from "../../gossip/mod.ts";
-import { disagreement, falseFailures, GossipChecker, toldAtMs } from "./gossip_checkers.ts";
+import { disagreement, falseFailures, GossipChecker, notifiedAtMs } from "./gossip_checkers.ts";
 import { GossipSimulator } from "./gossip_simulator.ts";
 import { type NetworkFaults, oneWay, partition } from "./network_faults.ts";
 import { runChaos } from "./chaos.ts";
@@ -32,7 +32,9 @@ const agreed = (simulator: GossipSimulator, limitMs: number) =>
   simulator.runUntil(() => disagreement(simulator) === undefined, limitMs);
 /** Returns how many members were notified, and the delays of the first and last notification after `sinceMs`. */
 function told(simulator: GossipSimulator, kind: "failed" | "left", name: string, sinceMs: number) {
-  const times = [...toldAtMs(simulator, kind, name, sinceMs).values()].map((at) => at - sinceMs);
+  const times = [...notifiedAtMs(simulator, kind, name, sinceMs).values()].map((at) =>
+    at - sinceMs
+  );
   return { count: times.length, firstMs: Math.min(...times), lastMs: Math.max(...times) };
 }
 
@@ -192,7 +194,7 @@ Deno.test("simulator: a frozen member is declared dead and refutes when it thaws
   simulator.run(10_000);
   simulator.freeze("m3", 25_000);
   simulator.run(24_000);
-  assert.ok(toldAtMs(simulator, "failed", "m3", 0).size > 0);
+  assert.ok(notifiedAtMs(simulator, "failed", "m3", 0).size > 0);
   assert.ok(agreed(simulator, 60_000) !== undefined, disagreement(simulator));
 });
 

@@ -11,7 +11,7 @@
  *     simulator.run(10_000);
  */
 export { type ChaosOptions, type ChaosResult, runChaos } from "./chaos.ts";
-export { disagreement, falseFailures, GossipChecker, toldAtMs } from "./gossip_checkers.ts";
+export { disagreement, falseFailures, GossipChecker, notifiedAtMs } from "./gossip_checkers.ts";
 export {
   GossipSimulator,
   type GossipSimulatorOptions,

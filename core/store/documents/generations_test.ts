@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import {
   MemoryState,
   problemCodeOf,
-  walkCrashes,
-  walkFailures,
+  sweepCrashes,
+  sweepFailures,
 } from "../../../tests/support/memory_store.ts";
 import type { ProblemError } from "../../base/mod.ts";
 import { contextOf, type StoreOptions } from "../files/context.ts";
@@ -158,7 +158,7 @@ Deno.test("concurrent writes lose no acknowledged change, with or without workin
 });
 
 Deno.test("a crash at any point of write() keeps the acknowledged document intact, and the next write succeeds", async () => {
-  const walked = await walkCrashes(
+  const walked = await sweepCrashes(
     withOne,
     (options) => sums(options).write({ sum: 2 }, 1),
     async ({ state, end, where }) => {
@@ -183,7 +183,7 @@ Deno.test("a crash at any point of write() keeps the acknowledged document intac
 });
 
 Deno.test("the first write() can be retried after a crash at any point", async () => {
-  await walkCrashes(
+  await sweepCrashes(
     () => MemoryState.seeded(),
     (options) => sums(options).write({ sum: 1 }, 0),
     async ({ state, end, where }) => {
@@ -210,7 +210,7 @@ for (const code of ["ENOSPC", "EROFS", "EIO", "ESTALE", "ETIMEDOUT", "EACCES"] a
 
   Deno.test(`write() and listed() report ${code} at any point, and the last document stays intact`, async () => {
     let failures = 0;
-    await walkFailures(
+    await sweepFailures(
       withOne,
       { fail: code },
       async (options) => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { MemoryState, walkCrashes } from "../../../tests/support/memory_store.ts";
+import { MemoryState, sweepCrashes } from "../../../tests/support/memory_store.ts";
 import type { StoreOptions } from "../files/context.ts";
 import { openLocalStore } from "./local_store.ts";
 
@@ -134,7 +134,7 @@ Deno.test("release() serialises removals of one kind across services, and runs o
 });
 
 Deno.test("a completed add() survives a power loss and a crash at any later point", async () => {
-  await walkCrashes(
+  await sweepCrashes(
     async () => {
       const state = await MemoryState.seeded();
       await state.clock.run(

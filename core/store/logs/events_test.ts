@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { MemoryState, walkCrashes } from "../../../tests/support/memory_store.ts";
+import { MemoryState, sweepCrashes } from "../../../tests/support/memory_store.ts";
 import { FileError, type Files } from "../../ports/mod.ts";
 import { contextOf, type StoreOptions } from "../files/context.ts";
 import { HostEventLog, nextCursor } from "./events.ts";
@@ -91,7 +91,7 @@ Deno.test("append() rotates a large log, and read() still finds the rotated even
 });
 
 Deno.test("a crash at any point of append() corrupts no other line", async () => {
-  await walkCrashes(
+  await sweepCrashes(
     async () => {
       const state = await MemoryState.seeded();
       await state.clock.run(log(state.life().options).append(event("first")));

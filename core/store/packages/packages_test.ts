@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { MemoryState, problemCodeOf, walkCrashes } from "../../../tests/support/memory_store.ts";
+import { MemoryState, problemCodeOf, sweepCrashes } from "../../../tests/support/memory_store.ts";
 import { contextOf, type StoreOptions } from "../files/context.ts";
 import { packageDigest, type PackageFile } from "./package_digest.ts";
 import { DirectoryPackages } from "./packages.ts";
@@ -170,7 +170,7 @@ Deno.test("remove() makes the newest remaining version current, and removes the 
 });
 
 Deno.test("a crash at any point of put() or remove() leaves packages intact, and the call can be retried", async () => {
-  await walkCrashes(
+  await sweepCrashes(
     () => MemoryState.seeded(),
     async (options) => {
       const those = packages(options);

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { MemoryState, problemCodeOf, walkCrashes } from "../../../tests/support/memory_store.ts";
+import { MemoryState, problemCodeOf, sweepCrashes } from "../../../tests/support/memory_store.ts";
 import { contextOf, type StoreOptions } from "../files/context.ts";
 import { LinkedClaims } from "./claims.ts";
 import type { ClaimHolder } from "../schemas/documents.ts";
@@ -135,7 +135,7 @@ Deno.test("exactly one of many concurrent take() calls wins, with or without wor
 });
 
 Deno.test("a crash at any point of take() or free() leaves at most one holder, and the call can be retried", async () => {
-  await walkCrashes(
+  await sweepCrashes(
     () => MemoryState.seeded(),
     async (options) => {
       const those = claims(options);

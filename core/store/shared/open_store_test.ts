@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import {
   MemoryState,
   problemCodeOf,
-  walkCrashes,
-  walkFailures,
+  sweepCrashes,
+  sweepFailures,
 } from "../../../tests/support/memory_store.ts";
 import { createCluster } from "./create_cluster.ts";
 import { openStore } from "./open_store.ts";
@@ -52,7 +52,7 @@ Deno.test("two concurrent createCluster() calls create one cluster", async () =>
 });
 
 Deno.test("after a crash at any point of createCluster(), the cluster exists or the call can be retried", async () => {
-  await walkCrashes(
+  await sweepCrashes(
     () => Promise.resolve(new MemoryState()),
     (options) => createCluster(options, { ...test, id: "c1" }),
     async ({ state, end, where }) => {
@@ -102,7 +102,7 @@ Deno.test("openStore() rejects a newer format, a damaged cluster.yaml, and a rea
 Deno.test("store operations report EIO at any point as a problem, and work again afterwards", async () => {
   const ref = { namespace: "default", service: "shop" };
   const observed = { acted: 1, items: [], removed: [] };
-  await walkFailures(
+  await sweepFailures(
     () => MemoryState.seeded(),
     { fail: "EIO" },
     async (options) => {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { MemoryState, problemCodeOf, walkCrashes } from "../../../tests/support/memory_store.ts";
+import { MemoryState, problemCodeOf, sweepCrashes } from "../../../tests/support/memory_store.ts";
 import { Call, type Clout } from "../../clout/mod.ts";
 import type { HostSpec, ServiceSpec } from "../schemas/documents.ts";
 import { openStore } from "./open_store.ts";
@@ -112,7 +112,7 @@ Deno.test("removeHost() removes all files of one host, and no files of other hos
 });
 
 Deno.test("a removeService() that crashed at any point is completed when the state is opened again", async () => {
-  await walkCrashes(
+  await sweepCrashes(
     async () => {
       const state = await MemoryState.seeded();
       await state.clock.run((async () => {

@@ -8,7 +8,7 @@ import { CopySource } from "../../../core/copy/mod.ts";
 import { serveByTls, upgradeTlsRequest } from "../../../core/platform/tls/mod.ts";
 import { localParts } from "../../../tests/support/copied_directory.ts";
 import { fakeAgent, silent } from "../../../tests/support/fake_agent.ts";
-import { anAuthority, credentialsOf } from "../../../tests/support/trust_material.ts";
+import { createTestAuthority, credentialsOf } from "../../../tests/support/trust_material.ts";
 
 const [directory] = Deno.args;
 const source = new CopySource(localParts("/tmp"), () => Promise.resolve({ path: directory }));
@@ -23,7 +23,7 @@ const api = new ApiServer({
   version: "bench",
   logger: silent,
 });
-const authority = await anAuthority();
+const authority = await createTestAuthority();
 const server = await serveByTls({
   at: { host: "127.0.0.1", port: 0 },
   credentials: await credentialsOf(authority, { role: "host", name: "source" }),

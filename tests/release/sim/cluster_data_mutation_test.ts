@@ -14,8 +14,8 @@ import { settlementFindings } from "../../support/cluster/cluster_checkers.ts";
 import {
   clusterParts,
   embedded,
+  fullDeployRequest,
   refOf,
-  wholeRequest,
 } from "../../support/cluster/cluster_service.ts";
 import { dataFindings } from "../../support/cluster/data_checkers.ts";
 import { DataClient, linesName } from "../../support/cluster/data_client.ts";
@@ -23,7 +23,7 @@ import { DataHistory } from "../../support/cluster/data_history.ts";
 import { overridden } from "../../support/cluster/overridden.ts";
 import { StateWitness } from "../../support/cluster/state_witness.ts";
 
-type Mutation = NonNullable<ClusterParts["bend"]>;
+type Mutation = NonNullable<ClusterParts["wrapPorts"]>;
 
 /** A cluster in which one program has written data. */
 interface Scene {
@@ -53,7 +53,7 @@ async function findingsAfter(
   const history = new DataHistory(cluster, client, () => true);
   await cluster.start();
   await cluster.clock.advance(5_000);
-  const request = wholeRequest("alpha", { version: "v1", count: 1 }, { content: "data" });
+  const request = fullDeployRequest("alpha", { version: "v1", count: 1 }, { content: "data" });
   await cluster.clock.run(agentOf(cluster.hosts[0]).services.deploy(request));
   await cluster.clock.advance(15_000);
   const isHome = ({ machine }: ClusterHost) => machine.running().length > 0;
@@ -61,7 +61,7 @@ async function findingsAfter(
   assert.ok(client.acknowledged.length > 1);
   await happens({ cluster, history, home, others: cluster.hosts.filter((each) => each !== home) });
   await cluster.clock.advance(150_000);
-  const asked = cluster.hosts.find(({ life }) => life?.agent)!;
+  const asked = cluster.hosts.find(({ agentProcess: life }) => life?.agent)!;
   const views = await cluster.clock.run(agentOf(asked).data.list({}));
   return [
     ...history.findings,
@@ -71,7 +71,7 @@ async function findingsAfter(
   ].join("\n");
 }
 
-function agentOf({ life }: ClusterHost) {
+function agentOf({ agentProcess: life }: ClusterHost) {
   return life!.agent!.useCases;
 }
 
@@ -84,7 +84,7 @@ const move = async ({ cluster, others: [to] }: Scene) => {
 const restartEmpty = async ({ cluster, history, home, others: [to] }: Scene) => {
   home.powerOff();
   await cluster.clock.advance(60_000);
-  history.chooses("alpha", "data-0");
+  history.recordReplacement("alpha", "data-0");
   const options = { directory: "data-0", empty: true, to: to.name } as const;
   await cluster.clock.run(agentOf(to).data.restore(refOf("alpha"), options));
   await cluster.clock.advance(30_000);

@@ -17,7 +17,7 @@ import { MeshedCluster } from "../../support/cluster/meshed_cluster.ts";
 import { overridden } from "../../support/cluster/overridden.ts";
 import { modelLanguage } from "../../support/simulated_host.ts";
 
-type Mutation = NonNullable<ClusterParts["bend"]>;
+type Mutation = NonNullable<ClusterParts["wrapPorts"]>;
 
 const mutateState =
   (bend: (files: Files, host: string) => Partial<Files>): Mutation => (ports, host) => ({
@@ -62,7 +62,10 @@ Deno.test("mutation: the checkers detect a host that acknowledges a drain while 
   };
   const renderer = { render: stale, close: () => Promise.resolve() };
   assert.equal(await scaleDownFindings({}), "");
-  assert.match(await scaleDownFindings({ renderer }), /has let go of .*still uses it/);
+  assert.match(
+    await scaleDownFindings({ renderer }),
+    /has acknowledged the drain of .*still uses it/,
+  );
 });
 
 Deno.test("mutation: the checkers detect a replica that stops before its clients have acknowledged the drain", async () => {
@@ -86,10 +89,10 @@ Deno.test("mutation: the checkers detect a replica that stops before its clients
   const begin = (meshed: MeshedCluster) => {
     at = meshed.hostOf("client-0")!.name;
   };
-  assert.equal(await scaleDownFindings({ bend: slowly() }, begin), "");
+  assert.equal(await scaleDownFindings({ wrapPorts: slowly() }, begin), "");
   at = undefined;
   assert.match(
-    await scaleDownFindings({ bend: slowly(hasty) }, begin),
+    await scaleDownFindings({ wrapPorts: slowly(hasty) }, begin),
     /stops after \d+ ms while .* uses it/,
   );
 });
@@ -100,20 +103,21 @@ Deno.test("the checkers detect a client whose mesh view still lists a stopped re
     const { cluster, service } = meshed;
     const fault = { fail: "ESTALE" } as const;
     assert.deepEqual(await cluster.clock.run(viewFindings(cluster, service)), []);
-    if (isBlind) meshed.hostOf("client-0")!.afflict({ subject: /\/state/, fault });
-    const { agent } = cluster.hosts.find((each) => each !== meshed.hostOf("client-0"))!.life!;
+    if (isBlind) meshed.hostOf("client-0")!.injectFault({ subject: /\/state/, fault });
+    const { agent } = cluster.hosts.find((each) => each !== meshed.hostOf("client-0"))!
+      .agentProcess!;
     const request = { ref: refOf(service), inputs: { count: 2 } };
     await cluster.clock.run(agent!.useCases.services.deploy(request));
     await cluster.clock.advance(30_000);
     return (await cluster.clock.run(viewFindings(cluster, service))).join("\n");
   };
   assert.equal(await found(false), "");
-  assert.match(await found(true), /client-0 is led to web-2 h\d, which has ended/);
+  assert.match(await found(true), /client-0 is routed to web-2 h\d, which stopped/);
 });
 
 Deno.test("two competing controllers create at most twelve generations per hour; mutation: the checkers detect missing flap damping", async () => {
   const rivalry = async (forMs: number, bend?: Mutation) => {
-    const meshed = await MeshedCluster.started(1, { bend }, 2);
+    const meshed = await MeshedCluster.started(1, { wrapPorts: bend }, 2);
     await meshed.letPropose(forMs);
     const [{ asked }] = meshed.witness.lives(meshed.service);
     const findings = [
@@ -152,7 +156,7 @@ Deno.test("mutation: the checkers detect an out-of-bounds input and a lost propo
       return files.writeNew(path, text, options);
     },
   }));
-  assert.match(await found({ bend: lost }), /acknowledged change .* is lost/);
+  assert.match(await found({ wrapPorts: lost }), /acknowledged change .* is lost/);
 });
 
 Deno.test("mutation: the checkers detect a script that runs again after it succeeded", async () => {
@@ -168,8 +172,8 @@ Deno.test("mutation: the checkers detect a script that runs again after it succe
         },
       }),
     });
-    const { scripts, cluster, service } = await MeshedCluster.started(1, { bend: unnoted });
-    const { agent } = cluster.hosts[0].life!;
+    const { scripts, cluster, service } = await MeshedCluster.started(1, { wrapPorts: unnoted });
+    const { agent } = cluster.hosts[0].agentProcess!;
     await cluster.clock.run(agent!.useCases.services.run(refOf(service), { name: "admin.save" }));
     await cluster.clock.advance(10_000);
     for (const host of cluster.hosts) host.crash();
@@ -195,7 +199,7 @@ Deno.test("mutation: the checkers detect a script that runs again after it succe
 
 Deno.test("mutation: the checkers detect a job that runs again after it succeeded", async () => {
   const found = async (bend?: Mutation) => {
-    const meshed = await MeshedCluster.started(1, { bend });
+    const meshed = await MeshedCluster.started(1, { wrapPorts: bend });
     const { cluster, copies } = meshed;
     const ran = cluster.hosts.find(({ machine }) =>
       machine.started.some(({ argv }) => argv[1] === "once")
@@ -223,10 +227,10 @@ Deno.test("mutation: the checkers detect a child service that outlives its paren
     },
   }));
   const found = async (bend?: Mutation) => {
-    const meshed = await MeshedCluster.started(1, { bend });
+    const meshed = await MeshedCluster.started(1, { wrapPorts: bend });
     const { cluster, service, witness } = meshed;
     await meshed.letPropose(0);
-    const { agent } = meshed.hostOf("scaler-0")!.life!;
+    const { agent } = meshed.hostOf("scaler-0")!.agentProcess!;
     const who = { ...refOf(service), instance: "scaler-0" };
     const inputs = { version: "c1", count: 1 };
     const request = { template: childTemplate, inputs, why: "a customer" };

@@ -13,14 +13,21 @@ import type { Files, Locks, Transports } from "../../../core/ports/mod.ts";
 import { partition } from "../../../core/sim/gossip/mod.ts";
 import { type ClusterParts, SimulatedCluster } from "../../../core/sim/cluster/mod.ts";
 import type { PluginModel } from "../../../core/sim/mod.ts";
-import { clusterParts, embedded, wholeRequest } from "../../support/cluster/cluster_service.ts";
-import { type ClusterStory, liveThroughCluster } from "../../support/cluster/cluster_story.ts";
-import { ProcessWatch } from "../../support/cluster/cluster_checkers.ts";
+import {
+  clusterParts,
+  embedded,
+  fullDeployRequest,
+} from "../../support/cluster/cluster_service.ts";
+import {
+  type ClusterSimulationOptions,
+  runClusterSimulation,
+} from "../../support/cluster/cluster_story.ts";
+import { ProcessChecker } from "../../support/cluster/cluster_checkers.ts";
 import { disagreements } from "../../support/cluster/membership_checkers.ts";
 import { overridden } from "../../support/cluster/overridden.ts";
 import { directoriesOf, directoryByCommands } from "../../support/model_plugins.ts";
 
-type Mutation = NonNullable<typeof clusterParts.bend>;
+type Mutation = NonNullable<typeof clusterParts.wrapPorts>;
 
 const mutateFiles = (bend: (files: Files) => Partial<Files>): Mutation => (ports) => ({
   ...ports,
@@ -81,13 +88,13 @@ async function caughtBy(
   whole?: Mutation,
 ): Promise<string | undefined> {
   for (let seed = 1; seed <= 12; seed++) {
-    const story: ClusterStory = { seed: String(seed), hosts: 5, minutes: 5 };
+    const story: ClusterSimulationOptions = { seed: String(seed), hosts: 5, minutes: 5 };
     try {
-      await liveThroughCluster({ ...story, parts });
+      await runClusterSimulation({ ...story, parts });
     } catch (error) {
       assert.match((error as Error).message, what);
       assert.match((error as Error).message, /replay: deno task sim --seed \d+ --hosts 5/);
-      await liveThroughCluster({ ...story, parts: { bend: whole } });
+      await runClusterSimulation({ ...story, parts: { wrapPorts: whole } });
       return story.seed;
     }
   }
@@ -95,17 +102,21 @@ async function caughtBy(
 }
 
 Deno.test("mutation: the checkers detect writes that skip the generation check", async () => {
-  assert.ok(await caughtBy({ bend: generationNotChecked }, /generation|wish|lost|written/));
+  assert.ok(await caughtBy({ wrapPorts: generationNotChecked }, /generation|wish|lost|written/));
 });
 
 Deno.test("mutation: the checkers detect a store that relies on locks alone", async () => {
   assert.ok(
-    await caughtBy({ bend: lockTrustedAlone }, /generation|wish|lost|written/, slowWithoutLocks),
+    await caughtBy(
+      { wrapPorts: lockTrustedAlone },
+      /generation|wish|lost|written/,
+      slowWithoutLocks,
+    ),
   );
 });
 
 Deno.test("mutation: the checkers detect instances whose epoch never increases", async () => {
-  assert.ok(await caughtBy({ bend: noEpoch }, /in the same epoch/));
+  assert.ok(await caughtBy({ wrapPorts: noEpoch }, /in the same epoch/));
 });
 
 /** A directory plugin that deletes every file on removal, so that the agent has no data left to set aside. */
@@ -221,8 +232,8 @@ Deno.test("mutation: without refutation, a resumed host is never considered aliv
  */
 async function movesWhileCut(bend?: Mutation): Promise<number> {
   const cluster = await clusterOf(5, () => bend);
-  const { useCases } = cluster.hosts[0].life!.agent!;
-  const request = wholeRequest("alpha", { version: "v1", count: 4 });
+  const { useCases } = cluster.hosts[0].agentProcess!.agent!;
+  const request = fullDeployRequest("alpha", { version: "v1", count: 4 });
   await cluster.clock.run(useCases.services.deploy(request));
   await cluster.clock.advance(20_000);
   for (const host of cluster.hosts.slice(0, 3)) host.clock.stepWall(400_000);
@@ -260,10 +271,10 @@ Deno.test("mutation: judging heartbeats by their timestamps causes needless move
 /** Cuts the host of an exclusive instance off from its peers and from shared storage, and returns the findings. */
 async function exclusiveFindings(bend?: Mutation): Promise<readonly string[]> {
   const cluster = await clusterOf(4, () => bend);
-  const watch = new ProcessWatch(cluster);
-  const { useCases } = cluster.hosts[0].life!.agent!;
+  const watch = new ProcessChecker(cluster);
+  const { useCases } = cluster.hosts[0].agentProcess!.agent!;
   await cluster.clock.run(
-    useCases.services.deploy(wholeRequest("only-one", { version: "v1", count: 1 })),
+    useCases.services.deploy(fullDeployRequest("only-one", { version: "v1", count: 1 })),
   );
   await cluster.clock.advance(20_000);
   const runningOn = () =>
@@ -273,7 +284,7 @@ async function exclusiveFindings(bend?: Mutation): Promise<readonly string[]> {
   const [holder, ...others] = runningOn();
   assert.equal(others.length, 0);
   cluster.network.cut(partition([holder.name]));
-  holder.afflict({ subject: /\/state/, fault: { fail: "EIO" } });
+  holder.injectFault({ subject: /\/state/, fault: { fail: "EIO" } });
   await cluster.clock.advance(240_000);
   assert.ok(runningOn().some((host) => host !== holder), "another host has taken it over");
   return watch.findings;

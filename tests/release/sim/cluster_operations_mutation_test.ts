@@ -8,16 +8,16 @@ import type { ClusterParts } from "../../../core/sim/cluster/mod.ts";
 import { MeshedCluster } from "../../support/cluster/meshed_cluster.ts";
 import { overridden } from "../../support/cluster/overridden.ts";
 
-type Mutation = NonNullable<ClusterParts["bend"]>;
+type Mutation = NonNullable<ClusterParts["wrapPorts"]>;
 
 const hosts = 2;
 
 /** Deploys, updates and deletes a service, and returns the findings. */
 async function lifecycleFindings(bend?: Mutation): Promise<string> {
-  const meshed = await MeshedCluster.started(1, { bend }, hosts);
+  const meshed = await MeshedCluster.started(1, { wrapPorts: bend }, hosts);
   const { cluster, scripts: { operations }, service } = meshed;
   const ref = { namespace: "default", service };
-  const { agent } = cluster.hosts[0].life!;
+  const { agent } = cluster.hosts[0].agentProcess!;
   const { services } = agent!.useCases;
   await cluster.clock.run(services.deploy({ ref, inputs: { version: "v2" } }));
   await cluster.clock.advance(30_000);
@@ -64,7 +64,7 @@ Deno.test("a relationship's script folder is removed from a host after the targe
     const left = () =>
       from.machine.disk.list("/own/data").filter((name) => /zonefile.*target$/.test(name));
     assert.equal(left().length, 1);
-    const { services } = from.life!.agent!.useCases;
+    const { services } = from.agentProcess!.agent!.useCases;
     const ref = { namespace: "default", service };
     await cluster.clock.run(services.move(ref, { instance: "zone-0", to: to.name }));
     await cluster.clock.advance(1_000);

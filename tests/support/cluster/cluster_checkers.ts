@@ -60,7 +60,7 @@ const thawGraceSeconds = 15;
  * Processes on a frozen machine do not count as running: the takeover was legitimate, and the guard that would stop
  * them is frozen too. After the machine resumes, a duplicate is tolerated for a short grace period.
  */
-export class ProcessWatch {
+export class ProcessChecker {
   readonly findings: string[] = [];
   readonly #cluster: SimulatedCluster;
 

@@ -183,7 +183,7 @@ export function templateOf(
 }
 
 /** Returns a request for a full deploy. */
-export function wholeRequest(
+export function fullDeployRequest(
   service: string,
   inputs: ServiceInputs,
   parts: ServiceParts = {},

@@ -10,17 +10,17 @@ import { type ClusterParts, SimulatedCluster } from "../../../core/sim/cluster/m
 import {
   type Change,
   historyFindings,
-  ProcessWatch,
+  ProcessChecker,
   settlementFindings,
 } from "./cluster_checkers.ts";
 import {
   changeRequest,
   clusterParts,
   embedded,
+  fullDeployRequest,
   isExclusive,
   refOf,
   type ServiceParts,
-  wholeRequest,
 } from "./cluster_service.ts";
 import { dataFindings } from "./data_checkers.ts";
 import { DataClient } from "./data_client.ts";
@@ -35,7 +35,7 @@ import { ScriptChecker } from "./script_watch.ts";
 import { StateWitness } from "./state_witness.ts";
 import { injectFault } from "./trouble.ts";
 
-export interface ClusterStory {
+export interface ClusterSimulationOptions {
   readonly seed: string;
   readonly hosts: number;
   /** Duration of the fault phase. */
@@ -73,21 +73,22 @@ const eachHostService = "bravo";
 const meshedServices = ["alpha", "bravo"] as const;
 
 /** Returns the self-modifying service of the seed's run, if there is one. */
-export function meshedIn(seed: ClusterStory["seed"]): string | undefined {
+export function meshedServiceForSeed(seed: ClusterSimulationOptions["seed"]): string | undefined {
   const random = new SeededRandom(seed).stream("meshed");
   return random.chance(0.3) ? random.pick(meshedServices) : undefined;
 }
 
 /** Whether the run of a seed has the services of `dependent_services.ts`. */
-export function hasDependentServices(seed: ClusterStory["seed"]): boolean {
-  return meshedIn(seed) === undefined && new SeededRandom(seed).stream("dependent").chance(0.25);
+export function hasDependentServices(seed: ClusterSimulationOptions["seed"]): boolean {
+  return meshedServiceForSeed(seed) === undefined &&
+    new SeededRandom(seed).stream("dependent").chance(0.25);
 }
 
 /**
  * Returns the NFS version that hosts use for shared storage in the seed's run, or `undefined` if the run does not use
  * NFS.
  */
-function nfsOf(seed: ClusterStory["seed"]): NfsVersion | undefined {
+function nfsOf(seed: ClusterSimulationOptions["seed"]): NfsVersion | undefined {
   const random = new SeededRandom(seed).stream("nfs");
   return random.chance(0.4) ? random.pick(["3", "4.0", "4.2"] as const) : undefined;
 }
@@ -109,7 +110,9 @@ function contentsOf(seed: string): Contents {
 }
 
 /** Runs a cluster simulation. If an invariant is violated, throws an error whose message contains the full log. */
-export async function liveThroughCluster(options: ClusterStory): Promise<ClusterReport> {
+export async function runClusterSimulation(
+  options: ClusterSimulationOptions,
+): Promise<ClusterReport> {
   const simulation = new ClusterSimulation(options);
   try {
     return await simulation.run();
@@ -126,7 +129,7 @@ export async function liveThroughCluster(options: ClusterStory): Promise<Cluster
 
 class ClusterSimulation {
   readonly lines: string[] = [];
-  readonly #options: ClusterStory;
+  readonly #options: ClusterSimulationOptions;
   readonly #random: SeededRandom;
   readonly #changes: Change[] = [];
   readonly #bugs: string[] = [];
@@ -137,7 +140,7 @@ class ClusterSimulation {
   #asked = 0;
   #cluster!: SimulatedCluster;
   #witness!: StateWitness;
-  #processChecker!: ProcessWatch;
+  #processChecker!: ProcessChecker;
   #incarnations!: IncarnationChecker;
   #hostRequests!: HostRequests;
   #client!: DataClient;
@@ -152,14 +155,14 @@ class ClusterSimulation {
   #dependent?: DependentServices;
   #isOver = false;
 
-  constructor(options: ClusterStory) {
+  constructor(options: ClusterSimulationOptions) {
     this.#options = options;
     this.#random = new SeededRandom(options.seed).stream("story");
     const random = new SeededRandom(options.seed).stream("bound");
     this.#boundTo = random.chance(0.3) ? `h${random.integer(1, options.hosts)}` : undefined;
     this.#isEachHost = new SeededRandom(options.seed).stream("each host").chance(0.4);
     this.#contents = contentsOf(options.seed);
-    this.#meshed = meshedIn(options.seed);
+    this.#meshed = meshedServiceForSeed(options.seed);
   }
 
   async run(): Promise<ClusterReport> {
@@ -177,7 +180,7 @@ class ClusterSimulation {
     });
     this.#cluster = cluster;
     this.#witness = new StateWitness(cluster.shared, () => cluster.clock.monotonicMs());
-    this.#processChecker = new ProcessWatch(cluster);
+    this.#processChecker = new ProcessChecker(cluster);
     this.#incarnations = new IncarnationChecker(cluster, cluster.id);
     this.#hostRequests = new HostRequests(cluster);
     this.#client = new DataClient(cluster);
@@ -302,7 +305,7 @@ class ClusterSimulation {
   /** Ends all faults. In some runs, one host stays down permanently. */
   #endAll(): void {
     for (const end of [...this.#ends]) end();
-    for (const host of this.#cluster.hosts) host.spare();
+    for (const host of this.#cluster.hosts) host.cancelCrashes();
     this.#isOver = true;
     this.#mesh?.end();
     this.#dependent?.end();
@@ -332,14 +335,14 @@ class ClusterSimulation {
    * schedulable.
    */
   async #administer(): Promise<void> {
-    const able = this.#cluster.hosts.filter(({ life }) => life?.agent);
+    const able = this.#cluster.hosts.filter(({ agentProcess: life }) => life?.agent);
     const change = able.length > 0 ? this.#hostRequests.change(this.#random) : undefined;
     if (!change) return;
     const host = this.#random.pick(able);
     const name = `${change.host} ${JSON.stringify(change.wish)}`;
     this.#log(`${host.name} is asked to make ${name}`);
     try {
-      await host.life!.agent!.useCases.hosts.change(change.host, change.wish);
+      await host.agentProcess!.agent!.useCases.hosts.change(change.host, change.wish);
       change.end(true);
       this.#log(`${name} is acknowledged`);
     } catch (error) {
@@ -358,14 +361,14 @@ class ClusterSimulation {
 
   /** Simulates a user who moves, restores or purges data through a random agent. */
   async #requestDataChange(): Promise<void> {
-    const able = this.#cluster.hosts.filter(({ life }) => life?.agent);
+    const able = this.#cluster.hosts.filter(({ agentProcess: life }) => life?.agent);
     const service = this.#random.pick([...this.#contents.keys()]);
     const wish = this.#dataRequests.choose(service, this.#random);
     if (wish === undefined || able.length === 0) return;
     const host = this.#random.pick(able);
     this.#log(`${host.name} is asked ${wish.what}`);
     try {
-      this.#log(`${wish.what}: ${await wish.ask(host.life!.agent!.useCases)}`);
+      this.#log(`${wish.what}: ${await wish.ask(host.agentProcess!.agent!.useCases)}`);
     } catch (error) {
       this.#recordBug(wish.what, error);
     }
@@ -379,14 +382,14 @@ class ClusterSimulation {
   }
 
   async #sendChange(service: string): Promise<void> {
-    const able = this.#cluster.hosts.filter(({ life }) => life?.agent);
+    const able = this.#cluster.hosts.filter(({ agentProcess: life }) => life?.agent);
     if (able.length === 0) return;
     const host = this.#random.pick(able);
     const change = this.#record({ service, change: this.#change(service) });
     const name = `#${change.id} ${service} ${JSON.stringify(change.change)}`;
     this.#log(`${host.name} is asked ${name}`);
-    const { life } = host;
-    this.#unanswered.set(change, () => host.life === life);
+    const { agentProcess: life } = host;
+    this.#unanswered.set(change, () => host.agentProcess === life);
     try {
       const answer = await this.#send(life!.agent!.useCases, change);
       const refused = answer.problems.find(({ severity }) => severity === "error");
@@ -435,11 +438,11 @@ class ClusterSimulation {
 
   async #send(useCases: UseCases, { service, change }: Change) {
     if (change === "delete") {
-      this.#history.chooses(service);
+      this.#history.recordReplacement(service);
       return await useCases.services.delete(refOf(service), {});
     }
     return "whole" in change
-      ? await useCases.services.deploy(wholeRequest(service, change.whole, {
+      ? await useCases.services.deploy(fullDeployRequest(service, change.whole, {
         ...(service === boundService && this.#boundTo && { boundTo: this.#boundTo }),
         isEachHost: this.#isEachHost && service === eachHostService,
         content: this.#contents.get(service),
@@ -476,7 +479,8 @@ class ClusterSimulation {
   }
 
   async #dataFindings(): Promise<string[]> {
-    const { agent } = this.#cluster.hosts.find(({ life }) => life?.agent)!.life!;
+    const { agent } = this.#cluster.hosts.find(({ agentProcess: life }) => life?.agent)!
+      .agentProcess!;
     try {
       return this.#history.settled(await this.#cluster.clock.run(agent!.useCases.data.list({})));
     } catch (error) {

@@ -67,7 +67,7 @@ export class DataHistory {
   /**
    * Records a user's request to replace data. Returns a function that removes the record if the request is rejected.
    */
-  chooses(service: string, directory?: string): () => void {
+  recordReplacement(service: string, directory?: string): () => void {
     const choice: DataReplacement = {
       service,
       ...(directory !== undefined && { directory }),

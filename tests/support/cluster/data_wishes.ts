@@ -107,7 +107,7 @@ export class DataRequests {
     directory: string,
     ask: () => ReturnType<UseCases["data"]["restore"]>,
   ): Promise<string> {
-    const takeBack = this.#history.chooses(service, directory);
+    const takeBack = this.#history.recordReplacement(service, directory);
     const { changed, problems } = await ask();
     if (!hasErrors(problems)) return `changes ${changed}`;
     takeBack();

@@ -5,7 +5,7 @@
 import { ProblemError } from "../../../core/base/mod.ts";
 import type { FakeProcess, SeededRandom } from "../../../core/sim/mod.ts";
 import type { SimulatedCluster } from "../../../core/sim/cluster/mod.ts";
-import { type ServiceInputs, type ServiceParts, wholeRequest } from "./cluster_service.ts";
+import { fullDeployRequest, type ServiceInputs, type ServiceParts } from "./cluster_service.ts";
 import { DrainChecker } from "./mesh_checkers.ts";
 import type { ChangeLog } from "./mesh_programs.ts";
 import type { StateWitness } from "./state_witness.ts";
@@ -139,16 +139,17 @@ export class DependentServices {
 
   /** Returns whether the change was accepted. */
   async #deploy(service: Service, inputs: ServiceInputs, attempts = 1): Promise<boolean> {
-    const able = this.#cluster.hosts.filter(({ life }) => life?.agent);
+    const able = this.#cluster.hosts.filter(({ agentProcess: life }) => life?.agent);
     if (able.length === 0) return false;
     const host = this.#random.pick(able);
     const change = this.#asked.add({ service, change: { whole: inputs } });
     const name = `#${change.id} ${service} ${JSON.stringify(inputs)} on ${host.name}`;
     try {
-      const request = wholeRequest(service, inputs, parts[service]);
-      const { generation, changed, problems } = await host.life!.agent!.useCases.services.deploy(
-        request,
-      );
+      const request = fullDeployRequest(service, inputs, parts[service]);
+      const { generation, changed, problems } = await host.agentProcess!.agent!.useCases.services
+        .deploy(
+          request,
+        );
       const refused = problems.find(({ severity }) => severity === "error");
       if (!refused) change.acknowledged = { generation, changed };
       this.#asked.say(

@@ -22,7 +22,7 @@ export class IncarnationChecker {
   seen = 0;
 
   #see(from: NetworkHost, bytes: Uint8Array): void {
-    const { life } = this.#cluster.hosts.find(({ name }) => name === from.name)!;
+    const { agentProcess: life } = this.#cluster.hosts.find(({ name }) => name === from.name)!;
     const { messages } = decodePacketMessages(openPacket(bytes, { label: this.#label }));
     for (const message of messages) {
       if (message.type !== "alive" || message.node !== from.name) continue;
@@ -44,7 +44,7 @@ export class IncarnationChecker {
 export function disagreements(cluster: SimulatedCluster): string[] {
   const findings: string[] = [];
   const running = cluster.hosts.filter(({ isPowered }) => isPowered);
-  for (const { name, life } of running) {
+  for (const { name, agentProcess: life } of running) {
     if (!life?.agent) {
       findings.push(`no agent runs on ${name}`);
       continue;

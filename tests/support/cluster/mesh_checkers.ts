@@ -238,7 +238,7 @@ export async function viewFindings(
       name === host &&
       machine.running().some(({ unit }) => unit === `khutulun.${service}.${instance}`)
     );
-  for (const { machine, life } of hosts) {
+  for (const { machine, agentProcess: life } of hosts) {
     const unit = `khutulun.${service}.${clientNode}-0`;
     if (!life?.agent || !machine.running().some((each) => each.unit === unit)) continue;
     const who = { namespace: "default", service, instance: `${clientNode}-0` };

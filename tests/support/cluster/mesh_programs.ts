@@ -40,7 +40,7 @@ export class MeshPrograms {
 
   /** Registers the template for child services, and starts the programs. */
   async begin(): Promise<void> {
-    const { packages } = this.#cluster.hosts[0].life!.agent!.useCases;
+    const { packages } = this.#cluster.hosts[0].agentProcess!.agent!.useCases;
     const files = uploadOf({ "service.yaml": templateOf(childTemplate, {}) });
     const place = { namespace: "default", name: childTemplate };
     await this.#cluster.clock.run(packages.register("template", files, place));
@@ -50,7 +50,7 @@ export class MeshPrograms {
   #goOnLater(): void {
     this.#cluster.clock.schedule(everyMs, () => {
       if (this.isOver) return;
-      for (const { isPowered, clock, life, machine } of this.#cluster.hosts) {
+      for (const { isPowered, clock, agentProcess: life, machine } of this.#cluster.hosts) {
         if (!isPowered || clock.isFrozen || !life?.agent) continue;
         for (const process of machine.running()) void this.#act(process, life.agent);
       }

@@ -205,7 +205,7 @@ export class MeshSimulation {
   }
 
   #useCases(): UseCases | undefined {
-    const able = this.#cluster.hosts.filter(({ life }) => life?.agent);
-    return able.length > 0 ? this.#random.pick(able).life!.agent!.useCases : undefined;
+    const able = this.#cluster.hosts.filter(({ agentProcess: life }) => life?.agent);
+    return able.length > 0 ? this.#random.pick(able).agentProcess!.agent!.useCases : undefined;
   }
 }

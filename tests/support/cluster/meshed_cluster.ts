@@ -3,7 +3,7 @@ import type { Agent } from "../../../core/agent/mod.ts";
 import { SeededRandom } from "../../../core/sim/mod.ts";
 import { type ClusterParts, SimulatedCluster } from "../../../core/sim/cluster/mod.ts";
 import type { Change } from "./cluster_checkers.ts";
-import { clusterParts, embedded, refOf, wholeRequest } from "./cluster_service.ts";
+import { clusterParts, embedded, fullDeployRequest, refOf } from "./cluster_service.ts";
 import { MeshPrograms } from "./mesh_programs.ts";
 import { DrainChecker } from "./mesh_checkers.ts";
 import { ScriptChecker } from "./script_watch.ts";
@@ -37,7 +37,7 @@ export class MeshedCluster {
     await cluster.clock.advance(5_000);
     const inputs = { version: "v1", count };
     meshed.note({ service: meshed.service, change: { whole: inputs } });
-    const request = wholeRequest(meshed.service, inputs, { isMeshed: true });
+    const request = fullDeployRequest(meshed.service, inputs, { isMeshed: true });
     await meshed.ask(({ useCases }) => useCases.services.deploy(request));
     await cluster.clock.advance(30_000);
     return meshed;
@@ -45,7 +45,8 @@ export class MeshedCluster {
 
   /** Sends a request to the first running agent. */
   ask<T>(question: (agent: Agent) => Promise<T>): Promise<T> {
-    const { agent } = this.cluster.hosts.find(({ life }) => life?.agent)!.life!;
+    const { agent } = this.cluster.hosts.find(({ agentProcess: life }) => life?.agent)!
+      .agentProcess!;
     return this.cluster.clock.run(question(agent!));
   }
 

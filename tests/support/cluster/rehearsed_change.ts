@@ -8,7 +8,7 @@ import { SeededRandom } from "../../../core/sim/mod.ts";
 import { SimulatedCluster } from "../simulated_cluster.ts";
 import { uploadOf } from "../simulated_host.ts";
 
-export interface RehearsedStory {
+export interface RehearsalOptions {
   readonly seed: string;
   readonly change: "lose" | "drain";
 }
@@ -31,7 +31,7 @@ const settledMs = 150_000;
 
 /** Creates a cluster with services, rehearses a host change, applies the change, and compares the results. */
 export async function rehearseAndChange(
-  { seed, change }: RehearsedStory,
+  { seed, change }: RehearsalOptions,
 ): Promise<RehearsalComparison> {
   const random = new SeededRandom(seed);
   const cluster = await SimulatedCluster.started(random.integer(3, 5));

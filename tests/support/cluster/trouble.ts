@@ -113,7 +113,7 @@ const kinds: readonly (readonly [number, Begin])[] = [
     }
     // During its grace period, a restarted file server lets clients reclaim their state but blocks all writes.
     const ends = hosts.map((host) =>
-      host.afflict({
+      host.injectFault({
         operations: ["writeNew", "append", "link", "rename", "remove", "tryLock"],
         subject: state,
         fault: { timesOutMs: 10_000, isDone: "late" },
@@ -124,7 +124,7 @@ const kinds: readonly (readonly [number, Begin])[] = [
   }],
   [6, (_cluster, host, random) => {
     const rule = { ...random.pick(stateRules)(random), skip: random.integer(0, 20) };
-    const end = host.afflict(rule);
+    const end = host.injectFault(rule);
     const { operations = ["all"], fault } = rule;
     return { what: `${host.name} sees ${operations} of the state ${JSON.stringify(fault)}`, end };
   }],
@@ -172,7 +172,7 @@ const kinds: readonly (readonly [number, Begin])[] = [
     // Do not kill a guard while its agent is down, because nothing could restart the guard. See the limits of exclusive
     // instances in `docs/design/placement.md`.
     const running = host.machine.running()
-      .filter(({ argv }) => host.life?.agent !== undefined || !argv.includes(guardName));
+      .filter(({ argv }) => host.agentProcess?.agent !== undefined || !argv.includes(guardName));
     if (running.length === 0) return { what: `nothing runs on ${host.name}`, end: nothing };
     const process = random.pick(running);
     host.machine.exit(process);
@@ -180,7 +180,7 @@ const kinds: readonly (readonly [number, Begin])[] = [
   }],
   [1, (_cluster, host, random) => {
     const fault = random.pick([{ hang: true }, { fail: "EIO" }] as const);
-    const end = host.afflict({ operations: ["plugin"], times: 3, fault });
+    const end = host.injectFault({ operations: ["plugin"], times: 3, fault });
     return { what: `plugins on ${host.name} ${JSON.stringify(fault)}`, end };
   }],
 ];

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { bundledProgram, launcherScript } from "../../support/bundled_program.ts";
 import { type Need, testWith } from "../../support/needs.ts";
-import { personAtTerminal } from "../../support/person_at_terminal.ts";
+import { runInTerminal } from "../../support/person_at_terminal.ts";
 
 interface Shell {
   readonly needs: readonly Need[];
@@ -47,7 +47,7 @@ for (const [name, { needs, start, prepare }] of Object.entries(shells)) {
         await Deno.writeFile(`${folder}/script`, stdout);
         await Deno.writeTextFile(`${folder}/notes.yaml`, "");
         const lines = [...prepare, "cd FOLDER"].map((line) => line.replaceAll("FOLDER", folder));
-        const played = await personAtTerminal({
+        const played = await runInTerminal({
           argv: start.split(" "),
           env: {
             PATH: `${folder}:${Deno.env.get("PATH")}`,

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { eventually } from "../../support/eventually.ts";
 import { testWith } from "../../support/needs.ts";
-import { personAtTerminal, type Played } from "../../support/person_at_terminal.ts";
+import { runInTerminal, type TerminalResult } from "../../support/person_at_terminal.ts";
 import { RealAgent } from "../../support/real_agent.ts";
 import { requiredStep } from "../../support/required_step.ts";
 
@@ -18,8 +18,8 @@ service_template:
 `;
 
 /** Runs `service exec` in a pseudo-terminal, driven by `script`. */
-function play(agent: RealAgent, args: readonly string[], script: string): Promise<Played> {
-  return personAtTerminal({
+function play(agent: RealAgent, args: readonly string[], script: string): Promise<TerminalResult> {
+  return runInTerminal({
     argv: agent.argvOf(["service", "exec", ...args]),
     env: { ...agent.environment, TERM: "vt220" },
     script: script.split("\n"),

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { eventually } from "../../support/eventually.ts";
 import { testWith } from "../../support/needs.ts";
-import { personAtTerminal } from "../../support/person_at_terminal.ts";
+import { runInTerminal } from "../../support/person_at_terminal.ts";
 import { RealAgent } from "../../support/real_agent.ts";
 import { requiredStep } from "../../support/required_step.ts";
 
@@ -22,7 +22,7 @@ testWith(
   async (context) => {
     await RealAgent.withRunning(async (agent) => {
       const play = (script: readonly string[], env: Record<string, string> = {}) =>
-        personAtTerminal({
+        runInTerminal({
           argv: agent.argvOf(["top"]),
           env: { ...agent.environment, NO_COLOR: "1", TERM: "xterm", ...env },
           script,

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { eventually } from "../../support/eventually.ts";
 import { testWith } from "../../support/needs.ts";
-import { personAtTerminal } from "../../support/person_at_terminal.ts";
+import { runInTerminal } from "../../support/person_at_terminal.ts";
 import { RealAgent } from "../../support/real_agent.ts";
 
 const template = `
@@ -19,7 +19,7 @@ testWith(
   async () => {
     await RealAgent.withRunning(async (agent) => {
       const path = await agent.write("shop/shop.yaml", template);
-      const watching = personAtTerminal({
+      const watching = runInTerminal({
         argv: agent.argvOf(["service", "list", "--watch"]),
         env: { ...agent.environment, NO_COLOR: "1", TERM: "vt220" },
         script: [

@@ -13,7 +13,7 @@ import {
 } from "../../../core/trust/mod.ts";
 import { eventually } from "../../support/eventually.ts";
 import { RealCluster } from "../../support/real_cluster.ts";
-import { anAuthority, credentialsOf } from "../../support/trust_material.ts";
+import { createTestAuthority, credentialsOf } from "../../support/trust_material.ts";
 
 /**
  * A scripted attacker against the test's own cluster. The attacker knows all listening addresses and can replay
@@ -83,7 +83,7 @@ async function attackApi({ target, serverName, authority }: Target): Promise<voi
     nowMs: Date.now() - 7_200_000,
     lifeMs: 3_600_000,
   });
-  const foreign = await credentialsOf(await anAuthority(), root);
+  const foreign = await credentialsOf(await createTestAuthority(), root);
   const attempts = [
     { credentials: own, code: "TRUST_CERTIFICATE_MISSING" },
     { credentials: { ...foreign, ...own }, code: "TRUST_CERTIFICATE_FOREIGN" },

@@ -5,7 +5,7 @@ import { connectByTls } from "../../../core/platform/tls/mod.ts";
 import { clusterServerName, parseToken } from "../../../core/trust/mod.ts";
 import { eventually } from "../../support/eventually.ts";
 import { RealCluster } from "../../support/real_cluster.ts";
-import { anAuthority } from "../../support/trust_material.ts";
+import { createTestAuthority } from "../../support/trust_material.ts";
 
 const template = `tosca_definitions_version: tosca_2_0
 imports:
@@ -72,7 +72,11 @@ Deno.test("a context gives remote access to the cluster's API while its certific
       const late = await far("--context", "short", "host", "list");
       assert.deepEqual([late.code, /TRUST_CERTIFICATE_EXPIRED/.test(late.stderr)], [6, true]);
       const context = JSON.parse(await Deno.readTextFile(file));
-      const other = { ...context, name: "other", authority: (await anAuthority()).certificate };
+      const other = {
+        ...context,
+        name: "other",
+        authority: (await createTestAuthority()).certificate,
+      };
       await Deno.writeTextFile(`${file}.other`, JSON.stringify(other));
       await good("context", "add", `${file}.other`);
       const wrong = await far("--context", "other", "host", "list");

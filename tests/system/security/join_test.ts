@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { formatToken, type JoinToken, parseToken } from "../../../core/trust/mod.ts";
 import { RealCluster } from "../../support/real_cluster.ts";
-import { anAuthority } from "../../support/trust_material.ts";
+import { createTestAuthority } from "../../support/trust_material.ts";
 
 Deno.test("join refuses each invalid token and state directory with one problem, and leaves nothing behind", async () => {
   await RealCluster.with(["alpha"], async (cluster) => {
     const beta = cluster.add("beta");
     const token = parseToken(await cluster.token(), Date.now());
-    const other = await anAuthority();
+    const other = await createTestAuthority();
     const word = (parts: Partial<JoinToken>) => formatToken({ ...token, ...parts });
     const cases: readonly [code: string, token: string, ...args: string[]][] = [
       ["TRUST_TOKEN_INVALID", "kht1_cut"],

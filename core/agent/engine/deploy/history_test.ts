@@ -2,10 +2,16 @@ import assert from "node:assert/strict";
 import { ProblemError } from "../../../base/mod.ts";
 import { helloGraph } from "../../../../tests/support/hello_graph.ts";
 import { deployHello, follow, helloRef } from "../../../../tests/support/simulated_service.ts";
-import { type Life, SimulatedHost, uploadOf } from "../../../../tests/support/simulated_host.ts";
+import {
+  type AgentProcess,
+  SimulatedHost,
+  uploadOf,
+} from "../../../../tests/support/simulated_host.ts";
 
 /** A host on which hello was deployed with each greeting in turn. */
-async function hostWith(...greetings: string[]): Promise<{ host: SimulatedHost; life: Life }> {
+async function hostWith(
+  ...greetings: string[]
+): Promise<{ host: SimulatedHost; life: AgentProcess }> {
   const host = await SimulatedHost.seeded();
   const life = await host.start();
   for (const greeting of greetings) await deployHello(host, life, { greeting });
@@ -16,14 +22,14 @@ function greeting({ machine }: SimulatedHost): string | undefined {
   return machine.running().find(({ argv }) => argv[0] === "web")?.env.GREETING;
 }
 
-async function rollBack(host: SimulatedHost, { agent }: Life, to?: number) {
+async function rollBack(host: SimulatedHost, { agent }: AgentProcess, to?: number) {
   return await host.clock.run((async () => {
     const answer = await agent.useCases.services.rollback(helloRef, { to });
     return { answer, end: await follow(agent.useCases, answer.generation) };
   })());
 }
 
-function history(host: SimulatedHost, { agent }: Life) {
+function history(host: SimulatedHost, { agent }: AgentProcess) {
   return host.clock.run(agent.useCases.services.history(helloRef));
 }
 

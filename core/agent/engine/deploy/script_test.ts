@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import type { Effect, HostPlan, Step } from "../../../plan/mod.ts";
-import { stepDoing } from "../../../../tests/support/plain_step.ts";
+import { stepWithEffect } from "../../../../tests/support/plain_step.ts";
 import { renderScript } from "./script.ts";
 
 function scriptOf(effect: Effect, parts: Partial<Step> = {}, plan: Partial<HostPlan> = {}): string {
   const script = renderScript([{
     host: "h1",
     ref: { namespace: "default", service: "shop" },
-    steps: [stepDoing(effect, parts)],
+    steps: [stepWithEffect(effect, parts)],
     waits: [],
     later: [],
     problems: [],
@@ -104,7 +104,9 @@ Deno.test("renderScript() keeps a name with line breaks in its comment: it is no
   const script = renderScript([{
     host: "h1",
     ref: { namespace: "default", service: "shop" },
-    steps: [stepDoing({ exec: { argv: ["true"] } }, { item, why: `start ${item}`, gate: "start" })],
+    steps: [
+      stepWithEffect({ exec: { argv: ["true"] } }, { item, why: `start ${item}`, gate: "start" }),
+    ],
     waits: [{ item, gate: "start", for: [`a${item}`] }],
     later: [{ item, why: `wait for ${item}` }],
     problems: [],
@@ -121,7 +123,7 @@ Deno.test("renderScript() leaves to whoever runs it what others may use", () => 
   const script = renderScript([{
     host: "h1",
     ref: { namespace: "default", service: "shop" },
-    steps: [stepDoing(remove, { why: "remove the image", sole: "other:image:web" })],
+    steps: [stepWithEffect(remove, { why: "remove the image", sole: "other:image:web" })],
     waits: [],
     later: [],
     problems: [],

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { stepDoing } from "../../../../tests/support/plain_step.ts";
+import { stepWithEffect } from "../../../../tests/support/plain_step.ts";
 import { ProblemError } from "../../../base/mod.ts";
 import type { Effect, Step } from "../../../plan/mod.ts";
 import {
@@ -39,7 +39,7 @@ function host(faults = new Faults()) {
     openSecret: ({ name }) => Promise.resolve(new TextEncoder().encode(`${name} is tiger`)),
   };
   const run = (effect: Effect, parts: Partial<Step> = {}) =>
-    clock.run(runStep(stepDoing(effect, parts), ports));
+    clock.run(runStep(stepWithEffect(effect, parts), ports));
   return { clock, machine, files, processes, run };
 }
 

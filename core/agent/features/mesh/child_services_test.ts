@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { client } from "../../../../tests/support/polite_hello.ts";
 import { SimulatedHost } from "../../../../tests/support/simulated_host.ts";
 import { helloRef, helloRequest } from "../../../../tests/support/simulated_service.ts";
-import { childStories, greetings } from "../../../../tests/support/child_stories.ts";
+import { childServiceSweeps, greetings } from "../../../../tests/support/child_stories.ts";
 import { clientOf, deployParent, registerSite, site } from "../../../../tests/support/tenants.ts";
 import { testSize } from "../../../../tests/support/test_size.ts";
 import type { Problem } from "../../../base/mod.ts";
@@ -168,6 +168,6 @@ Deno.test("children go with a parent whose template has come to have none", asyn
   await life.stop();
 });
 
-for (const [title, walk] of Object.entries(childStories)) {
+for (const [title, walk] of Object.entries(childServiceSweeps)) {
   Deno.test(title, () => walk(testSize({ sample: 9, full: 1 })));
 }

@@ -5,13 +5,13 @@ import {
   follow,
   helloRef,
 } from "../../../../tests/support/simulated_service.ts";
-import { type Life, SimulatedHost } from "../../../../tests/support/simulated_host.ts";
+import { type AgentProcess, SimulatedHost } from "../../../../tests/support/simulated_host.ts";
 import { ProblemError } from "../../../base/mod.ts";
 import type { Proposal } from "../../../mesh/mod.ts";
 import { ProposalRefused } from "../../engine/deploy/proposal_refused.ts";
 import { client, greet, request } from "../../../../tests/support/polite_hello.ts";
 
-async function deployed(): Promise<{ host: SimulatedHost; life: Life }> {
+async function deployed(): Promise<{ host: SimulatedHost; life: AgentProcess }> {
   const host = await SimulatedHost.seeded();
   const life = await host.start();
   await settle(host, life, () => life.agent.useCases.services.deploy(request()));
@@ -20,7 +20,7 @@ async function deployed(): Promise<{ host: SimulatedHost; life: Life }> {
 
 function settle<T extends { readonly generation: number }>(
   { clock }: SimulatedHost,
-  { agent: { useCases } }: Life,
+  { agent: { useCases } }: AgentProcess,
   work: () => Promise<T>,
 ): Promise<T> {
   return clock.run((async () => {
@@ -202,7 +202,7 @@ Deno.test("self() and watch() show an instance what its relationships lead to", 
 
 Deno.test("report() shows others what an instance tells of itself, and goes through a restart of the agent", async () => {
   const { host, life } = await deployed();
-  const loadIn = async ({ agent: { mesh } }: Life) =>
+  const loadIn = async ({ agent: { mesh } }: AgentProcess) =>
     (await host.clock.run(mesh.self(client))).to.web[0].attributes.load;
   const web = { ...client, instance: "web-0" };
   const writes = () => life.faults.effects.filter((each) => each.includes("reported/alpha")).length;

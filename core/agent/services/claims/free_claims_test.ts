@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { type Life, SimulatedHost } from "../../../../tests/support/simulated_host.ts";
+import { type AgentProcess, SimulatedHost } from "../../../../tests/support/simulated_host.ts";
 import { deployHello } from "../../../../tests/support/simulated_service.ts";
 
 function claims(host: SimulatedHost): string[] {
@@ -8,7 +8,7 @@ function claims(host: SimulatedHost): string[] {
   ).map((path) => path.slice(path.lastIndexOf("/") + 1));
 }
 
-async function deploy(host: SimulatedHost, life: Life, port: number): Promise<void> {
+async function deploy(host: SimulatedHost, life: AgentProcess, port: number): Promise<void> {
   const { answer, end } = await deployHello(host, life, { port: { port } });
   assert.deepEqual(answer.problems, []);
   assert.equal(end?.kind, "settled");

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { fail, problem } from "../../../base/mod.ts";
 import { fakeAgent, serveInMemory } from "../../../../tests/support/fake_agent.ts";
-import { type CliWorld, runInMemory } from "../../../../tests/support/fake_surroundings.ts";
+import { type FakeCliOptions, runInMemory } from "../../../../tests/support/fake_surroundings.ts";
 
 type Asked = [kind: string, options: Record<string, unknown>];
 
 /** Runs a command line, and records the calls to the installer. */
-async function run(line: string, failing?: () => never, world: CliWorld = {}) {
+async function run(line: string, failing?: () => never, world: FakeCliOptions = {}) {
   const asked: Asked[] = [];
   const ended = await runInMemory(line.split(" "), {
     connection: serveInMemory(fakeAgent({})),
@@ -83,7 +83,7 @@ Deno.test("install upgrades the agent, and uninstall removes it", async () => {
 
 Deno.test("install --names prints its steps in plan format, and does not upgrade the agent", async () => {
   const asked: unknown[] = [];
-  const installNames: CliWorld["installNames"] = (names, _options, say) => {
+  const installNames: FakeCliOptions["installNames"] = (names, _options, say) => {
     asked.push(names);
     const exec = { argv: ["getent", "hosts", "alpha.home"] };
     say({ key: "", item: "", why: "check", needs: [], owns: [], timeoutMs: 1, do: { exec } });

@@ -8,11 +8,11 @@ import {
   serveInMemory,
   usedData,
 } from "../../../../tests/support/fake_agent.ts";
-import { type CliWorld, runInMemory } from "../../../../tests/support/fake_surroundings.ts";
+import { type FakeCliOptions, runInMemory } from "../../../../tests/support/fake_surroundings.ts";
 
 const ref = { namespace: "default", service: "hello" };
 
-async function run(line: string, overrides: FakeAnswers = {}, world: CliWorld = {}) {
+async function run(line: string, overrides: FakeAnswers = {}, world: FakeCliOptions = {}) {
   const agent = fakeAgent(overrides);
   const connection = serveInMemory(agent);
   const ended = await runInMemory(line.split(" "), { connection, ...world });
@@ -155,7 +155,7 @@ Deno.test("data purge lists only data that matches all filters", async () => {
 });
 
 Deno.test("data purge keeps --root and --context in the command that it suggests", async () => {
-  const fixOf = async (line: string, world: CliWorld = {}) =>
+  const fixOf = async (line: string, world: FakeCliOptions = {}) =>
     (await run(line, {}, world)).stderr.match(/fix: {2}(.*)\n/)?.[1];
   const local = "data purge -n default --copy 7f3c --root /tmp/one";
   assert.equal(

@@ -1,5 +1,5 @@
 import { deepEqual, equal, match } from "node:assert/strict";
-import { type CliWorld, runInMemory } from "../../../../tests/support/fake_surroundings.ts";
+import { type FakeCliOptions, runInMemory } from "../../../../tests/support/fake_surroundings.ts";
 
 const compose = `services:
   db:
@@ -11,7 +11,7 @@ const compose = `services:
     image: registry.example.org/web:\${TAG:-1}
     colour: blue
 `;
-const world: CliWorld = {
+const world: FakeCliOptions = {
   files: { "shop/compose.yaml": compose, "shop/.env": "DB_PASSWORD=hunter2\nTAG=2\n" },
 };
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { fakeAgent, serveInMemory } from "../../../../tests/support/fake_agent.ts";
-import { type CliWorld, runInMemory } from "../../../../tests/support/fake_surroundings.ts";
+import { type FakeCliOptions, runInMemory } from "../../../../tests/support/fake_surroundings.ts";
 
-async function run(line: string, world: CliWorld = {}) {
+async function run(line: string, world: FakeCliOptions = {}) {
   const agent = fakeAgent();
   const connection = serveInMemory(agent);
   return { agent, ...await runInMemory(line.split(" "), { connection, ...world }) };

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { problem } from "../../../base/mod.ts";
 import { fakeAgent, serveInMemory } from "../../../../tests/support/fake_agent.ts";
-import { type CliWorld, runInMemory } from "../../../../tests/support/fake_surroundings.ts";
+import { type FakeCliOptions, runInMemory } from "../../../../tests/support/fake_surroundings.ts";
 import type { SeedOptions } from "../../environment.ts";
 
 Deno.test("cluster token create prints only the token to stdout", async () => {
@@ -46,7 +46,7 @@ Deno.test("join @FILE reads the token from the file, joins, then runs the agent"
 });
 
 /** Runs a join command against fakes, and records the order of its steps. */
-async function joined(line: string, world: CliWorld = {}) {
+async function joined(line: string, world: FakeCliOptions = {}) {
   const done: string[] = [];
   const [host] = await fakeAgent().hosts.list();
   const hosts = [host, { ...host, name: "beta" }];

@@ -6,7 +6,7 @@ import {
   fakeProcess,
   serveInMemory,
 } from "../../../../tests/support/fake_agent.ts";
-import { type CliWorld, runInMemory } from "../../../../tests/support/fake_surroundings.ts";
+import { type FakeCliOptions, runInMemory } from "../../../../tests/support/fake_surroundings.ts";
 
 const said: Readonly<Record<string, string>> = {
   "web-0": "2026-01-02T03:00:01.000Z one\n2026-01-02T03:00:03.000Z three\n",
@@ -14,7 +14,7 @@ const said: Readonly<Record<string, string>> = {
 };
 
 /** Runs a command line against a fake agent whose service has two instances with log lines. */
-async function run(line: string, world: CliWorld = {}, overrides: FakeAnswers = {}) {
+async function run(line: string, world: FakeCliOptions = {}, overrides: FakeAnswers = {}) {
   const agent = fakeAgent({
     services: {
       logs: (_ref, instance) =>

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { fakeAgent, serveInMemory } from "../../../../tests/support/fake_agent.ts";
-import { type CliWorld, runInMemory } from "../../../../tests/support/fake_surroundings.ts";
+import { type FakeCliOptions, runInMemory } from "../../../../tests/support/fake_surroundings.ts";
 import type { DashboardOptions } from "../../environment.ts";
 
 const readPage = () => Promise.resolve(new TextEncoder().encode("<!doctype html>"));
@@ -9,7 +9,7 @@ const reader = { role: "reader", name: "wall", from: "10.0.0.9" } as const;
 /** Runs the command until Ctrl-C. `during` is called while the dashboard is being served. */
 async function run(
   args: readonly string[],
-  world: CliWorld = {},
+  world: FakeCliOptions = {},
   during: (options: DashboardOptions) => void = () => {},
 ) {
   const served: DashboardOptions[] = [];

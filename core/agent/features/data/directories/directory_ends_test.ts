@@ -1,5 +1,5 @@
 import { deepEqual, match } from "node:assert/strict";
-import { stepDoing } from "../../../../../tests/support/plain_step.ts";
+import { stepWithEffect } from "../../../../../tests/support/plain_step.ts";
 import type { DirectoryDisposal, Effect } from "../../../../plan/mod.ts";
 import type { Item } from "../../../../plugin/mod.ts";
 import {
@@ -59,7 +59,7 @@ async function host(mounts: readonly string[] = []) {
     purged: readonly string[] = [],
   ): Promise<DirectoryDisposal | undefined> => {
     const remove: Effect = { remove: { path, recursive: true } };
-    const steps = [{ ...stepDoing(remove), item: "data-0" }];
+    const steps = [{ ...stepWithEffect(remove), item: "data-0" }];
     const planned = { ref, steps, items, moved: new Set<string>(), purged: new Set(purged) };
     return (await ends.of(planned)).get(path);
   };

@@ -1,6 +1,6 @@
 /** Completion records on a disk do not count again if their node was deleted while the disk was not mounted. */
 import { deepEqual, equal, ok } from "node:assert/strict";
-import { refOf, wholeRequest } from "../../../../../tests/support/cluster/cluster_service.ts";
+import { fullDeployRequest, refOf } from "../../../../../tests/support/cluster/cluster_service.ts";
 import { MeshedCluster } from "../../../../../tests/support/cluster/meshed_cluster.ts";
 
 const item = "khutulun.alpha.zone-0";
@@ -21,7 +21,7 @@ async function deletedWithoutDisk(prepare?: (meshed: MeshedCluster) => void) {
   deepEqual(await meshed.ask(({ useCases }) => useCases.services.list()), []);
   equal(operations.succeeded.get(`${item} create`)?.size, 0);
   const deploy = async (): Promise<void> => {
-    const request = wholeRequest(service, { version: "v1", count: 1 }, { isMeshed: true });
+    const request = fullDeployRequest(service, { version: "v1", count: 1 }, { isMeshed: true });
     await meshed.ask(({ useCases }) => useCases.services.deploy(request));
     await clock.advance(30_000);
   };

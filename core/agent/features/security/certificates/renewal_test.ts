@@ -38,7 +38,9 @@ function storeOf(keys: Readonly<Record<string, KeySpec>>): Store {
     const read = () => Promise.resolve(keys[name] && { spec: keys[name] });
     return { listed: read, newest: read };
   };
-  return { maintenance: { keys: () => Promise.resolve(Object.keys(keys)), key } } as unknown as Store;
+  return {
+    maintenance: { keys: () => Promise.resolve(Object.keys(keys)), key },
+  } as unknown as Store;
 }
 
 Deno.test("renewalMs() follows the lifetime, the server's suggestion and a user's request", async () => {
