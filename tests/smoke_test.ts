@@ -1,6 +1,6 @@
 /** End-to-end check of the bundle with one real agent. Needs only Deno and a POSIX shell, and no privileges. */
 import assert from "node:assert/strict";
-import { RealAgent } from "./support/real_agent.ts";
+import { RealAgent } from "./support/system/real_agent.ts";
 
 const server = `const [port, greeting] = Deno.args;
 Deno.serve({ hostname: "127.0.0.1", port: Number(port) }, () => new Response(greeting));

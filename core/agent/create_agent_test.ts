@@ -7,8 +7,8 @@ import {
   helloRef,
   helloRequest,
   traces,
-} from "../../tests/support/simulated_service.ts";
-import { SimulatedHost } from "../../tests/support/simulated_host.ts";
+} from "../../tests/support/simulation/simulated_service.ts";
+import { SimulatedHost } from "../../tests/support/simulation/simulated_host.ts";
 
 async function codeOf(work: Promise<unknown>): Promise<string> {
   const error = await work.then(() => undefined, (error) => error);

@@ -1,8 +1,8 @@
 /** Measures, in virtual time, the work of idle agents and the effect of one service's change on other services. */
 import assert from "node:assert/strict";
 import type { Attempt } from "../sim/mod.ts";
-import { SimulatedCluster } from "../../tests/support/simulated_cluster.ts";
-import { helloRequest } from "../../tests/support/simulated_service.ts";
+import { SimulatedCluster } from "../../tests/support/simulation/simulated_cluster.ts";
+import { helloRequest } from "../../tests/support/simulation/simulated_service.ts";
 import { testSize } from "../../tests/support/test_size.ts";
 
 const minutes = 10;

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { compileGuest } from "../../tests/support/plugins.ts";
+import { compileGuest } from "../../tests/support/plugins/plugins.ts";
 import { PluginInvoker } from "../agent/services/plugins/mod.ts";
 import { ExtismRuntime, fillEngine } from "../platform/extism/mod.ts";
 import { FakeMachine, FakeProcesses, MemoryFiles, VirtualClock } from "../sim/mod.ts";

@@ -5,7 +5,7 @@ import {
   type FakeAnswers,
   serveInMemory,
 } from "../../tests/support/fake_agent.ts";
-import { runInMemory } from "../../tests/support/fake_surroundings.ts";
+import { runInMemory } from "../../tests/support/cli/fake_environment.ts";
 Deno.test("a suggested command names the namespace that --namespace selected", async () => {
   const service = await fakeAgent().services.get({ namespace: "team", service: "hello" });
   const answers: FakeAnswers = {

@@ -10,7 +10,7 @@ import {
   type FakeCliOptions,
   interruptOnOutput,
   runInMemory,
-} from "../../tests/support/fake_surroundings.ts";
+} from "../../tests/support/cli/fake_environment.ts";
 
 /** Runs a command line against a fake agent. */
 async function run(line: string, overrides: FakeAnswers = {}, world: FakeCliOptions = {}) {

@@ -10,7 +10,7 @@ import {
   sent,
   streamed,
   suspect,
-} from "../../tests/support/member_bench.ts";
+} from "../../tests/support/gossip/member_harness.ts";
 import { ProblemError } from "../base/mod.ts";
 import { type Alive, encodePacketMessage, noBytes, sealPacket, utf8 } from "./codec/mod.ts";
 

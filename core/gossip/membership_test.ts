@@ -10,7 +10,7 @@ import {
   kinds,
   MemberHarness,
   suspect,
-} from "../../tests/support/member_bench.ts";
+} from "../../tests/support/gossip/member_harness.ts";
 import { type Alive, utf8 } from "./codec/mod.ts";
 
 Deno.test("an alive message for an unknown member adds the member and is rebroadcast", () => {

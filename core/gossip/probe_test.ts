@@ -8,7 +8,7 @@ import {
   sent,
   streamed,
   suspect,
-} from "../../tests/support/member_bench.ts";
+} from "../../tests/support/gossip/member_harness.ts";
 import { noBytes } from "./codec/mod.ts";
 
 Deno.test("a probe pings one member per interval, and succeeds when the ack arrives", () => {

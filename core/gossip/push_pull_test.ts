@@ -10,7 +10,7 @@ import {
   pushPull,
   streamed,
   timers,
-} from "../../tests/support/member_bench.ts";
+} from "../../tests/support/gossip/member_harness.ts";
 import { noBytes } from "./codec/mod.ts";
 
 Deno.test("the reply to a push/pull contains the state from before the merge", () => {

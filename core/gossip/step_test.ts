@@ -1,6 +1,12 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { at, bytesOf, lehmer, MemberHarness, timers } from "../../tests/support/member_bench.ts";
+import {
+  at,
+  bytesOf,
+  lehmer,
+  MemberHarness,
+  timers,
+} from "../../tests/support/gossip/member_harness.ts";
 import { type PacketMessage, utf8 } from "./codec/mod.ts";
 import { gossipProfiles } from "./settings.ts";
 import { step } from "./step.ts";

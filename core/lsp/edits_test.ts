@@ -1,6 +1,6 @@
 import { deepEqual } from "node:assert/strict";
 import { eventually } from "../../tests/support/eventually.ts";
-import { type Answer, editedUri, MemoryEditor } from "../../tests/support/memory_editor.ts";
+import { type Answer, editedUri, MemoryEditor } from "../../tests/support/cli/memory_editor.ts";
 
 const head = `tosca_definitions_version: tosca_2_0
 capability_types: { Link: {} }

@@ -1,5 +1,9 @@
 import { deepEqual, equal, match } from "node:assert/strict";
-import { type Answer, editedUri as uri, MemoryEditor } from "../../tests/support/memory_editor.ts";
+import {
+  type Answer,
+  editedUri as uri,
+  MemoryEditor,
+} from "../../tests/support/cli/memory_editor.ts";
 
 const types = `tosca_definitions_version: tosca_2_0
 node_types:

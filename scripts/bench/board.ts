@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
 import { IsolatedFiles, systemClock, systemRandom } from "../../core/platform/mod.ts";
 import { createCluster } from "../../core/store/mod.ts";
-import { openLargeOverview } from "../../tests/support/large_board.ts";
+import { openLargeOverview } from "../../tests/support/fixtures/large_overview.ts";
 import { type Benchmark, timeMs } from "./runner/benchmark.ts";
 import { temporaryDirectory } from "./runner/cleanup.ts";
 

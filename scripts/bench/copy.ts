@@ -2,8 +2,8 @@ import { Client, copyThrough } from "../../core/api/mod.ts";
 import { type CopyRequest, IncomingCopy } from "../../core/copy/mod.ts";
 import { connectByTls } from "../../core/platform/tls/mod.ts";
 import { hostServerName } from "../../core/trust/mod.ts";
-import { localParts } from "../../tests/support/copied_directory.ts";
-import { cluster } from "../../tests/support/trust_material.ts";
+import { localParts } from "../../tests/support/system/copied_directory.ts";
+import { cluster } from "../../tests/support/fixtures/certificates.ts";
 import { type Benchmark, type PreparedBench, timeMs } from "./runner/benchmark.ts";
 
 const floor = "tar | tar";

@@ -1,4 +1,4 @@
-import { MemoryEditor } from "../../tests/support/memory_editor.ts";
+import { MemoryEditor } from "../../tests/support/cli/memory_editor.ts";
 import { type Benchmark, timeMs } from "./runner/benchmark.ts";
 import { writtenService } from "./tosca_reading.ts";
 

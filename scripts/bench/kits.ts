@@ -2,7 +2,7 @@ import { assemblyscriptModule, javascriptModule } from "../../tests/plugin/golde
 import { kitExample, whyNoKit } from "../../tests/release/plugin/kit_examples.ts";
 import { type CompiledLanguage, toolchains } from "../../tests/release/plugin/toolchains.ts";
 import { unmetReason } from "../../tests/support/needs.ts";
-import { item, request } from "../../tests/support/plugin_requests.ts";
+import { item, request } from "../../tests/support/plugins/plugin_requests.ts";
 import { moduleOf, PluginBench } from "./support/plugin_runtime.ts";
 import type { Benchmark, BenchTarget } from "./runner/benchmark.ts";
 

@@ -1,5 +1,5 @@
 import type { PluginModule } from "../../core/ports/mod.ts";
-import { item, request } from "../../tests/support/plugin_requests.ts";
+import { item, request } from "../../tests/support/plugins/plugin_requests.ts";
 import { callsPerSample, moduleOf, PluginBench } from "./support/plugin_runtime.ts";
 import type { Benchmark } from "./runner/benchmark.ts";
 import { buildPlugins, compilePlugin, kitSources } from "../build/plugins.ts";

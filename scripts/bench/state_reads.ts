@@ -1,5 +1,5 @@
 import type { Benchmark } from "./runner/benchmark.ts";
-import { stateReadsPerSecond } from "../../tests/support/state_reads.ts";
+import { stateReadsPerSecond } from "../../tests/support/simulation/state_reads.ts";
 
 const services = 100;
 

@@ -2,7 +2,7 @@
  * `deno task sim`: runs seeded simulations of one host or of a cluster, in virtual time and with faults of every kind. Only
  * `--explore` uses a seed that is not fixed. The exit code is 1 if a simulation fails.
  */
-import { meshedServiceForSeed } from "../../tests/support/cluster/cluster_story.ts";
+import { meshedServiceForSeed } from "../../tests/support/cluster/cluster_simulation.ts";
 import { readArguments } from "../lib/read_arguments.ts";
 import { regressionSimulations } from "./regression_seeds.ts";
 import { runRehearsals } from "./rehearsals.ts";

@@ -1,8 +1,8 @@
 /** Runs one simulation per message, and replies with its result. */
 /// <reference lib="deno.worker" />
 import { createHash } from "node:crypto";
-import { runClusterSimulation } from "../../tests/support/cluster/cluster_story.ts";
-import { runHostSimulation } from "../../tests/support/random_story.ts";
+import { runClusterSimulation } from "../../tests/support/cluster/cluster_simulation.ts";
+import { runHostSimulation } from "../../tests/support/simulation/host_simulation.ts";
 import type { Simulation, SimulationResult } from "./simulation.ts";
 
 export interface SimulationRequest {

@@ -26,5 +26,5 @@ Deno.test("no test of the fast tier needs a tool or a privilege", () => {
 });
 
 Deno.test("the release tier repeats the fault sweep at full size", () => {
-  assert.ok(scalableTestFiles().includes("tests/sim/fault_walk_test.ts"));
+  assert.ok(scalableTestFiles().includes("tests/sim/fault_sweep_test.ts"));
 });

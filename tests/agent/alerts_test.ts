@@ -1,6 +1,6 @@
 /** Tests of the alerts that a simulated cluster sends to receivers. */
 import { deepEqual, equal, match, ok } from "node:assert/strict";
-import { SimulatedCluster } from "../support/simulated_cluster.ts";
+import { SimulatedCluster } from "../support/simulation/simulated_cluster.ts";
 
 const minuteMs = 60_000;
 

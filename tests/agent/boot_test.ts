@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { bootChecks } from "../../core/agent/engine/reconcile/boot_gate.ts";
 import { gateUnit, gateUnitName } from "../../core/agent/features/hosts/boot/gate_unit.ts";
-import { IncludedPluginsHost } from "../support/included_plugins_host.ts";
-import { unitDirectory } from "../support/service_story.ts";
-import type { SimulatedHost } from "../support/simulated_host.ts";
-import { deployAndFollow } from "../support/simulated_service.ts";
+import { IncludedPluginsHost } from "../support/simulation/included_plugins_host.ts";
+import { unitDirectory } from "../support/simulation/service_lifecycle.ts";
+import type { SimulatedHost } from "../support/simulation/simulated_host.ts";
+import { deployAndFollow } from "../support/simulation/simulated_service.ts";
 
 /** Deploys a service with data to a host. `isInstalled` controls whether the boot gate is installed. */
 async function deployed(seeded: () => Promise<SimulatedHost>, isInstalled = true) {

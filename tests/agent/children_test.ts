@@ -3,7 +3,7 @@ import { deepEqual, equal, match, ok } from "node:assert/strict";
 import { toscaLanguage } from "../../core/agent/mod.ts";
 import { statusOf } from "../../core/api/problem_kind.ts";
 import type { ChildRequest } from "../../core/mesh/mod.ts";
-import { SimulatedHost, uploadOf } from "../support/simulated_host.ts";
+import { SimulatedHost, uploadOf } from "../support/simulation/simulated_host.ts";
 import { readTree } from "../tosca/files.ts";
 
 const root = new URL("../..", import.meta.url).pathname;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { type Agent, toscaLanguage } from "../../core/agent/mod.ts";
-import { SimulatedHost, uploadOf } from "../support/simulated_host.ts";
+import { SimulatedHost, uploadOf } from "../support/simulation/simulated_host.ts";
 import { readTree } from "../tosca/files.ts";
 
 const root = new URL("../..", import.meta.url).pathname;

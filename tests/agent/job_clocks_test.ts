@@ -1,9 +1,9 @@
 /** Tests that job schedules follow changes of the wall clock, with and without systemd. */
 import assert from "node:assert/strict";
-import { processWithJobs } from "../support/job_model.ts";
-import { IncludedPluginsHost } from "../support/included_plugins_host.ts";
-import { SimulatedHost, uploadOf } from "../support/simulated_host.ts";
-import { follow, helloRef } from "../support/simulated_service.ts";
+import { processWithJobs } from "../support/plugins/job_model.ts";
+import { IncludedPluginsHost } from "../support/simulation/included_plugins_host.ts";
+import { SimulatedHost, uploadOf } from "../support/simulation/simulated_host.ts";
+import { follow, helloRef } from "../support/simulation/simulated_service.ts";
 
 const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;

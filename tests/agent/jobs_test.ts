@@ -4,10 +4,10 @@
 import assert from "node:assert/strict";
 import type { JobRunView } from "../../core/agent/mod.ts";
 import type { Program } from "../../core/sim/mod.ts";
-import { IncludedPluginsHost } from "../support/included_plugins_host.ts";
-import type { AgentProcess, SimulatedHost } from "../support/simulated_host.ts";
-import { uploadOf } from "../support/simulated_host.ts";
-import { follow, helloRef } from "../support/simulated_service.ts";
+import { IncludedPluginsHost } from "../support/simulation/included_plugins_host.ts";
+import type { AgentProcess, SimulatedHost } from "../support/simulation/simulated_host.ts";
+import { uploadOf } from "../support/simulation/simulated_host.ts";
+import { follow, helloRef } from "../support/simulation/simulated_service.ts";
 
 const typed = (name: string) => `org.khutulun:1.0::${name}`;
 const hourMs = 3_600_000;

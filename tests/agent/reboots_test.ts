@@ -1,9 +1,9 @@
 /** Tests of rolling reboots in a simulated cluster. */
 import { deepEqual, equal, match, ok, rejects } from "node:assert/strict";
 import type { UseCases } from "../../core/agent/mod.ts";
-import { SimulatedCluster } from "../support/simulated_cluster.ts";
-import type { HelloOptions } from "../support/hello_graph.ts";
-import { deployAndFollow, helloRef } from "../support/simulated_service.ts";
+import { SimulatedCluster } from "../support/simulation/simulated_cluster.ts";
+import type { HelloOptions } from "../support/fixtures/hello_graph.ts";
+import { deployAndFollow, helloRef } from "../support/simulation/simulated_service.ts";
 
 const policies = [{
   name: "many",

@@ -1,9 +1,9 @@
 /** Tests of a program that reloads its rendered file on a signal, with systemd and the built-in plugins. */
 import assert from "node:assert/strict";
 import type { JsonObject } from "../../core/base/mod.ts";
-import { IncludedPluginsHost } from "../support/included_plugins_host.ts";
-import { uploadOf } from "../support/simulated_host.ts";
-import { follow, helloRef } from "../support/simulated_service.ts";
+import { IncludedPluginsHost } from "../support/simulation/included_plugins_host.ts";
+import { uploadOf } from "../support/simulation/simulated_host.ts";
+import { follow, helloRef } from "../support/simulation/simulated_service.ts";
 
 const typed = (...names: string[]) => names.map((name) => `org.khutulun:1.0::${name}`);
 

@@ -2,7 +2,11 @@
 import { deepEqual, equal, match, notEqual } from "node:assert/strict";
 import { type Agent, toscaLanguage } from "../../core/agent/mod.ts";
 import { JinjaRenderer } from "../../core/platform/jinja/mod.ts";
-import { type AgentProcess, SimulatedHost, uploadOf } from "../support/simulated_host.ts";
+import {
+  type AgentProcess,
+  SimulatedHost,
+  uploadOf,
+} from "../support/simulation/simulated_host.ts";
 import { readTree } from "../tosca/files.ts";
 
 const root = new URL("../..", import.meta.url).pathname;

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { Faults, MemoryDisk, MemoryFiles, MemoryLocks, SeededRandom } from "../../core/sim/mod.ts";
 import { openStore } from "../../core/store/mod.ts";
-import { SimulatedCluster } from "../support/simulated_cluster.ts";
-import { uploadOf } from "../support/simulated_host.ts";
-import { follow, helloRef } from "../support/simulated_service.ts";
+import { SimulatedCluster } from "../support/simulation/simulated_cluster.ts";
+import { uploadOf } from "../support/simulation/simulated_host.ts";
+import { follow, helloRef } from "../support/simulation/simulated_service.ts";
 
 const typed = (name: string) => `org.khutulun:1.0::${name}`;
 

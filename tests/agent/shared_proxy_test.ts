@@ -6,7 +6,7 @@ import {
   frontTemplate,
   refOf,
   WebCluster,
-} from "../support/web_cluster.ts";
+} from "../support/simulation/web_cluster.ts";
 
 async function drain(web: WebCluster, host: string): Promise<void> {
   await web.run(web.useCases.hosts.change(host, { drained: true }));

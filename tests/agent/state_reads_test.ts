@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { stateReadsPerSecond } from "../support/state_reads.ts";
+import { stateReadsPerSecond } from "../support/simulation/state_reads.ts";
 
 Deno.test("an idle agent with 100 services reads shared storage less than once per second", async () => {
   const perSecond = await stateReadsPerSecond({ services: 100, seconds: 3_600 });

@@ -1,7 +1,7 @@
 import { deepEqual, equal } from "node:assert/strict";
 import { type Agent, toscaLanguage } from "../../core/agent/mod.ts";
-import { SimulatedHost, uploadOf } from "../support/simulated_host.ts";
-import { traces } from "../support/simulated_service.ts";
+import { SimulatedHost, uploadOf } from "../support/simulation/simulated_host.ts";
+import { traces } from "../support/simulation/simulated_service.ts";
 import { readTree } from "../tosca/files.ts";
 
 const root = new URL("../..", import.meta.url).pathname;

@@ -2,8 +2,8 @@
 import { deepEqual, equal } from "node:assert/strict";
 import { toscaLanguage } from "../../core/agent/mod.ts";
 import { privateFilesName } from "../../core/base/mod.ts";
-import { SimulatedHost, uploadOf } from "../support/simulated_host.ts";
-import { follow, helloRef as ref } from "../support/simulated_service.ts";
+import { SimulatedHost, uploadOf } from "../support/simulation/simulated_host.ts";
+import { follow, helloRef as ref } from "../support/simulation/simulated_service.ts";
 import { readTree } from "../tosca/files.ts";
 
 const root = new URL("../..", import.meta.url).pathname;

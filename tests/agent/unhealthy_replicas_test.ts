@@ -1,6 +1,6 @@
 /** The rolling update protects healthy replicas, and never delays the repair of unhealthy ones. */
 import { deepEqual, equal, match } from "node:assert/strict";
-import { appTemplate, refOf, WebCluster } from "../support/web_cluster.ts";
+import { appTemplate, refOf, WebCluster } from "../support/simulation/web_cluster.ts";
 
 function passwords(web: WebCluster): string[] {
   return [...web.servers().values()].map(({ env }) => env.PASSWORD);

@@ -1,8 +1,8 @@
 /** Tests of a restart that waits for a dependency, with systemd and the built-in plugins. */
 import assert from "node:assert/strict";
-import { IncludedPluginsHost } from "../support/included_plugins_host.ts";
-import { uploadOf } from "../support/simulated_host.ts";
-import { follow, helloRef } from "../support/simulated_service.ts";
+import { IncludedPluginsHost } from "../support/simulation/included_plugins_host.ts";
+import { uploadOf } from "../support/simulation/simulated_host.ts";
+import { follow, helloRef } from "../support/simulation/simulated_service.ts";
 
 const typed = (name: string) => `org.khutulun:1.0::${name}`;
 

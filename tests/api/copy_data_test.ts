@@ -6,10 +6,10 @@ import { ProblemError } from "../../core/base/mod.ts";
 import { type CopyProgress, IncomingCopy } from "../../core/copy/mod.ts";
 import { serveByTls, type TlsServer, upgradeTlsRequest } from "../../core/platform/tls/mod.ts";
 import { tlsPeers } from "../../core/wiring/tls.ts";
-import { localParts, withCopy } from "../support/copied_directory.ts";
+import { localParts, withCopy } from "../support/system/copied_directory.ts";
 import { eventually } from "../support/eventually.ts";
 import { fakeAgent, silent } from "../support/fake_agent.ts";
-import { cluster, createTestAuthority, credentialsOf } from "../support/trust_material.ts";
+import { cluster, createTestAuthority, credentialsOf } from "../support/fixtures/certificates.ts";
 
 const chunkBytes = 64 * 1024;
 

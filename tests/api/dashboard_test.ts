@@ -8,7 +8,11 @@ import type { Connection } from "../../core/api/mod.ts";
 import { identityOf, type Revocation } from "../../core/trust/mod.ts";
 import { serveDashboard } from "../../core/wiring/dashboard.ts";
 import { fakeAgent, silent } from "../support/fake_agent.ts";
-import { createTestAuthority, credentialsOf, serverName } from "../support/trust_material.ts";
+import {
+  createTestAuthority,
+  credentialsOf,
+  serverName,
+} from "../support/fixtures/certificates.ts";
 
 function anApi(agent = fakeAgent()) {
   return new ApiServer({

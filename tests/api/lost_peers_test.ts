@@ -6,7 +6,11 @@ import type { AddressInfo } from "node:net";
 import { upgradeToWebSocket } from "../../core/platform/http/mod.ts";
 import { connectByTls, serveByTls } from "../../core/platform/tls/mod.ts";
 import { silent } from "../support/fake_agent.ts";
-import { createTestAuthority, credentialsOf, serverName } from "../support/trust_material.ts";
+import {
+  createTestAuthority,
+  credentialsOf,
+  serverName,
+} from "../support/fixtures/certificates.ts";
 
 const alpha = { role: "host", name: "alpha" } as const;
 const root = { role: "admin", name: "root" } as const;

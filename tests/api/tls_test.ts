@@ -23,7 +23,7 @@ import {
   createTestAuthority,
   credentialsOf,
   serverName,
-} from "../support/trust_material.ts";
+} from "../support/fixtures/certificates.ts";
 
 const alpha = { role: "host", name: "alpha" } as const;
 const root = { role: "admin", name: "root" } as const;

@@ -1,6 +1,6 @@
 /** Tests backup files that users supply: created by real tar, compressed or truncated. */
 import assert from "node:assert/strict";
-import { localParts, withCopy } from "../support/copied_directory.ts";
+import { localParts, withCopy } from "../support/system/copied_directory.ts";
 
 Deno.test("readArchive() reads compressed archives, and reports a truncated archive", async () => {
   await withCopy(async ({ from, to }) => {

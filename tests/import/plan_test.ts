@@ -1,8 +1,8 @@
 import { deepEqual } from "node:assert/strict";
 import { cloutToJson } from "../../core/clout/mod.ts";
-import { FakePodman } from "../support/fake_podman.ts";
-import { IncludedPluginsHost } from "../support/included_plugins_host.ts";
-import { uploadOf } from "../support/simulated_host.ts";
+import { FakePodman } from "../support/plugins/fake_podman.ts";
+import { IncludedPluginsHost } from "../support/simulation/included_plugins_host.ts";
+import { uploadOf } from "../support/simulation/simulated_host.ts";
 import { compiled, imported, samplesIn } from "./samples.ts";
 
 /** Samples that produce unusual templates. The other samples differ from these only in their values. */

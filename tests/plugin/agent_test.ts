@@ -6,8 +6,8 @@ import type { JsonObject } from "../../core/base/mod.ts";
 import { lineLogger } from "../../core/platform/mod.ts";
 import { openHostPlatform } from "../../core/platform/host/mod.ts";
 import { buildPlugins } from "../../scripts/build/plugins.ts";
-import { helloGraph } from "../support/hello_graph.ts";
-import { modelLanguage, uploadOf } from "../support/simulated_host.ts";
+import { helloGraph } from "../support/fixtures/hello_graph.ts";
+import { modelLanguage, uploadOf } from "../support/simulation/simulated_host.ts";
 
 const ref = { namespace: "default", service: "hello" };
 const script = '#!/bin/sh\nprintf \'%s|\' "$GREETING" "$PORT" "$@"\nexec sleep 1000\n';

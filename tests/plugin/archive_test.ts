@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import type { Item } from "../../core/plugin/mod.ts";
 import type { FakeCommand, FakeMachine } from "../../core/sim/mod.ts";
 import { sha256 } from "../../core/store/files/sha256.ts";
-import { PluginHost } from "../support/plugin_host.ts";
-import { item } from "../support/plugin_requests.ts";
+import { PluginHost } from "../support/plugins/plugin_host.ts";
+import { item } from "../support/plugins/plugin_requests.ts";
 
 const directory = "/var/lib/khutulun/data/khutulun.shop.web-0";
 const unit = "khutulun.shop.web-0.service";

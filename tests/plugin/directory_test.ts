@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { Item } from "../../core/plugin/mod.ts";
-import { PluginHost } from "../support/plugin_host.ts";
-import { item, relation, request } from "../support/plugin_requests.ts";
+import { PluginHost } from "../support/plugins/plugin_host.ts";
+import { item, relation, request } from "../support/plugins/plugin_requests.ts";
 
 const path = "/var/lib/khutulun/data/khutulun.shop.files-0";
 

@@ -7,7 +7,7 @@ import { parse, stringify } from "yaml";
 import { CaseRunner, loadPlugin, readCases } from "../../core/author/mod.ts";
 import { fillEngine } from "../../core/platform/extism/mod.ts";
 import { workbench } from "../../core/wiring/workbench.ts";
-import { compileGuest } from "../support/plugins.ts";
+import { compileGuest } from "../support/plugins/plugins.ts";
 
 const root = new URL("../..", import.meta.url);
 const golden = new URL("plugin-pdk/contract/golden/", root);

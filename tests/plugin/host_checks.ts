@@ -2,8 +2,8 @@ import { HostCheckPlugins } from "../../core/agent/services/packages/host_check_
 import type { ServicesContext } from "../../core/agent/services/services_context.ts";
 import { ExtismRuntime } from "../../core/platform/extism/mod.ts";
 import { RecordingLogger } from "../../core/sim/mod.ts";
-import { hostFacts } from "../support/plugin_requests.ts";
-import { builtPlugins } from "../support/plugins.ts";
+import { hostFacts } from "../support/plugins/plugin_requests.ts";
+import { builtPlugins } from "../support/plugins/plugins.ts";
 
 const runtime = new ExtismRuntime();
 

@@ -10,9 +10,9 @@ import {
   RecordingLogger,
   VirtualClock,
 } from "../../core/sim/mod.ts";
-import { item, request } from "../support/plugin_requests.ts";
-import { compileGuest, loadedPlugin, MemoryPlugins } from "../support/plugins.ts";
-import { name, parts, section, wasmModule } from "../support/wasm_builder.ts";
+import { item, request } from "../support/plugins/plugin_requests.ts";
+import { compileGuest, loadedPlugin, MemoryPlugins } from "../support/plugins/plugins.ts";
+import { name, parts, section, wasmModule } from "../support/plugins/wasm_builder.ts";
 
 const guestText = (file: string) =>
   Deno.readTextFile(new URL(`guests/${file}.as.txt`, import.meta.url));

@@ -4,9 +4,9 @@ import { readCases } from "../../core/author/mod.ts";
 import { conformanceChecks } from "../../core/author/conformance.ts";
 import type { Item } from "../../core/plugin/mod.ts";
 import { includedNames } from "../../scripts/build/plugins.ts";
-import type { PluginHost } from "../support/plugin_host.ts";
-import { item } from "../support/plugin_requests.ts";
-import { withPodman } from "../support/podman_host.ts";
+import type { PluginHost } from "../support/plugins/plugin_host.ts";
+import { item } from "../support/plugins/plugin_requests.ts";
+import { withPodman } from "../support/plugins/podman_host.ts";
 
 const type = (name: string) => [`org.khutulun:1.0::${name}`];
 const restarts = { restart: "always", restart_delay: "1.0 s", stop_timeout: "10.0 s" };

@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import type { ProblemError } from "../../core/base/mod.ts";
 import type { Item } from "../../core/plugin/mod.ts";
 import { splitCommand } from "../../core/sim/unit_file.ts";
-import { PluginHost } from "../support/plugin_host.ts";
-import { item, relation } from "../support/plugin_requests.ts";
-import { withPodman } from "../support/podman_host.ts";
+import { PluginHost } from "../support/plugins/plugin_host.ts";
+import { item, relation } from "../support/plugins/plugin_requests.ts";
+import { withPodman } from "../support/plugins/podman_host.ts";
 
 const unit = "khutulun.shop.backup-0.service";
 const enter = ["podman", "exec", "-i", "khutulun.shop.db-0"];

@@ -1,8 +1,8 @@
 /** Tests for jobs: their units and timers, and the steps that run them. */
 import assert from "node:assert/strict";
 import type { Item } from "../../core/plugin/mod.ts";
-import { PluginHost } from "../support/plugin_host.ts";
-import { item } from "../support/plugin_requests.ts";
+import { PluginHost } from "../support/plugins/plugin_host.ts";
+import { item } from "../support/plugins/plugin_requests.ts";
 
 const service = "khutulun.shop.backup-0.service";
 const timer = "khutulun.shop.backup-0.timer";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { PluginHost, type PluginHostOptions } from "../support/plugin_host.ts";
-import { item } from "../support/plugin_requests.ts";
+import { PluginHost, type PluginHostOptions } from "../support/plugins/plugin_host.ts";
+import { item } from "../support/plugins/plugin_requests.ts";
 
 const web = item({
   id: "web-0",

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import type { ProblemError } from "../../core/base/mod.ts";
 import type { Item, PeerHost } from "../../core/plugin/mod.ts";
 import type { FakeCommand } from "../../core/sim/mod.ts";
-import { PluginHost, type PluginHostOptions } from "../support/plugin_host.ts";
-import { item, relation } from "../support/plugin_requests.ts";
+import { PluginHost, type PluginHostOptions } from "../support/plugins/plugin_host.ts";
+import { item, relation } from "../support/plugins/plugin_requests.ts";
 
 const table = "khutulun.shop.sql-0";
 const unit = `/etc/systemd/system/${table}.service`;

@@ -4,8 +4,8 @@ import type { JsonObject, ProblemError } from "../../core/base/mod.ts";
 import type { Item } from "../../core/plugin/mod.ts";
 import type { FakeCommand } from "../../core/sim/mod.ts";
 import { sha256 } from "../../core/store/files/sha256.ts";
-import { PluginHost } from "../support/plugin_host.ts";
-import { item } from "../support/plugin_requests.ts";
+import { PluginHost } from "../support/plugins/plugin_host.ts";
+import { item } from "../support/plugins/plugin_requests.ts";
 
 const files = "/var/lib/khutulun/data/khutulun.shop.java-0";
 const notes = "/var/lib/khutulun/data/khutulun.packages";

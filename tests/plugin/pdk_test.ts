@@ -10,8 +10,8 @@ import {
   RecordingLogger,
   VirtualClock,
 } from "../../core/sim/mod.ts";
-import { item, request } from "../support/plugin_requests.ts";
-import { compileGuest, loadedPlugin, MemoryPlugins } from "../support/plugins.ts";
+import { item, request } from "../support/plugins/plugin_requests.ts";
+import { compileGuest, loadedPlugin, MemoryPlugins } from "../support/plugins/plugins.ts";
 
 const page = await Deno.readTextFile(
   new URL("../../plugin-pdk/assemblyscript/all-verbs.md", import.meta.url),

@@ -1,7 +1,7 @@
 /** Tests for containers that run as jobs. */
 import assert from "node:assert/strict";
-import { item } from "../support/plugin_requests.ts";
-import { withPodman } from "../support/podman_host.ts";
+import { item } from "../support/plugins/plugin_requests.ts";
+import { withPodman } from "../support/plugins/podman_host.ts";
 
 const job = (properties: object) =>
   item({

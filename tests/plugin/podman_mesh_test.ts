@@ -1,7 +1,7 @@
 /** Tests for mesh socket access from containers and from programs inside containers. */
 import assert from "node:assert/strict";
-import { item, relation } from "../support/plugin_requests.ts";
-import { withPodman } from "../support/podman_host.ts";
+import { item, relation } from "../support/plugins/plugin_requests.ts";
+import { withPodman } from "../support/plugins/podman_host.ts";
 
 const type = (name: string) => `org.khutulun:1.0::${name}`;
 const directory = "/run/khutulun/mesh/khutulun.shop.box-0/inside";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import type { Problem, ProblemError } from "../../core/base/mod.ts";
 import type { Item } from "../../core/plugin/mod.ts";
-import { item, relation } from "../support/plugin_requests.ts";
-import { readGolden, withPodman } from "../support/podman_host.ts";
+import { item, relation } from "../support/plugins/plugin_requests.ts";
+import { readGolden, withPodman } from "../support/plugins/podman_host.ts";
 
 const type = (name: string) => `org.khutulun:1.0::${name}`;
 const name = "khutulun.shop.back-0";

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import type { Item } from "../../core/plugin/mod.ts";
 import { sha256 } from "../../core/store/files/sha256.ts";
-import { item, relation } from "../support/plugin_requests.ts";
-import { withPodman } from "../support/podman_host.ts";
+import { item, relation } from "../support/plugins/plugin_requests.ts";
+import { withPodman } from "../support/plugins/podman_host.ts";
 
 const unit = "khutulun.shop.balancer-0.service";
 const folder = "/var/lib/khutulun/data/khutulun.shop.balancer-0";

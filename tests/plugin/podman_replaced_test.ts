@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import type { ProblemError } from "../../core/base/mod.ts";
 import type { Item } from "../../core/plugin/mod.ts";
-import { item } from "../support/plugin_requests.ts";
-import { readGolden, withPodman } from "../support/podman_host.ts";
+import { item } from "../support/plugins/plugin_requests.ts";
+import { readGolden, withPodman } from "../support/plugins/podman_host.ts";
 
 const image = "localhost/web:1";
 const unit = "khutulun.shop.web-0.service";

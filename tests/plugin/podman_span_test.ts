@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import type { ProblemError } from "../../core/base/mod.ts";
 import type { Item, SeenInstance } from "../../core/plugin/mod.ts";
 import type { FakeCommand } from "../../core/sim/mod.ts";
-import { item, relation } from "../support/plugin_requests.ts";
-import { readGolden, withPodman } from "../support/podman_host.ts";
+import { item, relation } from "../support/plugins/plugin_requests.ts";
+import { readGolden, withPodman } from "../support/plugins/podman_host.ts";
 
 const type = (name: string) => `org.khutulun:1.0::${name}`;
 const wide = { subnet: "10.78.0.0/16", across_hosts: true };

@@ -3,9 +3,9 @@ import fc from "fast-check";
 import type { ProblemError } from "../../core/base/mod.ts";
 import type { Item, Relation } from "../../core/plugin/mod.ts";
 import { parseEnvironmentFile, splitCommand } from "../../core/sim/unit_file.ts";
-import type { PluginHost } from "../support/plugin_host.ts";
-import { item, relation } from "../support/plugin_requests.ts";
-import { readGolden, withPodman } from "../support/podman_host.ts";
+import type { PluginHost } from "../support/plugins/plugin_host.ts";
+import { item, relation } from "../support/plugins/plugin_requests.ts";
+import { readGolden, withPodman } from "../support/plugins/podman_host.ts";
 
 const unit = "khutulun.shop.db-0.service";
 const image = "registry.example.org/postgres:17";

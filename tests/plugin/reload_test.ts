@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import type { Item } from "../../core/plugin/mod.ts";
 import { sha256 } from "../../core/store/files/sha256.ts";
-import { PluginHost, type PluginHostOptions } from "../support/plugin_host.ts";
-import { item } from "../support/plugin_requests.ts";
+import { PluginHost, type PluginHostOptions } from "../support/plugins/plugin_host.ts";
+import { item } from "../support/plugins/plugin_requests.ts";
 
 const folder = "/var/lib/khutulun/data/khutulun.shop.balancer-0";
 const unit = "khutulun.shop.balancer-0.service";

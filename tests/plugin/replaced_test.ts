@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import type { ProblemError } from "../../core/base/mod.ts";
 import type { Item } from "../../core/plugin/mod.ts";
 import type { FakeCommand } from "../../core/sim/mod.ts";
-import { PluginHost } from "../support/plugin_host.ts";
-import { item, relation, request } from "../support/plugin_requests.ts";
-import { readGolden } from "../support/podman_host.ts";
+import { PluginHost } from "../support/plugins/plugin_host.ts";
+import { item, relation, request } from "../support/plugins/plugin_requests.ts";
+import { readGolden } from "../support/plugins/podman_host.ts";
 
 const unit = "khutulun.shop.web-0.service";
 const units = "/etc/systemd/system";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { Worker } from "node:worker_threads";
 import { ExtismRuntime } from "../../core/platform/extism/mod.ts";
 import type { HostFunction } from "../../core/ports/mod.ts";
-import { compileGuest, loadedPlugin } from "../support/plugins.ts";
+import { compileGuest, loadedPlugin } from "../support/plugins/plugins.ts";
 
 const limits = { deadlineMs: 10_000, memoryBytesMax: 1 << 24, outputBytesMax: 1 << 20 };
 const silent: HostFunction = () => Promise.resolve(new TextEncoder().encode("{}"));

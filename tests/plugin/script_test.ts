@@ -5,8 +5,8 @@ import type { Item, ItemOperation } from "../../core/plugin/mod.ts";
 import type { FakeCommand } from "../../core/sim/mod.ts";
 import { sha256 } from "../../core/store/files/sha256.ts";
 import { eventually } from "../support/eventually.ts";
-import { PluginHost } from "../support/plugin_host.ts";
-import { item } from "../support/plugin_requests.ts";
+import { PluginHost } from "../support/plugins/plugin_host.ts";
+import { item } from "../support/plugins/plugin_requests.ts";
 
 const folder = "/var/lib/khutulun/data/khutulun.shop.tables-0";
 const profile = "org.khutulun:1.0::";

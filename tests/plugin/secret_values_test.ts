@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { PluginHost } from "../support/plugin_host.ts";
-import { item } from "../support/plugin_requests.ts";
+import { PluginHost } from "../support/plugins/plugin_host.ts";
+import { item } from "../support/plugins/plugin_requests.ts";
 
 const file = "/run/khutulun/secrets/khutulun.shop.web-0/values.env";
 

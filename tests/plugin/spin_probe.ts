@@ -3,8 +3,8 @@
  * equally long period afterwards. This is a separate process, so that other tests do not affect the measurement.
  */
 import { ExtismRuntime } from "../../core/platform/extism/mod.ts";
-import { loadedPlugin } from "../support/plugins.ts";
-import { name, parts, section, wasmModule } from "../support/wasm_builder.ts";
+import { loadedPlugin } from "../support/plugins/plugins.ts";
+import { name, parts, section, wasmModule } from "../support/plugins/wasm_builder.ts";
 
 const spinMs = 1_500;
 /** An infinite loop (`loop br 0 end`) with no host calls or memory access. */

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import type { Item } from "../../core/plugin/mod.ts";
 import type { FakeCommand } from "../../core/sim/mod.ts";
-import { PluginHost } from "../support/plugin_host.ts";
-import { item } from "../support/plugin_requests.ts";
+import { PluginHost } from "../support/plugins/plugin_host.ts";
+import { item } from "../support/plugins/plugin_requests.ts";
 
 const unit = "khutulun.shop.db-0.service";
 const quadlet = "/etc/containers/systemd/khutulun.shop.db-0.container";

@@ -11,8 +11,8 @@ import {
   RecordingLogger,
   VirtualClock,
 } from "../../core/sim/mod.ts";
-import { item, relation, request } from "../support/plugin_requests.ts";
-import { builtPlugins } from "../support/plugins.ts";
+import { item, relation, request } from "../support/plugins/plugin_requests.ts";
+import { builtPlugins } from "../support/plugins/plugins.ts";
 
 const port = (parts: Partial<Item> = {}) =>
   item({ id: "http-0", types: ["org.khutulun:1.0::Port"], claims: { port: "9001" }, ...parts });

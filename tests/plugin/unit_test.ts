@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import type { ProblemError } from "../../core/base/mod.ts";
 import type { Item } from "../../core/plugin/mod.ts";
 import type { FakeCommand } from "../../core/sim/mod.ts";
-import { PluginHost } from "../support/plugin_host.ts";
-import { item } from "../support/plugin_requests.ts";
+import { PluginHost } from "../support/plugins/plugin_host.ts";
+import { item } from "../support/plugins/plugin_requests.ts";
 
 const units = "/etc/systemd/system";
 const nginx = "[Service]\nExecStart=/usr/sbin/nginx\n\n[Install]\nWantedBy=multi-user.target\n";

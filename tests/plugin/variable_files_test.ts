@@ -4,9 +4,9 @@
  */
 import assert from "node:assert/strict";
 import type { Item } from "../../core/plugin/mod.ts";
-import { PluginHost } from "../support/plugin_host.ts";
-import { item } from "../support/plugin_requests.ts";
-import { withPodman } from "../support/podman_host.ts";
+import { PluginHost } from "../support/plugins/plugin_host.ts";
+import { item } from "../support/plugins/plugin_requests.ts";
+import { withPodman } from "../support/plugins/podman_host.ts";
 
 const stem = "/etc/systemd/system/khutulun.shop.web-0";
 const restart = "restart khutulun.shop.web-0.service";

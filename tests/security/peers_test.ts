@@ -3,7 +3,7 @@ import type { HostTrust } from "../../core/agent/mod.ts";
 import { problem, ProblemError } from "../../core/base/mod.ts";
 import { serveByTls } from "../../core/platform/tls/mod.ts";
 import { tlsPeers } from "../../core/wiring/tls.ts";
-import { cluster, createTestAuthority, credentialsOf } from "../support/trust_material.ts";
+import { cluster, createTestAuthority, credentialsOf } from "../support/fixtures/certificates.ts";
 
 Deno.test("tlsPeers() throws the problem from another agent's error response", async () => {
   const authority = await createTestAuthority();

@@ -1,8 +1,8 @@
 /** Tests the ownership and the tags of container images. */
 import assert from "node:assert/strict";
-import { ContainerLifecycle } from "../support/container_story.ts";
-import { IncludedPluginsHost } from "../support/included_plugins_host.ts";
-import { follow, helloRef } from "../support/simulated_service.ts";
+import { ContainerLifecycle } from "../support/simulation/container_lifecycle.ts";
+import { IncludedPluginsHost } from "../support/simulation/included_plugins_host.ts";
+import { follow, helloRef } from "../support/simulation/simulated_service.ts";
 
 Deno.test("an image that a user loads after a failed pull is used, and survives the deletion of the service", async () => {
   await IncludedPluginsHost.with(async (seeded) => {

@@ -1,9 +1,9 @@
 /** Tests crash loops under systemd, which restarts the process so quickly that the agent usually sees it running. */
 import assert from "node:assert/strict";
 import type { Program } from "../../core/sim/mod.ts";
-import { IncludedPluginsHost } from "../support/included_plugins_host.ts";
-import type { SimulatedHost } from "../support/simulated_host.ts";
-import { deployHello, helloRef } from "../support/simulated_service.ts";
+import { IncludedPluginsHost } from "../support/simulation/included_plugins_host.ts";
+import type { SimulatedHost } from "../support/simulation/simulated_host.ts";
+import { deployHello, helloRef } from "../support/simulation/simulated_service.ts";
 
 /** Web servers that crash after N ms if their greeting is "dies after N", and otherwise keep running. */
 const crashingServers: Program = (_argv, { GREETING = "" }) => {

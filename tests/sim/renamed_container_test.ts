@@ -1,10 +1,10 @@
 /** Tests a container whose node name and image both change. The plan treats this as one removal and one creation. */
 import { deepEqual, equal } from "node:assert/strict";
 import type { Agent } from "../../core/agent/mod.ts";
-import { ContainerLifecycle } from "../support/container_story.ts";
-import { IncludedPluginsHost } from "../support/included_plugins_host.ts";
-import { uploadOf } from "../support/simulated_host.ts";
-import { follow, helloRef as ref } from "../support/simulated_service.ts";
+import { ContainerLifecycle } from "../support/simulation/container_lifecycle.ts";
+import { IncludedPluginsHost } from "../support/simulation/included_plugins_host.ts";
+import { uploadOf } from "../support/simulation/simulated_host.ts";
+import { follow, helloRef as ref } from "../support/simulation/simulated_service.ts";
 
 const type = (name: string) => `org.khutulun:1.0::${name}`;
 

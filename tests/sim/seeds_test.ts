@@ -1,5 +1,5 @@
 /** A few fixed seeds of a single host. `deno task sim --regression` runs the longer list. */
-import { runHostSimulation } from "../support/random_story.ts";
+import { runHostSimulation } from "../support/simulation/host_simulation.ts";
 
 for (let seed = 1; seed <= 10; seed++) {
   Deno.test(`one host converges after faults of every kind (seed ${seed})`, async () => {

@@ -9,8 +9,8 @@ import {
   ProblemsError,
 } from "../mod.ts";
 import { type AnyOperation, declarations } from "../../agent/mod.ts";
-import { SimulatedHost } from "../../../tests/support/simulated_host.ts";
-import { deployHello } from "../../../tests/support/simulated_service.ts";
+import { SimulatedHost } from "../../../tests/support/simulation/simulated_host.ts";
+import { deployHello } from "../../../tests/support/simulation/simulated_service.ts";
 
 const hello = { namespace: "default", name: "hello" };
 const joining = {

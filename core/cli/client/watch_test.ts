@@ -13,7 +13,7 @@ import {
   type FakeCliOptions,
   interruptOnOutput,
   runInMemory,
-} from "../../../tests/support/fake_surroundings.ts";
+} from "../../../tests/support/cli/fake_environment.ts";
 
 /** The agent's responses to successive polls. Ctrl-C is pressed after the last response. */
 type Answers = readonly (readonly Partial<ServiceView>[] | "away")[];

@@ -7,7 +7,7 @@ import {
   serveInMemory,
   usedData,
 } from "../../../tests/support/fake_agent.ts";
-import { runInMemory } from "../../../tests/support/fake_surroundings.ts";
+import { runInMemory } from "../../../tests/support/cli/fake_environment.ts";
 
 /** Returns the completions for the last word of a command line. */
 async function propose(line: string, overrides: FakeAnswers = {}): Promise<string[]> {

@@ -1,6 +1,6 @@
 import { deepEqual, equal, match } from "node:assert/strict";
 import { fakeAgent, serveInMemory } from "../../../tests/support/fake_agent.ts";
-import { runInMemory } from "../../../tests/support/fake_surroundings.ts";
+import { runInMemory } from "../../../tests/support/cli/fake_environment.ts";
 import type { Upload } from "../../api/mod.ts";
 
 const built = { "notes/plugin.yaml": "name: notes\n", "notes/plugin.wasm": "code" };

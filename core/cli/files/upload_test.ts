@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { deepEqual, equal, match, notEqual } from "node:assert/strict";
 import { zipSync } from "fflate";
 import { fakeAgent, serveInMemory } from "../../../tests/support/fake_agent.ts";
-import { type FakeCliOptions, runInMemory } from "../../../tests/support/fake_surroundings.ts";
+import { type FakeCliOptions, runInMemory } from "../../../tests/support/cli/fake_environment.ts";
 import type { Upload } from "../../api/mod.ts";
 
 const version = "tosca_definitions_version: tosca_2_0\n";

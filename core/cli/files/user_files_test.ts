@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { fakeAgent, serveInMemory } from "../../../tests/support/fake_agent.ts";
-import { runInMemory } from "../../../tests/support/fake_surroundings.ts";
+import { runInMemory } from "../../../tests/support/cli/fake_environment.ts";
 import type { CliEnvironment } from "../environment.ts";
 import { awaitWrite, readFile } from "./user_files.ts";
 import { ProblemError } from "../../base/mod.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { runInMemory } from "../../../tests/support/fake_surroundings.ts";
+import { runInMemory } from "../../../tests/support/cli/fake_environment.ts";
 import { findCommand } from "./find_command.ts";
 
 Deno.test("findCommand() returns the length of a command's name and its usage lines", () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Command, RouteMap } from "@stricli/core";
-import { runInMemory } from "../../../tests/support/fake_surroundings.ts";
+import { runInMemory } from "../../../tests/support/cli/fake_environment.ts";
 import type { CliContext } from "./command.ts";
 import { routes } from "../routes.ts";
 import type { UsageParameters } from "./usage.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Command, RouteMap } from "@stricli/core";
-import { runInMemory } from "../../../tests/support/fake_surroundings.ts";
+import { runInMemory } from "../../../tests/support/cli/fake_environment.ts";
 import type { CliContext } from "./command.ts";
 import { namespaceFlag, outputFlag, rootFlag, watchFlag } from "./flags.ts";
 import { routes } from "../routes.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { ProblemError } from "../../base/mod.ts";
-import { name, parts, section, wasmModule } from "../../../tests/support/wasm_builder.ts";
+import { name, parts, section, wasmModule } from "../../../tests/support/plugins/wasm_builder.ts";
 import { deniedWasiModule, guardModule, initializeExport, startExport } from "./guard_module.ts";
 
 const memoryBytesMax = 16 * 65_536;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { name, parts, section, wasmModule } from "../../../tests/support/wasm_builder.ts";
+import { name, parts, section, wasmModule } from "../../../tests/support/plugins/wasm_builder.ts";
 import { guardModule } from "./guard_module.ts";
 import { joinSegments } from "./join_segments.ts";
 import { encodeI32, encodeU32, WasmReader } from "./wasm_bytes.ts";

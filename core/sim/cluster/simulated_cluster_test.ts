@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { clusterParts, embedded } from "../../../tests/support/cluster/cluster_service.ts";
-import { runClusterSimulation } from "../../../tests/support/cluster/cluster_story.ts";
+import { runClusterSimulation } from "../../../tests/support/cluster/cluster_simulation.ts";
 import { SimulatedCluster } from "./simulated_cluster.ts";
 
 Deno.test("a simulated cluster converges to the desired state after faults of every kind", async () => {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { MemoryState, problemCodeOf } from "../../../tests/support/memory_store.ts";
+import { MemoryState, problemCodeOf } from "../../../tests/support/simulation/memory_store.ts";
 import { contextOf, type StoreOptions } from "../files/context.ts";
 import { plainCodec } from "./serialization.ts";
 import { changeDocument } from "./change_document.ts";

@@ -4,7 +4,7 @@ import {
   problemCodeOf,
   sweepCrashes,
   sweepFailures,
-} from "../../../tests/support/memory_store.ts";
+} from "../../../tests/support/simulation/memory_store.ts";
 import type { ProblemError } from "../../base/mod.ts";
 import { contextOf, type StoreOptions } from "../files/context.ts";
 import { plainCodec } from "./serialization.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { MemoryState } from "../../../tests/support/memory_store.ts";
+import { MemoryState } from "../../../tests/support/simulation/memory_store.ts";
 import type { ServiceSpec } from "../schemas/documents.ts";
 import { openStore } from "../shared/open_store.ts";
 

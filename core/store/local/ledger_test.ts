@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { MemoryState, sweepCrashes } from "../../../tests/support/memory_store.ts";
+import { MemoryState, sweepCrashes } from "../../../tests/support/simulation/memory_store.ts";
 import type { StoreOptions } from "../files/context.ts";
 import { openLocalStore } from "./local_store.ts";
 

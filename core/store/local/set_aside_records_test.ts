@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { MemoryState } from "../../../tests/support/memory_store.ts";
+import { MemoryState } from "../../../tests/support/simulation/memory_store.ts";
 import type { StoreOptions } from "../files/context.ts";
 import type { AsideSpec } from "../schemas/documents.ts";
 import { openLocalStore } from "./local_store.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { MemoryState } from "../../../tests/support/memory_store.ts";
+import { MemoryState } from "../../../tests/support/simulation/memory_store.ts";
 import { contextOf, type StoreOptions } from "../files/context.ts";
 import { HostEventLog } from "./events.ts";
 

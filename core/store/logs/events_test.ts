@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { MemoryState, sweepCrashes } from "../../../tests/support/memory_store.ts";
+import { MemoryState, sweepCrashes } from "../../../tests/support/simulation/memory_store.ts";
 import { FileError, type Files } from "../../ports/mod.ts";
 import { contextOf, type StoreOptions } from "../files/context.ts";
 import { HostEventLog, nextCursor } from "./events.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { MemoryState, problemCodeOf } from "../../../tests/support/memory_store.ts";
+import { MemoryState, problemCodeOf } from "../../../tests/support/simulation/memory_store.ts";
 import { FileError, type Files } from "../../ports/mod.ts";
 import { Layout } from "../files/layout.ts";
 import { openStore } from "../shared/open_store.ts";

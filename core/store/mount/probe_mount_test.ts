@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { MemoryState } from "../../../tests/support/memory_store.ts";
+import { MemoryState } from "../../../tests/support/simulation/memory_store.ts";
 import { type FaultRule, MemoryDisk, MemoryFiles } from "../../sim/mod.ts";
 import { checkSquashed } from "./mount_checks.ts";
 import { probeMount } from "./probe_mount.ts";

@@ -1,6 +1,10 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { MemoryState, problemCodeOf, sweepCrashes } from "../../../tests/support/memory_store.ts";
+import {
+  MemoryState,
+  problemCodeOf,
+  sweepCrashes,
+} from "../../../tests/support/simulation/memory_store.ts";
 import { contextOf, type StoreOptions } from "../files/context.ts";
 import { packageDigest, type PackageFile } from "./package_digest.ts";
 import { DirectoryPackages } from "./packages.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { MemoryState, problemCodeOf } from "../../../tests/support/memory_store.ts";
+import { MemoryState, problemCodeOf } from "../../../tests/support/simulation/memory_store.ts";
 import { partBytes } from "../files/file_digests.ts";
 import { openStore } from "../shared/open_store.ts";
 import { bytesDigest, largeBytesMin } from "./package_digest.ts";

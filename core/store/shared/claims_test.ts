@@ -1,5 +1,9 @@
 import assert from "node:assert/strict";
-import { MemoryState, problemCodeOf, sweepCrashes } from "../../../tests/support/memory_store.ts";
+import {
+  MemoryState,
+  problemCodeOf,
+  sweepCrashes,
+} from "../../../tests/support/simulation/memory_store.ts";
 import { contextOf, type StoreOptions } from "../files/context.ts";
 import { LinkedClaims } from "./claims.ts";
 import type { ClaimHolder } from "../schemas/documents.ts";

@@ -4,7 +4,7 @@ import {
   problemCodeOf,
   sweepCrashes,
   sweepFailures,
-} from "../../../tests/support/memory_store.ts";
+} from "../../../tests/support/simulation/memory_store.ts";
 import { createCluster } from "./create_cluster.ts";
 import { openStore } from "./open_store.ts";
 

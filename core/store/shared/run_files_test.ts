@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { MemoryState, problemCodeOf } from "../../../tests/support/memory_store.ts";
+import { MemoryState, problemCodeOf } from "../../../tests/support/simulation/memory_store.ts";
 import type { Clout } from "../../clout/mod.ts";
 import { openStore } from "./open_store.ts";
 import type { RunSpec } from "../schemas/runs.ts";

@@ -1,5 +1,9 @@
 import assert from "node:assert/strict";
-import { MemoryState, problemCodeOf, sweepCrashes } from "../../../tests/support/memory_store.ts";
+import {
+  MemoryState,
+  problemCodeOf,
+  sweepCrashes,
+} from "../../../tests/support/simulation/memory_store.ts";
 import { Call, type Clout } from "../../clout/mod.ts";
 import type { HostSpec, ServiceSpec } from "../schemas/documents.ts";
 import { openStore } from "./open_store.ts";

@@ -6,9 +6,12 @@ import type { PeerUseCases } from "../../../core/agent/mod.ts";
 import { ApiServer } from "../../../core/api/server/mod.ts";
 import { CopySource } from "../../../core/copy/mod.ts";
 import { serveByTls, upgradeTlsRequest } from "../../../core/platform/tls/mod.ts";
-import { localParts } from "../../../tests/support/copied_directory.ts";
+import { localParts } from "../../../tests/support/system/copied_directory.ts";
 import { fakeAgent, silent } from "../../../tests/support/fake_agent.ts";
-import { createTestAuthority, credentialsOf } from "../../../tests/support/trust_material.ts";
+import {
+  createTestAuthority,
+  credentialsOf,
+} from "../../../tests/support/fixtures/certificates.ts";
 
 const [directory] = Deno.args;
 const source = new CopySource(localParts("/tmp"), () => Promise.resolve({ path: directory }));

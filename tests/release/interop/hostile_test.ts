@@ -13,7 +13,7 @@ import {
 } from "../../../core/gossip/codec/mod.ts";
 import type { Endpoint } from "../../../core/ports/mod.ts";
 import { eventually } from "../../support/eventually.ts";
-import type { GossipPeer } from "../../support/gossip_peer.ts";
+import type { GossipPeer } from "../../support/gossip/gossip_peer.ts";
 import { forger, hex, interop, random, sees } from "./mixed.ts";
 
 type Attack = readonly [name: string, bytes: Uint8Array, code: Problem["code"]];

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { GossipOptions } from "../../../core/gossip/mod.ts";
 import { eventually } from "../../support/eventually.ts";
-import { type GossipPeer, quickSettings } from "../../support/gossip_peer.ts";
+import { type GossipPeer, quickSettings } from "../../support/gossip/gossip_peer.ts";
 import type { MemberlistPeer } from "./memberlist_peer.ts";
 import { interop, random, sees, until } from "./mixed.ts";
 

@@ -17,7 +17,7 @@ import type {
   TransportListener,
   Transports,
 } from "../../../core/ports/mod.ts";
-import { GossipPeer } from "../../support/gossip_peer.ts";
+import { GossipPeer } from "../../support/gossip/gossip_peer.ts";
 import { type Need, testWith } from "../../support/needs.ts";
 import { type MemberlistPeer, MemberlistProcess, type PeerOptions } from "./memberlist_peer.ts";
 

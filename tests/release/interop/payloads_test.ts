@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { sameBytes } from "../../../core/gossip/codec/mod.ts";
 import { eventually } from "../../support/eventually.ts";
-import { type GossipPeer, quickSettings } from "../../support/gossip_peer.ts";
+import { type GossipPeer, quickSettings } from "../../support/gossip/gossip_peer.ts";
 import { fromBase64, toBase64 } from "./memberlist_peer.ts";
 import { forger, interop, random, sees, sha256, until } from "./mixed.ts";
 

@@ -1,7 +1,7 @@
 /** Tests failure detection between Khutulun members and memberlist nodes under network faults. */
 import assert from "node:assert/strict";
 import { eventually } from "../../support/eventually.ts";
-import { type GossipPeer, quickSettings } from "../../support/gossip_peer.ts";
+import { type GossipPeer, quickSettings } from "../../support/gossip/gossip_peer.ts";
 import type { MemberlistPeer } from "./memberlist_peer.ts";
 import { forger, interop, LossyTransports, type MixedCluster, sees } from "./mixed.ts";
 

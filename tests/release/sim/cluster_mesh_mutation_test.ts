@@ -15,7 +15,7 @@ import {
 import { childTemplate } from "../../support/cluster/mesh_parts.ts";
 import { MeshedCluster } from "../../support/cluster/meshed_cluster.ts";
 import { overridden } from "../../support/cluster/overridden.ts";
-import { modelLanguage } from "../../support/simulated_host.ts";
+import { modelLanguage } from "../../support/simulation/simulated_host.ts";
 
 type Mutation = NonNullable<ClusterParts["wrapPorts"]>;
 

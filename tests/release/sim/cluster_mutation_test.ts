@@ -21,11 +21,11 @@ import {
 import {
   type ClusterSimulationOptions,
   runClusterSimulation,
-} from "../../support/cluster/cluster_story.ts";
+} from "../../support/cluster/cluster_simulation.ts";
 import { ProcessChecker } from "../../support/cluster/cluster_checkers.ts";
 import { disagreements } from "../../support/cluster/membership_checkers.ts";
 import { overridden } from "../../support/cluster/overridden.ts";
-import { directoriesOf, directoryByCommands } from "../../support/model_plugins.ts";
+import { directoriesOf, directoryByCommands } from "../../support/plugins/model_plugins.ts";
 
 type Mutation = NonNullable<typeof clusterParts.wrapPorts>;
 

@@ -13,7 +13,7 @@ import {
   isProgram,
   type ServiceInputs,
 } from "./cluster_service.ts";
-import { heldOn } from "./held.ts";
+import { heldOn } from "./pinned_instances.ts";
 import { isJob } from "./mesh_parts.ts";
 import type { SeenGraph, SeenInstance, ServiceIncarnation, StateWitness } from "./state_witness.ts";
 

@@ -2,9 +2,14 @@
 import type { Json, JsonObject, ServiceRef } from "../../../core/base/mod.ts";
 import type { DeployRequest } from "../../../core/agent/mod.ts";
 import type { ClusterParts, SimulatedClusterOptions } from "../../../core/sim/cluster/mod.ts";
-import { processWithJobs } from "../job_model.ts";
-import { directoryByCommands, modelPackage, modelPackages, models } from "../model_plugins.ts";
-import { uploadOf } from "../simulated_host.ts";
+import { processWithJobs } from "../plugins/job_model.ts";
+import {
+  directoryByCommands,
+  modelPackage,
+  modelPackages,
+  models,
+} from "../plugins/model_plugins.ts";
+import { uploadOf } from "../simulation/simulated_host.ts";
 import { renderBackendFile } from "./mesh_checkers.ts";
 import {
   boundedLanguage,

@@ -5,7 +5,7 @@
 import type { JsonObject } from "../../../core/base/mod.ts";
 import { problem } from "../../../core/base/mod.ts";
 import type { Language } from "../../../core/agent/mod.ts";
-import { modelLanguage } from "../simulated_host.ts";
+import { modelLanguage } from "../simulation/simulated_host.ts";
 
 const typed = (...names: string[]) => names.map((name) => `org.khutulun:1.0::${name}`);
 

@@ -6,7 +6,7 @@ import { ProblemError } from "../../../core/base/mod.ts";
 import type { Agent } from "../../../core/agent/mod.ts";
 import type { FakeProcess, SeededRandom } from "../../../core/sim/mod.ts";
 import type { SimulatedCluster } from "../../../core/sim/cluster/mod.ts";
-import { uploadOf } from "../simulated_host.ts";
+import { uploadOf } from "../simulation/simulated_host.ts";
 import type { Change } from "./cluster_checkers.ts";
 import { refOf, templateOf } from "./cluster_service.ts";
 import { children, childTemplate, countMax, rivals } from "./mesh_parts.ts";

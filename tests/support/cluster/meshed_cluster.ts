@@ -6,7 +6,7 @@ import type { Change } from "./cluster_checkers.ts";
 import { clusterParts, embedded, fullDeployRequest, refOf } from "./cluster_service.ts";
 import { MeshPrograms } from "./mesh_programs.ts";
 import { DrainChecker } from "./mesh_checkers.ts";
-import { ScriptChecker } from "./script_watch.ts";
+import { ScriptChecker } from "./script_checker.ts";
 import { StateWitness } from "./state_witness.ts";
 
 export class MeshedCluster {

@@ -5,8 +5,8 @@
 import type { DeployRequest, RehearsalView } from "../../../core/agent/mod.ts";
 import { formatServiceRef, type Json, type JsonObject } from "../../../core/base/mod.ts";
 import { SeededRandom } from "../../../core/sim/mod.ts";
-import { SimulatedCluster } from "../simulated_cluster.ts";
-import { uploadOf } from "../simulated_host.ts";
+import { SimulatedCluster } from "../simulation/simulated_cluster.ts";
+import { uploadOf } from "../simulation/simulated_host.ts";
 
 export interface RehearsalOptions {
   readonly seed: string;

@@ -2,7 +2,7 @@
 import { equal, match, notEqual } from "node:assert/strict";
 import { eventually } from "../../support/eventually.ts";
 import { testWith } from "../../support/needs.ts";
-import { RealAgent } from "../../support/real_agent.ts";
+import { RealAgent } from "../../support/system/real_agent.ts";
 
 const examples = new URL("../../../examples", import.meta.url).pathname;
 

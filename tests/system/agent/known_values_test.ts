@@ -1,7 +1,7 @@
 /** Tests template values that are known only at run time, with a real agent and the built-in plugins. */
 import { equal, match } from "node:assert/strict";
 import { eventually } from "../../support/eventually.ts";
-import { RealAgent } from "../../support/real_agent.ts";
+import { RealAgent } from "../../support/system/real_agent.ts";
 
 const template = `tosca_definitions_version: tosca_2_0
 imports: [ { profile: org.khutulun:1.0 } ]

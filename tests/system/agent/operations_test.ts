@@ -1,7 +1,7 @@
 /** Tests the lifecycle scripts of nodes and relationships with a real agent. */
 import { deepEqual, doesNotMatch, equal, notEqual } from "node:assert/strict";
 import { eventually } from "../../support/eventually.ts";
-import { RealAgent } from "../../support/real_agent.ts";
+import { RealAgent } from "../../support/system/real_agent.ts";
 
 const head = `tosca_definitions_version: tosca_2_0
 imports: [ { profile: "org.khutulun:1.0" } ]

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { SeededRandom } from "../../../core/sim/mod.ts";
 import { eventually } from "../../support/eventually.ts";
-import { RealAgent } from "../../support/real_agent.ts";
-import { killIfRunning } from "../../support/sandbox.ts";
+import { RealAgent } from "../../support/system/real_agent.ts";
+import { killIfRunning } from "../../support/system/sandbox.ts";
 
 const template = new URL("../../../examples/hello-world", import.meta.url).pathname;
 const deploy = ["service", "deploy", "hello", template];

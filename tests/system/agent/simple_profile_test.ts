@@ -1,6 +1,6 @@
 /** Tests orchestrator-neutral templates of the TOSCA Simple Profile 2.0 with a real agent. */
 import { deepEqual, equal, match } from "node:assert/strict";
-import { RealAgent } from "../../support/real_agent.ts";
+import { RealAgent } from "../../support/system/real_agent.ts";
 
 const templates = new URL("../../lab/templates/simple/", import.meta.url);
 

@@ -6,8 +6,8 @@ import { ownMetrics } from "../../../core/agent/features/status/metrics/own_metr
 import { writeMetrics } from "../../../core/api/server/metrics_text.ts";
 import { systemGauges } from "../../../core/platform/gauges.ts";
 import { testWith } from "../../support/needs.ts";
-import { SimulatedHost } from "../../support/simulated_host.ts";
-import { deployHello } from "../../support/simulated_service.ts";
+import { SimulatedHost } from "../../support/simulation/simulated_host.ts";
+import { deployHello } from "../../support/simulation/simulated_service.ts";
 
 const page = await Deno.readTextFile(new URL("../../../docs/metrics.md", import.meta.url));
 

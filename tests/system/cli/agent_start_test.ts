@@ -1,6 +1,6 @@
 /** Tests errors in starting or finding an agent: each error names its cause and changes nothing. */
 import assert from "node:assert/strict";
-import { type CommandResult, RealAgent } from "../../support/real_agent.ts";
+import { type CommandResult, RealAgent } from "../../support/system/real_agent.ts";
 import { testWith } from "../../support/needs.ts";
 
 function check({ code, stderr }: CommandResult, expected: number, what: RegExp): void {

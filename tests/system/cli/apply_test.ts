@@ -2,8 +2,8 @@
 import { deepEqual, equal, match } from "node:assert/strict";
 import type { ServiceView } from "../../../core/api/mod.ts";
 import { eventually } from "../../support/eventually.ts";
-import type { RealAgent } from "../../support/real_agent.ts";
-import { RealCluster } from "../../support/real_cluster.ts";
+import type { RealAgent } from "../../support/system/real_agent.ts";
+import { RealCluster } from "../../support/system/real_cluster.ts";
 
 const template = `tosca_definitions_version: tosca_2_0
 imports: [ { profile: "org.khutulun:1.0" } ]

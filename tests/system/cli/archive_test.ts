@@ -1,7 +1,7 @@
 /** Tests an Archive artifact end to end, from the user's folder to the running program. */
 import { deepEqual, equal, match } from "node:assert/strict";
 import { eventually } from "../../support/eventually.ts";
-import { RealAgent } from "../../support/real_agent.ts";
+import { RealAgent } from "../../support/system/real_agent.ts";
 
 const template = `tosca_definitions_version: tosca_2_0
 imports: [ { profile: org.khutulun:1.0 } ]

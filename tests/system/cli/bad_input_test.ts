@@ -1,7 +1,7 @@
 /** Tests user mistakes: each produces one clear problem and an exit code, and changes nothing. */
 import assert from "node:assert/strict";
-import { RealAgent } from "../../support/real_agent.ts";
-import { requiredStep } from "../../support/required_step.ts";
+import { RealAgent } from "../../support/system/real_agent.ts";
+import { requiredStep } from "../../support/system/required_step.ts";
 
 const head = `tosca_definitions_version: tosca_2_0
 imports:

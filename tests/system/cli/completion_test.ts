@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { bundledProgram, launcherScript } from "../../support/bundled_program.ts";
+import { bundledProgram, launcherScript } from "../../support/system/bundled_program.ts";
 import { type Need, testWith } from "../../support/needs.ts";
-import { runInTerminal } from "../../support/person_at_terminal.ts";
+import { runInTerminal } from "../../support/system/scripted_terminal.ts";
 
 interface Shell {
   readonly needs: readonly Need[];

@@ -1,7 +1,7 @@
 /** Tests `khutulun dashboard` with a real agent and the built pages. */
 import assert from "node:assert/strict";
 import { eventually } from "../../support/eventually.ts";
-import { RealAgent } from "../../support/real_agent.ts";
+import { RealAgent } from "../../support/system/real_agent.ts";
 
 Deno.test("khutulun dashboard serves the built pages, and exits on Ctrl-C even with an open event stream", async () => {
   await RealAgent.with(async (agent) => {

@@ -1,6 +1,6 @@
 /** Tests that doctor detects manual edits to the state and shows how to undo them. */
 import assert from "node:assert/strict";
-import { RealAgent } from "../../support/real_agent.ts";
+import { RealAgent } from "../../support/system/real_agent.ts";
 
 const template = `tosca_definitions_version: tosca_2_0
 imports:

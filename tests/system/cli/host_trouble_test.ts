@@ -1,7 +1,7 @@
 /** Tests deploys that fail because of the host: each reports one problem with its cause, and an exit code. */
 import assert from "node:assert/strict";
 import { eventually } from "../../support/eventually.ts";
-import { RealAgent } from "../../support/real_agent.ts";
+import { RealAgent } from "../../support/system/real_agent.ts";
 
 const head = `tosca_definitions_version: tosca_2_0
 imports:

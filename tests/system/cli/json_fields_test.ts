@@ -7,7 +7,7 @@
  * file from an unreleased commit.
  */
 import assert from "node:assert/strict";
-import { RealAgent } from "../../support/real_agent.ts";
+import { RealAgent } from "../../support/system/real_agent.ts";
 
 const root = new URL("../../../", import.meta.url).pathname;
 const golden = `${root}tests/golden/json_fields.txt`;

@@ -1,8 +1,8 @@
 /** Tests a third-party plugin through the command line: its lookup permissions and its allowed imports. */
 import assert from "node:assert/strict";
-import { RealAgent } from "../../support/real_agent.ts";
-import { compileGuest } from "../../support/plugins.ts";
-import { name, parts, section, wasmModule } from "../../support/wasm_builder.ts";
+import { RealAgent } from "../../support/system/real_agent.ts";
+import { compileGuest } from "../../support/plugins/plugins.ts";
+import { name, parts, section, wasmModule } from "../../support/plugins/wasm_builder.ts";
 
 const manifest = (sees: string) =>
   `name: census

@@ -4,8 +4,8 @@ import { Client } from "../../../core/api/mod.ts";
 import { declarations } from "../../../core/agent/mod.ts";
 import { connectToSocket } from "../../../core/platform/http/mod.ts";
 import { eventually } from "../../support/eventually.ts";
-import { RealAgent } from "../../support/real_agent.ts";
-import { requiredStep } from "../../support/required_step.ts";
+import { RealAgent } from "../../support/system/real_agent.ts";
+import { requiredStep } from "../../support/system/required_step.ts";
 
 const example = new URL("../../../examples/hello-world", import.meta.url).pathname;
 

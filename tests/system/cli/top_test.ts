@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { eventually } from "../../support/eventually.ts";
 import { testWith } from "../../support/needs.ts";
-import { runInTerminal } from "../../support/person_at_terminal.ts";
-import { RealAgent } from "../../support/real_agent.ts";
-import { requiredStep } from "../../support/required_step.ts";
+import { runInTerminal } from "../../support/system/scripted_terminal.ts";
+import { RealAgent } from "../../support/system/real_agent.ts";
+import { requiredStep } from "../../support/system/required_step.ts";
 
 const template = `
 tosca_definitions_version: tosca_2_0

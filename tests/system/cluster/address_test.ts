@@ -4,7 +4,7 @@ import { defaultAddress } from "../../../core/platform/host/mod.ts";
 import { LocalFiles } from "../../../core/platform/mod.ts";
 import { eventually } from "../../support/eventually.ts";
 import { testWith } from "../../support/needs.ts";
-import { RealAgent } from "../../support/real_agent.ts";
+import { RealAgent } from "../../support/system/real_agent.ts";
 
 /** An address from TEST-NET-1 (RFC 5737), which no machine has. */
 const gone = "192.0.2.7";

@@ -3,7 +3,7 @@ import { deepEqual, equal, match, ok } from "node:assert/strict";
 import type { BackupView, ClusterStatus, DataView } from "../../../core/api/mod.ts";
 import { eventually } from "../../support/eventually.ts";
 import { testWith } from "../../support/needs.ts";
-import { RealCluster } from "../../support/real_cluster.ts";
+import { RealCluster } from "../../support/system/real_cluster.ts";
 
 const templateOf = (policy: object) =>
   `tosca_definitions_version: tosca_2_0

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { eventually } from "../../support/eventually.ts";
-import { RealCluster } from "../../support/real_cluster.ts";
+import { RealCluster } from "../../support/system/real_cluster.ts";
 
 /** A process on host beta that fails immediately, with a limit of three starts. */
 const template = (command: string) =>

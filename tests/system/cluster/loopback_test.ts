@@ -1,8 +1,8 @@
 /** Tests a cluster of three real agents on one machine, from joining to the last deletion. */
 import assert from "node:assert/strict";
 import { eventually } from "../../support/eventually.ts";
-import { RealCluster } from "../../support/real_cluster.ts";
-import { requiredStep } from "../../support/required_step.ts";
+import { RealCluster } from "../../support/system/real_cluster.ts";
+import { requiredStep } from "../../support/system/required_step.ts";
 
 const names = ["alpha", "bravo", "charlie"];
 

@@ -2,7 +2,7 @@
 import { equal } from "node:assert/strict";
 import type { ClusterStatus } from "../../../core/api/mod.ts";
 import { eventually } from "../../support/eventually.ts";
-import { RealCluster } from "../../support/real_cluster.ts";
+import { RealCluster } from "../../support/system/real_cluster.ts";
 
 const templateOf = (to: string) =>
   `tosca_definitions_version: tosca_2_0

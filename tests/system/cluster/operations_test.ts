@@ -1,7 +1,7 @@
 /** Tests relationship scripts whose source and target are on different hosts. */
 import { deepEqual, equal } from "node:assert/strict";
 import { eventually } from "../../support/eventually.ts";
-import { RealCluster } from "../../support/real_cluster.ts";
+import { RealCluster } from "../../support/system/real_cluster.ts";
 
 /** `web` runs on host "one" and depends on `target`: `near` on the same host, or `far` on host "two". */
 const template = (target: string) =>

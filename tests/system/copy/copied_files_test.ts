@@ -14,7 +14,7 @@ import {
   systemRandom,
 } from "../../../core/platform/mod.ts";
 import type { Command, Processes } from "../../../core/ports/mod.ts";
-import { withCopy } from "../../support/copied_directory.ts";
+import { withCopy } from "../../support/system/copied_directory.ts";
 import { testWith } from "../../support/needs.ts";
 
 const signal = new AbortController().signal;

@@ -5,7 +5,7 @@
  */
 import { statSync } from "node:fs";
 import { CopySource, IncomingCopy } from "../../../core/copy/mod.ts";
-import { localParts } from "../../support/copied_directory.ts";
+import { localParts } from "../../support/system/copied_directory.ts";
 
 const [from, path, notes, watched, bytes] = Deno.args;
 const parts = localParts(`${notes}.run`);

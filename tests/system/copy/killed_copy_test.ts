@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { listStrictly, withCopy } from "../../support/copied_directory.ts";
+import { listStrictly, withCopy } from "../../support/system/copied_directory.ts";
 import { testWith } from "../../support/needs.ts";
 
 const signal = new AbortController().signal;

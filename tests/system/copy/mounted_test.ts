@@ -1,7 +1,7 @@
 /** Tests copies to and from directories that involve mount points. */
 import assert from "node:assert/strict";
 import { ProblemError } from "../../../core/base/mod.ts";
-import { withCopy } from "../../support/copied_directory.ts";
+import { withCopy } from "../../support/system/copied_directory.ts";
 import { testWith } from "../../support/needs.ts";
 
 const signal = new AbortController().signal;

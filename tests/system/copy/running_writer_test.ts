@@ -1,6 +1,6 @@
 /** Tests that a copy equals its source although a program keeps writing until the last round. */
 import assert from "node:assert/strict";
-import { listStrictly, withCopy } from "../../support/copied_directory.ts";
+import { listStrictly, withCopy } from "../../support/system/copied_directory.ts";
 import { testWith } from "../../support/needs.ts";
 
 const signal = new AbortController().signal;

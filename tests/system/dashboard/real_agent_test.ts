@@ -1,7 +1,7 @@
 /** End-to-end test: runs `khutulun dashboard` against a real agent, and opens the printed URL in a browser. */
 import { equal, match } from "node:assert/strict";
 import { eventually } from "../../support/eventually.ts";
-import { RealAgent } from "../../support/real_agent.ts";
+import { RealAgent } from "../../support/system/real_agent.ts";
 import { openPage, testInBrowser } from "./support/browser.ts";
 
 const template = `

@@ -1,5 +1,5 @@
 import { equal, match } from "node:assert/strict";
-import { launcherScript } from "../../support/bundled_program.ts";
+import { launcherScript } from "../../support/system/bundled_program.ts";
 import { eventually } from "../../support/eventually.ts";
 import { testWith } from "../../support/needs.ts";
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { RealAgent } from "../../support/real_agent.ts";
+import { RealAgent } from "../../support/system/real_agent.ts";
 
 const template = `tosca_definitions_version: tosca_2_0
 imports: [ { profile: org.khutulun:1.0 } ]

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { smokeTestError } from "../../../scripts/release/executable/try_executable.ts";
-import { bundledProgram } from "../../support/bundled_program.ts";
+import { bundledProgram } from "../../support/system/bundled_program.ts";
 
 Deno.test("the executable's smoke test accepts the real bundle and rejects broken programs", async () => {
   assert.equal(await smokeTestError(bundledProgram), undefined);

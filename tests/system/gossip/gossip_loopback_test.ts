@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import net from "node:net";
 import { networkTransports } from "../../../core/platform/mod.ts";
-import { GossipPeer, quickSettings } from "../../support/gossip_peer.ts";
+import { GossipPeer, quickSettings } from "../../support/gossip/gossip_peer.ts";
 import { testWith } from "../../support/needs.ts";
 import { eventually } from "../../support/eventually.ts";
 

@@ -4,8 +4,8 @@ import type { JsonObject, ProblemCode, ProblemError } from "../../../core/base/m
 import { sha256 } from "../../../core/store/files/sha256.ts";
 import type { Item } from "../../../core/plugin/mod.ts";
 import type { FakeCommand } from "../../../core/sim/mod.ts";
-import { PluginHost, type PluginHostOptions } from "../../support/plugin_host.ts";
-import { item, relation } from "../../support/plugin_requests.ts";
+import { PluginHost, type PluginHostOptions } from "../../support/plugins/plugin_host.ts";
+import { item, relation } from "../../support/plugins/plugin_requests.ts";
 import { testWith } from "../../support/needs.ts";
 
 const script = "print('hello')\n";

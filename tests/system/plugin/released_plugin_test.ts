@@ -4,7 +4,7 @@ import { compilePlugin } from "../../../scripts/build/plugins.ts";
 import { must } from "../../lab/command.ts";
 import { releasedCommits, releaseName } from "../../lab/released.ts";
 import { testWith } from "../../support/needs.ts";
-import { loadedPlugin } from "../../support/plugins.ts";
+import { loadedPlugin } from "../../support/plugins/plugins.ts";
 import { runCases } from "../../plugin/golden.ts";
 
 const kit = "plugin-pdk/assemblyscript";

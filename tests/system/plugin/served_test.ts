@@ -4,7 +4,7 @@ import { ServedPlugins } from "../../../core/platform/served_plugins.ts";
 import type { PluginRuntime } from "../../../core/ports/mod.ts";
 import { eventually } from "../../support/eventually.ts";
 import { testWith } from "../../support/needs.ts";
-import { RealAgent } from "../../support/real_agent.ts";
+import { RealAgent } from "../../support/system/real_agent.ts";
 
 const example = new URL("../../../examples/served-plugin", import.meta.url).pathname;
 

@@ -12,8 +12,8 @@ import {
   ringKeys,
 } from "../../../core/trust/mod.ts";
 import { eventually } from "../../support/eventually.ts";
-import { RealCluster } from "../../support/real_cluster.ts";
-import { createTestAuthority, credentialsOf } from "../../support/trust_material.ts";
+import { RealCluster } from "../../support/system/real_cluster.ts";
+import { createTestAuthority, credentialsOf } from "../../support/fixtures/certificates.ts";
 
 /**
  * A scripted attacker against the test's own cluster. The attacker knows all listening addresses and can replay

@@ -1,7 +1,7 @@
 /** Tests rotating the certificate authority of a cluster of real agents. */
 import { deepEqual, equal, match, notEqual } from "node:assert/strict";
 import { eventually } from "../../support/eventually.ts";
-import { RealCluster } from "../../support/real_cluster.ts";
+import { RealCluster } from "../../support/system/real_cluster.ts";
 
 const rotate = ["cluster", "authority", "rotate", "--confirm"];
 

@@ -10,8 +10,8 @@ import {
 } from "../../../core/trust/mod.ts";
 import { eventually } from "../../support/eventually.ts";
 import { testWith } from "../../support/needs.ts";
-import { RealAgent } from "../../support/real_agent.ts";
-import { RealCluster } from "../../support/real_cluster.ts";
+import { RealAgent } from "../../support/system/real_agent.ts";
+import { RealCluster } from "../../support/system/real_cluster.ts";
 
 /** Each replica of `web` copies its certificate to the file `shown` when it starts. */
 async function deploy(agent: RealAgent, certificate: object, more = "", verb = "deploy") {

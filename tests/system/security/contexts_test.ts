@@ -4,8 +4,8 @@ import { parseEndpoint } from "../../../core/base/mod.ts";
 import { connectByTls } from "../../../core/platform/tls/mod.ts";
 import { clusterServerName, parseToken } from "../../../core/trust/mod.ts";
 import { eventually } from "../../support/eventually.ts";
-import { RealCluster } from "../../support/real_cluster.ts";
-import { createTestAuthority } from "../../support/trust_material.ts";
+import { RealCluster } from "../../support/system/real_cluster.ts";
+import { createTestAuthority } from "../../support/fixtures/certificates.ts";
 
 const template = `tosca_definitions_version: tosca_2_0
 imports:

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { formatToken, type JoinToken, parseToken } from "../../../core/trust/mod.ts";
-import { RealCluster } from "../../support/real_cluster.ts";
-import { createTestAuthority } from "../../support/trust_material.ts";
+import { RealCluster } from "../../support/system/real_cluster.ts";
+import { createTestAuthority } from "../../support/fixtures/certificates.ts";
 
 Deno.test("join refuses each invalid token and state directory with one problem, and leaves nothing behind", async () => {
   await RealCluster.with(["alpha"], async (cluster) => {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { HostView, KeysView } from "../../../core/api/mod.ts";
 import { addKey, formatRing, parseRing } from "../../../core/trust/mod.ts";
 import { eventually } from "../../support/eventually.ts";
-import { RealCluster } from "../../support/real_cluster.ts";
+import { RealCluster } from "../../support/system/real_cluster.ts";
 
 const random = {
   next: () => 0.5,

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { HostView } from "../../../core/api/mod.ts";
 import { eventually } from "../../support/eventually.ts";
-import { RealCluster } from "../../support/real_cluster.ts";
+import { RealCluster } from "../../support/system/real_cluster.ts";
 
 Deno.test("a host with damaged local files recovers automatically or by the fix in its error", async () => {
   await RealCluster.with(["alpha", "beta"], async (cluster) => {

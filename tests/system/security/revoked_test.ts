@@ -4,7 +4,7 @@ import { parseEndpoint } from "../../../core/base/mod.ts";
 import { connectByTls } from "../../../core/platform/tls/mod.ts";
 import { hostServerName } from "../../../core/trust/mod.ts";
 import { eventually } from "../../support/eventually.ts";
-import { RealCluster } from "../../support/real_cluster.ts";
+import { RealCluster } from "../../support/system/real_cluster.ts";
 
 /** Copies a host's certificate, private key and CA certificate, as a thief would. */
 async function stolen(directory: string) {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { SecretFiles } from "../../../core/agent/features/security/trust/secret_files.ts";
 import { LocalFiles } from "../../../core/platform/mod.ts";
 import type { Processes } from "../../../core/ports/mod.ts";
-import { item } from "../../support/plugin_requests.ts";
+import { item } from "../../support/plugins/plugin_requests.ts";
 import { testWith } from "../../support/needs.ts";
 
 const user = 65_534;

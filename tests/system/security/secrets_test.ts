@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { eventually } from "../../support/eventually.ts";
-import { hardValues } from "../../support/hard_values.ts";
-import type { RealAgent } from "../../support/real_agent.ts";
-import { RealCluster } from "../../support/real_cluster.ts";
+import { hardValues } from "../../support/fixtures/hard_values.ts";
+import type { RealAgent } from "../../support/system/real_agent.ts";
+import { RealCluster } from "../../support/system/real_cluster.ts";
 
 const script = [
   'sum=$(sha256sum < "$PASSWORD_FILE")',

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { LocalFiles, LocalLocks, systemClock, systemRandom } from "../../../core/platform/mod.ts";
 import { SeededRandom } from "../../../core/sim/mod.ts";
 import { eventually } from "../../support/eventually.ts";
-import { killIfRunning } from "../../support/sandbox.ts";
+import { killIfRunning } from "../../support/system/sandbox.ts";
 import { counters, lastAcknowledged } from "./_counters.ts";
 
 const writers = 8;

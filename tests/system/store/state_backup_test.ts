@@ -1,8 +1,8 @@
 /** Tests `cluster backup` and `cluster restore` with real agents and the real tar. */
 import assert from "node:assert/strict";
 import { eventually } from "../../support/eventually.ts";
-import { RealAgent } from "../../support/real_agent.ts";
-import { RealCluster } from "../../support/real_cluster.ts";
+import { RealAgent } from "../../support/system/real_agent.ts";
+import { RealCluster } from "../../support/system/real_cluster.ts";
 
 const template = `tosca_definitions_version: tosca_2_0
 imports:

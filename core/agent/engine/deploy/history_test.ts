@@ -1,12 +1,16 @@
 import assert from "node:assert/strict";
 import { ProblemError } from "../../../base/mod.ts";
-import { helloGraph } from "../../../../tests/support/hello_graph.ts";
-import { deployHello, follow, helloRef } from "../../../../tests/support/simulated_service.ts";
+import { helloGraph } from "../../../../tests/support/fixtures/hello_graph.ts";
+import {
+  deployHello,
+  follow,
+  helloRef,
+} from "../../../../tests/support/simulation/simulated_service.ts";
 import {
   type AgentProcess,
   SimulatedHost,
   uploadOf,
-} from "../../../../tests/support/simulated_host.ts";
+} from "../../../../tests/support/simulation/simulated_host.ts";
 
 /** A host on which hello was deployed with each greeting in turn. */
 async function hostWith(

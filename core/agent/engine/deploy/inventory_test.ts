@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { helloRef, helloRequest } from "../../../../tests/support/simulated_service.ts";
-import { SimulatedHost, uploadOf } from "../../../../tests/support/simulated_host.ts";
+import { helloRef, helloRequest } from "../../../../tests/support/simulation/simulated_service.ts";
+import { SimulatedHost, uploadOf } from "../../../../tests/support/simulation/simulated_host.ts";
 
 const directory = "org.khutulun:1.0::Directory";
 

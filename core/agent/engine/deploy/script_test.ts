@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Effect, HostPlan, Step } from "../../../plan/mod.ts";
-import { stepWithEffect } from "../../../../tests/support/plain_step.ts";
+import { stepWithEffect } from "../../../../tests/support/fixtures/plain_step.ts";
 import { renderScript } from "./script.ts";
 
 function scriptOf(effect: Effect, parts: Partial<Step> = {}, plan: Partial<HostPlan> = {}): string {

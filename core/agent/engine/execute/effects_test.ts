@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { stepWithEffect } from "../../../../tests/support/plain_step.ts";
+import { stepWithEffect } from "../../../../tests/support/fixtures/plain_step.ts";
 import { ProblemError } from "../../../base/mod.ts";
 import type { Effect, Step } from "../../../plan/mod.ts";
 import {

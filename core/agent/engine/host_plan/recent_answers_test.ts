@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { models } from "../../../../tests/support/model_plugins.ts";
-import { SimulatedHost } from "../../../../tests/support/simulated_host.ts";
-import { deployHello } from "../../../../tests/support/simulated_service.ts";
+import { models } from "../../../../tests/support/plugins/model_plugins.ts";
+import { SimulatedHost } from "../../../../tests/support/simulation/simulated_host.ts";
+import { deployHello } from "../../../../tests/support/simulation/simulated_service.ts";
 import { VirtualClock } from "../../../sim/mod.ts";
 import { type Answers, RecentAnswers } from "./recent_answers.ts";
 

@@ -1,7 +1,7 @@
 /** Counts what a host looks at after a restart of its agent, in virtual time. */
 import assert from "node:assert/strict";
-import { SimulatedCluster } from "../../../../tests/support/simulated_cluster.ts";
-import { helloRequest } from "../../../../tests/support/simulated_service.ts";
+import { SimulatedCluster } from "../../../../tests/support/simulation/simulated_cluster.ts";
+import { helloRequest } from "../../../../tests/support/simulation/simulated_service.ts";
 import type { Files } from "../../../ports/mod.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { HookChain } from "../hook_chain.ts";

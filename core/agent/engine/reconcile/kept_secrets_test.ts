@@ -1,6 +1,9 @@
 import { deepEqual } from "node:assert/strict";
-import { SimulatedHost } from "../../../../tests/support/simulated_host.ts";
-import { deleteHello, deployHello } from "../../../../tests/support/simulated_service.ts";
+import { SimulatedHost } from "../../../../tests/support/simulation/simulated_host.ts";
+import {
+  deleteHello,
+  deployHello,
+} from "../../../../tests/support/simulation/simulated_service.ts";
 
 const path = "/run/khutulun/secrets/khutulun.hello.web-0/key";
 

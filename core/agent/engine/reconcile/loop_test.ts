@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { Attempt } from "../../../sim/mod.ts";
-import { SimulatedHost } from "../../../../tests/support/simulated_host.ts";
-import { deployHello, helloRef } from "../../../../tests/support/simulated_service.ts";
+import { SimulatedHost } from "../../../../tests/support/simulation/simulated_host.ts";
+import { deployHello, helloRef } from "../../../../tests/support/simulation/simulated_service.ts";
 
 Deno.test("run() checks health as often as is said, however many passes came while a check was under way", async () => {
   const host = await SimulatedHost.seeded();

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { models } from "../../../../tests/support/model_plugins.ts";
-import { SimulatedHost } from "../../../../tests/support/simulated_host.ts";
-import { deployHello } from "../../../../tests/support/simulated_service.ts";
+import { models } from "../../../../tests/support/plugins/model_plugins.ts";
+import { SimulatedHost } from "../../../../tests/support/simulation/simulated_host.ts";
+import { deployHello } from "../../../../tests/support/simulation/simulated_service.ts";
 
 /** Well before the first pass that has no cause. */
 const soonMs = 20_000;

@@ -1,6 +1,9 @@
 import assert from "node:assert/strict";
-import { SimulatedCluster } from "../../../../tests/support/simulated_cluster.ts";
-import { deployAndFollow, helloRef } from "../../../../tests/support/simulated_service.ts";
+import { SimulatedCluster } from "../../../../tests/support/simulation/simulated_cluster.ts";
+import {
+  deployAndFollow,
+  helloRef,
+} from "../../../../tests/support/simulation/simulated_service.ts";
 import { resourceName } from "../../../plan/mod.ts";
 
 const three = [{

@@ -1,6 +1,6 @@
 import { deepEqual, equal, match, notEqual } from "node:assert/strict";
-import { SimulatedHost } from "../../../../tests/support/simulated_host.ts";
-import { deployHello, helloRef } from "../../../../tests/support/simulated_service.ts";
+import { SimulatedHost } from "../../../../tests/support/simulation/simulated_host.ts";
+import { deployHello, helloRef } from "../../../../tests/support/simulation/simulated_service.ts";
 import type { JsonObject } from "../../../base/mod.ts";
 
 const page = "http://10.0.0.1/";

@@ -1,9 +1,17 @@
 import assert from "node:assert/strict";
-import { client } from "../../../../tests/support/polite_hello.ts";
-import { SimulatedHost } from "../../../../tests/support/simulated_host.ts";
-import { helloRef, helloRequest } from "../../../../tests/support/simulated_service.ts";
-import { childServiceSweeps, greetings } from "../../../../tests/support/child_stories.ts";
-import { clientOf, deployParent, registerSite, site } from "../../../../tests/support/tenants.ts";
+import { client } from "../../../../tests/support/fixtures/self_modifying_hello.ts";
+import { SimulatedHost } from "../../../../tests/support/simulation/simulated_host.ts";
+import { helloRef, helloRequest } from "../../../../tests/support/simulation/simulated_service.ts";
+import {
+  childServiceSweeps,
+  greetings,
+} from "../../../../tests/support/simulation/child_service_sweeps.ts";
+import {
+  clientOf,
+  deployParent,
+  registerSite,
+  site,
+} from "../../../../tests/support/fixtures/tenants.ts";
 import { testSize } from "../../../../tests/support/test_size.ts";
 import type { Problem } from "../../../base/mod.ts";
 import type { ChildRequest } from "../../../mesh/mod.ts";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { client } from "../../../../tests/support/polite_hello.ts";
-import { SimulatedCluster } from "../../../../tests/support/simulated_cluster.ts";
-import { helloRef } from "../../../../tests/support/simulated_service.ts";
-import { deployParent, site } from "../../../../tests/support/tenants.ts";
+import { client } from "../../../../tests/support/fixtures/self_modifying_hello.ts";
+import { SimulatedCluster } from "../../../../tests/support/simulation/simulated_cluster.ts";
+import { helloRef } from "../../../../tests/support/simulation/simulated_service.ts";
+import { deployParent, site } from "../../../../tests/support/fixtures/tenants.ts";
 
 const eve = { namespace: "default", service: "tenant-eve" };
 

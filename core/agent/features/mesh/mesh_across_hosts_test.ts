@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { SimulatedCluster } from "../../../../tests/support/simulated_cluster.ts";
-import { helloRef } from "../../../../tests/support/simulated_service.ts";
-import { client, greet, request } from "../../../../tests/support/polite_hello.ts";
+import { SimulatedCluster } from "../../../../tests/support/simulation/simulated_cluster.ts";
+import { helloRef } from "../../../../tests/support/simulation/simulated_service.ts";
+import { client, greet, request } from "../../../../tests/support/fixtures/self_modifying_hello.ts";
 
 const apart = {
   name: "apart",

@@ -4,12 +4,15 @@ import {
   deployHello,
   follow,
   helloRef,
-} from "../../../../tests/support/simulated_service.ts";
-import { type AgentProcess, SimulatedHost } from "../../../../tests/support/simulated_host.ts";
+} from "../../../../tests/support/simulation/simulated_service.ts";
+import {
+  type AgentProcess,
+  SimulatedHost,
+} from "../../../../tests/support/simulation/simulated_host.ts";
 import { ProblemError } from "../../../base/mod.ts";
 import type { Proposal } from "../../../mesh/mod.ts";
 import { ProposalRefused } from "../../engine/deploy/proposal_refused.ts";
-import { client, greet, request } from "../../../../tests/support/polite_hello.ts";
+import { client, greet, request } from "../../../../tests/support/fixtures/self_modifying_hello.ts";
 
 async function deployed(): Promise<{ host: SimulatedHost; life: AgentProcess }> {
   const host = await SimulatedHost.seeded();

@@ -1,8 +1,11 @@
 import assert from "node:assert/strict";
 import { silent } from "../../../../tests/support/fake_agent.ts";
-import { SimulatedCluster } from "../../../../tests/support/simulated_cluster.ts";
-import { SimulatedHost } from "../../../../tests/support/simulated_host.ts";
-import { deployAndFollow, deployHello } from "../../../../tests/support/simulated_service.ts";
+import { SimulatedCluster } from "../../../../tests/support/simulation/simulated_cluster.ts";
+import { SimulatedHost } from "../../../../tests/support/simulation/simulated_host.ts";
+import {
+  deployAndFollow,
+  deployHello,
+} from "../../../../tests/support/simulation/simulated_service.ts";
 import type { Step } from "../../../plan/mod.ts";
 import type { Processes } from "../../../ports/mod.ts";
 import {

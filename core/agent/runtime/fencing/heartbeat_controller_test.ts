@@ -1,5 +1,5 @@
 import { notEqual } from "node:assert/strict";
-import { SimulatedCluster } from "../../../../tests/support/simulated_cluster.ts";
+import { SimulatedCluster } from "../../../../tests/support/simulation/simulated_cluster.ts";
 
 Deno.test("the heartbeat continues while periodic maintenance hangs", async () => {
   const cluster = await SimulatedCluster.started(2);

@@ -1,6 +1,9 @@
 import assert from "node:assert/strict";
-import { SimulatedHost } from "../../../../tests/support/simulated_host.ts";
-import { deployHello, helloRequest } from "../../../../tests/support/simulated_service.ts";
+import { SimulatedHost } from "../../../../tests/support/simulation/simulated_host.ts";
+import {
+  deployHello,
+  helloRequest,
+} from "../../../../tests/support/simulation/simulated_service.ts";
 import { ProblemError } from "../../../base/mod.ts";
 
 async function codeOf(work: Promise<unknown>): Promise<string> {

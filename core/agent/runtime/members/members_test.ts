@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { SimulatedCluster } from "../../../../tests/support/simulated_cluster.ts";
+import { SimulatedCluster } from "../../../../tests/support/simulation/simulated_cluster.ts";
 
 async function livenessOn(cluster: SimulatedCluster, name: string): Promise<string> {
   const hosts = await cluster.clock.run(cluster.agent(name).useCases.hosts.list());

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { models } from "../../../../tests/support/model_plugins.ts";
-import { SimulatedCluster } from "../../../../tests/support/simulated_cluster.ts";
-import { uploadOf } from "../../../../tests/support/simulated_host.ts";
-import { deployAndFollow } from "../../../../tests/support/simulated_service.ts";
+import { models } from "../../../../tests/support/plugins/model_plugins.ts";
+import { SimulatedCluster } from "../../../../tests/support/simulation/simulated_cluster.ts";
+import { uploadOf } from "../../../../tests/support/simulation/simulated_host.ts";
+import { deployAndFollow } from "../../../../tests/support/simulation/simulated_service.ts";
 import type { PluginModel } from "../../../sim/mod.ts";
 
 const manifest = `

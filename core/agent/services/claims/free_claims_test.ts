@@ -1,6 +1,9 @@
 import assert from "node:assert/strict";
-import { type AgentProcess, SimulatedHost } from "../../../../tests/support/simulated_host.ts";
-import { deployHello } from "../../../../tests/support/simulated_service.ts";
+import {
+  type AgentProcess,
+  SimulatedHost,
+} from "../../../../tests/support/simulation/simulated_host.ts";
+import { deployHello } from "../../../../tests/support/simulation/simulated_service.ts";
 
 function claims(host: SimulatedHost): string[] {
   return Object.keys(host.files()).filter((path) =>

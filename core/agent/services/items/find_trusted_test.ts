@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { modelLanguage } from "../../../../tests/support/simulated_host.ts";
+import { modelLanguage } from "../../../../tests/support/simulation/simulated_host.ts";
 import { jsonToClout } from "../../../clout/mod.ts";
 import type { HostFacts } from "../../../plugin/mod.ts";
 import { type PinnedPlugin, Realisers } from "../packages/realisers.ts";

@@ -1,6 +1,6 @@
 /** A test for each property of a HealthCheck: it fails where the property is ignored. */
 import assert from "node:assert/strict";
-import { item, relation } from "../../../../tests/support/plugin_requests.ts";
+import { item, relation } from "../../../../tests/support/plugins/plugin_requests.ts";
 import type { JsonObject } from "../../../base/mod.ts";
 import { type GraphCall, jsonToClout } from "../../../clout/mod.ts";
 import type { Item } from "../../../plugin/mod.ts";

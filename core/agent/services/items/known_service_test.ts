@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { modelLanguage } from "../../../../tests/support/simulated_host.ts";
+import { modelLanguage } from "../../../../tests/support/simulation/simulated_host.ts";
 import { jsonToClout } from "../../../clout/mod.ts";
 import { viewFrom } from "../../../mesh/mod.ts";
 import type { Instance } from "../../../plan/mod.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { modelLanguage } from "../../../../tests/support/simulated_host.ts";
+import { modelLanguage } from "../../../../tests/support/simulation/simulated_host.ts";
 import type { Endpoint } from "../../../ports/mod.ts";
 import type { Store } from "../../../store/mod.ts";
 import { Realisers } from "../packages/realisers.ts";

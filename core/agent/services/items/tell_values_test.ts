@@ -1,8 +1,8 @@
 import { deepEqual } from "node:assert/strict";
-import { helloGraph } from "../../../../tests/support/hello_graph.ts";
-import { models } from "../../../../tests/support/model_plugins.ts";
-import { SimulatedHost, uploadOf } from "../../../../tests/support/simulated_host.ts";
-import { helloRequest } from "../../../../tests/support/simulated_service.ts";
+import { helloGraph } from "../../../../tests/support/fixtures/hello_graph.ts";
+import { models } from "../../../../tests/support/plugins/model_plugins.ts";
+import { SimulatedHost, uploadOf } from "../../../../tests/support/simulation/simulated_host.ts";
+import { helloRequest } from "../../../../tests/support/simulation/simulated_service.ts";
 import type { PluginModel } from "../../../sim/mod.ts";
 
 const manifest = `

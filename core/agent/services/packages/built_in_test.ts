@@ -1,8 +1,11 @@
 import assert from "node:assert/strict";
-import { modelPackages, models } from "../../../../tests/support/model_plugins.ts";
-import { SimulatedCluster } from "../../../../tests/support/simulated_cluster.ts";
-import { SimulatedHost, uploadOf } from "../../../../tests/support/simulated_host.ts";
-import { deployAndFollow, helloRef } from "../../../../tests/support/simulated_service.ts";
+import { modelPackages, models } from "../../../../tests/support/plugins/model_plugins.ts";
+import { SimulatedCluster } from "../../../../tests/support/simulation/simulated_cluster.ts";
+import { SimulatedHost, uploadOf } from "../../../../tests/support/simulation/simulated_host.ts";
+import {
+  deployAndFollow,
+  helloRef,
+} from "../../../../tests/support/simulation/simulated_service.ts";
 import { ProblemError } from "../../../base/mod.ts";
 import { readEmbedded } from "../../../platform/embedded/mod.ts";
 import type { PluginModel } from "../../../sim/mod.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { MemoryState } from "../../../../tests/support/memory_store.ts";
-import { modelPackages } from "../../../../tests/support/model_plugins.ts";
+import { MemoryState } from "../../../../tests/support/simulation/memory_store.ts";
+import { modelPackages } from "../../../../tests/support/plugins/model_plugins.ts";
 import { openStore, type Store } from "../../../store/mod.ts";
 import { PluginCatalog } from "./plugin_catalog.ts";
 import { ProfileCatalog } from "./profiles.ts";

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { ProblemError } from "../../../base/mod.ts";
-import { helloGraph } from "../../../../tests/support/hello_graph.ts";
-import { SimulatedCluster } from "../../../../tests/support/simulated_cluster.ts";
-import { helloRef, helloRequest } from "../../../../tests/support/simulated_service.ts";
-import { SimulatedHost, uploadOf } from "../../../../tests/support/simulated_host.ts";
+import { helloGraph } from "../../../../tests/support/fixtures/hello_graph.ts";
+import { SimulatedCluster } from "../../../../tests/support/simulation/simulated_cluster.ts";
+import { helloRef, helloRequest } from "../../../../tests/support/simulation/simulated_service.ts";
+import { SimulatedHost, uploadOf } from "../../../../tests/support/simulation/simulated_host.ts";
 
 async function codeOf(work: Promise<unknown>): Promise<string> {
   const error = await work.then(() => undefined, (error) => error);

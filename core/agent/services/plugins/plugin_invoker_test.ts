@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { item, request } from "../../../../tests/support/plugin_requests.ts";
+import { item, request } from "../../../../tests/support/plugins/plugin_requests.ts";
 import type { JsonObject, ProblemCode, ProblemError } from "../../../base/mod.ts";
 import type { Item, Manifest } from "../../../plugin/mod.ts";
 import {

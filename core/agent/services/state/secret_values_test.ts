@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { hardValues } from "../../../../tests/support/hard_values.ts";
+import { hardValues } from "../../../../tests/support/fixtures/hard_values.ts";
 import type { ProblemError } from "../../../base/mod.ts";
 import { valuesText } from "./secret_values.ts";
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { helloGraph } from "../../../../tests/support/hello_graph.ts";
+import { helloGraph } from "../../../../tests/support/fixtures/hello_graph.ts";
 import { jsonToClout } from "../../../clout/mod.ts";
 import type { Instance } from "../../../plan/mod.ts";
 import type { ObservedItem } from "../../../store/mod.ts";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import assert from "node:assert/strict";
-import { MemoryState } from "../../../../tests/support/memory_store.ts";
+import { MemoryState } from "../../../../tests/support/simulation/memory_store.ts";
 import { jsonToClout } from "../../../clout/mod.ts";
 import type { Files } from "../../../ports/mod.ts";
 import { MemoryDisk, MemoryFiles } from "../../../sim/mod.ts";

@@ -1,7 +1,10 @@
 import assert from "node:assert/strict";
 import { fail, problem } from "../../../base/mod.ts";
 import { fakeAgent, serveInMemory } from "../../../../tests/support/fake_agent.ts";
-import { type FakeCliOptions, runInMemory } from "../../../../tests/support/fake_surroundings.ts";
+import {
+  type FakeCliOptions,
+  runInMemory,
+} from "../../../../tests/support/cli/fake_environment.ts";
 
 type Asked = [kind: string, options: Record<string, unknown>];
 

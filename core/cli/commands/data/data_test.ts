@@ -8,7 +8,10 @@ import {
   serveInMemory,
   usedData,
 } from "../../../../tests/support/fake_agent.ts";
-import { type FakeCliOptions, runInMemory } from "../../../../tests/support/fake_surroundings.ts";
+import {
+  type FakeCliOptions,
+  runInMemory,
+} from "../../../../tests/support/cli/fake_environment.ts";
 
 const ref = { namespace: "default", service: "hello" };
 

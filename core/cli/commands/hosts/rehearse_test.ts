@@ -7,7 +7,7 @@ import {
   round,
   serveInMemory,
 } from "../../../../tests/support/fake_agent.ts";
-import { runInMemory } from "../../../../tests/support/fake_surroundings.ts";
+import { runInMemory } from "../../../../tests/support/cli/fake_environment.ts";
 
 const moving: FakeAnswers = { hosts: { rehearse: () => Promise.resolve(rehearsal) } };
 

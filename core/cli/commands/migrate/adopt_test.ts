@@ -1,7 +1,7 @@
 import { deepEqual, equal, match } from "node:assert/strict";
 import { fakeAgent, serveInMemory } from "../../../../tests/support/fake_agent.ts";
 import { problemsOf } from "../../../../tests/import/samples.ts";
-import { runInMemory } from "../../../../tests/support/fake_surroundings.ts";
+import { runInMemory } from "../../../../tests/support/cli/fake_environment.ts";
 import { deriveServiceName, generateTemplate } from "./adopted_template.ts";
 
 const agent = () => fakeAgent({ services: { outputs: () => Promise.resolve({}) } });

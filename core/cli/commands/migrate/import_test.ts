@@ -1,5 +1,8 @@
 import { deepEqual, equal, match } from "node:assert/strict";
-import { type FakeCliOptions, runInMemory } from "../../../../tests/support/fake_surroundings.ts";
+import {
+  type FakeCliOptions,
+  runInMemory,
+} from "../../../../tests/support/cli/fake_environment.ts";
 
 const compose = `services:
   db:

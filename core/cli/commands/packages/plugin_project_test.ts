@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { runInMemory } from "../../../../tests/support/fake_surroundings.ts";
+import { runInMemory } from "../../../../tests/support/cli/fake_environment.ts";
 import type { AuthorEnvironment, ToolCommand } from "../../../author/mod.ts";
 import { FakeMachine, MemoryFiles, VirtualClock } from "../../../sim/mod.ts";
 

@@ -1,6 +1,9 @@
 import assert from "node:assert/strict";
 import { fakeAgent, serveInMemory } from "../../../../tests/support/fake_agent.ts";
-import { type FakeCliOptions, runInMemory } from "../../../../tests/support/fake_surroundings.ts";
+import {
+  type FakeCliOptions,
+  runInMemory,
+} from "../../../../tests/support/cli/fake_environment.ts";
 
 async function run(line: string, world: FakeCliOptions = {}) {
   const agent = fakeAgent();

@@ -7,7 +7,7 @@ import {
   plan,
   serveInMemory,
 } from "../../../../tests/support/fake_agent.ts";
-import { runInMemory } from "../../../../tests/support/fake_surroundings.ts";
+import { runInMemory } from "../../../../tests/support/cli/fake_environment.ts";
 
 async function run(line: string, overrides: FakeAnswers = {}) {
   const agent = fakeAgent(overrides);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { backupJob, fakeAgent, serveInMemory } from "../../../../tests/support/fake_agent.ts";
-import { runInMemory } from "../../../../tests/support/fake_surroundings.ts";
+import { runInMemory } from "../../../../tests/support/cli/fake_environment.ts";
 
 Deno.test("job list shows each job's last and next run", async () => {
   const { code, stdout } = await runInMemory(["job", "list"], {

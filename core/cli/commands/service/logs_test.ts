@@ -6,7 +6,10 @@ import {
   fakeProcess,
   serveInMemory,
 } from "../../../../tests/support/fake_agent.ts";
-import { type FakeCliOptions, runInMemory } from "../../../../tests/support/fake_surroundings.ts";
+import {
+  type FakeCliOptions,
+  runInMemory,
+} from "../../../../tests/support/cli/fake_environment.ts";
 
 const said: Readonly<Record<string, string>> = {
   "web-0": "2026-01-02T03:00:01.000Z one\n2026-01-02T03:00:03.000Z three\n",

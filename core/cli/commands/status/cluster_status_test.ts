@@ -5,7 +5,7 @@ import {
   type FakeAnswers,
   serveInMemory,
 } from "../../../../tests/support/fake_agent.ts";
-import { runInMemory } from "../../../../tests/support/fake_surroundings.ts";
+import { runInMemory } from "../../../../tests/support/cli/fake_environment.ts";
 
 const status = await fakeAgent().cluster();
 const ref = { namespace: "default", service: "shop" };

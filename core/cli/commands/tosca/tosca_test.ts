@@ -1,6 +1,6 @@
 import { equal, match } from "node:assert/strict";
 import { fakeAgent, serveInMemory } from "../../../../tests/support/fake_agent.ts";
-import { runInMemory } from "../../../../tests/support/fake_surroundings.ts";
+import { runInMemory } from "../../../../tests/support/cli/fake_environment.ts";
 
 const template = `tosca_definitions_version: tosca_2_0
 data_types: { Time: { derived_from: scalar, units: { s: 1 } } }

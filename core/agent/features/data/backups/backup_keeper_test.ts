@@ -1,7 +1,10 @@
 /** Backups of a simulated cluster to one shared borg repository. */
 import { deepEqual, equal, match, ok, rejects } from "node:assert/strict";
-import { SimulatedCluster } from "../../../../../tests/support/simulated_cluster.ts";
-import { deployAndFollow, helloRef } from "../../../../../tests/support/simulated_service.ts";
+import { SimulatedCluster } from "../../../../../tests/support/simulation/simulated_cluster.ts";
+import {
+  deployAndFollow,
+  helloRef,
+} from "../../../../../tests/support/simulation/simulated_service.ts";
 import type { JsonObject } from "../../../../base/mod.ts";
 import { FakeBorg } from "../../../../sim/mod.ts";
 import type { BackupOptions, BackupOutcome } from "./views.ts";

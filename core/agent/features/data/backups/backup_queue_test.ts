@@ -1,6 +1,6 @@
 import { deepEqual, equal, match } from "node:assert/strict";
-import { MemoryState } from "../../../../../tests/support/memory_store.ts";
-import { runController } from "../../../../../tests/support/run_controllers.ts";
+import { MemoryState } from "../../../../../tests/support/simulation/memory_store.ts";
+import { runController } from "../../../../../tests/support/simulation/run_controllers.ts";
 import type { Liveness } from "../../../../gossip/mod.ts";
 import { openStore } from "../../../../store/mod.ts";
 import { BackupQueue, type ClaimRequest, describeWait, readClaims } from "./backup_queue.ts";

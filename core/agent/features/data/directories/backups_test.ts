@@ -4,8 +4,8 @@ import {
   deployAndFollow,
   follow,
   helloRef,
-} from "../../../../../tests/support/simulated_service.ts";
-import { SimulatedCluster } from "../../../../../tests/support/simulated_cluster.ts";
+} from "../../../../../tests/support/simulation/simulated_service.ts";
+import { SimulatedCluster } from "../../../../../tests/support/simulation/simulated_cluster.ts";
 
 const never = new AbortController().signal;
 

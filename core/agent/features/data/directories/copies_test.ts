@@ -1,5 +1,5 @@
 import { deepEqual, equal, match, rejects } from "node:assert/strict";
-import { runController } from "../../../../../tests/support/run_controllers.ts";
+import { runController } from "../../../../../tests/support/simulation/run_controllers.ts";
 import { FileError } from "../../../../ports/mod.ts";
 import {
   type FakeCommand,

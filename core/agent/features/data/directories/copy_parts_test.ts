@@ -1,10 +1,10 @@
 /** One host copies what another one has set aside, in virtual time. */
 import assert from "node:assert/strict";
-import { SimulatedCluster } from "../../../../../tests/support/simulated_cluster.ts";
+import { SimulatedCluster } from "../../../../../tests/support/simulation/simulated_cluster.ts";
 import {
   deleteAndFollow,
   deployAndFollow,
-} from "../../../../../tests/support/simulated_service.ts";
+} from "../../../../../tests/support/simulation/simulated_service.ts";
 import { ProblemError } from "../../../../base/mod.ts";
 import { IncomingCopy, receiveResponse } from "../../../../copy/mod.ts";
 import { copyParts } from "./copy_parts.ts";

@@ -4,8 +4,8 @@ import {
   deployAndFollow,
   helloRef,
   helloRequest,
-} from "../../../../../tests/support/simulated_service.ts";
-import { SimulatedCluster } from "../../../../../tests/support/simulated_cluster.ts";
+} from "../../../../../tests/support/simulation/simulated_service.ts";
+import { SimulatedCluster } from "../../../../../tests/support/simulation/simulated_cluster.ts";
 import type { DataView } from "../../../mod.ts";
 
 const names = ["alpha", "bravo", "charlie"];

@@ -1,5 +1,5 @@
 import { deepEqual, match } from "node:assert/strict";
-import { stepWithEffect } from "../../../../../tests/support/plain_step.ts";
+import { stepWithEffect } from "../../../../../tests/support/fixtures/plain_step.ts";
 import type { DirectoryDisposal, Effect } from "../../../../plan/mod.ts";
 import type { Item } from "../../../../plugin/mod.ts";
 import {

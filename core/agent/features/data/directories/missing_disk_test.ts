@@ -1,12 +1,12 @@
 /** What becomes of data whose disk is not mounted, on a cluster of three hosts in virtual time. */
 import { deepEqual, equal, match, ok } from "node:assert/strict";
-import { directoryByCommands } from "../../../../../tests/support/model_plugins.ts";
-import { SimulatedCluster } from "../../../../../tests/support/simulated_cluster.ts";
+import { directoryByCommands } from "../../../../../tests/support/plugins/model_plugins.ts";
+import { SimulatedCluster } from "../../../../../tests/support/simulation/simulated_cluster.ts";
 import {
   deployAndFollow,
   helloRef,
   helloRequest,
-} from "../../../../../tests/support/simulated_service.ts";
+} from "../../../../../tests/support/simulation/simulated_service.ts";
 import type { Problem } from "../../../../base/mod.ts";
 import type { MemoryDisk } from "../../../../sim/mod.ts";
 import type { DataView } from "../../../mod.ts";

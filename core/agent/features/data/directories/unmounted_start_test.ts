@@ -1,12 +1,12 @@
 /** No program starts while the disk of its data directory is not mounted, even if the directory has never been used. */
 import { deepEqual, match, ok } from "node:assert/strict";
-import { directoryByCommands } from "../../../../../tests/support/model_plugins.ts";
-import { SimulatedCluster } from "../../../../../tests/support/simulated_cluster.ts";
+import { directoryByCommands } from "../../../../../tests/support/plugins/model_plugins.ts";
+import { SimulatedCluster } from "../../../../../tests/support/simulation/simulated_cluster.ts";
 import {
   deployAndFollow,
   helloRef,
   helloRequest,
-} from "../../../../../tests/support/simulated_service.ts";
+} from "../../../../../tests/support/simulation/simulated_service.ts";
 import { parseFstab } from "./data_disks.ts";
 
 const site = "/own/data/khutulun.hello.site-0";

@@ -1,11 +1,11 @@
 /** Instances that move with their data, on a cluster of three hosts in virtual time. */
 import { deepEqual, equal, match, ok, rejects } from "node:assert/strict";
-import { SimulatedCluster } from "../../../../../tests/support/simulated_cluster.ts";
+import { SimulatedCluster } from "../../../../../tests/support/simulation/simulated_cluster.ts";
 import {
   deployAndFollow,
   helloRef,
   helloRequest,
-} from "../../../../../tests/support/simulated_service.ts";
+} from "../../../../../tests/support/simulation/simulated_service.ts";
 import type { ProblemError } from "../../../../base/mod.ts";
 import { sharedId } from "../directories/moved_data.ts";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { runController } from "../../../../../tests/support/run_controllers.ts";
-import { SimulatedCluster } from "../../../../../tests/support/simulated_cluster.ts";
+import { runController } from "../../../../../tests/support/simulation/run_controllers.ts";
+import { SimulatedCluster } from "../../../../../tests/support/simulation/simulated_cluster.ts";
 import { takeoverOrder } from "../../../../plan/mod.ts";
 import { VirtualClock } from "../../../../sim/mod.ts";
 import { openStore } from "../../../../store/mod.ts";

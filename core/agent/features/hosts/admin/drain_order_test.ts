@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import type { HelloOptions } from "../../../../../tests/support/hello_graph.ts";
-import { SimulatedCluster } from "../../../../../tests/support/simulated_cluster.ts";
-import { deployAndFollow } from "../../../../../tests/support/simulated_service.ts";
+import type { HelloOptions } from "../../../../../tests/support/fixtures/hello_graph.ts";
+import { SimulatedCluster } from "../../../../../tests/support/simulation/simulated_cluster.ts";
+import { deployAndFollow } from "../../../../../tests/support/simulation/simulated_service.ts";
 import type { Program } from "../../../../sim/mod.ts";
 
 /** Drains a host with a service, which another host can take, and returns how long it takes until nothing is left there. */

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { runController } from "../../../../../tests/support/run_controllers.ts";
+import { runController } from "../../../../../tests/support/simulation/run_controllers.ts";
 import { fail, type ServiceRef } from "../../../../base/mod.ts";
 import { RecordingLogger, VirtualClock } from "../../../../sim/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";

@@ -1,6 +1,10 @@
 import assert from "node:assert/strict";
-import { SimulatedCluster } from "../../../../../tests/support/simulated_cluster.ts";
-import { follow, helloRef, helloRequest } from "../../../../../tests/support/simulated_service.ts";
+import { SimulatedCluster } from "../../../../../tests/support/simulation/simulated_cluster.ts";
+import {
+  follow,
+  helloRef,
+  helloRequest,
+} from "../../../../../tests/support/simulation/simulated_service.ts";
 import type { JsonObject } from "../../../../base/mod.ts";
 import type { VirtualClock } from "../../../../sim/mod.ts";
 

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { ProblemError } from "../../../../base/mod.ts";
 import { MemoryDisk } from "../../../../sim/mod.ts";
-import { helloRequest } from "../../../../../tests/support/simulated_service.ts";
-import { SimulatedCluster } from "../../../../../tests/support/simulated_cluster.ts";
-import { SimulatedHost } from "../../../../../tests/support/simulated_host.ts";
+import { helloRequest } from "../../../../../tests/support/simulation/simulated_service.ts";
+import { SimulatedCluster } from "../../../../../tests/support/simulation/simulated_cluster.ts";
+import { SimulatedHost } from "../../../../../tests/support/simulation/simulated_host.ts";
 import { type AgentOptions, type AgentPorts, joinCluster } from "../../../mod.ts";
 
 interface Attempt {

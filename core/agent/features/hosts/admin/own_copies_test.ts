@@ -1,5 +1,5 @@
 import { deepEqual } from "node:assert/strict";
-import { helloGraph } from "../../../../../tests/support/hello_graph.ts";
+import { helloGraph } from "../../../../../tests/support/fixtures/hello_graph.ts";
 import { jsonToClout } from "../../../../clout/mod.ts";
 import { VirtualClock } from "../../../../sim/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";

@@ -1,7 +1,10 @@
 import assert from "node:assert/strict";
 import { rehearseAndChange } from "../../../../../tests/support/cluster/rehearsed_change.ts";
-import { SimulatedCluster } from "../../../../../tests/support/simulated_cluster.ts";
-import { deployAndFollow, helloRef } from "../../../../../tests/support/simulated_service.ts";
+import { SimulatedCluster } from "../../../../../tests/support/simulation/simulated_cluster.ts";
+import {
+  deployAndFollow,
+  helloRef,
+} from "../../../../../tests/support/simulation/simulated_service.ts";
 
 Deno.test("rehearse() names the places where instances are after a loss or a drain", async () => {
   let certain = 0;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { deployAndFollow } from "../../../../../tests/support/simulated_service.ts";
-import { SimulatedCluster } from "../../../../../tests/support/simulated_cluster.ts";
+import { deployAndFollow } from "../../../../../tests/support/simulation/simulated_service.ts";
+import { SimulatedCluster } from "../../../../../tests/support/simulation/simulated_cluster.ts";
 import { restartStillMsMin } from "../../../runtime/members/liveness.ts";
 
 /** Three hosts, one of which runs a program; another tells how it sees that. */

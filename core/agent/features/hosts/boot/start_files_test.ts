@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { hostFacts, item } from "../../../../../tests/support/plugin_requests.ts";
+import { hostFacts, item } from "../../../../../tests/support/plugins/plugin_requests.ts";
 import type { JsonObject } from "../../../../base/mod.ts";
 import type { Clout } from "../../../../clout/mod.ts";
 import type { HostFacts, Item } from "../../../../plugin/mod.ts";

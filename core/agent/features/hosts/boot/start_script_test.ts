@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { hardValues } from "../../../../../tests/support/hard_values.ts";
+import { hardValues } from "../../../../../tests/support/fixtures/hard_values.ts";
 import { valuesText } from "../../../services/state/secret_values.ts";
 import { renderStartScript, secretLine, type StartScript } from "./start_script.ts";
 

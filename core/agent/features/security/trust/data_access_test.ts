@@ -1,5 +1,5 @@
 import { deepEqual, equal } from "node:assert/strict";
-import { item } from "../../../../../tests/support/plugin_requests.ts";
+import { item } from "../../../../../tests/support/plugins/plugin_requests.ts";
 import type { Item } from "../../../../plugin/mod.ts";
 import type { Command, CommandResult } from "../../../../ports/mod.ts";
 import { MemoryDisk, MemoryFiles, RecordingLogger } from "../../../../sim/mod.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { helloGraph } from "../../../../../tests/support/hello_graph.ts";
-import { MemoryState } from "../../../../../tests/support/memory_store.ts";
+import { helloGraph } from "../../../../../tests/support/fixtures/hello_graph.ts";
+import { MemoryState } from "../../../../../tests/support/simulation/memory_store.ts";
 import { jsonToClout } from "../../../../clout/mod.ts";
 import { LocalFiles, systemClock, systemRandom } from "../../../../platform/mod.ts";
 import { RecordingLogger } from "../../../../sim/mod.ts";

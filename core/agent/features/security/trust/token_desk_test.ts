@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { MemoryState } from "../../../../../tests/support/memory_store.ts";
+import { MemoryState } from "../../../../../tests/support/simulation/memory_store.ts";
 import type { ProblemError } from "../../../../base/mod.ts";
 import type { Liveness } from "../../../../gossip/mod.ts";
 import { RecordingLogger } from "../../../../sim/mod.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { MemoryState } from "../../../../../tests/support/memory_store.ts";
-import { modelPackages } from "../../../../../tests/support/model_plugins.ts";
-import { SimulatedHost } from "../../../../../tests/support/simulated_host.ts";
+import { MemoryState } from "../../../../../tests/support/simulation/memory_store.ts";
+import { modelPackages } from "../../../../../tests/support/plugins/model_plugins.ts";
+import { SimulatedHost } from "../../../../../tests/support/simulation/simulated_host.ts";
 import type { ProblemError } from "../../../../base/mod.ts";
 import { LocalFiles, systemClock, systemRandom } from "../../../../platform/mod.ts";
 import { openStore } from "../../../../store/mod.ts";

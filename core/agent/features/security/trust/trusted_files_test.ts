@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
-import { MemoryState } from "../../../../../tests/support/memory_store.ts";
+import { MemoryState } from "../../../../../tests/support/simulation/memory_store.ts";
 import { fail } from "../../../../base/mod.ts";
 import { LocalFiles, systemRandom } from "../../../../platform/mod.ts";
 import type { Item } from "../../../../plugin/mod.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { SimulatedCluster } from "../../../../../tests/support/simulated_cluster.ts";
-import { helloRef } from "../../../../../tests/support/simulated_service.ts";
+import { SimulatedCluster } from "../../../../../tests/support/simulation/simulated_cluster.ts";
+import { helloRef } from "../../../../../tests/support/simulation/simulated_service.ts";
 
 Deno.test("what happened to hosts is told as it goes on, by any of them", async () => {
   const cluster = await SimulatedCluster.started(3);

@@ -1,6 +1,6 @@
 import { deepEqual, equal } from "node:assert/strict";
-import { SimulatedHost } from "../../../../../tests/support/simulated_host.ts";
-import { deployHello, follow } from "../../../../../tests/support/simulated_service.ts";
+import { SimulatedHost } from "../../../../../tests/support/simulation/simulated_host.ts";
+import { deployHello, follow } from "../../../../../tests/support/simulation/simulated_service.ts";
 
 Deno.test("follow() does not report the status from before a power loss as the result", async () => {
   const host = await SimulatedHost.seeded();

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { SimulatedHost } from "../../../../../tests/support/simulated_host.ts";
-import { deployHello } from "../../../../../tests/support/simulated_service.ts";
+import { SimulatedHost } from "../../../../../tests/support/simulation/simulated_host.ts";
+import { deployHello } from "../../../../../tests/support/simulation/simulated_service.ts";
 import { type MetricFamily, servicesMax } from "../../../runtime/context/metric_family.ts";
 import { Counts, Durations } from "../../../runtime/context/tallies.ts";
 import { type Board, clusterMetrics, serviceMetrics } from "./cluster_metrics.ts";

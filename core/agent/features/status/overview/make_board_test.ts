@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { largeCluster } from "../../../../../tests/support/large_cluster.ts";
+import { largeCluster } from "../../../../../tests/support/fixtures/large_cluster.ts";
 import { findCauses } from "../../../services/overview/find_causes.ts";
 import type { ServiceSummary } from "../../../services/state/kept_summaries.ts";
 import { makeBoard } from "./make_board.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { SimulatedCluster } from "../../../../../tests/support/simulated_cluster.ts";
-import { deployAndFollow } from "../../../../../tests/support/simulated_service.ts";
+import { SimulatedCluster } from "../../../../../tests/support/simulation/simulated_cluster.ts";
+import { deployAndFollow } from "../../../../../tests/support/simulation/simulated_service.ts";
 
 /** Only this host has the label that the policy asks for. */
 const there = {

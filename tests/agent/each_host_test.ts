@@ -1,0 +1,123 @@
+import { deepEqual, equal, match } from "node:assert/strict";
+import type { HelloOptions } from "../support/fixtures/hello_graph.ts";
+import { SimulatedCluster } from "../support/simulation/simulated_cluster.ts";
+import { follow, helloRef, helloRequest } from "../support/simulation/simulated_service.ts";
+
+const policies = [{
+  name: "here",
+  types: ["org.khutulun:1.0::Placement"],
+  properties: { each_host: true },
+  targets: ["web"],
+}];
+
+async function everywhere(count: number, options: HelloOptions = {}): Promise<SimulatedCluster> {
+  const cluster = await SimulatedCluster.started(count);
+  const { useCases } = cluster.agent("alpha");
+  const end = await cluster.clock.run((async () => {
+    const { generation } = await useCases.services.deploy(
+      helloRequest({ policies, isAlone: true, ...options }),
+    );
+    return await follow(useCases, generation);
+  })());
+  equal(end?.kind, "settled", JSON.stringify(end));
+  return cluster;
+}
+
+/** Advances time until exactly one web server runs on each of these hosts. */
+async function runsOn(cluster: SimulatedCluster, ...hosts: string[]): Promise<void> {
+  for (let seconds = 0; seconds < 120; seconds++) {
+    if (cluster.running("web").sort().join() === hosts.join()) return;
+    await cluster.clock.advance(1_000);
+  }
+  deepEqual(cluster.running("web").sort(), hosts);
+}
+
+Deno.test("an each_host node starts on a host that joins, stops when the host is drained, and returns when the drain ends", async () => {
+  const cluster = await everywhere(2);
+  await runsOn(cluster, "alpha", "bravo");
+  const [before] = cluster.of("alpha").host.machine.running();
+  await cluster.add();
+  await runsOn(cluster, "alpha", "bravo", "charlie");
+  const { useCases } = cluster.agent("alpha");
+  const { services } = await cluster.clock.run(useCases.hosts.change("bravo", { drained: true }));
+  deepEqual(services.map(({ problems }) => problems), [[]]);
+  await runsOn(cluster, "alpha", "charlie");
+  await cluster.clock.run(useCases.hosts.change("bravo", { cordoned: false }));
+  await runsOn(cluster, "alpha", "bravo", "charlie");
+  equal(cluster.of("alpha").host.machine.isRunning(before), true);
+  const [{ eachHost }] = await cluster.clock.run(useCases.services.list());
+  deepEqual(eachHost, [{ node: "web", ready: 3, wanted: 3 }]);
+  const { lines } = await cluster.clock.run(useCases.why("hello", "default"));
+  equal(lines[1], "web runs on each host: 3 of 3 ready");
+  for (const to of [undefined, "bravo"]) {
+    const moved = useCases.services.move(helloRef, { instance: "web-0", ...(to && { to }) })
+      .then(({ problems }) => problems[0], (error) => error.problem);
+    const { why, fix } = await cluster.clock.run(moved);
+    match(`${why} ${fix}`, /"here" requires one instance on each host .*khutulun host drain/);
+  }
+  await cluster.close();
+});
+
+Deno.test("an each_host instance on a dead host is not replaced, and restarts when the host returns", async () => {
+  const cluster = await everywhere(3);
+  await cluster.powerOff("bravo");
+  await runsOn(cluster, "alpha", "charlie");
+  await cluster.clock.advance(60_000);
+  await runsOn(cluster, "alpha", "charlie");
+  const { useCases } = cluster.agent("alpha");
+  const { generation } = await cluster.clock.run(useCases.services.get(helloRef));
+  await cluster.clock.advance(60_000);
+  const later = await cluster.clock.run(useCases.services.get(helloRef));
+  equal(later.generation, generation, "it is not placed again and again");
+  const { lines, fix } = await cluster.clock.run(useCases.why("hello", "default"));
+  match(lines.join("\n"), /-1 is lost: host "bravo" is down/);
+  match(fix!, /^Start host "bravo": .* is for that host only/);
+  await cluster.boot("bravo");
+  await runsOn(cluster, "alpha", "bravo", "charlie");
+  await cluster.close();
+});
+
+Deno.test("a drained host keeps the data of its each_host instance, even if another host joins meanwhile", async () => {
+  const cluster = await everywhere(2, { content: "data" });
+  const siteOf = (name: string) =>
+    cluster.of(name).host.machine.running().find(({ argv }) => argv[0] === "web")!.env.SITE;
+  const { disk } = cluster.of("bravo").host.machine;
+  const page = `${siteOf("bravo")}/page`;
+  disk.append(page, new TextEncoder().encode("bravo's"), 0o644, true);
+  disk.syncAll();
+  const { useCases } = cluster.agent("alpha");
+  const { services } = await cluster.clock.run(useCases.hosts.change("bravo", { drained: true }));
+  deepEqual(services[0].problems.map(({ severity, what }) => `${severity}: ${what}`), [
+    'warning: web-1 leaves host "bravo", and its data stays there',
+  ]);
+  await runsOn(cluster, "alpha");
+  await cluster.add();
+  await runsOn(cluster, "alpha", "charlie");
+  const data = await cluster.clock.run(useCases.data.list({}));
+  deepEqual(data.map(({ directory, host, state }) => `${directory} ${host} ${state}`), [
+    "site-0 alpha used",
+    "site-1 bravo rest",
+    "site-2 charlie used",
+  ]);
+  await cluster.clock.run(useCases.hosts.change("bravo", { cordoned: false }));
+  await runsOn(cluster, "alpha", "bravo", "charlie");
+  equal(`${siteOf("bravo")}/page`, page);
+  equal(disk.texts()[page], "bravo's");
+  await cluster.close();
+});
+
+Deno.test("an each_host node starts on a joining host even if another service is unreadable", async () => {
+  const cluster = await everywhere(1);
+  for (const path of Object.keys(cluster.shared.texts())) {
+    if (!/\/service\/hello\/\w+\.(1|yaml)$/.test(path)) continue;
+    cluster.shared.makeDirectory(path.replace(/\/hello\/.*/, "/broken"), 0o755, true);
+    cluster.shared.writeNew(
+      path.replace("/hello/", "/broken/"),
+      new TextEncoder().encode("{"),
+      0o644,
+    );
+  }
+  await cluster.add();
+  await runsOn(cluster, "alpha", "bravo");
+  await cluster.close();
+});

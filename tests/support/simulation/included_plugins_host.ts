@@ -1,0 +1,116 @@
+/** A simulated host with systemd, whose agent runs the real built-in WebAssembly plugins in virtual time. */
+import type { AgentOptions, AgentPorts, Embedded } from "../../../core/agent/mod.ts";
+import { seedCluster } from "../../../core/agent/mod.ts";
+import { ExtismRuntime } from "../../../core/platform/extism/mod.ts";
+import type { PluginRuntime } from "../../../core/ports/mod.ts";
+import {
+  FakeBackgroundCommands,
+  type FakeCommand,
+  FakeProcesses,
+  type FaultsOptions,
+  type Program,
+  type VirtualClock,
+} from "../../../core/sim/mod.ts";
+import { buildPlugins } from "../../../scripts/build/plugins.ts";
+import { diskCommands } from "../plugins/plugin_host.ts";
+import { unitDirectory } from "./service_lifecycle.ts";
+import { SimulatedHost } from "./simulated_host.ts";
+
+const root = new URL("../../..", import.meta.url).pathname;
+
+type Commands = Readonly<Record<string, FakeCommand>>;
+
+export class IncludedPluginsHost extends SimulatedHost {
+  override readonly options: AgentOptions;
+  readonly #runtime: PluginRuntime;
+  readonly #commands: Commands;
+
+  private constructor(runtime: PluginRuntime, program?: Program, commands: Commands = {}) {
+    super({ systemd: "system", unitDirectories: [unitDirectory], program });
+    this.#runtime = runtime;
+    this.#commands = commands;
+    this.machine.disk.isJournaled = true; // systemctl, mkdir and rm sync nothing
+    const { paths } = plainOptions;
+    this.options = {
+      ...plainOptions,
+      systemd: "system",
+      paths: { ...paths, units: unitDirectory, quadlets: "/etc/containers/systemd" },
+    };
+  }
+
+  /** Runs `work` with a host factory. The hosts share the plugin workers, which stop when `work` finishes. */
+  static async with(
+    work: (
+      seeded: (program?: Program, commands?: Commands) => Promise<SimulatedHost>,
+    ) => Promise<void>,
+  ): Promise<void> {
+    const plugins = await builtPackages();
+    const runtime = new ExtismRuntime();
+    try {
+      await work(async (program, commands) => {
+        const host = new IncludedPluginsHost(runtime, program, commands);
+        const { ports } = host.ports();
+        const seed = { name: "test", address: "10.0.0.1" };
+        const embedded = { profiles: new Map(), plugins };
+        await host.clock.run(seedCluster(ports, host.options, seed, embedded));
+        return host;
+      });
+    } finally {
+      await runtime.close();
+    }
+  }
+
+  override ports(faulty: Omit<FaultsOptions, "clock"> = {}) {
+    const made = super.ports(faulty);
+    const words = {
+      web: () => ({}),
+      client: () => ({}),
+      ...this.#commands,
+      ...this.surroundings.commands,
+    };
+    const processes = new FakeProcesses(this.machine, made.faults, { ...diskCommands, ...words });
+    const pluginRuntime = inVirtualTime(this.#runtime, this.clock);
+    const background = new FakeBackgroundCommands(this.machine, made.faults, processes);
+    const ports: AgentPorts = { ...made.ports, processes, background, pluginRuntime };
+    return { ...made, ports, processes };
+  }
+}
+
+const plainOptions = new SimulatedHost().options;
+
+/** Pauses the virtual clock while a plugin computes. The plugin's host calls may still take virtual time. */
+function inVirtualTime(runtime: PluginRuntime, clock: VirtualClock): PluginRuntime {
+  return {
+    call: async (module, input, host, limits) => {
+      let letGo = clock.hold();
+      let served = 0;
+      try {
+        return await runtime.call(module, input, async (name, bytes) => {
+          if (served++ === 0) letGo();
+          try {
+            return await host(name, bytes);
+          } finally {
+            if (--served === 0) letGo = clock.hold();
+          }
+        }, limits);
+      } finally {
+        letGo();
+      }
+    },
+    close: () => Promise.resolve(),
+  };
+}
+
+async function builtPackages(): Promise<Embedded["plugins"]> {
+  const packages = new Map<string, ReadonlyMap<string, Uint8Array>>();
+  for (const { name } of await buildPlugins()) {
+    const files = ["plugin.yaml", "plugin.wasm"].map(async (
+      file,
+    ): Promise<[string, Uint8Array]> => [
+      file,
+      await Deno.readFile(`${root}build/plugins/${name}/${file}`),
+    ]);
+    packages.set(name, new Map(await Promise.all(files)));
+  }
+  return packages;
+}
