@@ -4,20 +4,19 @@ import type { AgentOptions } from "../../runtime/context/agent_ports.ts";
 import { isRemoved, type ServiceState } from "../../services/state/service_state.ts";
 
 /**
- * Returns the instances of a service that this host may not run, though its service manager starts them at a boot. They are
- * stopped before any program with data or secrets starts.
- *
- * A check that bars what the graph wants to run here has to keep the passes that follow from starting it, too.
+ * Returns the instances that the service manager would start at boot but that must not run on this host. They are
+ * stopped before any program with data or secrets starts. If the graph still wants such an instance here, the check's
+ * owner must also prevent later passes from starting it.
  */
 export type BootCheck = (
   state: ServiceState,
   host: string,
 ) => readonly Instance[] | Promise<readonly Instance[]>;
 
-/** What a host is asked at a boot, in this order. */
+/** The checks that run at boot, in this order. */
 export const bootChecks: BootCheck[] = [movedAway, askedToStop];
 
-/** What others have taken over while this host was away. */
+/** Returns the instances that other hosts took over while this host was offline. */
 function movedAway(state: ServiceState, host: string): readonly Instance[] {
   return state.instances.filter((each) =>
     each.host === host && each.want === "absent" && !isRemoved(state, each) &&
@@ -25,19 +24,18 @@ function movedAway(state: ServiceState, host: string): readonly Instance[] {
   );
 }
 
-/** What somebody has stopped while this host was away. */
+/** Returns the instances that a user stopped while this host was offline. */
 function askedToStop({ instances }: ServiceState, host: string): readonly Instance[] {
   return instances.filter((each) => each.host === host && each.want === "stopped");
 }
 
-/** Where the gate's unit looks for the agent's word, below the directory of what runs. */
+/** The file in the runtime directory whose existence opens the boot gate. */
 export const wordName = "checked";
 
 /**
- * Holds up programs with data or secrets at a boot, until the agent has looked what may run here. It is a unit of the service
- * manager (`gate_unit.ts`), which waits for a file and opens by itself after a minute.
- *
- * Whatever the agent does before it opens the gate must start no program: that would wait for the gate.
+ * Delays programs with data or secrets at boot until the agent has checked which instances may run on this host. The
+ * gate is a systemd unit (`gate_unit.ts`) that waits for a file, for at most a minute. The agent must not start a
+ * program before it opens the gate, because that start would block on the gate.
  */
 export class BootGate {
   readonly #files: Files;
@@ -50,15 +48,12 @@ export class BootGate {
     this.#hasUnits = systemd !== "none";
   }
 
-  /** Whether it is still open since an earlier life of the agent: the host has not rebooted. */
+  /** Whether an earlier agent process opened the gate, which means that the host has not rebooted since. */
   async isOpen(): Promise<boolean> {
     return !this.#hasUnits || await this.#files.stat(`${this.#runtime}/${wordName}`) !== undefined;
   }
 
-  /**
-   * Lets programs start. It stays open until the host goes down. Where the agent supervises by itself nothing waits: it starts
-   * all programs, and none before this.
-   */
+  /** Opens the gate until the next reboot. Without systemd there is no gate, because the agent starts all programs. */
   async open(): Promise<void> {
     if (!this.#hasUnits) return;
     const path = `${this.#runtime}/${wordName}`;

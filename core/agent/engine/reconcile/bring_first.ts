@@ -5,8 +5,8 @@ import { executePlan } from "../execute/execute_plan.ts";
 import { bringingSteps } from "../host_plan/replacing_steps.ts";
 
 /**
- * Brings what these items need and what may take long, as the images of containers, while what they are to replace runs on. Returns
- * why items have to wait: a command is under way, or has failed.
+ * Runs the slow preparation steps of items, such as image pulls, while the instances that they replace keep running.
+ * Returns a problem for each item whose preparation is still running or has failed.
  */
 export async function bringFirst(
   context: EngineContext,
@@ -19,7 +19,7 @@ export async function bringFirst(
   const { plan, items } = await planner.plan(foreseen);
   const steps = bringingSteps(plan.steps, ids);
   if (steps.length === 0) return new Map();
-  // Some images ask for a login.
+  // Pulling an image may require registry credentials.
   await hooks.run(
     "provideSecrets",
     items.map(({ item }) => item).filter(({ id }) => ids.includes(id)),

@@ -1,4 +1,4 @@
-/** Counts what a host looks at after a restart of its agent, in virtual time. */
+/** Tests which services a host reads after its agent restarts, in virtual time. */
 import assert from "node:assert/strict";
 import { SimulatedCluster } from "../../../../tests/support/simulation/simulated_cluster.ts";
 import { helloRequest } from "../../../../tests/support/simulation/simulated_service.ts";
@@ -9,11 +9,11 @@ import { servicesElsewhere } from "./elsewhere.ts";
 
 const services = ["s0", "s1", "s2", "s3", "s4", "s5"];
 
-/** Three hosts with two services each that are as they should be, and that each host has summed up. */
+/** Returns a converged cluster of three hosts, each with two services and a published summary. */
 async function settled(): Promise<SimulatedCluster> {
   const cluster = await SimulatedCluster.started(3);
   for (const [index, service] of services.entries()) {
-    // Two of one port are not on one host.
+    // Two services with the same port are placed on different hosts.
     await deploy(cluster, service, 10_000 + Math.floor(index / 3));
   }
   await cluster.clock.advance(80_000);
@@ -44,7 +44,7 @@ async function servicesOn(cluster: SimulatedCluster, name: string): Promise<stri
     .sort();
 }
 
-/** Starts the agent of a host again. Returns the services of which it read the graph within a while. */
+/** Restarts a host's agent. Returns the services whose graphs the agent reads soon afterwards. */
 async function restarted(
   cluster: SimulatedCluster,
   name: string,
@@ -74,7 +74,7 @@ async function restarted(
   return [...seen].sort();
 }
 
-Deno.test("an agent that starts again goes over those services alone that have anything on its host", async () => {
+Deno.test("a restarted agent reconciles only the services that have instances on its host", async () => {
   const cluster = await settled();
   for (const { name } of cluster.hosts) {
     const here = await servicesOn(cluster, name);
@@ -84,7 +84,7 @@ Deno.test("an agent that starts again goes over those services alone that have a
   await cluster.close();
 });
 
-Deno.test("an agent that starts again goes over what has changed meanwhile, wherever that is", async () => {
+Deno.test("a restarted agent also reconciles a service on another host that changed while the agent was down", async () => {
   const cluster = await settled();
   const here = await servicesOn(cluster, "bravo");
   const [changed] = await servicesOn(cluster, "charlie");
@@ -98,7 +98,7 @@ Deno.test("an agent that starts again goes over what has changed meanwhile, wher
   await cluster.close();
 });
 
-Deno.test("servicesElsewhere() leaves out whatever this host's own disk names", async () => {
+Deno.test("servicesElsewhere() excludes every service that is recorded on the host's local disk", async () => {
   const refs = (...names: string[]) =>
     Promise.resolve(names.map((service) => ({ namespace: "default", service })));
   const known = ["away", "copied", "made", "marked"].map((name) => [name, 1] as const);

@@ -10,20 +10,20 @@ import {
 import { instancesOf, isRemoved, type ServiceState } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
 
-/** How soon it is looked again whether the heartbeat of this host is acknowledged: about as often as there is one. */
+/** How often a closed fence is checked again. This is about the heartbeat interval. */
 const closedEveryMs = 2_000;
 
 /**
- * The instances of a service that must not run here while this host may be cut off: they go by the host's fence.
+ * Enforces the host's fence for instances that must not run while this host may be isolated.
  *
- * A machine can stand still for minutes and not know it. So whoever starts an exclusive instance has its heartbeat acknowledged and
- * then looks at the graph, and whoever takes one over looks at the other's heartbeat once the graph is written: one of them sees
- * the other (as in Dekker's algorithm, with documents for flags).
+ * A machine can be paused for minutes without noticing. So a host that starts an exclusive instance first writes its
+ * heartbeat and then reads the graph, and a host that takes over first writes the graph and then reads the heartbeat.
+ * At least one host sees the other's write, as in Dekker's algorithm.
  */
 export class FencedInstances {
   readonly #context: EngineContext;
   readonly #state: ServiceState;
-  /** How soon a wait that `barred()` has found may end without a word from another host. */
+  /** The time until a wait found by `blocked()` may end without a notification from another host. */
   leftMs = Infinity;
 
   constructor(context: EngineContext, state: ServiceState) {
@@ -32,8 +32,8 @@ export class FencedInstances {
   }
 
   /**
-   * Returns what may not run here now, and why: it may still run elsewhere, or the fence is closed. What runs here already stays
-   * as it is.
+   * Returns the instances that must not start yet, because the fence is closed or they may still run on another host.
+   * Running instances are not stopped.
    */
   async barred(): Promise<ReadonlyMap<string, WaitReason>> {
     const barred = new Map<string, WaitReason>();
@@ -46,7 +46,7 @@ export class FencedInstances {
     return barred;
   }
 
-  /** Before an instance is started: the fence has to know whether it is one of its own, and nobody may have taken it over. */
+  /** Before a start step, registers the instance with the fence and confirms that no other host has taken it over. */
   async pass(step: Step): Promise<void> {
     if (step.gate !== "start") return;
     const { fence, host } = this.#context;
@@ -58,7 +58,7 @@ export class FencedInstances {
     if (isExclusive(this.#state.graph!.spec.clout, instance!)) await this.#confirm(step, instance!);
   }
 
-  /** Fails where the instance is not this host's any more. */
+  /** Throws if the instance was moved to another host. */
   async #confirm(step: Step, { id, epoch }: Instance): Promise<void> {
     const { heartbeat, host, store } = this.#context;
     await heartbeat.beat();
@@ -101,7 +101,7 @@ export class FencedInstances {
     return why;
   }
 
-  /** Returns why an instance is stopped while its host is isolated; nothing where it is not. */
+  /** Returns why an instance must stop while its host is isolated, or `undefined` if it may keep running. */
   #whyFenced(instance: Instance): string | undefined {
     const { clout } = this.#state.graph!.spec;
     if (isExclusive(clout, instance)) return "it is exclusive";

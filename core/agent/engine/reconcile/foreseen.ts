@@ -3,8 +3,8 @@ import type { ServiceSnapshot } from "../../services/items/built_item.ts";
 import type { HostPlanner } from "../host_plan/host_planner.ts";
 
 /**
- * What follows from the placements of a service, as a pass found it last. The parts of a pass ask for it in turn, and mostly nothing
- * has changed since the one before.
+ * Caches the attributes that plugins predict from a service's placements. A pass requests them many times, usually with
+ * unchanged input.
  */
 export class Foreseen {
   readonly #planner: Pick<HostPlanner, "foresee">;
@@ -14,23 +14,23 @@ export class Foreseen {
     this.#planner = planner;
   }
 
-  /** Returns the snapshot with what follows from it: the very one of before, where it would say the same. */
+  /** Returns the snapshot with predicted attributes. Returns the cached object if the input is unchanged. */
   async of(snapshot: ServiceSnapshot): Promise<ServiceSnapshot> {
     if (this.#last && isKnown(snapshot, this.#last)) return this.#last.found;
-    // Whoever gave the maps may change them.
+    // Copy the map, because the caller may modify it.
     const from = { ...snapshot, jobs: snapshot.jobs && new Map(snapshot.jobs) };
     const { snapshot: found } = await this.#planner.foresee(from);
     this.#last = { from, found };
     return found;
   }
 
-  /** To be called once anything was done on the host: plugins may see other things there. */
+  /** Clears the cache. Call this after any change on the host, because plugins may then predict other values. */
   forget(): void {
     this.#last = undefined;
   }
 }
 
-/** Whether a snapshot says what another did, with no more than what was found to follow from that. */
+/** Whether a snapshot equals the cached input, apart from the attributes that were predicted from that input. */
 function isKnown(
   { attributes, jobs, unwell, ...rest }: ServiceSnapshot,
   { from, found }: { readonly from: ServiceSnapshot; readonly found: ServiceSnapshot },

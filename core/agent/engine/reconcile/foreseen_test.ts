@@ -3,7 +3,7 @@ import type { JsonObject } from "../../../base/mod.ts";
 import type { ServiceSnapshot } from "../../services/items/built_item.ts";
 import { Foreseen } from "./foreseen.ts";
 
-/** A pass's snapshot, as far as it changes within one. */
+/** Returns a snapshot with only the fields that change during a pass. */
 function snapshotOf(changing: Partial<ServiceSnapshot>): ServiceSnapshot {
   return { owned, attributes: new Map(), unwell: new Set(), jobs: new Map(), ...changing } as
     & Partial<ServiceSnapshot>
@@ -12,7 +12,7 @@ function snapshotOf(changing: Partial<ServiceSnapshot>): ServiceSnapshot {
 
 const owned = new Map([["web-0", ["file:/a"]]]);
 
-Deno.test("of() asks plugins where anything has changed, and only there", async () => {
+Deno.test("predicted attributes are requested from plugins again only if the snapshot has changed", async () => {
   let asked = 0;
   const foreseen = new Foreseen({
     foresee: (snapshot) => {
@@ -25,7 +25,7 @@ Deno.test("of() asks plugins where anything has changed, and only there", async 
   const attributes = new Map<string, JsonObject>();
   const jobs = new Map<string, JsonObject>();
   const first = await foreseen.of(snapshotOf({ attributes, jobs }));
-  // The pass takes over what was foreseen, and observes the same.
+  // The pass adopts the predicted attributes, and then observes the same values.
   attributes.set("web-0", { port: 80 });
   assert.equal(await foreseen.of(snapshotOf({ attributes, jobs })), first);
   assert.equal(asked, 1);

@@ -7,22 +7,22 @@ import type { BuiltItem } from "../../services/items/built_item.ts";
 import type { Realisers } from "../../services/packages/realisers.ts";
 import type { EngineContext } from "../engine_context.ts";
 
-/** How many different lines are shown of something that failed, and how many are read for that. */
+/** The number of distinct log lines shown for a failed item, and the number of lines read to find them. */
 const linesShown = 10;
 const linesRead = 100;
 
-/** How long the program's own lines are awaited of something that failed. */
+/** How long to wait for a failed program's output to reach the journal. */
 const journalPatienceMs = 2_000;
 
-/** Where the log of what runs now begins. */
+/** The position in the log at which the current run began. */
 interface LogStart {
-  /** When it was started (monotonic). */
+  /** The start time, on the monotonic clock. */
   readonly atMs: number;
-  /** The file that its log is, and how long that was by then. */
+  /** The log file, and its size at the start. */
   readonly file?: { readonly path: string; readonly sizeBytes: number };
 }
 
-/** The logs of a service's items, each from the last start that was asked for: what was wrong before that is told no more. */
+/** Reads each item's log from its last requested start, so that errors from earlier runs are not shown. */
 export class ItemLogs {
   readonly #context: EngineContext;
   readonly #starts = new Map<string, LogStart>();
@@ -31,7 +31,7 @@ export class ItemLogs {
     this.#context = context;
   }
 
-  /** Notes that a step is about to start its item. */
+  /** Records the log position before a step starts its item. */
   async begin({ item, do: effect }: Step): Promise<void> {
     const atMs = this.#context.clock.monotonicMs();
     const path = "spawn" in effect ? effect.spawn.logPath : undefined;
@@ -40,15 +40,15 @@ export class ItemLogs {
   }
 
   /**
-   * Returns the last different lines, oldest first: what the item's program wrote, else what its manager says of it. Fails with
-   * `AGENT_LOG_REFUSED` where the agent may not read them.
+   * Returns the last distinct lines of the program's output, oldest first, or the service manager's messages if there
+   * is no output. Throws `AGENT_LOG_REFUSED` if the agent may not read the log.
    */
   async lastLines(
     built: BuiltItem,
     realisers: Realisers,
   ): Promise<{ readonly lines: readonly FoldedLine[]; readonly isOwn: boolean }> {
     const { clock, planner } = this.#context;
-    // A journal takes lines in some time after they were written; a file has them at once.
+    // Lines reach the journal after a delay, but appear in a log file immediately.
     const patienceMs = planner.host.systemd === "none" ? 0 : journalPatienceMs;
     const own = () => this.#read(built, realisers, true);
     const lines = await pollUntilFound(own, clock, patienceMs);
@@ -57,7 +57,6 @@ export class ItemLogs {
       : { lines: await this.#read(built, realisers, false), isOwn: false };
   }
 
-  /** Forgets all items but these. */
   keepOnly(items: ReadonlySet<string>): void {
     for (const id of this.#starts.keys()) if (!items.has(id)) this.#starts.delete(id);
   }
@@ -66,7 +65,7 @@ export class ItemLogs {
     const { clock, planner, processes } = this.#context;
     const { id } = built.item;
     const start = this.#starts.get(id);
-    // Where the clock was set since, its time now and how long ago that was still tell when it was.
+    // Derive the start time from the monotonic clock, because the wall clock may have been set since.
     const sinceMs = start && Math.floor(clock.nowMs() - (clock.monotonicMs() - start.atMs));
     const options = { lines: linesRead, follow: false, own, ...(sinceMs && { sinceMs }) };
     const { responses } = await planner.ask("logs", realisers, [built], options);
@@ -88,7 +87,7 @@ export class ItemLogs {
   }
 }
 
-/** Returns the end of a text; all of it where the file has become shorter since. */
+/** Returns the last `sizeBytes` of a text, or the whole text if the log file has been truncated. */
 function lastBytes(text: string, sizeBytes: number): string {
   const bytes = new TextEncoder().encode(text);
   return sizeBytes < 0 || sizeBytes >= bytes.length

@@ -2,44 +2,43 @@ import type { Problem, WaitReason } from "../../../base/mod.ts";
 import type { ItemResponse } from "../../../plugin/mod.ts";
 import type { Observation } from "./readiness.ts";
 
-/** Returns a problem as the reason why something else is left alone. */
+/** Converts a problem to the wait reason of an item that the problem blocks. */
 export function reasonOf({ code, what }: Problem): WaitReason {
   return { code, why: what };
 }
 
-/** What a pass knows of one item, and what it does about it. */
+/** A pass's findings and decisions for one item. */
 export interface ItemRecord {
-  /** How it was when it was looked at last. */
+  /** The most recent observation of the item. */
   observation?: Observation;
-  /** What its plugin answered last. */
+  /** The most recent response of the item's plugin. */
   answer?: ItemResponse;
-  /** What keeps it from being as it should. */
+  /** The problem that prevents the item from reaching its desired state. */
   problem?: Problem;
-  /** Why it is left as it is for the rest of the pass. */
+  /** Why the item is left unchanged for the rest of the pass. */
   held?: WaitReason;
-  /** What it waits for. */
+  /** Why the item's steps are postponed. */
   waiting?: WaitReason;
-  /** Why it serves on as an older generation wants it: its turn in the update has not come. */
+  /** Why the item keeps running an older generation, for example until its turn in a rolling update. */
   outdated?: WaitReason;
-  /** Which command is under way for it, or for what it needs, that the pass does not wait for. */
+  /** The background command that is running for the item or for one of its dependencies. */
   busy?: string;
-  /** Why it is not started: what it needs was stopped. */
+  /** Set if the item is not started because one of its dependencies was stopped. */
   idle?: WaitReason;
-  /** Why it is not started again after a failure. */
+  /** Set if the item has failed and has reached its restart limit. */
   givenUp?: WaitReason;
-  /** How often its health check has failed: as often as its policy allows, so it is to be restarted. */
+  /** The number of failed health checks, if that number requires a restart. */
   unwell?: number;
-  /** The same, once this pass has restarted it. */
+  /** The number of failed health checks that caused a restart in this pass. */
   cured?: number;
-  /** It had ended, and is started for that reason. */
+  /** The item had exited, and is being restarted. */
   isRestarting?: boolean;
-  /** This pass has started it. */
+  /** This pass has started the item. */
   hasBegun?: boolean;
-  /** It differed from what it was left as. */
+  /** This pass has recorded a "repaired" event for the item. */
   isRepaired?: boolean;
 }
 
-/** The records of a pass, one for each item. */
 export class ItemRecords {
   readonly #records = new Map<string, ItemRecord>();
 
@@ -53,12 +52,12 @@ export class ItemRecords {
     return (this.#records.get(item)?.[key] ?? false) !== false;
   }
 
-  /** Whether one of these things is known of any item. */
+  /** Whether any item has one of these fields set. */
   hasAny(...keys: readonly (keyof ItemRecord)[]): boolean {
     return [...this.#records.keys()].some((item) => keys.some((key) => this.has(item, key)));
   }
 
-  /** Returns one thing that is known of items, by item. */
+  /** Returns one field of all records that have it, by item id. */
   all<Key extends keyof ItemRecord>(key: Key): Map<string, NonNullable<ItemRecord[Key]>> {
     const found = new Map<string, NonNullable<ItemRecord[Key]>>();
     for (const [item, { [key]: value }] of this.#records) {
@@ -67,7 +66,6 @@ export class ItemRecords {
     return found;
   }
 
-  /** Forgets one thing of all items. */
   clear(key: keyof ItemRecord): void {
     for (const record of this.#records.values()) delete record[key];
   }

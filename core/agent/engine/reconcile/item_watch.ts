@@ -33,18 +33,15 @@ import { failedProblem, type Observation, type ReadinessOptions, waitFor } from 
 import type { Runs } from "./restarts/runs.ts";
 import { isPartOf } from "./tombstones.ts";
 
-/** How long an item without a health check may take to become ready, or to stop. */
+/** How long an item without a health check may take to become ready or to stop. */
 const deadlineDefaultMs = 90_000;
 
-/** How long what another host wrote is taken for new. */
+/** How long the status of other hosts is cached. */
 const remoteMaxAgeMs = 1_000;
 
 const activityKinds = /^(unit|process|container|pod|machine|domain):/;
 
-/**
- * Looks at the items of one service during a pass. Those who wait for items at the same time share their looks: a hundred
- * that wait cost one call of their plugin.
- */
+/** Observes a service's items during a pass. Concurrent requests are batched into one call for each plugin. */
 export class ItemWatch {
   readonly #context: EngineContext;
   readonly #checks: ReadonlyMap<string, HealthCheck>;
@@ -58,12 +55,12 @@ export class ItemWatch {
   readonly #wereReady = new Set<string>();
   readonly #verdicts = new Map<string, CheckResult>();
   readonly #ends = new Map<string, EndSpec>();
-  /** What programs that have failed wrote last: a manager says the same of each. */
+  /** The last log lines of failed programs. Service manager messages are left out, because they are generic. */
   readonly #said = new Map<string, readonly string[]>();
   #items: ReadonlyMap<string, BuiltItem> = new Map();
   #state: ServiceState;
   #stateReadMs: number;
-  /** Is told what is waited for, once that takes longer than a moment. */
+  /** Called while a wait for an item lasts longer than a second. */
   onWaiting: ReadinessOptions["waiting"];
   #next:
     | { readonly ids: Set<string>; readonly looks: Promise<Map<string, Observation>> }
@@ -92,12 +89,11 @@ export class ItemWatch {
     this.#checks = checks;
   }
 
-  /** Takes the items as they are now, with the attributes that are known by now. */
   update(items: readonly BuiltItem[]): void {
     this.#items = new Map(items.map((each) => [each.item.id, each]));
   }
 
-  /** Notes that an effect on the item has just ended. */
+  /** Records that a step has changed the item, and discards the item's cached results. */
   touch(item: string): void {
     this.#touched.add(item);
     this.#wereReady.delete(item);
@@ -108,19 +104,19 @@ export class ItemWatch {
     return [...this.#touched];
   }
 
-  /** Returns the health check of an instance; edges have none. */
+  /** Returns the health check of an instance. Relationships have no health checks. */
   checkOf(item: string): HealthCheck | undefined {
     const built = this.#items.get(item);
     if (built?.item.kind !== "instance") return undefined;
     return this.#checks.get(item.slice(0, item.lastIndexOf("-")));
   }
 
-  /** Returns the newest result of an item's health check, running it where there is none; nothing where it has no check. */
+  /** Returns the cached health check result, or runs the check. Returns `undefined` if the item has no check. */
   async verdict(item: string, signal: AbortSignal): Promise<CheckResult | undefined> {
     return this.#verdicts.get(item) ?? await this.#check(item, signal);
   }
 
-  /** Looks at items, here by their plugins and elsewhere by what their hosts wrote. */
+  /** Observes local items through their plugins, and remote items through their hosts' status files. */
   look(ids: readonly string[]): Promise<Map<string, Observation>> {
     if (this.#next === undefined) {
       const batch = new Set<string>();
@@ -135,7 +131,6 @@ export class ItemWatch {
     return this.#next.looks;
   }
 
-  /** Waits for items (see `waitFor`). */
   wait(
     gate: "start" | "stop",
     items: readonly string[],
@@ -147,8 +142,8 @@ export class ItemWatch {
   }
 
   /**
-   * Of what has moved away and is still to go from here, the copy that stays is meant. What is there and not all as it should be is
-   * enough to start with.
+   * Observes the dependencies of a start. For an instance that has moved away, the replica on the new host counts. A
+   * dependency that runs but is degraded counts as ready.
    */
   async #lookForStart(ids: readonly string[]): Promise<ReadonlyMap<string, Observation>> {
     const { host } = this.#context;
@@ -172,8 +167,8 @@ export class ItemWatch {
   }
 
   /**
-   * Returns how the scripts of a relationship are on the host that is to run them now. Other hosts do not count: one that had them
-   * before reports them as ready until it has removed them.
+   * Returns the status of a relationship's scripts on the host that should run them. Other hosts are ignored, because a
+   * previous host reports the scripts as ready until it has removed them.
    */
   #scriptsElsewhere(id: string): ObservedItem | undefined {
     const { graph, instances, observed } = this.#state;
@@ -183,12 +178,12 @@ export class ItemWatch {
       : observed.get(host)?.items.find((each) => each.id === id);
   }
 
-  /** Returns the problem of an item that was found failed, with the end of its log. */
+  /** Returns the problem of a failed item, with the end of its log. */
   failed(item: string, look: Pick<Observation, "why" | "runs">): Promise<Problem> {
     return failedProblem(item, look, this.#options());
   }
 
-  /** Returns how an item has ended that was found failed; nothing where it was not, or is another host's. */
+  /** Returns the exit details of a failed local item. */
   endOf(item: string): EndSpec | undefined {
     return this.#ends.get(item);
   }
@@ -201,7 +196,7 @@ export class ItemWatch {
     }
   }
 
-  /** Whether an item is to run on this host: of what has moved away, the copy that is elsewhere counts. */
+  /** Whether the item should run on this host. False for an instance that has moved away. */
   #runsHere(item: string): boolean {
     return this.#items.get(item)?.item.want === "running";
   }
@@ -233,7 +228,7 @@ export class ItemWatch {
     };
   }
 
-  /** Returns what runs an item's health check from now on, as the item is now; nothing where it has no check. */
+  /** Returns a function that runs the item's health check, or `undefined` if the item has no check. */
   checkRunner(item: string): ((signal: AbortSignal) => Promise<CheckResult>) | undefined {
     const [check, built] = [this.checkOf(item), this.#items.get(item)];
     if (check === undefined || built === undefined) return undefined;
@@ -287,7 +282,7 @@ export class ItemWatch {
     return observations;
   }
 
-  /** A job is as its runs were, once it is there as its template says. It is to end: nobody waits for it to last. */
+  /** Replaces the observed phase of an installed job with the status of its runs. Jobs need no minimum uptime. */
   #withJob({ id, properties, want }: Item, found: Observation): Observation {
     if (properties.job === undefined) return found;
     const job = want === "running" && found.phase === "ready"
@@ -296,7 +291,7 @@ export class ItemWatch {
     return { ...found, ...job, runs: false };
   }
 
-  /** Adds what operations of an instance have set. */
+  /** Adds the attributes that an instance's operations have set. */
   #withLeft({ id, epoch }: Item, left: LeftOnHosts, attributes: JsonObject): JsonObject {
     const { graph, instances } = this.#state;
     const { host } = this.#context;
@@ -305,7 +300,7 @@ export class ItemWatch {
     return vertex ? withLeft(attributes, vertex, leftOf(left, { id, host, epoch })) : attributes;
   }
 
-  /** Steps may have made more since the items were built: plugins are shown what the ledger says now. */
+  /** Refreshes the items' owned resources from the ledger, because steps may have created more resources. */
   async #withOwned(items: readonly BuiltItem[]): Promise<BuiltItem[]> {
     const ledger = await this.#context.own.ledger.of(this.#state.ref);
     return items.map((each) => {
@@ -327,8 +322,7 @@ export class ItemWatch {
       : isOfScripts(id)
       ? this.#scriptsElsewhere(id)
       : observedItem(this.#state, id);
-    // What its host has not taken up yet may be ready as it was, not as it is wanted.
-    // A relationship has the epoch of its source.
+    // Ignore a status from an older epoch, which describes an outdated instance. A relationship has its source's epoch.
     const owner = instance ??
       this.#state.instances.find((each) => each.want !== "absent" && isPartOf(id, each.id));
     if (found === undefined || found.epoch < (owner?.epoch ?? 0)) return undefined;
@@ -341,7 +335,7 @@ export class ItemWatch {
       ...(found.busy !== undefined && { busy: found.busy }),
       why: found.why ?? (instance ? undefined : "its host has not stopped it yet"),
       attributes: found.attributes,
-      // Of what is to go it matters whether it has; of a host that is away nobody can wait for that.
+      // A stop gate waits for instances that are being removed, unless their host is down.
       runs: this.#state.instances.some((each) =>
         each.id === id && each.want !== "running" && runningPhases.has(phaseOf(this.#state, each))
       ),
@@ -355,7 +349,7 @@ export class ItemWatch {
     return found && { ...found, phase, attributes: {}, runs: false };
   }
 
-  /** Returns why this host cannot reach a port of another one yet. */
+  /** Returns why this host cannot yet reach a port on another host. */
   #whyClosed(port: Instance): string | undefined {
     const vertex = this.#state.graph?.spec.clout.vertexes.get(port.vertex);
     if (!isOpenToConnections(vertex)) return undefined;
@@ -384,7 +378,7 @@ export class ItemWatch {
   }
 }
 
-/** Tells which hosts a port is open to, once it is: programs there wait for it. */
+/** Returns the `callers` attribute of an open port. Clients on the listed hosts wait for this attribute. */
 function calledBy({ properties, attributes }: Item, { phase }: ItemResponse): JsonObject {
   const isOpen = phase === "ready" || phase === "degraded";
   const { callers = attributes.callers && [] } = properties;

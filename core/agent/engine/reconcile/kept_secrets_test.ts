@@ -7,7 +7,7 @@ import {
 
 const path = "/run/khutulun/secrets/khutulun.hello.web-0/key";
 
-Deno.test("a program has its secrets until it has stopped, and they are gone with it", async () => {
+Deno.test("a program's secret files exist until the program has stopped, and are then removed", async () => {
   const host = await SimulatedHost.seeded({ program: () => ({ endsAfterTermMs: 2_000 }) });
   const { machine } = host;
   const life = await host.start();

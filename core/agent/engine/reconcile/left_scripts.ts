@@ -7,8 +7,8 @@ import type { EngineContext } from "../engine_context.ts";
 import { madeIn } from "../host_plan/former_items.ts";
 
 /**
- * Returns the scripts of relationships that have run on this host, and that no relationship of the graph has any more. What they have done is
- * undone once the source has stopped, if it is to.
+ * Returns the relationship scripts that ran on this host but whose relationship is not in the graph any more. If the
+ * source instance is stopping, the scripts are undone after it has stopped.
  */
 export async function leftScripts(
   { catalog, own, planner }: Pick<EngineContext, "catalog" | "own" | "planner">,
@@ -23,7 +23,7 @@ export async function leftScripts(
     owning.map(([id]) => id).filter((id) => !known.has(id) && !isWantedAnywhere(id, wiring)),
   );
   const made = ids.size > 0 ? await own.placements(ref).read() : undefined;
-  // An older listing than the one that was acted on tells nothing.
+  // Ignore a graph that is older than the last-applied generation, because the directory listing was stale.
   if (made === undefined || graph === undefined || graph.generation < made.generation) return [];
   const all = madeIn(made).filter(({ item }) => ids.has(item.id));
   return await Promise.all(all.map(async ({ item, plugin }): Promise<BuiltItem> => {

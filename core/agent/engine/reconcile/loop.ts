@@ -20,20 +20,20 @@ import { BootGate } from "./boot_gate.ts";
 import { servicesElsewhere } from "./elsewhere.ts";
 import { ServiceWorker, type WorkersDeployer } from "./service_reconciler.ts";
 
-/** How many services are gone over at the same time. */
+/** The number of services that are reconciled concurrently. */
 const parallelMax = 4;
 
-/** Every service is looked at again after so long in any case, earlier or later by chance. */
+/** The range of the random interval between resyncs. */
 const resyncMinMs = 30_000;
 const resyncMaxMs = 60_000;
 
-/** At most so many services a second are looked at for the resync's sake: many services make it slower, not busier. */
+/** Rate limit for resyncs, so that more services lengthen the interval instead of raising the load. */
 const resyncServicesPerSecond = 0.4;
 
-/** So many services are looked at together: the state's files answer them in one go. */
+/** The number of services that a resync polls concurrently, so that their storage reads are batched. */
 const looksAtOnce = 8;
 
-/** A look for a newer generation is cheap; every so many of them the host itself is looked at too. */
+/** A resync only polls for a new generation, which is cheap. Every nth resync also runs a full pass. */
 const resyncsPerPass = 10;
 
 /**
@@ -47,16 +47,16 @@ const backoff = new Backoff(1_000, 60_000);
 interface Entry {
   readonly ref: ServiceRef;
   readonly worker: ServiceWorker;
-  /** Set while a pass runs; aborted when a newer generation makes it pointless. */
+  /** Set while a pass runs. Aborted if a newer generation arrives. */
   running?: AbortController;
-  /** Hosts that had news while the pass ran. Only at its end is it known which of them concern the service. */
+  /** Hosts whose status changed during the pass. The hosts that affect the service are known only after the pass. */
   readonly heard: Set<string>;
-  /** This host has nothing to do with it, as far as it was found unchanged since that was known. */
+  /** The service has nothing on this host, and has not changed since that was determined. */
   isElsewhere: boolean;
   failures: number;
-  /** How many passes in a row had nothing to do about something that is not ready. */
+  /** The number of consecutive passes that found an unready item but had no failed step. */
   lacks: number;
-  /** The generation that the last pass was about. */
+  /** The generation of the last pass. */
   generation: number;
   /** The schedule of the health checks between passes. Each pass replaces the object. */
   checks?: { readonly everyMs: number };
@@ -64,8 +64,8 @@ interface Entry {
 }
 
 /**
- * Drives the passes over all services of this host: by what happens (a new generation, a changed unit), by what was asked
- * for (a retry, a held restart), and slowly in any case. Nothing happens while nothing happens.
+ * Schedules the reconcile passes of all services on this host. A pass is triggered by an event (a new generation, a
+ * changed unit), by a requeue (a retry, a delayed restart), or by the periodic resync.
  */
 export class Loop {
   readonly #context: EngineContext;
@@ -75,7 +75,7 @@ export class Loop {
   readonly #passes: WorkQueue<ServiceRef>;
   readonly #healthChecks: WorkQueue<ServiceRef>;
   readonly #resyncs: WorkQueue;
-  /** The boot gate has to run, or to run again. No pass starts before that. */
+  /** The boot checks must run before the next pass starts. */
   #isGateDue = false;
   #hasReadPlacements = false;
 
@@ -151,8 +151,8 @@ export class Loop {
   }
 
   /**
-   * Takes up the work after the host was away: what it may not run any more is stopped on it before anything is started, for all
-   * services; then each is gone over that may have anything to do with this host.
+   * Runs at startup and after isolation ends. First stops every instance that must not run on this host, then opens the
+   * boot gate and queues each service that may involve this host.
    */
   async #openGate(signal: AbortSignal): Promise<void> {
     this.#isGateDue = false;
@@ -176,7 +176,7 @@ export class Loop {
         }
       };
       await Promise.all(Array.from({ length: parallelMax }, stopper));
-      // While the state does not answer nobody knows what may run: the gate's own limit decides.
+      // If shared storage is unreachable, the checks cannot run. The gate then opens after its own timeout.
       if (!this.#context.isolation.problem && !signal.aborted) {
         await this.#gate.open();
         elsewhere = await servicesElsewhere(this.#context);
@@ -196,7 +196,7 @@ export class Loop {
     this.#resyncs.addAfter(undefined, this.#resyncDelay());
   }
 
-  /** Goes over the service as soon as may be; with `isNewer`, what is under way is left off. */
+  /** Queues a service. With `isNewer`, also aborts the running pass and resets the backoff. */
   #want(ref: ServiceRef, isNewer = false): void {
     const entry = this.#entry(ref);
     if (isNewer) {
@@ -209,10 +209,7 @@ export class Loop {
     if (isNewer) entry.running?.abort();
   }
 
-  /**
-   * Goes over a service that has a newer graph, and over those that connect to it, or that it may connect to: its copies may be
-   * elsewhere now. Its children go with it.
-   */
+  /** Queues a service that has a new graph, its child services, and the services that are or may be connected to it. */
   #wantNewer(ref: ServiceRef): void {
     this.#want(ref, true);
     for (const { ref: user, worker } of this.#entries.values()) {
@@ -229,8 +226,8 @@ export class Loop {
   }
 
   /**
-   * Renders files again if the liveness of hosts has changed. That event need not change a graph or a status file, and a host
-   * that was suspect could not notify this host of its status.
+   * Queues services with rendered files after the liveness of hosts has changed. No graph or status file may have
+   * changed, and a suspect host could not send its status notifications.
    */
   #wantProxiesOf(hosts: readonly string[]): void {
     for (const { ref, worker } of this.#entries.values()) {
@@ -238,18 +235,20 @@ export class Loop {
     }
   }
 
-  /** Goes over services that have something on another host: it is reached at another address now. */
+  /** Queues the services that involve a host whose address has changed. */
   #wantUsersOf(host: string): void {
     for (const entry of this.#entries.values()) this.#hear(entry, host);
   }
 
-  /** Goes over a service if news of this host concern it. */
+  /** Queues a service if the status of `host` affects it. */
   #hear(entry: Entry, host: string): void {
     if (entry.worker.concerns(host)) this.#want(entry.ref);
     else if (entry.running) entry.heard.add(host);
   }
 
-  /** Looks at once where another host says that there is something new; the state alone is believed. */
+  /**
+   * Handles a gossip notification. The notification is only a trigger: the pass reads the facts from shared storage.
+   */
   async #takeHint(hint: Hint): Promise<void> {
     const { bus, isolation, membership } = this.#context;
     const { ref, generation, observer } = hint;
@@ -257,7 +256,7 @@ export class Loop {
     const run = runOfHint(hint);
     if (run !== undefined) {
       bus.publish({ kind: "run", ref, id: run });
-      // A host's name can have the same form.
+      // A host name can look like a run id.
       if (!membership.list().some(({ id }) => id === observer)) return;
     }
     const entry = this.#entries.get(formatServiceRef(ref));
@@ -267,10 +266,9 @@ export class Loop {
       this.#wantConsumersOf(ref);
       return;
     }
-    // Where a service is removed and begun anew its numbers come again: one that is known is looked at all the same.
+    // A recreated service reuses generation numbers, so a known generation also triggers a pass.
     const isNewer = entry === undefined || generation > entry.generation;
-    // A listing may be stale for a while on a network's file system: the very generation is asked for by name. Where that
-    // cannot be read, the pass that follows says why, and is tried again.
+    // Read the generation by name, because NFS listings can be stale. If the read fails, the pass reports the error.
     if (isNewer) await this.#context.store.graph(ref).at(generation).catch(() => {});
     if (isNewer) this.#wantNewer(ref);
     else this.#want(ref);
@@ -294,7 +292,7 @@ export class Loop {
     return (this.#entries.get(formatServiceRef(ref))?.generation ?? 0) > 0;
   }
 
-  /** Whether a unit belongs to a service here, whoever has made it. */
+  /** Whether a unit belongs to a service on this host, even if Khutulun did not create the unit. */
   isWatching(unit: string): boolean {
     return this.#entries.values().some(({ worker }) => worker.isWatching(unit));
   }
@@ -363,7 +361,7 @@ export class Loop {
     const checks = entry?.checks;
     if (entry === undefined || checks === undefined) return;
     const hasChanged = await entry.worker.checkHealth(signal).catch(() => true);
-    // A pass that began meanwhile schedules the checks itself.
+    // If a pass has started in the meantime, that pass schedules the checks.
     if (entry.checks !== checks) return;
     if (!hasChanged) return { ms: checks.everyMs };
     this.#want(ref);
@@ -390,7 +388,7 @@ export class Loop {
   async #look(entry: Entry): Promise<void> {
     if (entry.running) return;
     entry.resyncs++;
-    // One listing, and nothing read: that a list may be old is what the next look is for.
+    // List the generations without reading them. If the listing is stale, the next resync finds the change.
     const generation = (await this.#context.store.graph(entry.ref).history()).at(-1) ?? 0;
     const isNewer = generation !== entry.generation;
     if (isNewer) this.#context.bus.publish({ kind: "observed", ref: entry.ref, host: "" });
@@ -401,7 +399,7 @@ export class Loop {
     else if (isDue) this.#want(entry.ref);
   }
 
-  /** Takes up what the agent's life before wrote down: of a service that has gone since, nothing else may tell. */
+  /** Registers the services that have a last-applied record, which may be the only trace of a deleted service. */
   async #remember(): Promise<void> {
     try {
       for (const ref of await this.#context.own.tidyPlacements()) this.#entry(ref);
@@ -412,7 +410,7 @@ export class Loop {
 
   async #find(): Promise<void> {
     for (const ref of await this.#context.store.services()) this.#entry(ref);
-    // Of what the host made of a service that is no more, nobody else tells.
+    // The ledger also lists deleted services that left resources on this host.
     for (const ref of await this.#context.own.ledger.services()) this.#entry(ref);
   }
 

@@ -3,7 +3,7 @@ import type { Attempt } from "../../../sim/mod.ts";
 import { SimulatedHost } from "../../../../tests/support/simulation/simulated_host.ts";
 import { deployHello, helloRef } from "../../../../tests/support/simulation/simulated_service.ts";
 
-Deno.test("run() checks health as often as is said, however many passes came while a check was under way", async () => {
+Deno.test("health checks keep their configured interval even if passes run while a check is in progress", async () => {
   const host = await SimulatedHost.seeded();
   let [asked, takesMs] = [0, 0];
   const answer = async () => {
@@ -24,7 +24,7 @@ Deno.test("run() checks health as often as is said, however many passes came whi
     await deployHello(host, life, { policies, greeting: `hello ${round}` });
     takesMs = 30_000;
     const before = asked;
-    // Until a check is under way that no pass has asked for.
+    // Advance until a periodic health check is in progress outside a pass.
     for (let ms = 0; asked === before && ms < 60_000; ms += 100) await host.clock.advance(100);
     assert(asked > before, "health is checked between passes");
   }
@@ -36,10 +36,10 @@ Deno.test("run() checks health as often as is said, however many passes came whi
   await life.stop();
 });
 
-/** Of the draft of an update, and of the one pass that carries it out. */
+/** The number of plugin calls needed to plan an update and apply it in one pass. */
 const callsOfUpdate = 32;
 
-Deno.test("run() goes over a service once for an update, though its own restarts change units", async () => {
+Deno.test("an update takes one reconcile pass, although its restarts cause unit change events", async () => {
   const host = await SimulatedHost.seeded();
   const life = await host.start();
   await deployHello(host, life);
@@ -57,10 +57,10 @@ Deno.test("run() goes over a service once for an update, though its own restarts
   await life.stop();
 });
 
-/** Of one pass: to place, to observe and to plan, each of the three plugins of the service. */
+/** The number of plugin calls in one pass: place, observe and plan for each of the service's three plugins. */
 const callsOfPass = 9;
 
-Deno.test("run() looks once at what was stopped before the agent started again", async () => {
+Deno.test("a stopped service is reconciled only once after the agent restarts", async () => {
   const host = await SimulatedHost.seeded();
   const life = await host.start();
   await deployHello(host, life, { isAlone: true });

@@ -6,21 +6,21 @@ import { type Made, madeIn } from "../host_plan/former_items.ts";
 
 type Placements = ReturnType<EngineContext["own"]["placements"]>;
 
-/** What is made of a generation, and with which plugins. */
+/** The items and pinned plugins that a pass applies. */
 export interface Making {
   readonly pins: Readonly<Record<string, string>>;
   readonly built: readonly BuiltItem[];
-  /** What is still being taken away. */
+  /** Orphaned items that are still being removed. */
   readonly leaving: readonly Made[];
 }
 
 /**
- * What a host was asked to make of one service, on its own disk. It says how to remove an item that no graph has any more. It is
- * written only when it changes.
+ * The last-applied record of a service, on the host's local disk. It holds the information needed to remove an item
+ * that is not in the graph any more. The file is written only if its content changes.
  */
 export class MadeRecord {
   readonly #open: () => Placements;
-  /** What the document is known to say. */
+  /** The cached content of the file. */
   #written: Pick<PlacementsSpec, "pins" | "items"> | undefined;
 
   constructor(open: () => Placements) {
@@ -32,8 +32,9 @@ export class MadeRecord {
   }
 
   /**
-   * Adds new items before their first step: a pass may be cut short, and the next graph may not have them. Without `generation` the
-   * recorded one stays, as something of it is still to be replaced. Returns the items that could not be added, and why.
+   * Records new items before their first step, because the pass may be interrupted and the next graph may omit them.
+   * Keeps the recorded generation if `generation` is `undefined`. Returns a problem for each item that was not
+   * recorded.
    */
   async add(
     generation: number | undefined,
@@ -54,12 +55,14 @@ export class MadeRecord {
       const found = toProblem(error, "record what is to be made");
       return new Map(lacking.map(({ item }) => [item.id, found]));
     }
-    // `replace()` is to write the generation, even where nothing else is news.
+    // If the generation was not recorded, clear the cache so that `replace()` does not skip its write.
     this.#written = newest === generation ? made : undefined;
     return new Map();
   }
 
-  /** Records a generation after its pass. `resting` are directories with data that stay, whether or not the graph has them. */
+  /**
+   * Records a generation after its pass. `resting` lists data directories that are kept even if the graph omits them.
+   */
   async replace(
     generation: number,
     { pins, built, leaving }: Making,
@@ -76,14 +79,14 @@ export class MadeRecord {
     this.#written = made;
   }
 
-  /** Writes what was read again, without these items. */
+  /** Rewrites the record without the given items. */
   async strike(made: PlacementsSpec, ids: ReadonlySet<string>): Promise<void> {
     this.#written = undefined;
     const items = asJson(madeIn(made).filter(({ item }) => !ids.has(item.id)));
     await this.#open().write({ ...made, items });
   }
 
-  /** Forgets what has nothing on this host any more. Of the rest, the record says how it is taken away. */
+  /** Removes the items that own no resources on this host. The other entries are still needed for their removal. */
   async forgetGone(ledger: ReadonlyMap<string, readonly string[]>): Promise<void> {
     const made = await this.read();
     const all = madeIn(made).map(({ item }) => item.id);
@@ -97,7 +100,7 @@ export class MadeRecord {
     await this.#open().remove();
   }
 
-  /** Returns how directories were made that hold data, and that no instance of the graph stands for now. */
+  /** Returns the entries of retained data directories that have no instance in the graph. */
   async #atRest(resting: ReadonlySet<string>, built: readonly BuiltItem[]): Promise<Made[]> {
     const left = new Set([...resting].filter((id) => !built.some(({ item }) => item.id === id)));
     if (left.size === 0) return [];
@@ -107,7 +110,7 @@ export class MadeRecord {
 
 function asMade({ item, plugin, needs }: BuiltItem): Made {
   return {
-    // What it owns is in the ledger, and what it has found out is not needed to take it away.
+    // The ledger lists the owned resources, and removal does not need the attributes.
     item: { ...item, owned: [], attributes: {} },
     plugin: { name: plugin.manifest.name, digest: plugin.digest },
     needs,

@@ -3,10 +3,10 @@ import { models } from "../../../../tests/support/plugins/model_plugins.ts";
 import { SimulatedHost } from "../../../../tests/support/simulation/simulated_host.ts";
 import { deployHello } from "../../../../tests/support/simulation/simulated_service.ts";
 
-/** Well before the first pass that has no cause. */
+/** A time well before the first periodic resync pass. */
 const soonMs = 20_000;
 
-/** Lets the program end right after its plugin was asked about it for the nth time in an agent's first pass. */
+/** Makes the program exit right after the nth call to its plugin in the agent's first pass. */
 async function endsAfterCall(calls: number) {
   let left = Infinity;
   const host = await SimulatedHost.seeded({}, {
@@ -27,7 +27,7 @@ async function endsAfterCall(calls: number) {
   return { hasEnded: left <= 0, running };
 }
 
-Deno.test("run() starts a program again that ends at any moment of the agent's first pass", async () => {
+Deno.test("a program that exits at any point during the agent's first pass is restarted", async () => {
   let calls = 1;
   for (; calls < 20; calls++) {
     const { hasEnded, running } = await endsAfterCall(calls);

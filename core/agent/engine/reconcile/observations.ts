@@ -3,26 +3,23 @@ import type { Item, Phase } from "../../../plugin/mod.ts";
 import type { EndSpec, HeldDirectorySpec, ObservedItem, ObservedSpec } from "../../../store/mod.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
 
-/** What a pass has found out about one item. */
+/** The status that a pass has determined for one item. See `ObservedItem` for the fields. */
 export interface Finding {
   readonly phase: Phase;
   readonly why?: string;
-  /** See `ObservedItem`. */
   readonly code?: WaitReason["code"];
   readonly fix?: string;
-  /** See `ObservedItem`. */
   readonly end?: EndSpec;
   readonly restarts?: number;
   readonly attributes: JsonObject;
-  /** Why it still is as an older generation wanted it. */
+  /** Why the item still runs an older generation. */
   readonly outdated?: string;
-  /** See `ObservedItem`. */
   readonly busy?: string;
-  /** The request that it was changed for, until it has shown that it stays up. */
+  /** The request that changed the item, until the item has passed its minimum-uptime check. */
   readonly trial?: number;
 }
 
-/** An item whose phase has changed, or that was begun anew and is in the same phase as before. */
+/** An item whose phase has changed, or that was restarted and has returned to the same phase. */
 export interface PhaseChange extends Partial<WaitReason> {
   readonly item: string;
   readonly from?: string;
@@ -30,9 +27,8 @@ export interface PhaseChange extends Partial<WaitReason> {
 }
 
 /**
- * Returns what the host writes of a service, and what has changed since it last did.
- *
- * `removed` keeps what was acknowledged for as long as the graph still has the tombstone.
+ * Builds this host's status of a service, and compares it with the previous status. `removed` lists the acknowledged
+ * removals whose tombstones are still in the graph.
  */
 export function observe(
   before: ObservedSpec | undefined,
@@ -48,7 +44,7 @@ export function observe(
 ): {
   readonly spec: ObservedSpec;
   readonly changed: boolean;
-  /** Whether other hosts may act on what has changed: they act on no sentence. */
+  /** Whether other hosts need a notification. A change of message text alone needs none. */
   readonly isNews: boolean;
   readonly phases: readonly PhaseChange[];
 } {
@@ -65,7 +61,7 @@ export function observe(
     if (item.want === "absent" && found.phase === "absent") continue;
     const isSame = previous?.phase === found.phase && previous.epoch === item.epoch &&
       !isAnotherProcess(previous.attributes, found.attributes);
-    // What fails again in another generation may do so for another reason.
+    // Report a failure again in a new generation, because the cause may be different.
     const isNews = !isSame || found.phase === "failed" && before?.acted !== now.acted;
     const isGoing = item.want === "absent" && found.outdated !== undefined;
     if (isNews && !isGoing) {
@@ -93,8 +89,8 @@ export function observe(
 }
 
 /**
- * What has failed and is tried again has failed until it is ready: nobody is helped by a phase that changes with each attempt. What is
- * asked anew begins anew.
+ * Keeps a failed item in the phase "failed" during retries, so that the phase does not flap. A new generation, epoch or
+ * revision resets the phase.
  */
 function asFailing(
   found: Finding | undefined,
@@ -104,12 +100,12 @@ function asFailing(
 ): Finding | undefined {
   const isTriedAgain = found?.phase === "starting" && previous !== undefined &&
     isSameGeneration && isFailing(previous, { epoch, revision });
-  // This host has written the reason itself.
+  // The cast is safe, because this host wrote the previous status.
   const reason = isTriedAgain ? reasonOf(previous) as Partial<Finding> : {};
   return isTriedAgain ? { ...found, phase: "failed", ...reason } : found;
 }
 
-/** Returns since when an item is so, and where it was tried again meanwhile since when it fails. */
+/** Returns the time of the last phase change and, for an item that is being retried, the time of its first failure. */
 function sinceWhen(
   { phase }: Finding,
   item: Pick<Item, "epoch" | "revision">,
@@ -121,7 +117,7 @@ function sinceWhen(
   return { since, ...(failedSince !== since && { failedSince }) };
 }
 
-/** Whether an item had failed, as it is wanted now. */
+/** Whether an item has failed in its current epoch and revision. */
 export function isFailing(
   { phase, epoch, revision }: ObservedItem,
   now: Pick<ObservedItem, "epoch" | "revision">,
@@ -129,7 +125,7 @@ export function isFailing(
   return phase === "failed" && epoch === now.epoch && revision === now.revision;
 }
 
-/** Returns what is observed without the reasons; that there is one counts. */
+/** Returns the status without its message texts, for comparison. */
 function withoutSentences({ items, ...others }: ObservedSpec) {
   const facts = items.map((item) => {
     const { why: _why, fix: _fix, end: _end, restarts: _restarts, busy, outdated, ...each } = item;
@@ -149,7 +145,6 @@ function reasonOf({ why, code, fix, end }: Reason): Reason {
 
 type Reason = Pick<ObservedItem, "why" | "code" | "fix" | "end">;
 
-/** Whether a process has taken the place of the one that was seen before. */
 function isAnotherProcess(before: JsonObject, now: JsonObject): boolean {
   return before.pid !== undefined && now.pid !== undefined && !sameJson(before.pid, now.pid);
 }

@@ -3,7 +3,7 @@ import type { ObservedSpec } from "../../../store/mod.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
 import { observe } from "./observations.ts";
 
-/** Writes down one process that is ready, with this pid, as it was seen after `before`. */
+/** Builds the status that follows `before` for one ready process with the given pid. */
 function seen(before: ObservedSpec | undefined, pid: number, at: string) {
   const items = [{
     item: { id: "web-0", want: "running", epoch: 1, revision: 1 },
@@ -12,13 +12,13 @@ function seen(before: ObservedSpec | undefined, pid: number, at: string) {
   return observe(before, { acted: 2, items, findings, removed: [], at });
 }
 
-Deno.test("observe() keeps since when a process is ready, and has nothing to tell", () => {
+Deno.test("buildStatus() keeps the `since` time and reports no phase change for an unchanged ready process", () => {
   const first = seen(undefined, 10, "noon");
   const { spec, phases } = seen(first.spec, 10, "one");
   assert.deepEqual([spec.items[0].since, phases], ["noon", []]);
 });
 
-Deno.test("observe() tells of a process that was begun anew, though it is ready as it was before", () => {
+Deno.test("buildStatus() reports a phase change if a ready process has a new pid", () => {
   const first = seen(undefined, 10, "noon");
   const { spec, phases } = seen(first.spec, 11, "one");
   assert.equal(spec.items[0].since, "one");
@@ -27,7 +27,7 @@ Deno.test("observe() tells of a process that was begun anew, though it is ready 
   ]);
 });
 
-Deno.test("observe() has news for other hosts where more has changed than a sentence", () => {
+Deno.test("buildStatus() notifies other hosts only if more than a message text has changed", () => {
   const items = [{
     item: { id: "web-0", want: "running", epoch: 1, revision: 1 },
   }] as unknown as BuiltItem[];
@@ -46,7 +46,7 @@ Deno.test("observe() has news for other hosts where more has changed than a sent
   ]);
 });
 
-Deno.test("observe() says that something has failed for as long as it is only tried again", () => {
+Deno.test("buildStatus() keeps a failed item in the phase failed while it is being retried", () => {
   const end = { how: "It ended with exit code 3", exitCode: 3 };
   const failed = { phase: "failed", why: "exit code 3", end, attributes: { pid: 10 } } as const;
   const starting = { phase: "starting", why: "not yet", attributes: { pid: 11 } } as const;

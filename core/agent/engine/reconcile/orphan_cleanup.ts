@@ -13,32 +13,27 @@ import { executePlan } from "../execute/execute_plan.ts";
 import { type Made, madeIn, planRemoval, replacedItems } from "../host_plan/former_items.ts";
 import type { MadeRecord } from "./made_record.ts";
 
-/**
- * A service that the state does not have any more is believed to be gone after so long: a file server's listing may be stale for
- * a minute.
- */
+/** How long a service must be missing from shared storage to count as deleted. NFS listings can be a minute stale. */
 const goneMsMin = 70_000;
 
-/** How soon it is looked again meanwhile. */
+/** How often a missing service is checked until it counts as deleted. */
 const lookAgainMs = 10_000;
 
-/** How often steps are planned anew until nothing is left. */
+/** The maximum number of planning rounds for one removal. */
 const roundsMax = 8;
 
-/** What became of instances whose nodes have another type now. */
+/** The result of removing instances whose node type has changed. */
 interface Replacements {
-  /** Whether any were removed: then the plan for what takes their places is outdated. */
+  /** Whether a removal was attempted, so that the service must be planned again. */
   readonly isDone: boolean;
   readonly problems: readonly Problem[];
-  /** Why others still run as they did, by instance. */
+  /** The instances that keep running as their old type, each with the reason. */
   readonly waiting: ReadonlyMap<string, Problem>;
 }
 
 /**
- * Takes away what a host made of a service and that is nobody's wish any more, though nobody told the host: it was given up
- * or forgotten while it was away, and the graph went on without it.
- *
- * The graph that would say how is not there: the host's own record says it.
+ * Removes resources that this host created but that the graph has dropped, typically because the host was declared lost
+ * or forgotten while it was offline. The host's last-applied record describes how to remove them.
  */
 export class OrphanCleanup {
   readonly #context: EngineContext;
@@ -46,7 +41,7 @@ export class OrphanCleanup {
   readonly #record: MadeRecord;
   #goneSinceMs: number | undefined;
   #leaving: readonly Made[] = [];
-  /** The newest generation of which no instance is known to run as another plugin has made it. */
+  /** The newest generation that is known to have no instance left over from another node type. */
   #settled = 0;
 
   constructor(context: EngineContext, ref: ServiceRef, record: MadeRecord) {
@@ -55,12 +50,14 @@ export class OrphanCleanup {
     this.#record = record;
   }
 
-  /** What could not be removed yet, because its script has failed or takes longer than a pass. It stays in the record until it is gone. */
+  /** Items whose removal has failed or is still running. They stay in the last-applied record until they are gone. */
   get leaving(): readonly Made[] {
     return this.#leaving;
   }
 
-  /** Removes what no instance of the state's graph stands for. Returns what failed, and when to look again. */
+  /**
+   * Removes the items that belong to no instance in the graph. Returns the problems and the delay until the next check.
+   */
   async remove(
     state: ServiceState,
     here: () => readonly BuiltItem[],
@@ -79,7 +76,7 @@ export class OrphanCleanup {
     this.#leaving = known.filter(({ leaves }) => leaves);
     let left = strange;
     if (state.graph !== undefined) {
-      // An older listing than the one that was acted on tells nothing, and the same one nothing new.
+      // An older graph comes from a stale listing. In the same generation, only unfinished removals are retried.
       if (state.graph.generation < made.generation) return { problems: [] };
       if (state.graph.generation === made.generation) {
         left = this.#leaving.map(({ item }) => item.id);
@@ -111,8 +108,8 @@ export class OrphanCleanup {
   }
 
   /**
-   * Removes what runs for an instance as another plugin has made it, as its node has another type now: the plugin of that type
-   * knows nothing of it. `bring` says which have to wait, and why: they run on.
+   * Removes instances whose node type has changed, using the old type's plugin, because the new plugin does not know
+   * their resources. Instances for which `bring` returns a problem keep running.
    */
   async removeReplaced(
     generation: number,
@@ -127,7 +124,7 @@ export class OrphanCleanup {
     const made = await this.#record.read();
     const built = here();
     const all = replacedItems(made, built, await this.#context.own.ledger.of(this.#ref));
-    // An older listing than the one that was acted on tells nothing.
+    // Only a graph that is newer than the last-applied generation can change a node's type.
     const isOld = made === undefined || generation <= made.generation;
     if (isOld || all.length === 0) {
       this.#settled = generation;
@@ -139,14 +136,14 @@ export class OrphanCleanup {
     const staying = built.map(({ item }) => item).filter(({ id }) => !replaced.includes(id));
     const state = { instances: [], staying };
     const { done, problems } = await this.#removeItems(replaced, made, state, signal);
-    // What the new plugin makes is not to be taken for this, should the agent end before it is written down.
+    // Drop the entries immediately, so that after a crash the new plugin's resources are not mistaken for the old ones.
     await this.#record.strike(made, done);
     return { isDone: true, problems, waiting };
   }
 
   /**
-   * Returns the items of a ledger that own something and belong to no instance of the state's graph on this host. What scripts of
-   * relationships have done is among them where these lead to another host now; else a pass undoes it (`leftScripts`).
+   * Returns the ledger's items that own resources but belong to no instance on this host. Relationship scripts are
+   * included if they have moved to another host. Otherwise a normal pass undoes them (`orphanedScripts`).
    */
   strangersIn(
     ledger: ReadonlyMap<string, readonly unknown[]>,
@@ -164,17 +161,17 @@ export class OrphanCleanup {
     );
   }
 
-  /** Returns the items that own something here, and that neither are of the graph nor belong to an instance of it. */
+  /** Returns the orphaned items, excluding items that the graph wants on this host and retained data directories. */
   async #find(state: ServiceState, here: () => readonly BuiltItem[]): Promise<string[]> {
     const strange = this.strangersIn(await this.#context.own.ledger.of(this.#ref), state);
     if (strange.length === 0) return [];
-    // A relationship's far side is made here for an instance of another host.
+    // The target side of a relationship can be on this host while its source instance is on another host.
     const known = new Set(here().map(({ item }) => item.id));
     const resting = await dataAtRest(this.#context, state);
     return strange.filter((id) => !known.has(id) && !resting.has(id));
   }
 
-  /** Whether the state is the cluster's own and has not had the service for a while. */
+  /** Whether the service has been missing for long enough, and shared storage still belongs to this cluster. */
   async #isGoneForLong(): Promise<boolean> {
     const { clock, cluster, store } = this.#context;
     const nowMs = clock.monotonicMs();
@@ -204,7 +201,7 @@ export class OrphanCleanup {
       });
       if (going.length === 0) break;
       const { outcomes, problems: failed } = await executePlan(this.#context, ref, plan, {
-        // A step that stops something returns when it has stopped.
+        // No gate is needed, because a stop step returns only after its program has stopped.
         gate: () => Promise.resolve(undefined),
         report: () => {},
         before: leavingRecorder(this.#context.own, ref),
@@ -215,7 +212,7 @@ export class OrphanCleanup {
         const after = answers.responses.get(id)?.owned;
         if (!isDone || answers.problems.has(id)) continue;
         if (steps.length > 0 && after === undefined) continue;
-        // Before the ledger lets go of it: a crash in between finds it again.
+        // Remove the files before the ledger entry, so that the cleanup is repeated after a crash.
         if (kind === "instance" && (after ?? []).length === 0) {
           await this.#context.hooks.run("removeOrphanFiles", name);
         }

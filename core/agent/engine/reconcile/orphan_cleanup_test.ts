@@ -20,7 +20,7 @@ const onCharlie = [{
   targets: ["web"],
 }];
 
-/** What the journal of a host says that it owns, of any service. */
+/** Returns the claims that a host holds for all services. */
 async function owned(cluster: SimulatedCluster, name: string): Promise<string[]> {
   const { claims } = (await cluster.clock.run(cluster.agent("alpha").useCases.hosts.list()))
     .find(({ id }) => id === name)!;
@@ -29,7 +29,7 @@ async function owned(cluster: SimulatedCluster, name: string): Promise<string[]>
   return [...claims.map(String), ...ledger.filter((status) => status !== "ok")];
 }
 
-Deno.test("a host that was forgotten by a deletion removes what it still runs when its agent is back", async () => {
+Deno.test("a host that was forgotten during a deletion removes the leftover instances when its agent returns", async () => {
   const cluster = await SimulatedCluster.started(3);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), { policies: three }));
   assert.equal(cluster.running("web").length, 3);
@@ -61,7 +61,7 @@ Deno.test("a host that was forgotten by a deletion removes what it still runs wh
   await cluster.close();
 });
 
-Deno.test("a host that was given up removes what the graph has placed elsewhere meanwhile, and nothing else", async () => {
+Deno.test("a host that was declared lost removes only the instances that have been moved to other hosts", async () => {
   const cluster = await SimulatedCluster.started(3);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), {}));
   const [lost] = cluster.running("web");
@@ -80,7 +80,7 @@ Deno.test("a host that was given up removes what the graph has placed elsewhere 
   await cluster.close();
 });
 
-Deno.test("a deletion waits for no host that is given up, before it or after", async () => {
+Deno.test("a deletion does not wait for a lost host, whether the host is declared lost before or after the deletion", async () => {
   for (const order of ["delete, lose", "lose, delete"]) {
     const cluster = await SimulatedCluster.started(3);
     await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), { policies: onCharlie }));
@@ -104,7 +104,7 @@ Deno.test("a deletion waits for no host that is given up, before it or after", a
   }
 });
 
-Deno.test("a host removes what it started in a pass that never ended, of a service that was deleted without it", async () => {
+Deno.test("a host removes instances started by an interrupted pass if the service was deleted while the host was down", async () => {
   const cluster = await SimulatedCluster.started(3);
   const deployed = deployAndFollow(cluster.agent("alpha"), { policies: onCharlie }).catch(() => {});
   for (let look = 0; look < 2_000 && cluster.running("web").length === 0; look++) {

@@ -1,10 +1,8 @@
 import type { Observation } from "./readiness.ts";
 
 /**
- * Returns what an item has on the host, by the last look at it and by what the ledger says now.
- *
- * Steps may have changed the ledger after that look: a unit was written, and its restart has to wait. Their entries stay as they are,
- * as the look cannot know of them.
+ * Merges the resources that a plugin observed with the current ledger. Ledger changes made after the observation take
+ * precedence, for example a unit file that was written while its restart is delayed.
  */
 export function ownedNow(
   { owned = [], listed = [] }: Pick<Observation, "owned" | "listed">,

@@ -1,7 +1,7 @@
 import { deepEqual } from "node:assert/strict";
 import { ownedNow } from "./owned_now.ts";
 
-Deno.test("ownedNow() takes from a look what it found, and leaves what has changed since", () => {
+Deno.test("mergeOwned() uses the observed resources but keeps ledger changes made after the observation", () => {
   const look = {
     listed: ["file:/a", "file:/b", "file:/c"],
     owned: ["file:/a", "file:/b", "file:/d"],

@@ -5,21 +5,18 @@ import { whyWithParent } from "../deploy/child_services.ts";
 import type { Deployer } from "../deploy/deployer.ts";
 import type { EngineContext } from "../engine_context.ts";
 
-/**
- * A parent that is not there was deleted by a host that knew nothing of its children. It is believed after so long: what is restored
- * from a backup may come one by one.
- */
+/** How long a parent must be missing to count as deleted, because a restore from backup may add services one by one. */
 const absentMs = 60_000;
 
 /**
- * Has a child service deleted whose parent is, by the hosts that run it. Whoever deletes the parent does so first; this is for where that
- * host died in the middle of it, or has an older version.
+ * Deletes a child service whose parent has been deleted. Normally the host that deletes the parent deletes the children
+ * first. This is the fallback if that host crashed or runs an older version.
  */
 export class ParentWatch {
   readonly #context: EngineContext;
   readonly #deployer: Pick<Deployer, "delete">;
   #parent: ServiceRef | undefined;
-  /** Since when (monotonic) there has been no such service. */
+  /** When the parent was first found missing, on the monotonic clock. */
   #absentSinceMs: number | undefined;
 
   constructor(context: EngineContext, deployer: Pick<Deployer, "delete">) {
@@ -27,12 +24,11 @@ export class ParentWatch {
     this.#deployer = deployer;
   }
 
-  /** Whether a service is the parent of this one. */
   isOf({ namespace, service }: ServiceRef): boolean {
     return this.#parent?.namespace === namespace && this.#parent.service === service;
   }
 
-  /** Returns when to look again, where the next pass would be too late. */
+  /** Checks the parent. If the parent is missing, returns the time until it counts as deleted. */
   async look(state: ServiceState): Promise<number | undefined> {
     const { ref, asked } = state;
     const parent = asked?.spec.asked.parent;
@@ -42,7 +38,7 @@ export class ParentWatch {
       if (await isBeingDeleted(this.#context.store, state)) return undefined;
       return await this.#lookAt(this.#parent, ref);
     } catch (error) {
-      // The service itself is kept as it is wanted all the same.
+      // A failed parent check must not prevent the service from being reconciled.
       const { what, why } = toProblem(error, "look at the parent of a child service");
       this.#context.logger.log("warning", what, { ...ref, why });
       return undefined;

@@ -26,16 +26,16 @@ import { Restarts } from "./restarts/restarts.ts";
 import { StartNotes } from "./start_notes.ts";
 import { withoutVainStarts } from "./starts_in_vain.ts";
 
-/** When a pass is repeated because the service changed while it ran. */
+/** The delay before repeating a pass during which the service changed. */
 const changedAgainMs = 1_000;
 
-/** How soon it is looked again whether a port can be closed to a host: that host tells when, and only that may get lost. */
+/** How often to check whether a port can be closed to a former client host, in case its notification is lost. */
 const leavingAgainMs = 15_000;
 
-/** How often a pass plans again: earlier steps make values known that later ones need. */
+/** The maximum number of planning rounds in a pass. Later rounds use values that earlier steps have produced. */
 const roundsMax = 8;
 
-/** One pass over one service: looks, plans, executes, waits, reports. It acts on what is placed on this host alone. */
+/** One reconcile pass over the instances of a service on this host: observe, plan, execute, wait and report. */
 export class Pass {
   readonly #state: PassState;
   readonly #starts: StartNotes;
@@ -63,7 +63,6 @@ export class Pass {
       this.#noteWaiting(id, { ...reason, waitedMs });
   }
 
-  /** What this host has to do with, as the last look made it. */
   get items(): readonly BuiltItem[] {
     return this.#state.items;
   }
@@ -113,8 +112,8 @@ export class Pass {
   }
 
   /**
-   * Stops these instances, which may not run here any more, and does nothing else: what a host begins with that was away. The
-   * next pass acknowledges it. What serves on until its successor is ready stays.
+   * Stops instances that must not run on this host after it was offline, and changes nothing else. The next pass writes
+   * the status. An instance that is waiting for its successor keeps running.
    */
   async stopBarred(barred: readonly Instance[]): Promise<void> {
     const snapshot = await this.#state.snapshot();
@@ -136,7 +135,7 @@ export class Pass {
     await this.#run.strikeRemoved(plan, await this.#run.execute(plan));
   }
 
-  /** Looks at the items that the host had before, and holds back those that ended by themselves. */
+  /** Observes the existing items, and applies the restart backoff to items that have exited. */
   async #lookAtWhatIsThere(): Promise<void> {
     this.#state.update(await this.#state.snapshot());
     const seen = new Set(this.#state.subject.before?.items.map((each) => each.id));
@@ -147,9 +146,9 @@ export class Pass {
     const idle = needingStopped(this.#state.items, this.#state.subject.snapshot.instances);
     await Promise.all(there.map(async ({ item }) => {
       const observation = this.#state.records.of(item.id).observation;
-      // A relationship that has nothing on this host cannot have ended: what its plugin says of it is all.
+      // A relationship without resources on this host cannot have exited.
       if (item.kind === "edge" && item.owned.length === 0) return;
-      // Whether a job is tried again is no matter of restarts.
+      // Jobs have their own retry policy.
       if (item.properties.job !== undefined) return;
       if (!this.#state.isKnown(item.id) || observation === undefined || idle.has(item.id)) return;
       const isHeld = observation.phase === "failed" && this.#restarts.holdBack(item.id);
@@ -163,7 +162,7 @@ export class Pass {
     }));
   }
 
-  /** Decides which jobs are to run, by how they were found. */
+  /** Lets the jobs feature decide which jobs to run, based on the observations. */
   async #settleJobs(): Promise<void> {
     const { hooks } = this.#state.memory;
     const statusOf = (id: string) => hooks.first("jobStatus", id);
@@ -215,7 +214,7 @@ export class Pass {
     return phase !== undefined && phase !== "pending" && phase !== "absent";
   }
 
-  /** Plans, and executes what is planned. Returns whether nothing is left to do. */
+  /** Plans and executes one round of steps. Returns true if no further round is needed. */
   async #round(): Promise<boolean> {
     const snapshot = await this.#state.snapshot();
     const found = await this.#planner.planWithData(snapshot, this.#hooks, this.#pathOf);
@@ -242,8 +241,8 @@ export class Pass {
   }
 
   /**
-   * Holds back new items that cannot be recorded, for example on a full disk: nothing could remove them later. Returns true if the
-   * plan has steps for them, and so has to be made again.
+   * Holds new items that cannot be added to the last-applied record (a full disk, for example), because they could
+   * never be removed. Returns true if the plan has steps for these items and must be recomputed.
    */
   async #holdUnrecorded(plan: HostPlan, items: readonly BuiltItem[]): Promise<boolean> {
     const { records, subject } = this.#state;
@@ -259,14 +258,13 @@ export class Pass {
   }
 
   /**
-   * Records a "repaired" event for items that were up to date and no longer are: something outside of Khutulun changed their files.
-   * An item whose program ended is left out, as its plugin may write a longer pause before the next start; one whose files are rendered
-   * anew, as these say how others are; and a port that is open to other hosts now.
+   * Records a "repaired" event for each ready item whose files were changed outside Khutulun. Expected writes do not
+   * count: a longer restart delay after an exit, newly rendered files, and a port that is opened to other hosts.
    */
   async #tellRepairs(plan: HostPlan): Promise<void> {
     const { before } = this.#state.subject;
     if (before?.acted !== this.#state.generation) return;
-    // What served on as an older generation wanted it is changed because its turn has come.
+    // An outdated item is rewritten because its turn in the rolling update has come.
     const rendered = itemsRendered(plan.steps, this.#state.items);
     const outdated = new Set(before.items.filter((each) => each.outdated).map(({ id }) => id));
     const opened = this.#state.portsToOpen();
@@ -322,7 +320,7 @@ export class Pass {
     }
   }
 
-  /** Names plugins that neither remove what is to go nor say that it is gone. */
+  /** Reports plugins that return no removal steps but do not report the item as absent. */
   #tellNeverGone(): void {
     if (this.#plan === undefined || this.#plan.steps.length > 0) return;
     const { context, items, records } = this.#state;
@@ -344,7 +342,7 @@ export class Pass {
   }
 }
 
-/** Returns what is wrong with a plugin that neither removes an item nor says that it is gone: its service would stay for ever. */
+/** Returns a problem if a plugin neither removes an item nor reports it absent, which would block deletion forever. */
 function neverGone(
   { item, plugin, leaving }: BuiltItem,
   { answer, busy, held, outdated, problem: known, waiting }: ItemRecord,

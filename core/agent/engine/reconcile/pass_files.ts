@@ -2,7 +2,7 @@ import type { HostPlan } from "../../../plan/mod.ts";
 import { reasonOf } from "./item_records.ts";
 import type { PassState } from "./pass_state.ts";
 
-/** Puts secrets and certificates of items where they read them, and opens their sockets; who cannot have them is left as it is. */
+/** Creates the secret files, certificates and sockets of instances. An instance is held if that fails. */
 export async function provideFiles(state: PassState): Promise<void> {
   const items = state.items.filter(({ item: { kind, want } }) =>
     kind === "instance" && want !== "absent"
@@ -17,7 +17,7 @@ export async function provideFiles(state: PassState): Promise<void> {
   }
 }
 
-/** Takes away the secrets, certificates and sockets of items that are gone: they use them until they have stopped. */
+/** Removes the secret files, certificates and sockets of removed instances, after the instances have stopped. */
 export async function removeFiles(state: PassState, plan: HostPlan | undefined): Promise<void> {
   const busy = new Set(plan?.steps.map(({ item }) => item));
   const items = state.items.map(({ item }) => item);

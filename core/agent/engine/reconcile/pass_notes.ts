@@ -10,16 +10,15 @@ import { notifyStatus } from "./notify_status.ts";
 import { isFailing } from "./observations.ts";
 import type { PassSubject } from "./pass_types.ts";
 
-/** What changes sooner than that is not worth a write. */
+/** The minimum interval between writes that only update a wait reason. */
 const writeEveryMs = 5_000;
 
-/** A pass that ends so soon says itself what was reached. */
+/** If the pass ends within this time, its final status replaces the interim write. */
 const passEndsMs = 50;
 
 /**
- * Writes down how things are while a pass goes on: what it waits for, for whoever asks `why` meanwhile, and what is ready or has
- * stopped by now, for instances of other hosts that wait for that. It says nothing of what is done: the pass itself does, at its
- * end.
+ * Writes the host's status while a pass is still running: wait reasons for `khutulun why`, and ready or stopped
+ * instances that other hosts are waiting for. Only the final status of the pass acknowledges the generation.
  */
 export class PassNotes {
   readonly #context: EngineContext;
@@ -47,13 +46,13 @@ export class PassNotes {
     this.#holds = holds;
   }
 
-  /** Notes why an item is not ready yet, and for how long it has been waited for. */
+  /** Records why an item is not ready yet. */
   note(
     item: Item,
     attributes: JsonObject,
     { why, code, waitedMs, trial }: WaitReason & {
       readonly waitedMs: number;
-      /** See `ObservedItem`: the agent's next life has to know. */
+      /** Persisted so that the minimum-uptime check survives an agent restart. */
       readonly trial?: number;
     },
   ) {
@@ -68,7 +67,7 @@ export class PassNotes {
     this.#write();
   }
 
-  /** Whether an item has failed and is only tried again: then it has failed until it is ready. */
+  /** Whether a failed item is being retried. Its phase then stays "failed" until it is ready. */
   #isTriedAgain(item: Item): boolean {
     const { before, state } = this.#subject;
     const known = before?.items.find(({ id }) => id === item.id);
@@ -76,19 +75,19 @@ export class PassNotes {
       isFailing(known, item);
   }
 
-  /** Waits until an item that was begun or ended just now is ready or has stopped, and tells others of it. */
+  /** Waits in the background until an item is ready or has stopped, then notifies the other hosts. */
   follow(item: Item, gate: "start" | "stop", attributesOf: (id: string) => JsonObject): void {
-    // What fails is found, and told, by the pass itself.
+    // The pass itself detects and reports failures.
     this.#followed.push(this.#follow(item, gate, attributesOf).catch(() => {}));
   }
 
-  /** Tells others at once what is about to end here: they have to act before that. */
+  /** Publishes the draining replicas immediately, so that their clients can switch to other replicas. */
   async tellEndings(): Promise<void> {
     await this.#write();
     this.#hint();
   }
 
-  /** Ends it, and waits for what is being written. Returns whether anything was. */
+  /** Cancels the background waits and finishes pending writes. Returns whether any status was written. */
   async settle(): Promise<boolean> {
     this.#over.abort();
     await Promise.all(this.#followed);
@@ -128,7 +127,7 @@ export class PassNotes {
 
   #write(): Promise<void> {
     this.#writtenMs = this.#context.clock.monotonicMs();
-    // That it cannot be written is said by the pass itself.
+    // Ignore write errors, because the final status write of the pass reports them.
     return this.#mutex.run(() => this.#writeNotes()).catch(() => {});
   }
 

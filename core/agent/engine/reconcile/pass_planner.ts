@@ -8,13 +8,13 @@ import type { PassState } from "./pass_state.ts";
 import type { Restarts } from "./restarts/restarts.ts";
 
 /**
- * How soon it is looked again whether what must not run twice is gone from elsewhere: its host tells when it has stopped it, and
- * only that may get lost. So looks become rarer the longer it takes.
+ * The range of the poll interval while an exclusive instance may still run on another host. That host sends a
+ * notification after the stop, so polling is only a fallback and slows down over time.
  */
 const barredMinMs = 1_000;
 const barredMaxMs = 15_000;
 
-/** Plans the steps of a pass: without what is not to be touched yet, or at all. */
+/** Plans the steps of a pass, leaving out the items that must not be changed yet. */
 export class PassPlanner {
   readonly #state: PassState;
   readonly #restarts: Restarts;
@@ -24,7 +24,7 @@ export class PassPlanner {
     this.#restarts = restarts;
   }
 
-  /** Plans without what would begin anew, as what it has written is not there. */
+  /** Plans, holding items that a feature blocks, such as instances whose data is missing. */
   async planWithData(snapshot: ServiceSnapshot, hooks: HookChain<PassHooks>, pathOf: PathOf) {
     const planned = await this.#planWithoutEnded(snapshot);
     const changing = new Set(planned.plan.steps.map(({ item }) => item));
@@ -41,8 +41,8 @@ export class PassPlanner {
   }
 
   /**
-   * Plans without what has ended by itself since it was looked at, or since this pass has started it: that it was seen late is no
-   * reason to start it sooner, or more often, than is allowed.
+   * Plans, holding items that have exited since they were observed or started, so that a late-detected exit does not
+   * bypass the restart backoff or the restart limit.
    */
   async #planWithoutEnded(snapshot: ServiceSnapshot) {
     const planned = await this.#planWithoutUsed(snapshot);
@@ -64,7 +64,7 @@ export class PassPlanner {
     return held.length > 0 ? await this.#planWithoutUsed(snapshot) : planned;
   }
 
-  /** Plans without the end of copies that others still send work to: those are led elsewhere by the same plan. */
+  /** Plans, holding replicas that are still draining. The same plan reconfigures their clients. */
   async #planWithoutUsed(snapshot: ServiceSnapshot) {
     const { endings } = this.#state;
     const planned = await this.planInTurn(snapshot);
@@ -76,7 +76,7 @@ export class PassPlanner {
     return await this.planInTurn({ ...snapshot, state: endings.seen });
   }
 
-  /** Plans without what is not to be touched yet: copies whose turn has not come, and those that serve until they are replaced. */
+  /** Plans, holding instances that are fenced, wait for their successor, or wait for their turn in a rolling update. */
   async planInTurn(snapshot: ServiceSnapshot) {
     const { planner } = this.#state.context;
     const serving = this.#state.turns.stillNeeded();
@@ -109,7 +109,7 @@ export class PassPlanner {
     this.#state.again(Math.min(rarelyMs, fenced.leftMs));
   }
 
-  /** Plans without the starts of what needs something that was stopped: nobody knows when that is back. */
+  /** Plans, holding the start of instances whose dependencies were stopped for an unknown time. */
   async #planWithoutIdle(snapshot: ServiceSnapshot) {
     const planned = await this.#plan(snapshot);
     const starting = new Set(

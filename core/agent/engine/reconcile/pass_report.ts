@@ -19,13 +19,13 @@ import { staleConfiguration } from "./stale_configuration.ts";
 import { runningReplaced, stillThere } from "./still_there.ts";
 import { finishTombstones } from "./tombstones.ts";
 
-/** How soon files are rendered again that may name what has changed: mostly more changes then. */
+/** The delay before files are rendered again after a phase change. More changes usually follow in this time. */
 const renderedAgainMs = 1_000;
 
-/** How soon a configuration that could not be updated is tried again. */
+/** The delay before retrying a configuration update that failed. */
 const staleRetryMs = 30_000;
 
-/** Writes down what a pass has found out, acknowledges what is gone, and says what happened. */
+/** Ends a pass: writes the host's status, acknowledges removals and records events. */
 export class PassReport {
   readonly #state: PassState;
   readonly #context: EngineContext;
@@ -40,11 +40,11 @@ export class PassReport {
   constructor(
     state: PassState,
     { plan, isNoted, holds }: {
-      /** The last plan that was made: what is still in it was not done. */
+      /** The last plan of the pass. Its steps have not been completed. */
       readonly plan: HostPlan | undefined;
-      /** Whether something was written already while the pass waited: then what it found is written in any case. */
+      /** Whether an interim status was written, which must be overwritten even if nothing has changed. */
       readonly isNoted: boolean;
-      /** The directories here that hold data. */
+      /** The data directories on this host. */
       readonly holds: readonly HeldDirectorySpec[];
     },
   ) {
@@ -62,7 +62,7 @@ export class PassReport {
     const { store, host, clock, bus, membership } = this.#context;
     const { state, before } = this.#subject;
     const findings = await this.#findings();
-    // An interrupted health check says nothing about its instance. The next pass writes the status.
+    // The result of an interrupted health check is meaningless. The next pass writes the status.
     if (this.#state.signal.aborted) return { problems: [] };
     const gone = await finishTombstones(this.#context, state, {
       items: this.#state.items,
@@ -83,7 +83,7 @@ export class PassReport {
     if (againMs !== undefined) this.#again(againMs);
     const facts = { acted, items, findings, removed, at, holds: this.#holds, endings };
     const found = observe(before, facts);
-    // Rendered files name copies as they were when this pass began.
+    // Rendered files still list the replicas as they were at the start of this pass.
     if (found.phases.length > 0 && hasRendered(state.graph!.spec.clout)) {
       this.#again(renderedAgainMs);
     }
@@ -119,7 +119,7 @@ export class PassReport {
     };
   }
 
-  /** Whether a program here has read all that was made for it, or does not run. */
+  /** Whether a local program has loaded its latest configuration, or is not running. */
   #isUpToDate(id: string): boolean {
     if (this.#state.isDown(id)) return true;
     const { held, problem, waiting } = this.#records.of(id);
@@ -129,8 +129,8 @@ export class PassReport {
   }
 
   /**
-   * Notes in the ledger what was found of what is wanted. Where that cannot be written, as on a full disk, others are told all
-   * the same how the service is: of the problem that is returned the pass is tried again.
+   * Writes the observed resources to the ledger. A write error (a full disk, for example) is returned instead of
+   * thrown, so that the status is still published and the pass is retried.
    */
   async #keepLedger(): Promise<Problem | undefined> {
     const { ledger } = this.#context.own;
@@ -148,7 +148,9 @@ export class PassReport {
     }
   }
 
-  /** Frees what is no longer claimed, once all here is as wanted: until then something may use it. */
+  /**
+   * Releases obsolete claims, but only after all local items have converged, because an old item may still use them.
+   */
   async #letGoOfClaims(findings: ReadonlyMap<string, Finding>): Promise<void> {
     const { state } = this.#subject;
     const isAsWanted = !this.#records.hasAny("problem", "outdated", "held") &&
@@ -195,7 +197,7 @@ export class PassReport {
     return findings;
   }
 
-  /** Returns the request that an item was changed for, until it has shown that it stays up. */
+  /** Returns the request that changed an item, until the item has passed its minimum-uptime check. */
   #trialOf(id: string, { phase, outdated }: Finding): number | undefined {
     const { trials } = this.#memory;
     const { request } = this.#state.turns;
@@ -209,7 +211,7 @@ export class PassReport {
     return leftMs > 0 ? request : undefined;
   }
 
-  /** Whether somebody has stopped an instance: nobody waits for it to show that it stays up. */
+  /** Whether a user has stopped the instance, which cancels its minimum-uptime check. */
   #isAskedToStop(id: string): boolean {
     const { host } = this.#context;
     return this.#subject.state.instances.some((each) =>
@@ -217,7 +219,7 @@ export class PassReport {
     );
   }
 
-  /** Whether an item fails in the first pass of a generation, and was well before or not there: no step may have been made of it. */
+  /** Whether a new or previously healthy item fails in the first pass of a generation, possibly before any step ran. */
   #isBrokenByChange(id: string): boolean {
     const { before } = this.#subject;
     const known = before?.items.find((each) => each.id === id);
@@ -245,7 +247,8 @@ export class PassReport {
         const gone = { phase: record.answer?.phase ?? "absent", attributes } as const;
         return stillThere(this.#state, id) ?? gone;
       }
-      // What is known by its id may be of the copy that takes its place elsewhere.
+      // Use the previous status, because the current attributes under this id may belong to the successor on another
+      // host.
       const seen = this.#subject.before?.items.find((each) => each.id === id);
       const phase = seen?.phase === "degraded" ? "degraded" : "ready";
       return { phase, attributes: seen?.attributes ?? {}, outdated: outdated.why };
@@ -253,7 +256,7 @@ export class PassReport {
     if (idle !== undefined) return { phase: "pending", ...idle, attributes };
     const waits = record.waiting ?? record.held;
     if (observation === undefined) return { phase: "pending", ...waits, attributes };
-    // What had failed before is to be begun as it is wanted now.
+    // The failure belongs to the old version, and a background command is preparing the new version.
     if (observation.phase === "failed" && record.busy) {
       return { phase: "pending", ...waits, attributes };
     }
@@ -265,7 +268,7 @@ export class PassReport {
       return { phase: "pending", code: "WAIT_USED", why, attributes };
     }
     if (observation.phase !== "ready") {
-      // That it has not been started is evident; what it waits for is not.
+      // For a pending item, the wait reason is more useful than the plugin's "not started".
       const own = observation.why === undefined ? undefined : {
         code: "WAIT_PLUGIN" as const,
         why: observation.why,
@@ -294,13 +297,13 @@ export class PassReport {
     const wasReady = before === "ready" || before === "degraded";
     const why = `its health check says: ${verdict.detail}`;
     const phase = wasReady ? "degraded" : "starting";
-    // A replica that has become unhealthy no longer has to wait for its turn.
+    // An unhealthy replica does not have to wait for its turn in the rolling update.
     if (outdated !== undefined && before === "ready") this.#again(0);
     const unhealthy = { phase, why, code: "AGENT_UNHEALTHY", attributes } as const;
     return { ...unhealthy, ...(outdated && { outdated: outdated.why }) };
   }
 
-  /** Returns in parts how an item has ended, where that is its problem. */
+  /** Returns the exit details of an item, if the exit is the item's current problem. */
   #endOf(id: string): EndSpec | undefined {
     const { problem, givenUp } = this.#records.of(id);
     const end = this.#state.watch.endOf(id);
@@ -310,7 +313,7 @@ export class PassReport {
       : undefined;
   }
 
-  /** Tells of what somebody else, as a service manager does, has started again. */
+  /** Records an event for each restart that the agent did not perform, such as a restart by systemd. */
   async #tellOthersRestarts(now: ObservedSpec): Promise<void> {
     for (const { id, attributes } of now.items) {
       const before = this.#subject.before?.items.find((each) => each.id === id)?.attributes.pid;
@@ -323,7 +326,7 @@ export class PassReport {
 
   async #tellChange({ item, to, from, ...reason }: PhaseChange, done: number): Promise<void> {
     if (to === "pending" && from === undefined) return;
-    // What somebody else has started again is told as that.
+    // `#recordExternalRestarts` reports restarts that the agent did not perform.
     if (from === to && !this.#state.watch.touched().includes(item)) return;
     const built = this.#state.items.find((each) => each.item.id === item)?.item;
     if (built?.kind === "edge") return;
@@ -374,7 +377,7 @@ export class PassReport {
     });
   }
 
-  /** Whether anything that is there is not as it should be. What only fails its health check is left to the next check. */
+  /** Whether an item that should run is observed as failed or degraded. Failed health checks do not count. */
   #isLacking(): boolean {
     return this.#state.items.some(({ item: { id, want } }) => {
       const phase = this.#records.of(id).observation?.phase;
@@ -394,18 +397,18 @@ export class PassReport {
   }
 }
 
-/** What is to be stopped and does not run is as it should be, however it has ended. */
+/** Reports an item that should be stopped as "stopped" if it is not running, even if it crashed. */
 function asStopped(found: Finding): Finding {
   const runs = found.phase === "ready" || found.phase === "starting" || found.phase === "degraded";
   return runs ? found : { phase: "stopped", attributes: found.attributes };
 }
 
-/** Returns the sooner of two times, where there are any. */
+/** Returns the shorter of two optional delays. */
 export function soonest(a: number | undefined, b: number | undefined): number | undefined {
   return a === undefined || b === undefined ? a ?? b : Math.min(a, b);
 }
 
-/** Whether an item was as wanted in this very generation, so that whatever is started now had ended by itself. */
+/** Whether an item was up to date and running in this generation, so that starting it again counts as a restart. */
 export function wasReady(
   before: ObservedSpec | undefined,
   generation: number,

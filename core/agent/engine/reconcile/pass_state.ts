@@ -21,7 +21,7 @@ import { ItemWatch } from "./item_watch.ts";
 import type { PassMemory, PassSubject } from "./pass_types.ts";
 import { Turns } from "./rolling_update/turns.ts";
 
-/** What the parts of one pass over a service share. */
+/** The state that the stages of one reconcile pass share. */
 export class PassState {
   readonly context: EngineContext;
   readonly memory: PassMemory;
@@ -29,7 +29,7 @@ export class PassState {
   readonly signal: AbortSignal;
   readonly generation: number;
   readonly records = new ItemRecords();
-  /** Observed or foreseen attributes, by item, also of other hosts. */
+  /** Observed or predicted attributes by item id, including items on other hosts. */
   readonly attributes: Map<string, JsonObject>;
   readonly watch: ItemWatch;
   readonly turns: Turns;
@@ -39,11 +39,11 @@ export class PassState {
   #failed: ReadonlySet<string> | undefined;
   #steadiness: FlapDamper | undefined;
   #elsewhere: ServiceSnapshot["elsewhere"];
-  /** What this host has to do with, as the last look made it. */
+  /** The service's items on this host, as of the latest snapshot. */
   items: readonly BuiltItem[] = [];
-  /** Whether anything here waits for its turn, or for the copy that takes its place. */
+  /** Whether a local instance waits for its turn in a rolling update, or for its successor. */
   isInTurn = false;
-  /** When to go over the service again in any case. */
+  /** The shortest requested delay until the next pass. */
   againMs: number | undefined;
 
   constructor(
@@ -84,7 +84,7 @@ export class PassState {
   #damp(state: ServiceState): FlapDamper {
     const damping = this.memory.steadiness.get(state.ref.service) ?? new FlapDamper();
     this.memory.steadiness.set(state.ref.service, damping);
-    // A replica that was drained has not failed, so it gets work as soon as it is ready again.
+    // A drained replica has not failed, so it receives traffic as soon as it is ready again.
     const afterMs = damping.record(
       state.instances.filter((each) => !isEnding(state, each)),
       (each) => phaseOf(state, each) === "ready",
@@ -115,14 +115,15 @@ export class PassState {
     this.items = items;
     for (const [id, attributes] of snapshot.attributes) this.attributes.set(id, attributes);
     this.watch.update(this.items);
-    // Before they are looked at: a program may end between that look and the end of the pass.
+    // Watch the units before observing them, because a program may exit between the observation and the end of the
+    // pass.
     this.memory.names = this.memory.names.union(this.names());
   }
 
   /** Returns the names of the items' units. */
   names(): Set<string> {
     return new Set(this.items.flatMap(({ item: { id, name } }) => {
-      // A unit that the host had before has another name.
+      // A unit that existed before Khutulun managed it keeps its original name.
       const { unit } = this.attributes.get(id) ?? {};
       const isService = typeof unit === "string" && unit.endsWith(".service");
       return isService ? [name, unit.slice(0, -".service".length)] : [name];
@@ -141,7 +142,7 @@ export class PassState {
     }
   }
 
-  /** Leaves instances as they are, with their relationships. */
+  /** Leaves instances and their relationships unchanged for the rest of the pass. */
   hold(instances: ReadonlyMap<string, WaitReason>, items: readonly BuiltItem[]): void {
     for (const [id, reason] of instances) {
       for (const { item } of items) {
@@ -150,14 +151,14 @@ export class PassState {
     }
   }
 
-  /** Whether an earlier pass has made an item as this generation wants it: what ends after that has ended by itself. */
+  /** Whether an earlier pass has applied this generation to the item, so that any later exit was not requested. */
   isKnown(id: string): boolean {
     const { before } = this.subject;
     return before?.acted === this.generation &&
       before.items.find((each) => each.id === id)?.busy === undefined;
   }
 
-  /** Whether an instance does its work now, and did when it was last written down. */
+  /** Whether an instance is observed as ready, and was ready or degraded in the last status. */
   serves(id: string): boolean {
     const before = this.subject.before?.items.find((each) => each.id === id)?.phase;
     return (before === "ready" || before === "degraded") && !this.records.has(id, "unwell") &&
@@ -173,19 +174,19 @@ export class PassState {
     return reported === "ready" && this.serves(id);
   }
 
-  /** Whether an item was found not to run when it was looked at last. What cannot be restarted may run on all the same. */
+  /** Whether the last observation found the item not running. An item whose restart failed may still have a process. */
   isDown(id: string): boolean {
     const { observation } = this.records.of(id);
     return observation !== undefined && !runningPhases.has(observation.phase) &&
       observation.attributes.pid === undefined;
   }
 
-  /** Whether an item is started because it did not do its work, and not because that is asked. */
+  /** Whether an item is being started because it exited or was unhealthy, and not because of a request. */
   isAgain(id: string): boolean {
     return this.records.has(id, "isRestarting") || this.records.has(id, "unwell");
   }
 
-  /** Returns the ports here that are to be open to other hosts than when that was written down last. */
+  /** Returns the local ports whose list of client hosts has changed since the last status. */
   portsToOpen(): ReadonlySet<string> {
     const before = this.subject.before?.items ?? [];
     const known = new Map(before.map(({ id, attributes }) => [id, attributes.callers]));
@@ -199,7 +200,7 @@ export class PassState {
     this.againMs = Math.min(this.againMs ?? Infinity, afterMs);
   }
 
-  /** Records what happened to an item of this service. */
+  /** Records an event for this service. */
   record(happening: Happening): Promise<void> {
     const { ref } = this.subject.state;
     return this.context.recorder.record({ ...happening, ref, request: this.turns.request });

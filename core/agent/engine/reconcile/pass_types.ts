@@ -14,34 +14,33 @@ import type { RestartBackoff } from "./restarts/restart_backoff.ts";
 import type { Runs } from "./restarts/runs.ts";
 import type { TurnMemory } from "./rolling_update/turns.ts";
 
-/** How a pass ended. */
 export interface PassResult {
-  /** The generation that it was about; 0 where there is no graph. */
+  /** The generation that was reconciled, or 0 if the service has no graph. */
   readonly generation: number;
-  /** What failed: to be tried again, later and later. */
+  /** Failures, which are retried with exponential backoff. */
   readonly problems: readonly Problem[];
-  /** A command is under way that takes long: whether what failed before succeeds now is not known yet. */
+  /** A background command is still running, so the failure count is not reset yet. */
   readonly isBusy?: boolean;
-  /** Something is not ready though no step failed, and no event may tell when it is: a port that another program holds. */
+  /** An item is not ready although no step failed, for example because its port is in use. This requires polling. */
   readonly isLacking?: boolean;
-  /** When to go over it again in any case: a held restart, or a plugin that asked for it. */
+  /** The delay until the next pass, for example for a delayed restart or at a plugin's request. */
   readonly againMs?: number;
-  /** How often the health checks are to be run meanwhile. */
+  /** The interval of the health checks until the next pass. */
   readonly checkEveryMs?: number;
-  /** The service has been removed from the state. */
+  /** The service has been removed from shared storage. */
   readonly isGone?: boolean;
 }
 
-/** What passes over one service share. */
+/** The in-memory state of a service that lasts from one pass to the next. */
 export interface PassMemory extends TurnMemory, EndingMemory {
-  /** Takes up again what was asked before an update that failed; returns the problem that tells of it, where that was done. */
+  /** Rolls back a failed update. Returns the problem that reports the rollback, or `undefined` if there was none. */
   readonly rollBack: (
     generation: number,
     failed: { readonly item: string; readonly problem: Problem },
   ) => Promise<Problem | undefined>;
-  /** Forgets how this host made what is gone with the service. */
+  /** Removes the deleted service's items from the last-applied record. */
   readonly forgetMade: () => Promise<void>;
-  /** Has the child services of the service deleted, which is to go itself. */
+  /** Deletes the child services of a service that is being deleted. */
   readonly deleteChildren: (state: ServiceState) => Promise<unknown>;
   readonly backoff: RestartBackoff;
   readonly checked: CheckHistory;
@@ -50,21 +49,23 @@ export interface PassMemory extends TurnMemory, EndingMemory {
   /** Flap damping for the replicas that rendered files list, by the name of their service. */
   readonly steadiness: Map<string, FlapDamper>;
   readonly logs: ItemLogs;
-  /** Since when (monotonic) something must not run here yet, as it may run elsewhere. */
+  /** When an instance first had to wait for the fence or for its exclusive predecessor, on the monotonic clock. */
   barredSinceMs?: number;
-  /** Since when (monotonic) each instance is no longer ready in its newest form, by `<generation> <id>`. */
+  /** When each updated instance became unhealthy, on the monotonic clock, by `<generation> <id>`. */
   readonly ailingSince: Map<string, number>;
-  /** Whether a deploy of the service is under way on this host. */
+  /** Whether a deploy of the service is in progress on this host. */
   readonly isDeploying: () => boolean;
-  /** What the service had claimed on this host when all was as wanted last. */
+  /** The service's claims on this host when it last converged. */
   claims: readonly OldClaim[];
-  /** Names of whatever is made of the items, to tell whose a changed unit is. */
+  /** The names of the service's units, used to map unit changes to the service. */
   names: ReadonlySet<string>;
-  /** Of these names, those whose units have changed since the pass began and were not looked at after that. */
+  /** The units that have changed during the pass and have not been observed since. */
   readonly changed: Set<string>;
-  /** Other hosts whose observations may change what is done here. */
+  /** Other hosts whose status can affect the service on this host. */
   neighbours: ReadonlySet<string>;
-  /** The health checks of instances that are ready. An array: a closure would keep the whole pass in memory, with its graph. */
+  /**
+   * The health checks of running instances. Plain data, because a closure would retain the whole pass and its graph.
+   */
   checks: readonly {
     readonly item: string;
     readonly generation: number;
@@ -74,15 +75,17 @@ export interface PassMemory extends TurnMemory, EndingMemory {
   }[];
 }
 
-/** What a pass is about. */
+/** The input of a pass. */
 export interface PassSubject {
   readonly state: ServiceState;
-  /** What this host wrote last. */
+  /** This host's previous status. */
   readonly before: ObservedSpec | undefined;
-  /** The service as it is in the state; a pass adds what it finds out. */
+  /** The service as read from shared storage, before the pass adds its observations. */
   readonly snapshot: ServiceSnapshot;
-  /** Instances that run on as their nodes' former types, and why. */
+  /** Instances that keep running as their old node type, each with the reason. */
   readonly waiting?: ReadonlyMap<string, Problem>;
-  /** Records items before any step is done for them. Returns those that could not be recorded, and why. */
+  /**
+   * Adds items to the last-applied record before their first step. Returns a problem for each item that was not added.
+   */
   readonly recordNew?: (items: readonly BuiltItem[]) => Promise<ReadonlyMap<string, Problem>>;
 }

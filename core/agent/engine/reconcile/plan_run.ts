@@ -16,7 +16,7 @@ import type { Restarts } from "./restarts/restarts.ts";
 import { busyEveryMs } from "./rolling_update/turns.ts";
 import type { StartFacts, StartNotes } from "./start_notes.ts";
 
-/** Carries out the plans of a pass, tells of it, and waits until what was started is ready or has failed. */
+/** Executes the plans of a pass, publishes progress, and waits until the started items are ready or have failed. */
 export class PlanRun {
   readonly #state: PassState;
   readonly #restarts: Restarts;
@@ -34,7 +34,7 @@ export class PlanRun {
   execute(plan: HostPlan, checkStart?: (item: string) => Promise<void>): Promise<ExecutionResult> {
     this.#state.foreseen.forget();
     let done = 0;
-    // Rules of several firewalls open a port: it is open once all of its steps are done.
+    // Count the remaining steps of each item. With several firewalls, a port is open only after its last step.
     const opening = new Map(
       [...Map.groupBy(plan.steps, ({ item }) => item)].map(([id, steps]) => [id, steps.length]),
     );
@@ -80,7 +80,7 @@ export class PlanRun {
     }, this.#state.signal);
   }
 
-  /** Whether an item is a port that is open to those who connect to its user. */
+  /** Whether an item is a port that is opened to client hosts. */
   #isOpened(id: string): boolean {
     return this.#state.items.some(({ item }) =>
       item.id === id && item.properties.callers !== undefined
@@ -95,7 +95,9 @@ export class PlanRun {
     };
   }
 
-  /** Has instances of other hosts go on that wait for this one: the pass itself may be long, or wait for them in turn. */
+  /**
+   * Unblocks other hosts that wait for this item, because this pass may take long or may itself wait for those hosts.
+   */
   #tellElsewhere(id: string, gate: "start" | "stop"): void {
     const built = this.#state.items.find(({ item }) => item.id === id);
     if (!built?.isAwaitedElsewhere) return;
@@ -103,8 +105,8 @@ export class PlanRun {
   }
 
   /**
-   * A start that fails says little of why: what was started says more, in its state and at the end of its log. Where its manager
-   * starts it again by itself there is nothing to tell yet, and it is waited for as if it had ended a moment later.
+   * Replaces the error of a failed start with the item's state and log, which explain more. Returns `undefined` if the
+   * service manager is restarting the item, so that the normal readiness wait handles the failure.
    */
   async #explain(step: Step, error: unknown): Promise<unknown> {
     if (step.gate !== "start" || isUnderWay(error)) return error;
@@ -125,7 +127,7 @@ export class PlanRun {
     done: number,
     total: number,
   ): void {
-    // What goes on by itself, and what needs that, is nothing to tell of at each pass.
+    // Do not report a running background command, or the steps that wait for it, in every pass.
     if (outcome.kind === "begun" || outcome.kind === "skipped" && isWaitingFor(outcome)) return;
     this.#state.context.bus.publish({
       kind: "progress",
@@ -144,7 +146,7 @@ export class PlanRun {
     });
   }
 
-  /** Leaves items that are to change as they are, as what they need is not there yet or has failed. */
+  /** Holds items whose preparation (an image pull, for example) is still running or has failed. */
   leave(waiting: ReadonlyMap<string, Problem>): void {
     const { memory, turns } = this.#state;
     for (const [id, cause] of waiting) {
@@ -156,7 +158,7 @@ export class PlanRun {
     }
   }
 
-  /** Notes what failed, and waits until what was started is ready or has failed too. */
+  /** Records the failed steps, and waits until the started items are ready or have failed. */
   async settle(plan: HostPlan, result: ExecutionResult): Promise<void> {
     for (const step of plan.steps) {
       const outcome = result.outcomes.get(step.key)!;
@@ -190,13 +192,15 @@ export class PlanRun {
     await this.#state.lookAt(started.map(({ item }) => item.id));
   }
 
-  /** Whether a long command has only prepared an item, whose plugin has further steps then: a module's plan comes before its apply. */
+  /**
+   * Whether a long-running command has only prepared the item and more steps follow, as with OpenTofu's plan and apply.
+   */
   #hasMoreToDo(id: string, { steps }: HostPlan): boolean {
     return this.#state.records.of(id).answer?.again === true &&
       steps.some((step) => step.item === id && isLongRunning(step));
   }
 
-  /** Keeps what instances use that could not be stopped: a port that is given to others would be taken while they listen on it. */
+  /** Keeps the dependencies of instances that failed to stop, so that a port in use is not given to another service. */
   #keepUsed(plan: HostPlan, { outcomes }: ExecutionResult): void {
     const running = plan.steps.filter(({ gate, key }) =>
       gate === "stop" && outcomes.get(key)!.kind !== "done"
@@ -205,7 +209,7 @@ export class PlanRun {
     this.#state.hold(this.#state.turns.withUsed(kept), this.#state.items);
   }
 
-  /** Leaves an item as it is while a command is under way that it needs: what serves goes on to. */
+  /** Marks an item as waiting for a background command. A serving instance keeps running meanwhile. */
   #leaveBusy(id: string, cause: Problem): void {
     const record = this.#state.records.of(id);
     record.busy = cause.what;
@@ -214,8 +218,8 @@ export class PlanRun {
   }
 
   /**
-   * Drops the noted unit changes of these items, as this pass reads their state and plans again anyway. If an item waits or has
-   * failed, they are kept, so that another pass follows at once.
+   * Discards the unit change notifications of these items, because this pass observes and plans them again. If any item
+   * is waiting or has failed, the notifications are kept and trigger another pass.
    */
   #coverChanges(items: readonly BuiltItem[], { outcomes }: ExecutionResult): void {
     const isPlannedAgain = [...outcomes.values()].some(({ kind }) => kind === "done");
@@ -223,7 +227,7 @@ export class PlanRun {
     for (const { item } of items) this.#state.memory.changed.delete(item.name);
   }
 
-  /** Strikes out of the ledger what the steps of a removal have removed: the plugin said what would be left. */
+  /** Updates the ledger after successful removal steps, with the resources that the plugin said would remain. */
   async strikeRemoved(plan: HostPlan, result: ExecutionResult): Promise<void> {
     const byItem = Map.groupBy(plan.steps, ({ item }) => item);
     const struck = this.#state.items.flatMap(({ item: { id: item, want } }) => {

@@ -12,76 +12,74 @@ import type { ItemResponse, Phase } from "../../../plugin/mod.ts";
 import type { Clock } from "../../../ports/mod.ts";
 import { Backoff } from "../../runtime/controllers/backoff.ts";
 
-/** How one item was found. */
+/** The observed state of one item. */
 export interface Observation {
   readonly phase: Phase;
   readonly why?: string;
-  /** What to do about it, where its plugin knows. */
+  /** The fix that the plugin suggests. */
   readonly fix?: string;
-  /** How it has ended, where its plugin knows. */
+  /** The exit details, if the plugin knows them. */
   readonly ended?: ItemResponse["ended"];
   readonly attributes: JsonObject;
-  /** What its plugin says it has on the host; nothing where the plugin does not say. */
+  /** The item's resources on the host, if the plugin reports them. */
   readonly owned?: readonly ResourceId[];
-  /** What the ledger had of it when its plugin said that. */
+  /** The item's ledger entries at the time of the observation. */
   readonly listed?: readonly ResourceId[];
-  /** Which command is under way for it that takes long: it is not late, and nobody stays to wait for it. */
+  /** The background command that is running for the item. A pass does not wait for such an item. */
   readonly busy?: string;
-  /** Whether something runs that could still end by itself: it has to last for a moment before it counts as ready. */
+  /** Whether the item has a process that could exit, and so needs a short uptime before it counts as ready. */
   readonly runs: boolean;
 }
 
-/** What waiting for items needs. */
 export interface ReadinessOptions {
   readonly clock: Clock;
   readonly host: string;
-  /** Looks at items now; an item that nobody knows of is left out. */
+  /** Observes items. Unknown items are missing from the result. */
   readonly look: (items: readonly string[]) => Promise<ReadonlyMap<string, Observation>>;
-  /**
-   * Runs the item's health check: nothing where it has none, else whether it passed and what it saw.
-   */
+  /** Runs the item's health check. Returns `undefined` if the item has no check. */
   readonly check: (
     item: string,
     observation: Observation,
     signal: AbortSignal,
   ) => Promise<{ readonly ok: boolean; readonly detail: string } | undefined>;
-  /** How much longer the item has to run until it counts as started. */
+  /** The remaining uptime before the item counts as started. */
   readonly startedInMs: (item: string) => number;
-  /** Whether the item is to run on this host: what is known of others is older. */
+  /** Whether the item should run on this host. The status of remote items may be stale. */
   readonly isHere: (item: string) => boolean;
-  /** Whether the item has been ready since its last step. If it is pending now, something outside undid that, such as `umount`. */
+  /**
+   * Whether the item has been ready since its last step. If it is pending again, an external action such as `umount`
+   * undid it.
+   */
   readonly wasReady?: (item: string) => boolean;
-  /** Whether the item ends again and again, though something starts it each time. */
+  /** Whether the item is in a crash loop. */
   readonly isLooping: (item: string) => boolean;
-  /** Says how the item ended last, and how often it has; nothing where its look says enough. */
+  /** Describes the item's last exit and its exit count. If `undefined`, the observation's reason is used. */
   readonly tellEnds?: (item: string) => string | undefined;
-  /** What its plugin advised when the item ended last. */
+  /** The fix that the plugin suggested at the item's last exit. */
   readonly fixOf?: (item: string) => string | undefined;
-  /** Is told of an item that has ended and was to run on, once its log was read. */
+  /** Called for an item that exited unexpectedly, after its log was read. */
   readonly ended?: (item: string, look: Pick<Observation, "ended">) => void;
-  /** Returns the end of what the item wrote to its log since it was started last, oldest line first. */
+  /** Returns the last log lines since the item's start, oldest first. */
   readonly lastLines: (item: string) => Promise<readonly string[]>;
-  /** Resolves early when something on this host may have changed. */
+  /** Resolves when an item may have changed. */
   readonly changed: (signal: AbortSignal) => Promise<void>;
-  /** Is told, again and again, what is waited for once that takes longer than a moment. */
+  /** Called repeatedly with the wait reason, once a wait has lasted a second. */
   readonly waiting?: (item: string, reason: WaitReason, waitedMs: number) => void;
-  /** How long an item is waited for. */
   readonly deadlineMs: (item: string) => number;
 }
 
 const pauseMinMs = 20;
 const pauseMaxMs = 500;
 
-/** What has stopped is given so long to be started again: a restart passes through that. */
+/** How long a stopped item may take to start again, because a restart passes through the stopped phase. */
 const stoppedMaxMs = 3_000;
 
-/** A wait that is over sooner is not worth a word. */
+/** Shorter waits are not reported. */
 const noticedAfterMs = 1_000;
 
 /**
- * Waits until all items are ready (`start`) or stopped (`stop`). Returns the problem of the first that will not be:
- * it failed, has stopped here and is not started again, or was not ready in time. Nothing is returned when all are, or once the
- * signal is given.
+ * Waits until all items are ready (`start`) or stopped (`stop`). Returns the problem of the first item that fails,
+ * stays stopped or times out. Returns `undefined` on success or if `signal` is aborted.
  */
 export async function waitFor(
   gate: "start" | "stop",
@@ -117,7 +115,7 @@ export async function waitFor(
       }
     }
     const lasts = verdicts.flatMap((each) => each.lastsInMs ?? []);
-    // Those that only have to last for a moment need no look before it is over.
+    // If all items only need more uptime, do not poll until that time has passed.
     const isLasting = lasts.length === waiting.length;
     const lookInMs = isLasting ? Math.max(...lasts) : Math.min(pauseMs, ...lasts);
     await pause(lookInMs, options, signal);
@@ -133,9 +131,9 @@ interface Verdict {
   readonly code?: WaitReason["code"];
   readonly fix?: string;
   readonly problem?: Problem;
-  /** How it was found, where it has stopped on this host. */
+  /** The observation, if the item has stopped on this host. */
   readonly stopped?: Observation;
-  /** After how long it will have lasted long enough, where it is only that. */
+  /** The remaining uptime, if uptime is the only unmet condition. */
   readonly lastsInMs?: number;
 }
 

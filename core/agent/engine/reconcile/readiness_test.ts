@@ -5,7 +5,7 @@ import { type Observation, type ReadinessOptions, waitFor } from "./readiness.ts
 
 const running: Observation = { phase: "ready", attributes: {}, runs: true };
 
-/** Options for items that are as `look` says; they were started at 0 unless told. */
+/** Returns options whose observations come from `look`. By default the items were started at time 0. */
 function optionsOf(
   clock: VirtualClock,
   look: () => Observation,
@@ -26,7 +26,7 @@ function optionsOf(
   };
 }
 
-Deno.test("waitFor() takes a process for ready as soon as it has lasted, and not later", async () => {
+Deno.test("waitFor() reports a process as ready as soon as it has reached the required uptime", async () => {
   const clock = new VirtualClock();
   const startedInMs = () => Math.max(0, 310 - clock.monotonicMs());
   const options = optionsOf(clock, () => running, { startedInMs });
@@ -35,7 +35,7 @@ Deno.test("waitFor() takes a process for ready as soon as it has lasted, and not
   assert.equal(clock.monotonicMs(), 310);
 });
 
-Deno.test("waitFor() looks at what only has to last when it was started, and once it has lasted", async () => {
+Deno.test("waitFor() observes a healthy new process only twice: at its start and after the required uptime", async () => {
   const clock = new VirtualClock();
   const looks: number[] = [];
   const options = optionsOf(clock, () => {
@@ -46,14 +46,14 @@ Deno.test("waitFor() looks at what only has to last when it was started, and onc
   assert.deepEqual(looks, [0, 300]);
 });
 
-Deno.test("waitFor() waits not at all for what has run for long", async () => {
+Deno.test("waitFor() returns immediately for a process that has been running for a long time", async () => {
   const clock = new VirtualClock();
   const options = optionsOf(clock, () => running, { startedInMs: () => 0 });
   await clock.run(waitFor("start", ["web-0"], options, new AbortController().signal));
   assert.equal(clock.monotonicMs(), 0);
 });
 
-Deno.test("waitFor() says what a process wrote that ended before it had lasted", async () => {
+Deno.test("waitFor() includes the log of a process that exits before it reaches the required uptime", async () => {
   const clock = new VirtualClock();
   const options = optionsOf(
     clock,
@@ -64,7 +64,7 @@ Deno.test("waitFor() says what a process wrote that ended before it had lasted",
   assert.match(found!.why!, /port in use/);
 });
 
-Deno.test("waitFor() says of a log that it may not read that it may not, and what to do", async () => {
+Deno.test("waitFor() reports that it may not read the log, and how to get access", async () => {
   const clock = new VirtualClock();
   const why = "No journal files were opened";
   const refused = problem("AGENT_LOG_REFUSED", { what: "Refused", why, fix: "Join the group" });
@@ -76,7 +76,7 @@ Deno.test("waitFor() says of a log that it may not read that it may not, and wha
   assert.equal(found!.fix, "Join the group");
 });
 
-Deno.test("waitFor() advises what the plugin does, also where a process that goes on ending runs just then", async () => {
+Deno.test("waitFor() returns the plugin's suggested fix, even if a crash-looping process is currently running", async () => {
   const fix = "Keep it in the foreground";
   const fixes = async (observation: Observation, parts: Partial<ReadinessOptions>) => {
     const clock = new VirtualClock();
@@ -90,7 +90,7 @@ Deno.test("waitFor() advises what the plugin does, also where a process that goe
   assert.equal(await fixes({ ...running, phase: "stopped", fix }, {}), fix);
 });
 
-Deno.test("waitFor() gives up at the deadline of what never becomes ready", async () => {
+Deno.test("waitFor() times out if an item never becomes ready", async () => {
   const clock = new VirtualClock();
   const options = optionsOf(clock, () => ({ ...running, phase: "starting" }), {
     deadlineMs: () => 2_000,
@@ -100,7 +100,7 @@ Deno.test("waitFor() gives up at the deadline of what never becomes ready", asyn
   assert.ok(clock.monotonicMs() < 3_000);
 });
 
-Deno.test("waitFor() waits on for what a restart has stopped, and for nothing here that stays so", async () => {
+Deno.test("waitFor() tolerates a brief stop during a restart, but fails if a local item stays stopped", async () => {
   const endsAt = async (look: (nowMs: number) => Observation["phase"], isHere = true) => {
     const clock = new VirtualClock();
     const options = optionsOf(clock, () => ({ ...running, phase: look(clock.monotonicMs()) }), {
@@ -120,7 +120,7 @@ Deno.test("waitFor() waits on for what a restart has stopped, and for nothing he
   assert.ok(elsewhere.afterMs >= 90_000);
 });
 
-Deno.test("waitFor() does not wait until its deadline for what was ready and has been taken away", async () => {
+Deno.test("waitFor() fails before the deadline if a ready item is undone externally, such as by an unmount", async () => {
   const unmounted = {
     ...running,
     phase: "pending",

@@ -4,7 +4,7 @@ import type { PassState } from "./pass_state.ts";
 
 type Findings = ReadonlyMap<string, Finding>;
 
-/** Keeps what is needed until the next pass: which units and hosts to listen to, and which health checks to run. */
+/** Stores the units and hosts to watch, and the health checks to run, until the next pass. */
 export function rememberPass(pass: PassState, findings: Findings): void {
   const { context, memory, subject } = pass;
   forgetOthers(pass);
@@ -17,7 +17,7 @@ export function rememberPass(pass: PassState, findings: Findings): void {
   memory.checks = checksOf(pass, findings);
 }
 
-/** Forgets what was noted of items that the service no longer has, and of earlier generations. */
+/** Drops the in-memory state of removed items and of earlier generations. */
 function forgetOthers({ generation, items, memory }: PassState): void {
   const { backoff, checked, runs, logs, trials, doneSince, ailingSince, unread } = memory;
   const ids = new Set(items.map(({ item }) => item.id));
@@ -45,7 +45,7 @@ function checksOf(
   });
 }
 
-/** Returns the other hosts whose observations may change what is done here. */
+/** Returns the other hosts whose status can affect the service on this host. */
 function neighboursOf({ state, snapshot }: PassSubject, host: string): Set<string> {
   const { instances, graph, asked } = state;
   const hosts = new Set(instances.map((each) => each.host));

@@ -31,15 +31,14 @@ import { Runs } from "./restarts/runs.ts";
 import { Trials } from "./rolling_update/trials.ts";
 import { isPartOf, isWantedOn } from "./tombstones.ts";
 
-/** What passes ask of the part of the agent that writes new generations. */
 export type WorkersDeployer = Pick<
   Deployer,
   "isUnderway" | "change" | "delete" | "deleteChildren"
 >;
 
 /**
- * Keeps one service on this host as its graph wants it, pass by pass. Passes never overlap; what has to be remembered
- * between them is here, and all of it can be lost: after a restart of the agent the state and the ledger say enough.
+ * Reconciles one service on this host, one pass at a time. The state kept between passes is in memory only, because
+ * shared storage and the ledger are sufficient after an agent restart.
  */
 export class ServiceWorker {
   readonly #context: EngineContext;
@@ -47,7 +46,7 @@ export class ServiceWorker {
   readonly #memory: PassMemory;
   readonly #made: MadeRecord;
   readonly #orphans: OrphanCleanup;
-  /** The services of its namespace that its graph names. */
+  /** The other services in the namespace that this service's graph refers to. */
   #others: ReadonlySet<string> = new Set();
   #isOpen = false;
   #runsHere = false;
@@ -92,12 +91,12 @@ export class ServiceWorker {
     };
   }
 
-  /** Whether a unit is one of this service's, as far as its passes know. */
+  /** Whether a unit belongs to this service. */
   isWatching(unit: string): boolean {
     return this.#memory.names.has(unit);
   }
 
-  /** Notes that a unit has changed. Returns whether it is one of this service's, as far as its passes know. */
+  /** Records a unit change. Returns whether the unit belongs to this service. */
   noteChange(unit: string): boolean {
     const isOwn = this.#memory.names.has(unit);
     if (isOwn) this.#memory.hooks.call("onUnitChanged", unit);
@@ -105,22 +104,22 @@ export class ServiceWorker {
     return isOwn;
   }
 
-  /** Whether a unit has changed after the last pass looked at it. Units that the pass has started itself do not count. */
+  /** Whether a unit has changed since the last pass observed it. Starts by the pass itself do not count. */
   get hasMissedChange(): boolean {
     return this.#memory.changed.size > 0;
   }
 
-  /** Notes that something has changed, here or elsewhere: whoever waits for a turn may have it soon. */
+  /** Resets the rolling update's poll backoff after a change notification. */
   noteNews(): void {
     this.#memory.vainLooks = 0;
   }
 
-  /** Whether what another host observes of the service may change what is done here. */
+  /** Whether another host's status can affect the service on this host. */
   concerns(host: string): boolean {
     return this.#memory.neighbours.has(host);
   }
 
-  /** Whether it connects to nodes of another service. */
+  /** Whether this service connects to nodes of the given service. */
   uses({ namespace, service }: ServiceRef): boolean {
     return namespace === this.#ref.namespace && this.#others.has(service);
   }
@@ -140,17 +139,16 @@ export class ServiceWorker {
     return this.#memory.steadiness.size > 0 ? this.#memory.neighbours.size : 0;
   }
 
-  /** Whether it is a child of a service, and goes with that. */
   isChildOf(ref: ServiceRef): boolean {
     return this.#parent.isOf(ref);
   }
 
-  /** Whether programs of another service may be let in at its ports, because they connect to its nodes. */
+  /** Whether the given service may connect to this service's ports. */
   isOpenTo({ namespace }: ServiceRef): boolean {
     return namespace === this.#ref.namespace && this.#isOpen;
   }
 
-  /** Goes over the service once. Nothing new is begun after the signal. */
+  /** Runs one reconcile pass. No new step starts after `signal` is aborted. */
   async pass(signal: AbortSignal): Promise<PassResult> {
     const { clock, hooks, host, lasting, membership, store } = this.#context;
     const begunMs = clock.monotonicMs();
@@ -158,13 +156,13 @@ export class ServiceWorker {
     const state = await readServiceState(store, this.#ref, membership);
     await hooks.run("verifyState", state);
     const parentMs = await this.#parent.look(state);
-    // Before anything is planned: what a command has left when it was ended is there then.
+    // Cancel obsolete background commands before planning, so that the plan sees any resources they leave behind.
     const isGoing = (item: string): boolean => !isWantedOn(host, item, state.instances);
     await lasting.end(this.#ref, isGoing, state.graph?.generation);
     if (state.graph === undefined) {
       if (state.asked !== undefined) return { generation: 0, problems: [], againMs: parentMs };
       const left = await this.#orphans.remove(state, () => [], signal);
-      // A later service of this name would wait for what this one had.
+      // Let features release the deleted service's state, which would block a later service with the same name.
       await new HookChain(await hooks.run("forPass", state)).run("afterPass");
       return {
         generation: 0,
@@ -217,7 +215,7 @@ export class ServiceWorker {
       for (const each of stopped) each.seen();
       lasting.forget(this.#ref, begunMs);
     }
-    // What still runs as its former type is known by what was written down before.
+    // Keep the old record while an instance still runs as its old node type, because its removal needs that record.
     if (!result.isGone && !signal.aborted && waiting.size === 0) {
       const resting = await dataAtRest(this.#context, state);
       await this.#made.replace(result.generation, { ...making, built: pass.items }, resting);
@@ -230,9 +228,8 @@ export class ServiceWorker {
   }
 
   /**
-   * Sees to what comes before all starts after the host was away, and starts nothing: what it may not run any more is stopped,
-   * and the secrets of the others are there as they were set last. In the same boot as before, what this host has stopped already
-   * is left to the next pass.
+   * Runs before the boot gate opens: stops instances that must not run on this host, and writes the current secrets of
+   * the other instances. Starts nothing. Without a reboot, instances that are already stopped are skipped.
    */
   async beforeStarts(signal: AbortSignal, isSameBoot: boolean): Promise<void> {
     const { hooks, host, membership, own, planner, store } = this.#context;
@@ -241,7 +238,7 @@ export class ServiceWorker {
     const state = await readServiceState(store, this.#ref, membership);
     await hooks.run("verifyState", state);
     if (state.graph === undefined) return;
-    // What was ejected while the host was away starts as it did.
+    // An instance that was ejected while the host was offline starts unchanged.
     if (state.instances.some((each) => isEjectedHere(this.#context, each))) return;
     const barred = [
       ...(await Promise.all(bootChecks.map((check) => check(state, host)))).flat(),
@@ -270,7 +267,7 @@ export class ServiceWorker {
     await hooks.run("provideSecrets", starting);
   }
 
-  /** Returns what would begin anew here, as its data is not there: its disk may not be mounted. */
+  /** Returns the instances that would start without their data, for example because a disk is not mounted. */
   async #withoutData(state: ServiceState): Promise<Instance[]> {
     const { host } = this.#context;
     const { vertexes } = state.graph!.spec.clout;
@@ -283,7 +280,7 @@ export class ServiceWorker {
     return here.filter(({ id }) => reasons.some((each) => each.has(id)));
   }
 
-  /** Runs the health checks of what was ready. Returns whether any of them says something new, or has an instance restarted. */
+  /** Runs the due health checks. Returns true if a result has changed or requires a restart. */
   async checkHealth(signal: AbortSignal): Promise<boolean> {
     const { clock } = this.#context;
     const { checked, checks } = this.#memory;
@@ -300,7 +297,7 @@ export class ServiceWorker {
   }
 }
 
-/** Returns a snapshot in which these instances are not to run. */
+/** Returns a snapshot in which the given instances are marked as stopped. */
 function without(snapshot: ServiceSnapshot, barred: readonly Instance[]): ServiceSnapshot {
   const instances = snapshot.instances.map((each): Instance =>
     each.want === "running" && barred.includes(each) ? { ...each, want: "stopped" } : each
@@ -308,7 +305,6 @@ function without(snapshot: ServiceSnapshot, barred: readonly Instance[]): Servic
   return { ...snapshot, instances };
 }
 
-/** Whether an instance is to stay on its host as it runs, and to be nobody's but the administrator's. */
 function isEjectedHere(
   { host }: Pick<EngineContext, "host">,
   each: ServiceState["instances"][number],
@@ -317,8 +313,8 @@ function isEjectedHere(
 }
 
 /**
- * Forgets what this host has made for instances that were ejected. From then on nothing here takes them away: not this pass, which only
- * says that they are gone, and not the clean-up of what the state has no more. Doing it again is harmless.
+ * Removes ejected instances from the ledger, so that neither this pass nor orphan cleanup deletes their resources.
+ * Idempotent.
  */
 async function letGo(
   context: Pick<EngineContext, "host" | "own">,
@@ -328,7 +324,7 @@ async function letGo(
   if (ejected.length === 0) return;
   const staying = instances.filter(({ want, host }) => want !== "absent" && host === context.host);
   const known = await context.own.ledger.of(ref);
-  // The far side of a relationship is here for an instance of another host.
+  // The ledger may also hold the target side of a relationship whose source instance is on another host.
   const items = [...known.keys()].filter((item) =>
     ejected.some(({ id }) => isPartOf(item, id)) && !staying.some(({ id }) => isPartOf(item, id))
   );

@@ -3,7 +3,7 @@ import type { Finding } from "./observations.ts";
 import type { PassState } from "./pass_state.ts";
 
 /**
- * Returns why the configuration of a running instance no longer follows the cluster, or `undefined` if it does. Such an instance is
+ * Returns why the configuration of a running instance cannot be updated, or `undefined` if it can. Such an instance is
  * degraded: a proxy, for example, keeps sending requests to replicas that have moved.
  */
 export function staleConfiguration(

@@ -4,16 +4,16 @@ import { trialOf } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
 import type { PassMemory, PassSubject } from "./pass_types.ts";
 
-/** How an item was before its step. */
+/** The state of an item before its step. */
 export interface StartFacts {
   readonly built: BuiltItem | undefined;
-  /** It did its work, and was as wanted. */
+  /** The item was serving. */
   readonly serves: boolean;
-  /** It had ended by itself, and is started for that reason. */
+  /** The item is being restarted after a failure. */
   readonly isAgain: boolean;
 }
 
-/** Notes what steps start and change, for whoever has to know later whether that stays up, and what it said. */
+/** Records starts and changes for the minimum-uptime check, crash loop detection and log excerpts. */
 export class StartNotes {
   readonly #context: EngineContext;
   readonly #memory: PassMemory;
@@ -27,12 +27,12 @@ export class StartNotes {
     this.#request = trialOf(subject.state.graph!.spec);
   }
 
-  /** Goes on with what the agent's life before had changed and did not see to its end. */
+  /** Restores the restart counts and minimum-uptime checks from this host's last status. */
   resume(): void {
     const nowMs = this.#context.clock.monotonicMs();
     const { before, state } = this.#subject;
     const { trials } = this.#memory;
-    // What it may have changed, and was killed before it could say so.
+    // The previous agent process may have changed instances and crashed before it wrote the status.
     const isOpen = trials.isNew && before?.acted !== state.graph!.generation;
     trials.isNew = false;
     for (const { id, phase, trial, restarts } of before?.items ?? []) {
@@ -51,13 +51,13 @@ export class StartNotes {
     this.#memory.runs.started(id, this.#context.clock.monotonicMs(), isAgain);
   }
 
-  /** Whether a step changes what served, or makes what is new, because that is asked: not where it is only put right. */
+  /** Whether a step applies a requested change or creates a new instance, as opposed to repairing an instance. */
   #isChange({ built, serves }: StartFacts): boolean {
     if (built?.item.kind !== "instance" || built.item.want !== "running") return false;
     const { before, state } = this.#subject;
     const known = before?.items.find((each) => each.id === built.item.id);
     if (known === undefined || known.epoch < built.item.epoch) return true;
-    // An agent that was killed may have stopped it already.
+    // Also use the last status, because the agent may have stopped the instance and then crashed.
     if (before?.acted !== state.graph!.generation) {
       return serves || isWell(known.phase);
     }

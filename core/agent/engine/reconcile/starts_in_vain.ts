@@ -2,9 +2,8 @@ import type { HostPlan } from "../../../plan/mod.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
 
 /**
- * Returns a plan without what would only wait: instances that need one which cannot start before a value is known, and is not there
- * yet. The steps of others make that value known, so the next round plans both. Without this a round would wait for something that it
- * does not start itself.
+ * Postpones the steps of instances whose dependency cannot start until a value is known. Other steps produce the value,
+ * and the next round plans both instances. Otherwise this round would wait for a dependency that it never starts.
  */
 export function withoutVainStarts(
   plan: HostPlan,
@@ -26,7 +25,7 @@ export function withoutVainStarts(
   const isLeftOut = (step: HostPlan["steps"][number]) => late.has(step.item);
   const keys = new Set(plan.steps.filter(isLeftOut).map(({ key }) => key));
   if (keys.size === 0) return plan;
-  // What comes after a step that is left out cannot come either.
+  // Also postpone every step that depends on a postponed step.
   for (const key of keys) {
     for (const step of plan.steps) if (step.needs.includes(key)) keys.add(step.key);
   }

@@ -18,7 +18,7 @@ const plan = {
   later: [{ item: "tables", code: "WAIT_VALUE", why: "an input waits" }],
 } as unknown as HostPlan;
 
-Deno.test("what needs an instance that waits for a value is planned with it, in a later round", () => {
+Deno.test("instances that depend on an instance waiting for a value are postponed to a later round", () => {
   const { steps, later } = withoutVainStarts(plan, items, () => false);
   assert.deepEqual(steps.map(({ key }) => key), ["a"]);
   assert.deepEqual(later.slice(1).map(({ item, why }) => `${item}: ${why}`), [
@@ -28,6 +28,6 @@ Deno.test("what needs an instance that waits for a value is planned with it, in 
   ]);
 });
 
-Deno.test("what serves while it waits for a value keeps nothing waiting", () => {
+Deno.test("an instance that is serving while it waits for a value does not postpone its dependants", () => {
   assert.equal(withoutVainStarts(plan, items, (id) => id === "tables"), plan);
 });

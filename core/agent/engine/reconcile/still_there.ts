@@ -2,10 +2,7 @@ import { withoutNode } from "../host_plan/released.ts";
 import type { Finding } from "./observations.ts";
 import type { PassState } from "./pass_state.ts";
 
-/**
- * Returns how an item was that is to go, where no step for that has been done: what comes before them has to wait, or has failed.
- * Nothing where it is going.
- */
+/** Returns the previous status of an item whose removal is blocked, or `undefined` if the removal has begun. */
 export function stillThere(
   { records, subject, watch }: PassState,
   id: string,
@@ -18,7 +15,7 @@ export function stillThere(
   return { phase: phase as Finding["phase"], attributes, outdated: reason.why };
 }
 
-/** Returns an instance that runs on here though its node is gone, until all is there that what comes needs. */
+/** Returns an instance whose node was removed but that keeps running until its replacement is prepared. */
 export function runningReplaced(state: PassState): string | undefined {
   return withoutNode(state.items).find(({ item }) => stillThere(state, item.id))?.item.id;
 }

@@ -9,19 +9,18 @@ import type { EngineContext } from "../engine_context.ts";
 import type { ItemRecords } from "./item_records.ts";
 import type { PassMemory } from "./pass_types.ts";
 
-/** What the last round of a pass said of what is to go. */
+/** The results of the last planning round that determine which removals are complete. */
 export interface RemovalFacts extends Pick<PassMemory, "deleteChildren" | "forgetMade"> {
   readonly items: readonly BuiltItem[];
   readonly records: ItemRecords;
-  /** Steps that were still to be done. */
+  /** Steps that have not been completed. */
   readonly steps: readonly Step[];
 }
 
 /**
- * Finds out which of this host's tombstones are done: the plugin has nothing left to do for them and nothing that it owns.
- *
- * The ledger is emptied before the acknowledgement is written, and claims are freed after it: a crash in between
- * acknowledges again, and never frees what may still be held.
+ * Finds this host's completed removals: tombstones whose plugin has no further steps and owns no resources. The ledger
+ * is cleared before the acknowledgement is written, and claims are released afterwards. So a crash in between repeats
+ * the acknowledgement, and never releases a claim that is still in use.
  */
 export async function finishTombstones(
   context: EngineContext,
@@ -29,7 +28,9 @@ export async function finishTombstones(
   facts: RemovalFacts,
 ): Promise<{
   readonly removed: readonly { readonly id: string; readonly epoch: number }[];
-  /** Frees claims, and removes the service where it is to go and all of it has. Returns whether it is gone. */
+  /**
+   * Releases claims, and completes the service's deletion if all instances are gone. Returns true if it was deleted.
+   */
   readonly finish: (written: ObservedSpec) => Promise<boolean>;
 }> {
   const { host, own } = context;
@@ -72,7 +73,7 @@ export async function finishTombstones(
   };
 }
 
-/** Whether a host is still to have an item. The far side of an edge is not where the instance is that it belongs to. */
+/** Whether an item is still wanted on a host. The target side of a relationship can be on any host. */
 export function isWantedOn(host: string, item: string, instances: readonly Instance[]): boolean {
   return instances.some((each) =>
     each.want !== "absent" && isPartOf(item, each.id) &&
@@ -80,7 +81,7 @@ export function isWantedOn(host: string, item: string, instances: readonly Insta
   );
 }
 
-/** Whether an item is an instance or one of its edges. */
+/** Whether an item is the given instance or one of its relationships. */
 export function isPartOf(item: string, instance: string): boolean {
   return item === instance || item.startsWith(`${instance}.`);
 }
@@ -104,12 +105,12 @@ async function finish(
   const after = { ...state, observed: await observedNow(context, state, written) };
   const isGone = state.instances.every((each) => each.want === "absent" && isRemoved(after, each));
   if (!isGone) return false;
-  // While their parent is there: a later service of its name has nothing to do with them.
+  // Delete the children while the parent exists, so that a later service with the same name does not inherit them.
   await deleteChildren(state);
   try {
     await store.removeService(ref, state.graph);
   } catch (error) {
-    // Somebody wants the service again, or another host was faster: the next pass sees.
+    // The service was deployed again, or another host deleted it first. The next pass handles both cases.
     if (isConflict(error)) return false;
     throw error;
   }
@@ -119,8 +120,8 @@ async function finish(
 }
 
 /**
- * Deletes what items have on the share that have gone for good. What has moved keeps it, and so does what is wanted again by now:
- * the graph that this pass is about may be older than what another host has written there.
+ * Deletes the files that removed items keep in shared storage. Reads the newest graph first, so that items that have
+ * moved or were deployed again keep their files.
  */
 async function removeKept(
   { store }: EngineContext,
@@ -135,8 +136,8 @@ async function removeKept(
 }
 
 /**
- * Returns what the hosts have observed by now, ours being written: of two that acknowledge at the same moment one sees both, and
- * completes the deletion.
+ * Reads the other hosts' status again after this host's write. If two hosts acknowledge concurrently, at least one sees
+ * both acknowledgements and completes the deletion.
  */
 async function observedNow(
   { store, host }: EngineContext,

@@ -8,7 +8,7 @@ import { HookChain } from "../hook_chain.ts";
 import { ItemRecords } from "./item_records.ts";
 import { finishTombstones, isWantedOn } from "./tombstones.ts";
 
-Deno.test("isWantedOn() counts the far side of an edge as wanted while its instance is, on whichever host", () => {
+Deno.test("isWantedOn() treats the target side of a relationship as wanted on any host while its source is wanted", () => {
   const instances = [
     { id: "web-0", host: "a", want: "running" },
     { id: "client-0", host: "b", want: "running" },
@@ -33,7 +33,7 @@ Deno.test("isWantedOn() counts the far side of an edge as wanted while its insta
   ]);
 });
 
-Deno.test("finishTombstones() leaves on the share what an instance has that is wanted again by now", async () => {
+Deno.test("finishTombstones() keeps the shared storage files of an instance that has been deployed again", async () => {
   const deleted: string[] = [];
   const instance = (id: string, host: string, want: string) => ({
     id,

@@ -5,7 +5,7 @@ import type { JsonObject } from "../../../base/mod.ts";
 
 const page = "http://10.0.0.1/";
 
-/** A web server whose page does not answer while its pid is among `hung`; all of them hang where it is "all". */
+/** Deploys a web server whose health check fails while `hung` contains its pid or "all". */
 async function hanging(properties: JsonObject, others: readonly JsonObject[] = []) {
   const host = await SimulatedHost.seeded();
   const hung = new Set<number | "all">();
@@ -28,7 +28,7 @@ async function hanging(properties: JsonObject, others: readonly JsonObject[] = [
   return { host, life, hung, pid, restarts };
 }
 
-Deno.test("an instance is restarted after so many failed health checks in a row", async () => {
+Deno.test("an instance is restarted after `restart_after` consecutive failed health checks", async () => {
   const { host, life, hung, pid, restarts } = await hanging({ restart_after: 3 });
   const first = pid();
   hung.add(first);
@@ -43,7 +43,7 @@ Deno.test("an instance is restarted after so many failed health checks in a row"
   await life.stop();
 });
 
-Deno.test("an instance that restarts do not help is restarted later and later, as often as its policy allows", async () => {
+Deno.test("an instance that stays unhealthy is restarted with exponential backoff, up to its restart limit", async () => {
   const { host, life, hung, restarts } = await hanging({ restart_after: 1 });
   hung.add("all");
   await host.clock.advance(10 * 60_000);
@@ -65,7 +65,7 @@ Deno.test("an instance that restarts do not help is restarted later and later, a
   await limited.life.stop();
 });
 
-Deno.test("an instance runs on whatever its health check says where nothing else is asked for", async () => {
+Deno.test("without `restart_after`, an instance keeps running although its health check fails", async () => {
   const { host, life, hung, pid } = await hanging({});
   const first = pid();
   hung.add("all");

@@ -22,26 +22,22 @@ import { abortedProblem } from "../../execute/execution.ts";
 import { drainAcknowledgements, type LocalClients } from "./drain_acknowledgements.ts";
 import { fallQuiet } from "./fall_quiet.ts";
 
-/** How long a copy waits for those who use it, where its node does not say (`drain_timeout`). */
 const drainUsualMs = 10_000;
 
-/** How soon it is looked again whether others have let go of a copy: they tell, and only that may get lost. */
+/** Poll for drain acknowledgements, because the gossip notification can be lost. */
 const lookEveryMs = 1_000;
 
-/**
- * How long a pass waits for connections to end, and how soon the next one does: all else of the service waits for a pass, and other
- * services may.
- */
+/** Limits how long a pass waits for connections to close, because the pass blocks all other work on the service. */
 const quietMaxMs = 10_000;
 const quietAgainMs = 5_000;
 
-/** What is remembered from one pass to the next of copies that are about to end. */
+/** The connection draining state that lasts from one pass to the next. */
 export interface EndingMemory {
-  /** Those of this host, by id, with their entry in `ObservedSpec.ending`. */
+  /** This host's draining replicas by id, each with its entry in `ObservedSpec.ending`. */
   readonly ending: Map<string, { readonly entry: string; readonly sinceMs: number }>;
-  /** See `ObservedSpec.letGo`. */
+  /** This host's drain acknowledgements (`ObservedSpec.letGo`). */
   letGo: readonly string[];
-  /** Items with rendered files that their programs have not read yet. */
+  /** Items whose programs have not yet loaded their latest rendered files. */
   readonly unread: Set<string>;
 }
 
@@ -64,13 +60,13 @@ export class Endings {
   readonly #context: EngineContext;
   readonly #state: ServiceState;
   readonly #memory: EndingMemory;
-  /** Copies that this pass leaves as they are. */
+  /** Draining replicas that this pass leaves running. */
   readonly #waiting = new Set<string>();
-  /** Copies that all have let go of, and that this pass ends once nobody connects to them. */
+  /** Replicas whose drain all clients have acknowledged. This pass stops them after their connections close. */
   readonly #free = new Set<string>();
   readonly #quiet = new Map<string, Promise<boolean>>();
   readonly #related: Pick<ServiceSnapshot, "consumers" | "remote">;
-  /** The other services that connect to this one. They are read only if a replica is to stop. */
+  /** The other services that connect to this service. They are read only if a replica is about to stop. */
   #consumers: readonly ServiceState[] = [];
   #isNews = false;
 
@@ -86,19 +82,19 @@ export class Endings {
     this.#memory = memory;
   }
 
-  /** Whether anything has been added to what is about to end since this was asked last. */
+  /** Whether another replica has started draining since the previous call. */
   isNews(): boolean {
     const isNews = this.#isNews;
     this.#isNews = false;
     return isNews;
   }
 
-  /** The entries of this host's copies that are about to end. */
+  /** The status file entries of this host's draining replicas. */
   get entries(): readonly string[] {
     return [...this.#memory.ending.values()].map(({ entry }) => entry);
   }
 
-  /** The service as its hosts have observed it, with what is about to end here by now. */
+  /** The service state, updated with the replicas that are currently draining on this host. */
   get seen(): ServiceState {
     const { host } = this.#context;
     const before = this.#state.observed.get(host) ?? { acted: 0, items: [], removed: [] };
@@ -108,7 +104,7 @@ export class Endings {
     return { ...this.#state, observed };
   }
 
-  /** Returns which copies these steps would end though others send work to them, and why they are left as they are for now. */
+  /** Returns the replicas that `steps` would stop although clients still use them, each with its wait reason. */
   async stillUsed(
     steps: readonly Step[],
     isReady: (id: string) => boolean,
@@ -127,15 +123,15 @@ export class Endings {
     return found;
   }
 
-  /** How soon it is to be looked again whether those that wait are still used. */
+  /** The delay until the draining replicas are checked again. */
   get againMs(): number {
     const left = [...this.#waiting].map((id) => this.#leftMs(this.#here(id)!));
     return Math.min(lookEveryMs, ...left);
   }
 
   /**
-   * Before a step that ends a copy: waits until nobody connects to that any more, though nobody is led to it. Where that takes long, the
-   * copy is left to a later pass.
+   * Before a step that stops a drained replica, waits for its connections to close. If that takes too long, throws so
+   * that a later pass stops the replica.
    */
   async quiet(step: Step, signal: AbortSignal): Promise<void> {
     const copy = this.#free.has(step.item) ? this.#here(step.item) : undefined;
@@ -157,7 +153,7 @@ export class Endings {
     }));
   }
 
-  /** Notes what a step has done for the files of its item. */
+  /** Tracks whether an item's program has loaded its rendered files, after a step that writes or reloads them. */
   noteStep(step: Step, isRendered: boolean): void {
     if (isRendered) this.#memory.unread.add(step.item);
     else if (hasFilesRead(step)) this.#memory.unread.delete(step.item);
@@ -222,7 +218,7 @@ export class Endings {
     return fallQuiet(this.#portsOf(copy), this.#context, withinMs, signal);
   }
 
-  /** How soon it is looked again at a copy that all have let go of: at once, unless this pass has waited in vain. */
+  /** Returns the delay before stopping a drained replica: 0, unless this pass timed out waiting for its connections. */
   #againMs(copy: Instance): number {
     return this.#free.has(copy.id) ? Math.max(0, Math.min(this.#leftMs(copy), quietAgainMs)) : 0;
   }
@@ -247,7 +243,7 @@ export class Endings {
     );
   }
 
-  /** Whether there is another copy to send work to. */
+  /** Whether another ready replica can take over the traffic. */
   #hasOthersServing(copy: Instance): boolean {
     const { seen } = this;
     return seen.instances.some((each) =>
@@ -266,7 +262,7 @@ export class Endings {
     return durationMs(node?.properties.get("drain_timeout")) ?? drainUsualMs;
   }
 
-  /** Returns the ports that are claimed for a copy. */
+  /** Returns the TCP ports that are claimed for a replica. */
   #portsOf({ host, index, vertex }: Instance): ReadonlySet<number> {
     const { graph, instances } = this.#state;
     const edges = graph!.spec.clout.vertexes.get(vertex)?.edges ?? [];

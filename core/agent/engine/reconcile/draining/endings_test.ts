@@ -9,7 +9,7 @@ import { type EndingMemory, Endings } from "./endings.ts";
 
 const type = (name: string) => `org.khutulun:1.0::${name}`;
 
-/** Copies of a node that have files which name each other, and ports. */
+/** A node whose replicas have ports and list each other in their rendered files. */
 const clout = jsonToClout({
   format: 1,
   vertexes: [{
@@ -44,7 +44,7 @@ function stateOf(wants: readonly string[]): ServiceState {
   } as unknown as ServiceState;
 }
 
-/** Ends a copy, to start it again or for good. */
+/** Returns a step that restarts or stops a replica. */
 function ending(item: string, verb: "restart" | "stop"): Step {
   const gate = verb === "stop" ? "stop" : "start";
   return { item, gate, do: { exec: { argv: ["systemctl", verb] } } } as unknown as Step;
@@ -62,7 +62,7 @@ function endingsOf(
   return new Endings(context as unknown as EngineContext, state, memory);
 }
 
-Deno.test("a copy does not wait for copies of its own node whose turn to restart comes after it", async () => {
+Deno.test("a draining replica does not wait for peers that come after it in the rolling update", async () => {
   const memory: EndingMemory = { ending: new Map(), letGo: [], unread: new Set() };
   const endings = endingsOf(stateOf(["running", "running", "running"]), memory);
   const used = await endings.stillUsed([ending("web-1", "restart")], () => true);
@@ -74,7 +74,7 @@ Deno.test("a copy does not wait for copies of its own node whose turn to restart
   equal(againMs("web-0", "web-2"), 0);
 });
 
-/** Ends `web-1`, which all have let go of; returns after how long that may be done, and how soon it is tried again. */
+/** Stops `web-1` after all clients have acknowledged its drain. Returns the time waited and the requeue delay. */
 async function endFreed(wants: readonly string[], connections?: string) {
   const clock = new VirtualClock();
   const begunMs = clock.monotonicMs();
@@ -104,13 +104,13 @@ function toCode(error: unknown): string {
 
 const others = ["running", "absent", "running"];
 
-Deno.test("a copy that others have let go of ends at once where its service is deleted meanwhile", async () => {
+Deno.test("a drained replica stops immediately if its service is deleted during the drain", async () => {
   deepEqual(await endFreed(others), { afterMs: 1_200, code: "", againMs: undefined });
   const deleted = await endFreed(["absent", "absent", "absent"]);
   deepEqual(deleted, { afterMs: 0, code: "", againMs: undefined });
 });
 
-Deno.test("a connection that stays open holds up its copy for a later pass, and not the pass", async () => {
+Deno.test("a connection that stays open postpones the replica's stop to a later pass instead of blocking the pass", async () => {
   const open = "\n0: 0:0050 0:C001 01 0";
   deepEqual(await endFreed(others, open), {
     afterMs: 10_000,

@@ -1,14 +1,14 @@
 import type { Clock, Files } from "../../../../ports/mod.ts";
 import { connectionsTo } from "../../../services/claims/connections.ts";
 
-/** Nobody connects any more who has not for so long: load balancers look at copies once a second. */
+/** A port is idle after this long without a new connection. Load balancers probe their backends once a second. */
 const quietMs = 1_200;
 
 const lookEveryMs = 100;
 
 /**
- * Waits until nobody connects to ports of this host any more and no connection is open, but not longer than it may take. Who was told
- * to connect elsewhere may go on for a moment: a signal that was sent is no answer. Returns whether it has become so.
+ * Waits until the ports have no open or new connections. Clients may keep connecting briefly after they were signalled
+ * to reload. Returns false on timeout.
  */
 export async function fallQuiet(
   ports: ReadonlySet<number>,

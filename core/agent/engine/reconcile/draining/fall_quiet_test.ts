@@ -5,7 +5,7 @@ import { fallQuiet } from "./fall_quiet.ts";
 const quietMs = 1_200;
 const never = new AbortController().signal;
 
-/** Returns how long it takes until a port is quiet to which connections come and go as told, within ten seconds. */
+/** Returns how long a port with the given connections takes to become idle, up to ten seconds. */
 async function quietAfter(connections: (nowMs: number) => readonly string[]): Promise<number> {
   const clock = new VirtualClock();
   const begunMs = clock.monotonicMs();
@@ -19,11 +19,11 @@ async function quietAfter(connections: (nowMs: number) => readonly string[]): Pr
   return clock.monotonicMs() - begunMs;
 }
 
-Deno.test("fallQuiet() waits until no connection is open and none has come for a moment, and not for ever", async () => {
+Deno.test("waitForConnectionsToClose() returns when the port has no open or recent connections, or at the timeout", async () => {
   assert.equal(await quietAfter(() => []), quietMs);
   const old = "0:0050 0:0001 01";
   assert.equal(await quietAfter((nowMs) => nowMs < 3_000 ? [old] : []), 3_000);
-  // Each is over by the next look, and the kernel still knows it.
+  // Each connection closes before the next poll, but the kernel still lists it in TIME_WAIT.
   const each = (nowMs: number) => `0:0050 0:${Math.min(Math.floor(nowMs / 500), 8)} 06`;
   assert.equal(await quietAfter((nowMs) => [each(nowMs)]), 4_000 + quietMs);
   assert.equal(await quietAfter(() => [old]), 10_000);

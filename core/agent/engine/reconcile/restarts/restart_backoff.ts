@@ -3,26 +3,26 @@ import { Backoff } from "../../../runtime/controllers/backoff.ts";
 
 const backoff = new Backoff(1_000, 60_000);
 
-/** How long something has to run well before its earlier ends are forgotten. */
+/** The restart backoff is reset after an item has been ready for this long. */
 const forgivenAfterMs = 60_000;
 
-/** How an item is to be started again after it has ended. */
+/** The restart delay and restart limit of an item. */
 export interface RestartPace {
-  /** How long it is left as it is after each end, at the least; a second where absent. */
+  /** The minimum delay after each exit. The default is one second. */
   readonly delayMs?: number;
-  /** No more starts within a time, where its policy says so. */
+  /** The maximum number of starts within a time window, from a Restart policy. */
   readonly limit?: {
     readonly policy: string;
     readonly starts: number;
     readonly withinMs: number;
-    /** Whether a service manager counts them: what it has given up is given up. */
+    /** Whether the service manager enforces the limit, so that a failed unit has already reached it. */
     readonly isCounted: boolean;
   };
 }
 
-/** Why an item is left as it is for now. */
+/** Why an item is not restarted yet. */
 export interface Hold extends WaitReason {
-  /** For how long; it is not started again at all where absent. */
+  /** The remaining delay, or `undefined` if the item has reached its restart limit. */
   readonly waitMs?: number;
 }
 
@@ -30,35 +30,33 @@ interface Fall {
   readonly generation: number;
   readonly count: number;
   readonly notBeforeMs: number;
-  /** It has ended and was not started again since. */
+  /** The item has exited and has not been restarted since. */
   readonly isDown: boolean;
 }
 
-/** When an item was started, in one generation. */
+/** The start times of an item in one generation. */
 interface Starts {
   readonly generation: number;
   readonly atMs: readonly number[];
-  /** It was started as often as it may be. */
+  /** The restart limit has been reached. */
   readonly isOver?: true;
 }
 
 /**
- * When items that ended by themselves are started again: after 1 s, then 2 s, 4 s, … up to a minute, and never sooner than
- * their own delay; and no more than their policy allows.
- *
- * A new generation of the service starts over: who has just deployed does not wait.
+ * Exponential backoff for restarting failed items: 1 s, 2 s, 4 s, up to a minute. It also enforces each item's restart
+ * delay and restart limit. A new generation resets the backoff, so that a deploy is not delayed.
  */
 export class RestartBackoff {
   readonly #falls = new Map<string, Fall>();
   readonly #starts = new Map<string, Starts>();
   readonly #readySince = new Map<string, number>();
 
-  /** Notes that an item is ready; that it still is need not be said. */
+  /** Records that an item is ready. Repeated calls keep the first time. */
   ready(item: string, nowMs: number): void {
     if (!this.#readySince.has(item)) this.#readySince.set(item, nowMs);
   }
 
-  /** Notes that an item was found failed. Returns why it is left as it is; nothing where it may be started again at once. */
+  /** Records a failure. Returns why the item must wait, or `undefined` if it may be restarted immediately. */
   failed(
     item: string,
     generation: number,
@@ -94,7 +92,7 @@ export class RestartBackoff {
     };
   }
 
-  /** Notes that an item that had failed is being started again. Returns how often that was. */
+  /** Records the restart of a failed item. Returns the restart count. */
   restarted(item: string, nowMs: number): number {
     const starts = this.#starts.get(item);
     if (starts) this.#starts.set(item, { ...starts, atMs: [...starts.atMs, nowMs] });
@@ -106,14 +104,13 @@ export class RestartBackoff {
     return count;
   }
 
-  /** Forgets all items but these: what a service no longer has. */
   keepOnly(items: ReadonlySet<string>): void {
     for (const notes of [this.#falls, this.#starts, this.#readySince]) {
       for (const item of notes.keys()) if (!items.has(item)) notes.delete(item);
     }
   }
 
-  /** Whether an item was started as often as it may be. Once it was, time changes nothing: a person has to. */
+  /** Whether an item has reached its restart limit. The limit does not expire: only a new generation resets it. */
   #isOver(
     item: string,
     generation: number,

@@ -32,7 +32,7 @@ Deno.test("failed() leaves an item alone for its own delay after each end", () =
   assert.equal(backoff.failed("web-0", 1, 35_000, pace), undefined);
 });
 
-Deno.test("failed() gives up what was started as often as its policy allows, until a new generation", () => {
+Deno.test("an item that reaches its restart limit is not restarted until the next generation", () => {
   const backoff = new RestartBackoff();
   const limit = { policy: "calm", starts: 3, withinMs: 60_000, isCounted: false };
   const pace = { delayMs: 0, limit };
@@ -54,7 +54,7 @@ Deno.test("failed() gives up what was started as often as its policy allows, unt
   assert.equal(backoff.failed("web-0", 2, nowMs + 3_600_000, pace), undefined);
 });
 
-Deno.test("failed() counts only starts within the time of the policy", () => {
+Deno.test("the restart limit counts only the starts within the policy's time window", () => {
   const backoff = new RestartBackoff();
   const limit = { policy: "calm", starts: 2, withinMs: 10_000, isCounted: false };
   for (let nowMs = 0; nowMs < 200_000; nowMs += 20_000) {
@@ -64,7 +64,7 @@ Deno.test("failed() counts only starts within the time of the policy", () => {
   }
 });
 
-Deno.test("failed() takes a service manager's word that it has given up", () => {
+Deno.test("a failed unit counts as having reached its restart limit if the service manager enforces the limit", () => {
   const limit = { policy: "calm", starts: 9, withinMs: 10_000, isCounted: true };
   const held = new RestartBackoff().failed("web-0", 1, 0, { limit });
   assert.deepEqual(held, {
@@ -73,7 +73,7 @@ Deno.test("failed() takes a service manager's word that it has given up", () => 
   });
 });
 
-Deno.test("failed() forgives by itself what ran well for a minute, though it was said to be ready once", () => {
+Deno.test("the restart backoff is reset after a minute of readiness, even if readiness was reported only once", () => {
   const backoff = new RestartBackoff();
   let nowMs = 0;
   for (let fall = 0; fall < 10; fall++) {
@@ -85,7 +85,7 @@ Deno.test("failed() forgives by itself what ran well for a minute, though it was
   }
 });
 
-Deno.test("keepOnly() forgets what the service no longer has", () => {
+Deno.test("keepOnly() resets the restart backoff of items that the service does not have any more", () => {
   const backoff = new RestartBackoff();
   for (const id of ["web-0", "web-1"]) {
     backoff.failed(id, 1, 0);

@@ -6,10 +6,7 @@ import type { PassState } from "../pass_state.ts";
 import type { StartNotes } from "../start_notes.ts";
 import type { RestartPace } from "./restart_backoff.ts";
 
-/**
- * Decides about restarts: of what has ended by itself, and of what runs and fails its health check. Both come later and later, and
- * no more often than a Restart policy allows.
- */
+/** Decides when to restart items that have exited or are unhealthy, subject to the backoff and the Restart policy. */
 export class Restarts {
   readonly #state: PassState;
   readonly #starts: StartNotes;
@@ -19,7 +16,7 @@ export class Restarts {
     this.#starts = starts;
   }
 
-  /** Leaves an item that ended by itself as it is for now. Returns false where it is time to start it again. */
+  /** Holds an exited item during its restart backoff. Returns false if the item may be restarted immediately. */
   holdBack(id: string): boolean {
     const nowMs = this.#state.context.clock.monotonicMs();
     const hold = this.#state.memory.backoff.failed(
@@ -38,7 +35,7 @@ export class Restarts {
     return true;
   }
 
-  /** Finds what is to be restarted though it runs: later and later, and no more often than its Restart policy allows. */
+  /** Marks running instances for a restart if they have failed too many health checks and their backoff has expired. */
   findUnwell(): void {
     const { backoff, checked } = this.#state.memory;
     for (const { item: { id, want } } of this.#state.items) {
@@ -54,7 +51,7 @@ export class Restarts {
         this.#state.context.clock.monotonicMs(),
         {
           ...pace,
-          // A service manager counts only what ends by itself.
+          // The service manager counts only exits, so the agent enforces the limit for unhealthy instances.
           ...(limit && { limit: { ...limit, isCounted: false } }),
         },
       );
@@ -81,7 +78,7 @@ export class Restarts {
     return restartPace(graph!.spec.clout, instance, item, isManaged);
   }
 
-  /** Notes why an item failed; where it is not started again, that too. */
+  /** Records an item's failure, and mentions the restart limit if the item has reached it. */
   fail(id: string, found: Problem): void {
     const givenUp = this.#state.records.of(id).givenUp;
     this.#state.records.of(id).problem = givenUp === undefined
@@ -96,11 +93,7 @@ export class Restarts {
   }
 }
 
-/**
- * Returns how an instance is to be started again, as its node and its policies say.
- *
- * @param isManaged Whether a service manager starts again what ends, waits between its restarts and counts them.
- */
+/** Returns an instance's restart delay and limit. If `isManaged`, the service manager enforces both. */
 function restartPace(
   clout: Clout,
   instance: Instance | undefined,

@@ -1,71 +1,67 @@
 import type { Json } from "../../../../base/mod.ts";
 import type { Observation } from "../readiness.ts";
 
-/**
- * How long a process has to run after its start before it counts as started: longer than an interpreter takes to refuse a bad
- * script.
- */
+/** The uptime after which a process counts as started. An interpreter rejects a bad script in less time. */
 const settleMs = 300;
 
-/** The same where it has ended by itself more than once of late. */
+/** The uptime after which a process that has exited repeatedly counts as recovered. */
 const recoverMs = 5_000;
 
-/** What has ended so often since it was started does not come up by itself. */
+/** The number of exits that counts as a crash loop. */
 const endsMax = 3;
 
-/** A program that exits cleanly at longer intervals may be meant to: its restart policy runs it periodically. */
+/** Clean exits at longer intervals are not a crash loop, because a restart policy can run a program periodically. */
 const endsWithinMs = 15_000;
 
-/** How long something has to run well before its earlier ends are forgotten. */
+/** The exit count is reset after this much uptime. */
 const forgivenAfterMs = 60_000;
 
-/** The same after a crash, as in Kubernetes' crash loop backoff. */
+/** After a crash, the exit count is reset only after this much uptime, as in Kubernetes' crash loop backoff. */
 const crashForgivenAfterMs = 10 * 60_000;
 
 /** A crash loop is over when the program has run twice as long as before its last crash, or this long. */
 const crashRecoverMaxMs = 60_000;
 
-/** What is known of the processes of one item. */
+/** The process history of one item. */
 interface Run {
   readonly pid?: Json;
-  /** Since when (monotonic) it runs; absent while it does not. */
+  /** The start of the current process on the monotonic clock, or `undefined` if no process is running. */
   readonly sinceMs?: number;
-  /** It was found running since it was started. */
+  /** The item has been observed running since it was started. */
   readonly wasSeen: boolean;
-  /** How often it has ended by itself since it was started. */
+  /** The number of unrequested exits since the item was started. */
   readonly ends: number;
-  /** When it did so last. */
+  /** The time of the last exit. */
   readonly endedMs?: number;
-  /** Whether its last known end was a crash: a signal, or an exit code other than 0. */
+  /** Whether the last exit was a crash: a signal, or an exit code other than 0. */
   readonly hasCrashed?: boolean;
-  /** How long it had run before its last end. */
+  /** The uptime before the last exit. */
   readonly uptimeMs?: number;
-  /** How often its manager has started it again, by its plugin's count. */
+  /** The service manager's restart count, as reported by the plugin. */
   readonly restarts?: number;
-  /** It was seen to end, and its manager has not counted that yet: it does so when it starts it again. */
+  /** An exit was observed that the service manager will count only at the next restart. */
   readonly isUncounted?: boolean;
-  /** How it ended last, as its plugin says it. */
+  /** The plugin's description of the last exit. */
   readonly ending?: string;
-  /** What its plugin advised then. */
+  /** The fix that the plugin suggested at the last exit. */
   readonly fix?: string;
-  /** The same as `ending`, in parts. */
+  /** The structured details of the last exit. */
   readonly ended?: Observation["ended"];
-  /** How often it was started again since it was started as asked, by whom ever. */
+  /** The number of restarts, by the agent or the service manager, since the last requested start. */
   readonly again: number;
 }
 
 const never: Run = { wasSeen: false, ends: 0, again: 0 };
 
 /**
- * Since when the processes of a service run, and how often they have ended by themselves: what is ready has to stay so.
- *
- * It is known by looks alone. After a restart of the agent, what runs is taken for something that has always run.
+ * Tracks the uptime and the exits of a service's processes from observations, to detect crash loops. After the agent
+ * restarts, a running process is assumed to have unlimited uptime.
  */
 export class Runs {
   readonly #runs = new Map<string, Run>();
   readonly #resumed = new Map<string, number>();
 
-  /** Notes that an item has just been started; with `isAgain`, because it had ended by itself. */
+  /** Records a start. `isAgain` marks a restart after a failure, which keeps the exit history. */
   started(id: string, nowMs: number, isAgain = false): void {
     const { ends, endedMs, hasCrashed, uptimeMs, ending, fix, ended, again } = isAgain
       ? this.#runs.get(id) ?? { ...never, again: this.#resumed.get(id) ?? 0 }
@@ -78,12 +74,12 @@ export class Runs {
     });
   }
 
-  /** Goes on with what the agent's life before has counted. */
+  /** Restores the restart count from before the agent restarted. */
   resume(id: string, restarts: number): void {
     if (!this.#runs.has(id)) this.#resumed.set(id, restarts);
   }
 
-  /** Notes how an item was found. */
+  /** Records an observation, and counts the exits since the previous observation. */
   seen(
     id: string,
     { phase, why, fix, ended, attributes }: Pick<
@@ -106,7 +102,7 @@ export class Runs {
       return;
     }
     const wasUp = known.sinceMs !== undefined;
-    // A unit that is deactivating is still up and has no pid. Its end is counted in the next phase.
+    // A deactivating unit is still up but has no pid. Its exit is counted in the next phase.
     const isAnother = isUp && known.pid !== undefined && pid !== undefined && pid !== known.pid;
     const hasFallen = wasUp && !isUp && (phase === "failed" || phase === "starting") &&
       (known.wasSeen || phase === "failed" || (restarts ?? 0) > 0);
@@ -139,7 +135,7 @@ export class Runs {
     });
   }
 
-  /** For how long an item has run without an end: 0 where it does not, and for ever where nothing of it runs. */
+  /** Returns an item's uptime: 0 if the item is down, and `Infinity` if the item has no process. */
   lastedMs(id: string, nowMs: number): number {
     const run = this.#runs.get(id);
     if (run === undefined) return Infinity;
@@ -150,12 +146,12 @@ export class Runs {
     return this.#runs.get(id)?.ends ?? 0;
   }
 
-  /** How much longer an item has to run until it counts as started. */
+  /** Returns the remaining uptime before an item counts as started. */
   startedInMs(id: string, nowMs: number): number {
     return wholeMs(settleMs - this.lastedMs(id, nowMs));
   }
 
-  /** How much longer an item that has ended by itself more than once has to run until that is believed to be over. */
+  /** Returns the remaining uptime before an item that has exited repeatedly counts as recovered. */
   recoveredInMs(id: string, nowMs: number): number {
     const { ends = 0, hasCrashed, uptimeMs = 0 } = this.#runs.get(id) ?? {};
     if (ends < 2) return 0;
@@ -163,12 +159,12 @@ export class Runs {
     return wholeMs(Math.max(recoverMs, provingMs) - this.lastedMs(id, nowMs));
   }
 
-  /** Whether an item ends again and again: it may run at this moment, and is not expected to go on. */
+  /** Whether an item is in a crash loop, even if its process is running at the moment. */
   isLooping(id: string, nowMs: number): boolean {
     return this.ends(id) >= endsMax && this.recoveredInMs(id, nowMs) > 0;
   }
 
-  /** Says how an item ended last, and how often it has; nothing where it has not. */
+  /** Describes an item's last exit and its exit count. Returns `undefined` if the item has not exited. */
   tell(id: string): string | undefined {
     const { ends = 0, ending } = this.#runs.get(id) ?? {};
     if (ends < 2) return ending;
@@ -176,22 +172,19 @@ export class Runs {
     return ending === undefined ? often : `${ending}. ${often}`;
   }
 
-  /** How an item ended last, in parts. */
   endOf(id: string): Observation["ended"] {
     return this.#runs.get(id)?.ended;
   }
 
-  /** How often an item was started again since it was started as asked. */
+  /** Returns the number of restarts since the last requested start. */
   restarts(id: string): number {
     return this.#runs.get(id)?.again ?? 0;
   }
 
-  /** What its plugin advised when an item ended last. */
   fixOf(id: string): string | undefined {
     return this.#runs.get(id)?.fix;
   }
 
-  /** Forgets all items but these. */
   keepOnly(items: ReadonlySet<string>): void {
     for (const notes of [this.#runs, this.#resumed]) {
       for (const id of notes.keys()) if (!items.has(id)) notes.delete(id);
@@ -199,13 +192,13 @@ export class Runs {
   }
 }
 
-/** Returns how many restarts a manager has added to its count, which begins anew when the item is started by hand. */
+/** Returns the increase of the service manager's restart count. A manual start resets that count. */
 function newRestarts(before: number | undefined, now: number | undefined): number {
   if (now === undefined) return 0;
   return before === undefined || before > now ? now : now - before;
 }
 
-/** Returns what is left of a time, in whole milliseconds: a rest from rounding may be too short for any clock to show its end. */
+/** Rounds a remaining time up to whole milliseconds, because a timer cannot wait for a tiny rounding remainder. */
 function wholeMs(leftMs: number): number {
   return Math.max(0, Math.ceil(leftMs));
 }

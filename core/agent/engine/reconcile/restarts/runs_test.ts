@@ -15,7 +15,7 @@ const restarting = (restarts: number): Seen => ({
 });
 const failed: Seen = { phase: "failed", attributes: {} };
 
-/** Starts an item at 0, sees it every second, and returns what is known of it then. */
+/** Starts an item at time 0 and applies one observation per second. Returns the tracker and the final time. */
 function follow(seen: readonly Seen[]): { runs: Runs; nowMs: number } {
   const runs = new Runs();
   runs.started("web-0", 0);
@@ -23,7 +23,7 @@ function follow(seen: readonly Seen[]): { runs: Runs; nowMs: number } {
   return { runs, nowMs: (seen.length - 1) * 1_000 };
 }
 
-Deno.test("lastedMs() counts from the start of the process that runs, not from the first of them", () => {
+Deno.test("uptime is measured from the start of the current process, not from the first start", () => {
   const one = follow([up(10), up(10), up(10)]);
   assert.equal(one.runs.lastedMs("web-0", one.nowMs), 2_000);
   const another = follow([up(10), restarting(1), up(11, 1), up(11, 1)]);
@@ -32,14 +32,14 @@ Deno.test("lastedMs() counts from the start of the process that runs, not from t
   assert.equal(down.runs.lastedMs("web-0", down.nowMs), 0);
 });
 
-Deno.test("ends() counts what a service manager has started again, whether it was seen to end or not", () => {
+Deno.test("the exit count includes restarts by the service manager, even if the exit was not observed", () => {
   assert.equal(follow([up(10), up(10)]).runs.ends("web-0"), 0);
   assert.equal(follow([up(10), restarting(1), up(11, 1), restarting(2)]).runs.ends("web-0"), 2);
   assert.equal(follow([up(10), up(13, 3)]).runs.ends("web-0"), 3);
   assert.equal(follow([restarting(1), up(11, 1), restarting(2)]).runs.ends("web-0"), 2);
 });
 
-Deno.test("ends() counts once what is seen to end before its manager counts it", () => {
+Deno.test("an exit that is observed before the service manager counts it is counted only once", () => {
   assert.equal(follow([up(10), restarting(0), up(11, 1)]).runs.ends("web-0"), 1);
   assert.equal(
     follow([up(10, 0), restarting(0), restarting(0), restarting(1)]).runs.ends("web-0"),
@@ -49,11 +49,11 @@ Deno.test("ends() counts once what is seen to end before its manager counts it",
   assert.equal(follow([up(10), restarting(0), up(11, 1), restarting(1)]).runs.ends("web-0"), 2);
 });
 
-Deno.test("ends() counts by pids where nobody else does", () => {
+Deno.test("exits are counted from pid changes if there is no restart count from a service manager", () => {
   assert.equal(follow([up(10), up(11), up(11), up(12)]).runs.ends("web-0"), 2);
 });
 
-Deno.test("ends() goes on over the agent's own restarts, and begins anew with a start that was asked for", () => {
+Deno.test("the exit count survives restarts by the agent, and is reset by a requested start", () => {
   const { runs } = follow([up(10), failed]);
   runs.started("web-0", 2_000, true);
   runs.seen("web-0", up(11), 2_000);
@@ -64,7 +64,7 @@ Deno.test("ends() goes on over the agent's own restarts, and begins anew with a 
   assert.equal(runs.ends("web-0"), 0);
 });
 
-Deno.test("ends() forgets what was before a minute without an end, and takes no old count for news", () => {
+Deno.test("the exit count is reset after a minute of uptime, and ignores the service manager's earlier restarts", () => {
   const runs = new Runs();
   runs.seen("web-0", up(10, 40), 0);
   runs.seen("web-0", restarting(41), 100_000);
@@ -73,7 +73,7 @@ Deno.test("ends() forgets what was before a minute without an end, and takes no 
   assert.equal(runs.ends("web-0"), 1);
 });
 
-Deno.test("ends() counts nothing together that ends at intervals, as a restart policy can ask for", () => {
+Deno.test("exits at long intervals do not accumulate, because a restart policy can run a program periodically", () => {
   const runs = new Runs();
   runs.started("web-0", 0);
   for (let run = 0; run < 10; run++) {
@@ -83,7 +83,7 @@ Deno.test("ends() counts nothing together that ends at intervals, as a restart p
   }
 });
 
-Deno.test("isLooping() is said of what has ended three times, until it has run for a while", () => {
+Deno.test("an item is in a crash loop after three exits, until it has stayed up for a while", () => {
   const { runs } = follow([up(10), restarting(1), up(11, 1), restarting(2), up(12, 2)]);
   assert.equal(runs.isLooping("web-0", 4_000), false);
   runs.seen("web-0", restarting(3), 5_000);
@@ -134,7 +134,7 @@ Deno.test("isLooping() ignores periodic clean exits, and crashes that are ten mi
   }
 });
 
-Deno.test("startedInMs() is a time that a clock can show, also where rounding leaves a rest", () => {
+Deno.test("startedInMs() rounds a tiny floating-point remainder up to one millisecond", () => {
   const runs = new Runs();
   const [startedMs, nowMs] = [66_000.1, 66_300.1 - 1e-11];
   runs.started("web-0", startedMs);
@@ -143,7 +143,7 @@ Deno.test("startedInMs() is a time that a clock can show, also where rounding le
   assert.equal(runs.startedInMs("web-0", nowMs), 1);
 });
 
-Deno.test("restarts() counts what was started again, by its manager or by the agent, since it was started as asked", () => {
+Deno.test("the restart count includes restarts by the service manager and by the agent since the last requested start", () => {
   assert.equal(follow([up(10), up(10)]).runs.restarts("web-0"), 0);
   const { runs, nowMs } = follow([up(10), restarting(1), up(11, 1), restarting(2), failed]);
   assert.equal(runs.restarts("web-0"), 2);

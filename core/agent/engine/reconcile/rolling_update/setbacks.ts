@@ -4,32 +4,29 @@ import type { Finding } from "../observations.ts";
 import type { PassMemory, PassSubject } from "../pass_types.ts";
 import type { Turns } from "./turns.ts";
 
-/** How long what has no health check may not be ready while an update waits for it. */
+/** How long an updated instance without a health check may be unready before the update is rolled back. */
 const ailingDefaultMs = 60_000;
 
-/** What a pass has found out that a change may be taken back for. */
+/** The results of a pass that can trigger a rollback. */
 export interface SetbackFacts {
   readonly generation: number;
   readonly findings: ReadonlyMap<string, Finding>;
   readonly problems: ReadonlyMap<string, Problem>;
-  /** Items that serve on as an older generation wants them, and why. */
+  /** Items that still run an older generation. */
   readonly outdated: ReadonlyMap<string, unknown>;
-  /** How long an instance may take to be ready, where its health check says so. */
+  /** Returns the start timeout from an instance's health check. */
   readonly startMsOf: (id: string) => number | undefined;
 }
 
-/** What was ready in its new form and no longer is. */
+/** An updated instance that is not ready. */
 interface Ailing {
   readonly item: string;
   readonly why?: string;
-  /** How long it may still be so. */
+  /** The time left before the instance counts as failed. */
   readonly waitMs: number;
 }
 
-/**
- * Finds the instance because of which a change of the service is to be taken back: one that the change concerns, and that
- * failed, or was ready in its new form and does not stay so.
- */
+/** Triggers a rollback if an instance that an update has changed fails or does not stay ready. */
 export class Setbacks {
   readonly #context: EngineContext;
   readonly #subject: PassSubject;
@@ -51,7 +48,7 @@ export class Setbacks {
     this.#facts = facts;
   }
 
-  /** Takes the change back where there is reason to. Returns the problem that tells of it, or when to look again. */
+  /** Rolls back if necessary. Returns the problem that reports the rollback, and the delay until the next check. */
   async takeBack(): Promise<{ readonly problem?: Problem; readonly againMs?: number }> {
     const ailing = this.#findAiling();
     const failed = this.#findFailed() ??
@@ -74,8 +71,8 @@ export class Setbacks {
   }
 
   /**
-   * Finds what was ready in its new form and no longer is, while others wait for their turn: where that lasts as long as it may
-   * take to start, it counts as failed, for the update would never end.
+   * Finds the unready updated instance whose start timeout expires first. That instance then counts as failed, because
+   * it would block the rolling update forever.
    */
   #findAiling(): Ailing | undefined {
     const { generation, findings, outdated, startMsOf } = this.#facts;
@@ -84,7 +81,7 @@ export class Setbacks {
     let soonest: Ailing | undefined;
     for (const [item, { busy, phase, why }] of findings) {
       const key = `${generation} ${item}`;
-      // What is busy still has its old form.
+      // An item with a running background command has not been updated yet.
       const isAiling = busy === undefined && (phase === "degraded" || phase === "starting") &&
         (this.#isOnTrial(item) || this.#turns.hasOthersWaiting(item, outdated, true)) &&
         this.#turns.ruleOf(item)?.rollback;
@@ -100,7 +97,9 @@ export class Setbacks {
     return soonest;
   }
 
-  /** Returns since when an item has ailed in the generation before, where a program has made this one in the middle of the update. */
+  /**
+   * Returns when an item became unhealthy in the previous generation, if the agent wrote this generation mid-update.
+   */
   #ailedBefore(item: string): number | undefined {
     if (this.#subject.state.graph!.spec.trial === undefined) return undefined;
     return [...this.#memory.ailingSince].findLast(([key]) => key.endsWith(` ${item}`))?.[1];

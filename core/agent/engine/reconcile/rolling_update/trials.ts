@@ -1,16 +1,14 @@
 import type { Runs } from "../restarts/runs.ts";
 
 /**
- * The instances that a request has changed, and that have yet to show that they stay up: others change only after that, and
- * where one of them fails the change is taken back.
- *
- * What it knows is in what the host writes of them (`ObservedItem.trial`), for other hosts and for the agent's next life.
+ * Tracks the updated instances that have not yet reached their minimum uptime. A rolling update waits for them, and is
+ * rolled back if one fails. `ObservedItem.trial` persists this state for other hosts and across agent restarts.
  */
 export class Trials {
-  /** Whether this life of the agent has not looked at the service yet. */
+  /** Whether the service has not been reconciled since the agent started. */
   isNew = true;
   readonly #runs: Runs;
-  /** The request that each was changed for last. */
+  /** The request that last changed each instance. */
   readonly #requests = new Map<string, number>();
 
   constructor(runs: Runs) {
@@ -21,7 +19,7 @@ export class Trials {
     this.#requests.set(id, request);
   }
 
-  /** Takes up a trial that the agent's life before has begun: how long its process runs by now is unknown. */
+  /** Resumes a check from before the agent restarted. The uptime is unknown, so it is counted from zero. */
   resume(id: string, request: number, nowMs: number): void {
     if (this.#requests.get(id) === request) return;
     this.#requests.set(id, request);
@@ -36,13 +34,12 @@ export class Trials {
     return this.#requests.get(id) === request;
   }
 
-  /** How much longer an instance has to run until it has lasted for so long; 0 where it is not on trial. */
+  /** Returns the remaining minimum uptime of an instance, or 0 if no check is in progress. */
   leftMs(id: string, request: number, minUptimeMs: number, nowMs: number): number {
     if (!this.isOn(id, request)) return 0;
     return Math.max(0, minUptimeMs - this.#runs.lastedMs(id, nowMs));
   }
 
-  /** Forgets all instances but these. */
   keepOnly(ids: ReadonlySet<string>): void {
     for (const id of this.#requests.keys()) if (!ids.has(id)) this.#requests.delete(id);
   }

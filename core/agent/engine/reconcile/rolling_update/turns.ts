@@ -22,36 +22,34 @@ import type { EngineContext } from "../../engine_context.ts";
 import type { Trials } from "./trials.ts";
 
 /**
- * How soon it is looked again whether an instance's turn has come, where that cannot be told: what other hosts write is heard of, and
- * only that may get lost, or be read late. So looks become rarer the more of them were in vain.
+ * The range of the poll interval while an instance waits for its turn. Polling backs off, because it only covers lost
+ * notifications and stale reads.
  */
 const turnMinMs = 500;
 const turnMaxMs = 4_000;
 
-/** The same while a command is under way that takes long: its end is told, and until then each look is in vain. */
+/** The poll interval while a background command runs. It is long, because the command's end triggers a pass. */
 export const busyEveryMs = 15_000;
 
-/** What is remembered from one pass to the next of whose turn it is. */
+/** The rolling update state that lasts from one pass to the next. */
 export interface TurnMemory {
-  /** How many looks in a row have found nobody's turn come, since something was last known to have changed. */
+  /** The number of consecutive polls without progress since the last notification. */
   vainLooks: number;
   readonly trials: Trials;
-  /** Since when (monotonic) each instance has been seen ready in its newest form, and as what, by `<generation> <id>`. */
+  /** When each updated instance was first seen ready (monotonic), and its status `since`, by `<generation> <id>`. */
   readonly doneSince: Map<string, { readonly seen: string; readonly atMs: number }>;
 }
 
 /**
- * Whose turn it is, as one host sees it: which of its instances may change now, and which it has to keep for a while
- * though they are to go.
- *
- * Hosts do not speak to each other about it. Each reads what all have written, and all come to the same order.
+ * Decides which local instances a rolling update may change, and which must keep running until their successors are
+ * ready. Hosts coordinate only through shared storage: each host reads all status files and computes the same order.
  */
 export class Turns {
   readonly #context: EngineContext;
   readonly #state: ServiceState;
   readonly #rules: ReadonlyMap<string, UpdateRule>;
   readonly #memory: TurnMemory;
-  /** When what is known to be waited for is over, at the latest. */
+  /** The longest remaining pause or minimum uptime that the update is waiting for. */
   #againMs = turnMinMs;
 
   constructor(context: EngineContext, state: ServiceState, memory: TurnMemory) {
@@ -61,12 +59,12 @@ export class Turns {
     this.#memory = memory;
   }
 
-  /** The request that is made true. */
+  /** The request that the current graph implements. */
   get request(): number {
     return trialOf(this.#state.graph!.spec);
   }
 
-  /** How soon it may be the turn of those that wait, after a pass that changed something here or left something busy. */
+  /** Returns the delay until the waiting instances are checked again. */
   againMs({ hasActed, isBusy }: { readonly hasActed: boolean; readonly isBusy: boolean }): number {
     if (hasActed || this.#againMs > turnMinMs) return this.#againMs;
     if (isBusy || this.#isBusyElsewhere()) return busyEveryMs;
@@ -81,7 +79,7 @@ export class Turns {
     );
   }
 
-  /** The rule for an instance's node; nothing where the instance is not here. */
+  /** Returns the update rule of an instance's node, or `undefined` if the instance does not run on this host. */
   ruleOf(id: string): UpdateRule | undefined {
     const instance = this.#here(id);
     return instance && this.#rules.get(this.#nodeOf(instance));
@@ -113,8 +111,8 @@ export class Turns {
   }
 
   /**
-   * Whether other instances of the node still are as an older generation wants them: those that wait `here`, and those of other
-   * hosts. With `isLikely`, also where their hosts have not said so yet.
+   * Whether other replicas of the node still run an older generation. `here` lists the outdated local replicas. With
+   * `isLikely`, replicas whose hosts have not reported this generation yet also count.
    */
   hasOthersWaiting(
     id: string,
@@ -132,8 +130,8 @@ export class Turns {
   }
 
   /**
-   * How much longer an instance that was changed has to stay up before that counts as done; 0 where it has, or where nothing
-   * depends on it: nobody asks for it, no other waits for its turn or serves in its place, and there is nothing to go back to.
+   * Returns the remaining minimum uptime of an updated instance. Returns 0 if the uptime does not matter: no policy
+   * requests it, no other replica is waiting, and no rollback is possible.
    */
   trialLeftMs(id: string, outdatedHere: ReadonlyMap<string, unknown>): number {
     const rule = this.ruleOf(id);
@@ -145,9 +143,8 @@ export class Turns {
   }
 
   /**
-   * Returns which instances are to go and serve on until the copies that take their places are ready, and why: with all that
-   * they use here and that is to go too. What uses an instance that cannot serve on itself ends with it, and what did not serve
-   * when it was last seen is not waited for.
+   * Returns the moved instances that keep running until their successors are ready, including their local dependencies.
+   * An instance is not kept if it was not serving, or if one of its dependencies cannot be kept.
    */
   stillNeeded(): ReadonlyMap<string, WaitReason> {
     const leaving = this.#state.instances.filter((each) =>
@@ -167,7 +164,7 @@ export class Turns {
     return needed;
   }
 
-  /** Returns these instances here with what they use and what is to go, or to stop, with them. */
+  /** Extends `kept` with those local dependencies of its instances that are about to be stopped or removed. */
   withUsed(kept: ReadonlyMap<string, WaitReason>): ReadonlyMap<string, WaitReason> {
     const here = this.#state.instances.filter(({ host, want }) =>
       host === this.#context.host && want !== "running"
@@ -181,7 +178,7 @@ export class Turns {
     ]);
   }
 
-  /** Returns the copy that takes the place of one that is to go, as long as it is not ready there. */
+  /** Returns the successor of a moved instance on another host, if the successor is not ready yet. */
   #awaitedNext(going: Instance): Instance | undefined {
     const next = this.#state.instances.find((each) =>
       each.id === going.id && each.want === "running" && each.epoch > going.epoch
@@ -191,7 +188,7 @@ export class Turns {
     return isAwaited ? next : undefined;
   }
 
-  /** Whether an instance did its work when it was last seen. Data that others use is needed however it looks. */
+  /** Whether an instance was serving in its last status. A data directory always counts, because its users need it. */
   #hasServed(going: Instance): boolean {
     const node = this.#state.graph!.spec.clout.vertexes.get(going.vertex);
     const seen = observedHere(this.#state, going);
@@ -199,7 +196,7 @@ export class Turns {
       node !== undefined && followsOf(node) !== undefined;
   }
 
-  /** Returns an instance with those of the others that it uses, and that these use in turn. */
+  /** Returns `user` and its transitive dependencies among `others`. */
   #withUsed(user: Instance, others: readonly Instance[]): ReadonlySet<Instance> {
     const { vertexes } = this.#state.graph!.spec.clout;
     const found = new Set([user]);
@@ -216,7 +213,7 @@ export class Turns {
     );
   }
 
-  /** The other instances of a node of which something may still come. */
+  /** Returns the other replicas of the same node, except stranded replicas. */
   #peersOf(self: Instance): Instance[] {
     return this.#state.instances.filter((each) =>
       each !== self && each.want === "running" && this.#nodeOf(each) === this.#nodeOf(self) &&
@@ -228,7 +225,7 @@ export class Turns {
     return this.#state.graph!.spec.clout.vertexes.get(vertex)?.name ?? vertex;
   }
 
-  /** Whether another copy runs on elsewhere until this one has taken its place. */
+  /** Whether the instance's predecessor on another host keeps running until this instance is ready. */
   #isReplacement(id: string): boolean {
     return this.#state.instances.some((each) =>
       each.id === id && each.want === "absent" && each.handsOver === true &&
@@ -247,7 +244,7 @@ export class Turns {
     return this.#memory.trials.leftMs(id, this.request, minUptimeMs, nowMs);
   }
 
-  /** Whether an instance is ready as the newest generation wants it, has stayed so, and has been for the rule's pause. */
+  /** Whether an instance is updated and ready, and both its minimum uptime and the rule's pause have passed. */
   #isDone(instance: Instance, rule: UpdateRule, changing: ReadonlySet<string>): boolean {
     const { generation } = this.#state.graph!;
     const isHere = instance.host === this.#context.host;
@@ -265,7 +262,7 @@ export class Turns {
     return leftMs <= 0 && (isHere || !isOnTrial(this.#state, instance));
   }
 
-  /** For how long an instance has been seen ready in its newest form: one that was begun anew since counts anew. */
+  /** Returns how long an updated instance has been ready. A restart resets the time. */
   #doneForMs(key: string, instance: Instance): number {
     const { doneSince } = this.#memory;
     const nowMs = this.#context.clock.monotonicMs();

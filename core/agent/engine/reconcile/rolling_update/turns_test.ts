@@ -3,7 +3,7 @@ import { graph } from "../../../../plan/_shop.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import { busyEveryMs, Turns } from "./turns.ts";
 
-/** Returns when a host looks again that has nothing to do, after so many looks in vain. */
+/** Returns the poll delay of a waiting host after the given number of polls without progress. */
 function againMs(liveness: string, vainLooks = 1): number {
   const items = [{ id: "web-1", busy: "podman pull web" }];
   const state = {
@@ -20,13 +20,13 @@ function againMs(liveness: string, vainLooks = 1): number {
   return turns.againMs({ hasActed: false, isBusy: false });
 }
 
-Deno.test("againMs() is long while another host is busy, and not for one that died meanwhile", () => {
+Deno.test("a rolling update polls slowly while a live host runs a background command, but not if that host is down", () => {
   equal(againMs("alive"), busyEveryMs);
   equal(againMs("dead") < 1_000, true);
   equal(againMs("left") < 1_000, true);
 });
 
-Deno.test("againMs() becomes longer the more looks were in vain", () => {
+Deno.test("the poll interval of a rolling update grows with each poll that finds no progress", () => {
   deepEqual([1, 2, 3, 4, 40].map((looks) => againMs("dead", looks)), [
     500,
     1_000,
