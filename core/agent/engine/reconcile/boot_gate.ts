@@ -1,7 +1,11 @@
+/**
+ * Delays programs with data or secrets at boot until the agent has checked which instances may run on this host. The
+ * gate is a systemd unit (`gate_unit.ts`) that waits for a file, for at most a minute. The agent must not start a
+ * program before it opens the gate, because that start would block on the gate.
+ */
 import type { Instance } from "../../../plan/mod.ts";
-import type { Files } from "../../../ports/mod.ts";
-import type { AgentOptions } from "../../runtime/context/agent_ports.ts";
 import { isRemoved, type ServiceState } from "../../services/state/service_state.ts";
+import type { EngineContext } from "../engine_context.ts";
 
 /**
  * Returns the instances that the service manager would start at boot but that must not run on this host. They are
@@ -32,33 +36,16 @@ function askedToStop({ instances }: ServiceState, host: string): readonly Instan
 /** The file in the runtime directory whose existence opens the boot gate. */
 export const wordName = "checked";
 
-/**
- * Delays programs with data or secrets at boot until the agent has checked which instances may run on this host. The
- * gate is a systemd unit (`gate_unit.ts`) that waits for a file, for at most a minute. The agent must not start a
- * program before it opens the gate, because that start would block on the gate.
- */
-export class BootGate {
-  readonly #files: Files;
-  readonly #runtime: string;
-  readonly #hasUnits: boolean;
+/** Whether an earlier agent process opened the gate, which means that the host has not rebooted since. */
+export async function isBootGateOpen({ files, options }: EngineContext): Promise<boolean> {
+  if (options.systemd === "none") return true;
+  return await files.stat(`${options.paths.runtime}/${wordName}`) !== undefined;
+}
 
-  constructor(files: Files, { paths, systemd }: Pick<AgentOptions, "paths" | "systemd">) {
-    this.#files = files;
-    this.#runtime = paths.runtime;
-    this.#hasUnits = systemd !== "none";
-  }
-
-  /** Whether an earlier agent process opened the gate, which means that the host has not rebooted since. */
-  async isOpen(): Promise<boolean> {
-    return !this.#hasUnits || await this.#files.stat(`${this.#runtime}/${wordName}`) !== undefined;
-  }
-
-  /** Opens the gate until the next reboot. Without systemd there is no gate, because the agent starts all programs. */
-  async open(): Promise<void> {
-    if (!this.#hasUnits) return;
-    const path = `${this.#runtime}/${wordName}`;
-    if (await this.#files.stat(path)) return;
-    await this.#files.makeDirectory(this.#runtime, { parents: true });
-    await this.#files.writeNew(path, "");
-  }
+/** Opens the gate until the next reboot. Without systemd there is no gate, because the agent starts all programs. */
+export async function openBootGate(context: EngineContext): Promise<void> {
+  if (await isBootGateOpen(context)) return;
+  const { files, options: { paths } } = context;
+  await files.makeDirectory(paths.runtime, { parents: true });
+  await files.writeNew(`${paths.runtime}/${wordName}`, "");
 }

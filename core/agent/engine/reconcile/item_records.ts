@@ -70,3 +70,8 @@ export class ItemRecords {
     for (const record of this.#records.values()) delete record[key];
   }
 }
+
+/** Whether an item is the given instance or one of its relationships. */
+export function isPartOf(item: string, instance: string): boolean {
+  return item === instance || item.startsWith(`${instance}.`);
+}

@@ -1,5 +1,5 @@
 import { type JsonObject, type Problem, sameJson } from "../../../base/mod.ts";
-import type { Instance, ResourceId } from "../../../plan/mod.ts";
+import type { ResourceId } from "../../../plan/mod.ts";
 import type { Item, ItemResponse } from "../../../plugin/mod.ts";
 import type { EndSpec, ObservedItem } from "../../../store/mod.ts";
 import { Mutex } from "../../runtime/controllers/mutex.ts";
@@ -8,6 +8,7 @@ import {
   type CheckPorts,
   type CheckResult,
   type HealthCheck,
+  readHealthChecks,
   runCheck,
 } from "../../services/items/health.ts";
 import { leftOf, type LeftOnHosts, readLeft, withLeft } from "../../services/items/left_values.ts";
@@ -25,13 +26,11 @@ import {
 } from "../../services/state/service_state.ts";
 import { wire } from "../../services/state/wiring.ts";
 import type { EngineContext } from "../engine_context.ts";
-import type { HookChain } from "../hook_chain.ts";
-import type { ServiceHooks } from "../hooks.ts";
 import { enterInstances } from "../host_plan/enter_instances.ts";
-import type { ItemLogs } from "./item_logs.ts";
+import { isPartOf } from "./item_records.ts";
+import { isServing } from "./observations.ts";
+import type { PassMemory, PassSubject } from "./pass_types.ts";
 import { failedProblem, type Observation, type ReadinessOptions, waitFor } from "./readiness.ts";
-import type { Runs } from "./restarts/runs.ts";
-import { isPartOf } from "./tombstones.ts";
 
 /** How long an item without a health check may take to become ready or to stop. */
 const deadlineDefaultMs = 90_000;
@@ -47,9 +46,7 @@ export class ItemWatch {
   readonly #checks: ReadonlyMap<string, HealthCheck>;
   readonly #realisers: Realisers;
   readonly #enter: CheckPorts["enter"];
-  readonly #runs: Runs;
-  readonly #logs: ItemLogs;
-  readonly #hooks: HookChain<ServiceHooks>;
+  readonly #memory: PassMemory;
   readonly #touched = new Set<string>();
   /** Items that were found ready since their last step. */
   readonly #wereReady = new Set<string>();
@@ -62,31 +59,17 @@ export class ItemWatch {
   #stateReadMs: number;
   /** Called while a wait for an item lasts longer than a second. */
   onWaiting: ReadinessOptions["waiting"];
-  #next:
-    | { readonly ids: Set<string>; readonly looks: Promise<Map<string, Observation>> }
-    | undefined;
+  #next?: { readonly ids: Set<string>; readonly looks: Promise<Map<string, Observation>> };
   readonly #mutex = new Mutex();
 
-  constructor(
-    context: EngineContext,
-    state: ServiceState,
-    realisers: Realisers,
-    checks: ReadonlyMap<string, HealthCheck>,
-    { runs, logs, hooks }: {
-      readonly runs: Runs;
-      readonly logs: ItemLogs;
-      readonly hooks: HookChain<ServiceHooks>;
-    },
-  ) {
-    this.#hooks = hooks;
+  constructor(context: EngineContext, { state, snapshot }: PassSubject, memory: PassMemory) {
     this.#context = context;
-    this.#runs = runs;
-    this.#logs = logs;
-    this.#realisers = realisers;
-    this.#enter = enterInstances(context.planner, realisers);
+    this.#memory = memory;
+    this.#realisers = snapshot.realisers;
+    this.#enter = enterInstances(context.planner, snapshot.realisers);
     this.#state = state;
     this.#stateReadMs = context.clock.monotonicMs();
-    this.#checks = checks;
+    this.#checks = readHealthChecks(state.graph!.spec.clout);
   }
 
   update(items: readonly BuiltItem[]): void {
@@ -189,36 +172,32 @@ export class ItemWatch {
   }
 
   #noteEnd(item: string, look: Pick<Observation, "ended">): void {
-    const ended = this.#runs.endOf(item) ?? look.ended;
+    const ended = this.#memory.runs.endOf(item) ?? look.ended;
     const log = this.#said.get(item) ?? [];
-    if (ended && this.#items.has(item)) {
-      this.#ends.set(item, { ...ended, ...(log.length > 0 && { log }) });
-    }
-  }
-
-  /** Whether the item should run on this host. False for an instance that has moved away. */
-  #runsHere(item: string): boolean {
-    return this.#items.get(item)?.item.want === "running";
+    if (!ended || !this.#items.has(item)) return;
+    this.#ends.set(item, { ...ended, ...(log.length > 0 && { log }) });
   }
 
   #options(): ReadinessOptions {
+    const { logs, runs } = this.#memory;
+    const isHere = (item: string) => this.#items.get(item)?.item.want === "running";
     const nowMs = () => this.#context.clock.monotonicMs();
     return {
       clock: this.#context.clock,
       host: this.#context.options.hostName,
       look: (ids) => this.look(ids),
       check: (item, _look, signal) => this.#check(item, signal),
-      startedInMs: (item) => this.#runsHere(item) ? this.#runs.startedInMs(item, nowMs()) : 0,
-      isHere: (item) => this.#runsHere(item),
+      startedInMs: (item) => isHere(item) ? runs.startedInMs(item, nowMs()) : 0,
+      isHere,
       wasReady: (item) => this.#wereReady.has(item),
-      isLooping: (item) => this.#runsHere(item) && this.#runs.isLooping(item, nowMs()),
-      tellEnds: (item) => this.#runs.tell(item),
-      fixOf: (item) => this.#runs.fixOf(item),
+      isLooping: (item) => isHere(item) && runs.isLooping(item, nowMs()),
+      tellEnds: (item) => runs.tell(item),
+      fixOf: (item) => runs.fixOf(item),
       ended: (item, look) => this.#noteEnd(item, look),
       lastLines: async (item) => {
         const built = this.#items.get(item);
         if (built === undefined) return [];
-        const { lines, isOwn } = await this.#logs.lastLines(built, this.#realisers);
+        const { lines, isOwn } = await logs.lastLines(built, this.#realisers);
         this.#said.set(item, isOwn ? lines.map(({ text }) => text) : []);
         return lines.map(({ told }) => told);
       },
@@ -246,34 +225,30 @@ export class ItemWatch {
   async #lookAt(ids: readonly string[]): Promise<Map<string, Observation>> {
     const here = await this.#withOwned(ids.flatMap((id) => this.#items.get(id) ?? []));
     const observations = new Map<string, Observation>();
-    const { planner } = this.#context;
+    const { clock, planner } = this.#context;
     const { responses, problems } = await planner.ask("observe", this.#realisers, here);
     const left = await readLeft(this.#context.store, this.#state, [this.#context.host]);
     for (const { item } of here) {
       const response = responses.get(item.id);
-      if (response !== undefined) {
-        const observation = this.#withJob(item, {
-          phase: response.phase ?? "pending",
-          why: response.why,
-          fix: response.fix,
-          ...(response.ended && { ended: response.ended }),
-          attributes: this.#withLeft(item, left, {
-            ...response.attributes,
-            ...calledBy(item, response),
-          }),
-          owned: response.owned,
-          listed: item.owned,
-          runs: [...response.owned ?? [], ...item.owned].some((each) => activityKinds.test(each)),
-        });
-        observations.set(item.id, observation);
-        if (observation.phase === "ready") this.#wereReady.add(item.id);
-        if (observation.runs) {
-          this.#runs.seen(item.id, observation, this.#context.clock.monotonicMs());
-        }
-      } else {
+      if (response === undefined) {
         const why = problems.get(item.id)?.what ?? "its plugin says nothing of it";
         observations.set(item.id, { phase: "pending", why, attributes: {}, runs: false });
+        continue;
       }
+      const attributes = { ...response.attributes, ...calledBy(item, response) };
+      const observation = this.#withJob(item, {
+        phase: response.phase ?? "pending",
+        why: response.why,
+        fix: response.fix,
+        ...(response.ended && { ended: response.ended }),
+        attributes: this.#withLeft(item, left, attributes),
+        owned: response.owned,
+        listed: item.owned,
+        runs: [...response.owned ?? [], ...item.owned].some((each) => activityKinds.test(each)),
+      });
+      observations.set(item.id, observation);
+      if (observation.phase === "ready") this.#wereReady.add(item.id);
+      if (observation.runs) this.#memory.runs.seen(item.id, observation, clock.monotonicMs());
     }
     for (const id of ids) {
       const elsewhere = this.#items.has(id) ? undefined : await this.#remote(id);
@@ -286,7 +261,7 @@ export class ItemWatch {
   #withJob({ id, properties, want }: Item, found: Observation): Observation {
     if (properties.job === undefined) return found;
     const job = want === "running" && found.phase === "ready"
-      ? this.#hooks.first("jobStatus", id)
+      ? this.#memory.hooks.first("jobStatus", id)
       : undefined;
     return { ...found, ...job, runs: false };
   }
@@ -326,7 +301,11 @@ export class ItemWatch {
     const owner = instance ??
       this.#state.instances.find((each) => each.want !== "absent" && isPartOf(id, each.id));
     if (found === undefined || found.epoch < (owner?.epoch ?? 0)) return undefined;
-    const closed = instance && this.#whyClosed(instance);
+    // A port on another host is not ready for this host until its firewall is open.
+    const vertex = instance && this.#state.graph?.spec.clout.vertexes.get(instance.vertex);
+    const closed = instance && isOpenToConnections(vertex)
+      ? whyClosed(this.#state, instance, this.#context.host)
+      : undefined;
     if (closed !== undefined) {
       return { phase: "pending", why: closed, attributes: found.attributes, runs: false };
     }
@@ -347,13 +326,6 @@ export class ItemWatch {
     const found = await lookElsewhere(this.#context, { ref: this.#state.ref, name, host });
     const phase = found?.why === undefined ? "ready" : "pending";
     return found && { ...found, phase, attributes: {}, runs: false };
-  }
-
-  /** Returns why this host cannot yet reach a port on another host. */
-  #whyClosed(port: Instance): string | undefined {
-    const vertex = this.#state.graph?.spec.clout.vertexes.get(port.vertex);
-    if (!isOpenToConnections(vertex)) return undefined;
-    return whyClosed(this.#state, port, this.#context.host);
   }
 
   #changed(signal: AbortSignal): Promise<void> {
@@ -380,7 +352,6 @@ export class ItemWatch {
 
 /** Returns the `callers` attribute of an open port. Clients on the listed hosts wait for this attribute. */
 function calledBy({ properties, attributes }: Item, { phase }: ItemResponse): JsonObject {
-  const isOpen = phase === "ready" || phase === "degraded";
   const { callers = attributes.callers && [] } = properties;
-  return callers !== undefined && isOpen ? { callers } : {};
+  return callers !== undefined && isServing(phase) ? { callers } : {};
 }

@@ -1,6 +1,7 @@
 import {
   formatDurationMs,
   formatServiceRef,
+  mapConcurrently,
   type Problem,
   type ServiceRef,
   toProblem,
@@ -16,8 +17,7 @@ import { type Delay, WorkQueue } from "../../runtime/controllers/work_queue.ts";
 import { runOfHint } from "../../runtime/members/hint_text.ts";
 import type { Hint } from "../../runtime/members/membership.ts";
 import type { EngineContext } from "../engine_context.ts";
-import { BootGate } from "./boot_gate.ts";
-import { servicesElsewhere } from "./elsewhere.ts";
+import { isBootGateOpen, openBootGate } from "./boot_gate.ts";
 import { ServiceWorker, type WorkersDeployer } from "./service_reconciler.ts";
 
 /** The number of services that are reconciled concurrently. */
@@ -70,7 +70,7 @@ interface Entry {
 export class Loop {
   readonly #context: EngineContext;
   readonly #deployer: WorkersDeployer;
-  readonly #gate: BootGate;
+
   readonly #entries = new Map<string, Entry>();
   readonly #passes: WorkQueue<ServiceRef>;
   readonly #healthChecks: WorkQueue<ServiceRef>;
@@ -83,7 +83,7 @@ export class Loop {
     this.#context = context;
     this.#deployer = deployer;
     this.#resyncs = new WorkQueue(context.clock);
-    this.#gate = new BootGate(context.files, context.options);
+
     this.#passes = new WorkQueue(context.clock, formatServiceRef);
     this.#healthChecks = new WorkQueue(context.clock, formatServiceRef);
   }
@@ -166,19 +166,15 @@ export class Loop {
       const left = [...this.#entries.values()].filter(({ ref, running }) =>
         !running && made.has(formatServiceRef(ref))
       );
-      const isSameBoot = await this.#gate.isOpen();
-      const stopper = async () => {
-        for (let entry = left.shift(); entry && !signal.aborted; entry = left.shift()) {
-          const { ref, worker } = entry;
-          await worker.beforeStarts(signal, isSameBoot).catch((error) =>
-            this.#note(error, `stop what may not run here of service "${formatServiceRef(ref)}"`)
-          );
-        }
-      };
-      await Promise.all(Array.from({ length: parallelMax }, stopper));
+      const isSameBoot = await isBootGateOpen(this.#context);
+      await mapConcurrently(left, parallelMax, async ({ ref, worker }) => {
+        if (signal.aborted) return;
+        const action = `stop what may not run here of service "${formatServiceRef(ref)}"`;
+        await worker.beforeStarts(signal, isSameBoot).catch((error) => this.#note(error, action));
+      });
       // If shared storage is unreachable, the checks cannot run. The gate then opens after its own timeout.
       if (!this.#context.isolation.problem && !signal.aborted) {
-        await this.#gate.open();
+        await openBootGate(this.#context);
         elsewhere = await servicesElsewhere(this.#context);
       }
     } catch (error) {
@@ -327,7 +323,7 @@ export class Loop {
       entry.failures++;
       this.#context.tallies.controllerFailures.add("services");
       this.#note(error, `go over service "${formatServiceRef(ref)}"`);
-      return this.#requeue(entry, [toProblem(error, "go over a service")], undefined);
+      return this.#requeue(entry, [toProblem(error, "go over a service")]);
     } finally {
       shutdown.removeEventListener("abort", abort);
       entry.running = undefined;
@@ -338,11 +334,7 @@ export class Loop {
     }
   }
 
-  #requeue(
-    entry: Entry,
-    problems: readonly Problem[],
-    againMs: number | undefined,
-  ): Delay | undefined {
+  #requeue(entry: Entry, problems: readonly Problem[], againMs?: number): Delay | undefined {
     const { logger, random } = this.#context;
     const attempts = problems.length > 0 ? entry.failures : entry.lacks;
     if (attempts === 0) return afterMs(againMs);
@@ -350,9 +342,8 @@ export class Loop {
     const ms = againMs === undefined
       ? backoff.jitteredMs(attempts, random)
       : Math.max(0, Math.min(againMs, backoff.maxMs));
-    for (const { what } of problems) {
-      logger.log("warning", what, { ...entry.ref, again: formatDurationMs(ms) });
-    }
+    const details = { ...entry.ref, again: formatDurationMs(ms) };
+    for (const { what } of problems) logger.log("warning", what, details);
     return { ms };
   }
 
@@ -418,4 +409,18 @@ export class Loop {
     const found = toProblem(error, doing);
     this.#context.logger.log("warning", found.what, { why: found.why });
   }
+}
+
+/**
+ * Returns the services that this host can skip at startup, with their graph generations. Such a service has no
+ * instance, pending removal or leftover on this host. If in doubt, a service is not skipped.
+ */
+export async function servicesElsewhere(
+  { hooks, host, own, summaries }: EngineContext,
+): Promise<ReadonlyMap<string, number>> {
+  const elsewhere = await summaries.elsewhere(host);
+  // Read local storage last, because the host records everything it creates there first.
+  const here = await Promise.all([own.ledger.services(), own.marked(), hooks.run("localServices")]);
+  for (const ref of here.flat(2)) elsewhere.delete(formatServiceRef(ref));
+  return elsewhere;
 }

@@ -19,6 +19,9 @@ export interface Finding {
   readonly trial?: number;
 }
 
+/** Findings by item id. */
+export type Findings = ReadonlyMap<string, Finding>;
+
 /** An item whose phase has changed, or that was restarted and has returned to the same phase. */
 export interface PhaseChange extends Partial<WaitReason> {
   readonly item: string;
@@ -35,7 +38,7 @@ export function observe(
   now: {
     readonly acted: number;
     readonly items: readonly BuiltItem[];
-    readonly findings: ReadonlyMap<string, Finding>;
+    readonly findings: Findings;
     readonly removed: readonly { readonly id: string; readonly epoch: number }[];
     readonly at: string;
     readonly holds?: readonly HeldDirectorySpec[];
@@ -147,4 +150,9 @@ type Reason = Pick<ObservedItem, "why" | "code" | "fix" | "end">;
 
 function isAnotherProcess(before: JsonObject, now: JsonObject): boolean {
   return before.pid !== undefined && now.pid !== undefined && !sameJson(before.pid, now.pid);
+}
+
+/** Whether an item in this phase is running and has been ready. */
+export function isServing(phase: string | undefined): boolean {
+  return phase === "ready" || phase === "degraded";
 }

@@ -4,13 +4,15 @@ import type { PlacementsSpec } from "../../../store/mod.ts";
 import { freeOrphanedClaims } from "../../services/claims/free_claims.ts";
 import { dataAtRest } from "../../services/data/held_data.ts";
 import { leavingRecorder } from "../../services/data/leaving_recorder.ts";
-import type { BuiltItem } from "../../services/items/built_item.ts";
+import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
 import { isOfScripts, isWantedAnywhere } from "../../services/state/edge_scripts.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import { wire } from "../../services/state/wiring.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { executePlan } from "../execute/execute_plan.ts";
 import { type Made, madeIn, planRemoval, replacedItems } from "../host_plan/former_items.ts";
+import { bringingSteps } from "../host_plan/replacing_steps.ts";
+import { isPartOf } from "./item_records.ts";
 import type { MadeRecord } from "./made_record.ts";
 
 /** How long a service must be missing from shared storage to count as deleted. NFS listings can be a minute stale. */
@@ -84,17 +86,10 @@ export class OrphanCleanup {
       }
     } else if (!await this.#isGoneForLong()) return { problems: [], againMs: lookAgainMs };
     const staying = state.graph === undefined ? [] : here().map(({ item }) => item);
-    const { done, problems } = await this.#removeItems(
-      left,
-      made,
-      { ...state, staying },
-      signal,
-    );
+    const { done, problems } = await this.#removeItems(left, made, { ...state, staying }, signal);
     this.#leaving = known.filter(({ item }) => left.includes(item.id) && !done.has(item.id))
       .map((each) => ({ ...each, leaves: true }));
-    if (state.graph === undefined && this.#leaving.length === 0) {
-      await this.#record.remove();
-    }
+    if (state.graph === undefined && this.#leaving.length === 0) await this.#record.remove();
     const { fence, host, recorder } = this.#context;
     for (const id of done) await fence.forget(this.#ref, id);
     await freeOrphanedClaims(this.#context, this.#ref, done);
@@ -109,20 +104,17 @@ export class OrphanCleanup {
 
   /**
    * Removes instances whose node type has changed, using the old type's plugin, because the new plugin does not know
-   * their resources. Instances for which `bring` returns a problem keep running.
+   * their resources. Instances for which `bringFirst` returns a problem keep running.
    */
   async removeReplaced(
     generation: number,
-    { here, bring }: {
-      readonly here: () => readonly BuiltItem[];
-      readonly bring: (ids: readonly string[]) => Promise<ReadonlyMap<string, Problem>>;
-    },
+    snapshot: ServiceSnapshot,
     signal: AbortSignal,
   ): Promise<Replacements> {
     const none = { isDone: false, problems: [], waiting: new Map() };
     if (generation <= this.#settled) return none;
     const made = await this.#record.read();
-    const built = here();
+    const built = this.#context.planner.items(snapshot);
     const all = replacedItems(made, built, await this.#context.own.ledger.of(this.#ref));
     // Only a graph that is newer than the last-applied generation can change a node's type.
     const isOld = made === undefined || generation <= made.generation;
@@ -130,7 +122,7 @@ export class OrphanCleanup {
       this.#settled = generation;
       return none;
     }
-    const waiting = await bring(all);
+    const waiting = await bringFirst(this.#context, { generation, snapshot }, all, signal);
     const replaced = all.filter((id) => !waiting.has(id));
     if (replaced.length === 0 || signal.aborted) return { ...none, waiting };
     const staying = built.map(({ item }) => item).filter(({ id }) => !replaced.includes(id));
@@ -157,7 +149,7 @@ export class OrphanCleanup {
     return owning.filter((id) =>
       wiring && isOfScripts(id)
         ? isWantedAnywhere(id, wiring)
-        : !here.some((each) => id === each.id || id.startsWith(`${each.id}.`))
+        : !here.some((each) => isPartOf(id, each.id))
     );
   }
 
@@ -186,19 +178,14 @@ export class OrphanCleanup {
     { instances, staying }: Pick<ServiceState, "instances"> & { readonly staying: readonly Item[] },
     signal: AbortSignal,
   ): Promise<{ readonly done: ReadonlySet<string>; readonly problems: readonly Problem[] }> {
-    const ref = this.#ref;
-    this.#context.logger.log("info", "Removing leftovers of deleted or replaced instances", {
-      ...ref,
-      items: left.join(", "),
-    });
+    const [context, ref] = [this.#context, this.#ref];
+    const details = { ...ref, items: left.join(", ") };
+    context.logger.log("info", "Removing leftovers of deleted or replaced instances", details);
     const problems: Problem[] = [];
     const done = new Set<string>();
     for (let round = 0; round < roundsMax && !signal.aborted; round++) {
-      const { going, answers, plan } = await planRemoval(this.#context, ref, left, {
-        made,
-        instances,
-        staying,
-      });
+      const known = { made, instances, staying };
+      const { going, answers, plan } = await planRemoval(context, ref, left, known);
       if (going.length === 0) break;
       const { outcomes, problems: failed } = await executePlan(this.#context, ref, plan, {
         // No gate is needed, because a stop step returns only after its program has stopped.
@@ -212,17 +199,81 @@ export class OrphanCleanup {
         const after = answers.responses.get(id)?.owned;
         if (!isDone || answers.problems.has(id)) continue;
         if (steps.length > 0 && after === undefined) continue;
-        // Remove the files before the ledger entry, so that the cleanup is repeated after a crash.
-        if (kind === "instance" && (after ?? []).length === 0) {
-          await this.#context.hooks.run("removeOrphanFiles", name);
+        const resources = after ?? [];
+        if (resources.length === 0) {
+          // Remove the files before the ledger entry, so that the cleanup is repeated after a crash.
+          if (kind === "instance") await context.hooks.run("removeOrphanFiles", name);
+          await context.hooks.run("beforeRelease", ref, [id]);
         }
-        if ((after ?? []).length === 0) await this.#context.hooks.run("beforeRelease", ref, [id]);
-        await this.#context.own.ledger.set(ref, [{ item: id, resources: after ?? [] }]);
-        if ((after ?? []).length === 0) done.add(id);
+        await context.own.ledger.set(ref, [{ item: id, resources }]);
+        if (resources.length === 0) done.add(id);
       }
       problems.splice(0, Infinity, ...failed, ...plan.problems);
       if (problems.length > 0) break;
     }
     return { done, problems };
   }
+}
+
+/**
+ * Runs the slow preparation steps of items, such as image pulls, while the instances that they replace keep running.
+ * Returns a problem for each item whose preparation is still running or has failed.
+ */
+async function bringFirst(
+  context: EngineContext,
+  { generation, snapshot }: { readonly generation: number; readonly snapshot: ServiceSnapshot },
+  ids: readonly string[],
+  signal: AbortSignal,
+): Promise<ReadonlyMap<string, Problem>> {
+  const { hooks, planner } = context;
+  const { snapshot: foreseen } = await planner.foresee(snapshot);
+  const { plan, items } = await planner.plan(foreseen);
+  const steps = bringingSteps(plan.steps, ids);
+  if (steps.length === 0) return new Map();
+  // Pulling an image may require registry credentials.
+  const preparing = items.map(({ item }) => item).filter(({ id }) => ids.includes(id));
+  await hooks.run("provideSecrets", preparing);
+  const progress = { generation, done: 0, total: plan.steps.length };
+  const { outcomes } = await executePlan(context, snapshot.ref, { ...plan, steps }, {
+    gate: () => Promise.resolve(undefined),
+    report: () => {},
+    asker: () => ({ isRemoval: false, progress }),
+  }, signal);
+  return new Map(steps.flatMap(({ item, key }) => {
+    const outcome = outcomes.get(key);
+    if (outcome === undefined || outcome.kind === "done") return [];
+    return [[item, outcome.problem.cause ?? outcome.problem] as const];
+  }));
+}
+
+/**
+ * Returns the relationship scripts that ran on this host but whose relationship is not in the graph any more. If the
+ * source instance is stopping, the scripts are undone after it has stopped.
+ */
+export async function leftScripts(
+  { catalog, own, planner }: EngineContext,
+  { ref, graph, instances }: ServiceState,
+  snapshot: ServiceSnapshot,
+): Promise<readonly BuiltItem[]> {
+  const owning = [...snapshot.owned].filter(([id, owned]) => owned.length > 0 && isOfScripts(id));
+  if (owning.length === 0) return [];
+  const wiring = wire(snapshot.clout, instances);
+  const known = new Set(planner.items(snapshot).map(({ item }) => item.id));
+  const ids = new Set(
+    owning.map(([id]) => id).filter((id) => !known.has(id) && !isWantedAnywhere(id, wiring)),
+  );
+  const made = ids.size > 0 ? await own.placements(ref).read() : undefined;
+  // Ignore a graph that is older than the last-applied generation, because the directory listing was stale.
+  if (made === undefined || graph === undefined || graph.generation < made.generation) return [];
+  const all = madeIn(made).filter(({ item }) => ids.has(item.id));
+  return await Promise.all(all.map(async ({ item, plugin }): Promise<BuiltItem> => {
+    const sources = instances.filter(({ id }) => item.id.startsWith(`${id}.`));
+    const isStopping = sources.length > 0 && sources.every(({ want }) => want !== "running");
+    return {
+      item: { ...item, want: "absent", owned: snapshot.owned.get(item.id) as Item["owned"] },
+      plugin: await catalog.find(ref.namespace, plugin.name, plugin.digest),
+      needs: [],
+      remoteUsers: isStopping ? [sources[0].id] : [],
+    };
+  }));
 }

@@ -1,29 +1,19 @@
-import {
-  type Problem,
-  problem,
-  ProblemError,
-  sameJson,
-  type WaitReason,
-} from "../../../base/mod.ts";
-import { type HostPlan, type Instance, stepText } from "../../../plan/mod.ts";
+import { type Problem, problem, ProblemError, sameJson } from "../../../base/mod.ts";
+import { type HostPlan, type Instance, type Step, stepText } from "../../../plan/mod.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
 import { needingStopped } from "../../services/items/needing_stopped.ts";
 import { hasPodmanHealth, podmanHealthPollMs } from "../../services/state/podman_health.ts";
-import type { EngineContext } from "../engine_context.ts";
-import { HookChain } from "../hook_chain.ts";
-import type { PassHooks } from "../hooks.ts";
 import type { Answers } from "../host_plan/recent_answers.ts";
 import { itemsRendered } from "../host_plan/rendered_files.ts";
-import { type ItemRecord, reasonOf } from "./item_records.ts";
-import { provideFiles, removeFiles } from "./pass_files.ts";
+import { isPartOf, type ItemRecord, reasonOf } from "./item_records.ts";
+import { isServing } from "./observations.ts";
 import { PassNotes } from "./pass_notes.ts";
-import { PassPlanner } from "./pass_planner.ts";
-import { PassReport } from "./pass_report.ts";
-import { PassState } from "./pass_state.ts";
-import type { PassMemory, PassResult, PassSubject } from "./pass_types.ts";
-import { PlanRun } from "./plan_run.ts";
-import { Restarts } from "./restarts/restarts.ts";
-import { StartNotes } from "./start_notes.ts";
+import { planRollingUpdate, planRound, startedBy } from "./pass_planner.ts";
+import { reportPass } from "./pass_report.ts";
+import type { PassState } from "./pass_state.ts";
+import type { PassResult } from "./pass_types.ts";
+import { markBusy, releaseRemoved, runPlan, settlePlan } from "./plan_run.ts";
+import { delayRestart, markUnhealthy, recordFailure } from "./restarts/restarts.ts";
 import { withoutVainStarts } from "./starts_in_vain.ts";
 
 /** The delay before repeating a pass during which the service changed. */
@@ -36,308 +26,237 @@ const leavingAgainMs = 15_000;
 const roundsMax = 8;
 
 /** One reconcile pass over the instances of a service on this host: observe, plan, execute, wait and report. */
-export class Pass {
-  readonly #state: PassState;
-  readonly #starts: StartNotes;
-  readonly #notes: PassNotes;
-  readonly #restarts: Restarts;
-  readonly #planner: PassPlanner;
-  readonly #run: PlanRun;
-  readonly #hooks = new HookChain<PassHooks>();
-  #plan: HostPlan | undefined;
-
-  constructor(
-    context: EngineContext,
-    memory: PassMemory,
-    subject: PassSubject,
-    signal: AbortSignal,
-  ) {
-    const state = new PassState(context, memory, subject, signal);
-    this.#state = state;
-    this.#starts = new StartNotes(context, memory, subject);
-    this.#notes = new PassNotes(context, subject, state, () => this.#hooks.call("heldData").flat());
-    this.#restarts = new Restarts(state, this.#starts);
-    this.#planner = new PassPlanner(state, this.#restarts);
-    this.#run = new PlanRun(state, this.#restarts, this.#starts, this.#notes);
-    state.watch.onWaiting = (id, reason, waitedMs) =>
-      this.#noteWaiting(id, { ...reason, waitedMs });
+export async function runPass(pass: PassState): Promise<PassResult> {
+  const { context, generation, memory, records, subject } = pass;
+  const notes = new PassNotes(pass);
+  pass.hooks.all.push(...await context.hooks.run("forPass", subject.state));
+  restoreFromStatus(pass);
+  const results = await pass.hooks.run("beforeObserve", () => pass.snapshot(), pass.signal);
+  for (const { item, problem, isHeld } of results.flat()) {
+    if (isHeld) pass.block(item, problem);
+    else records.of(item).problem = problem;
   }
-
-  get items(): readonly BuiltItem[] {
-    return this.#state.items;
-  }
-
-  async run(): Promise<PassResult> {
-    const { context, memory, subject } = this.#state;
-    this.#hooks.all.push(...await context.hooks.run("forPass", subject.state));
-    this.#starts.resume();
-    await this.#beforeObserve();
-    await this.#lookAtWhatIsThere();
-    await this.#settleJobs();
-    this.#run.leave(this.#state.subject.waiting ?? new Map());
-    await this.#beforeStart(this.#state.items.filter(({ item }) => this.#hasRun(item.id)));
-    await provideFiles(this.#state);
-    this.#restarts.findUnwell();
-    let isDone = false;
-    for (let round = 0; round < roundsMax && !isDone; round++) isDone = await this.#round();
-    const isNoted = await this.#notes.settle();
-    if (this.#state.signal.aborted) return { generation: this.#state.generation, problems: [] };
-    if (!isDone) this.#neverDone();
-    else this.#tellNeverGone();
-    await this.#lookAtTheRest();
-    await removeFiles(this.#state, this.#plan);
-    await this.#hooks.run("afterPass");
-    const written = await new PassReport(this.#state, {
-      plan: this.#plan,
-      isNoted,
-      holds: this.#hooks.call("heldData").flat(),
-    }).write();
-    if (written.againMs !== undefined) this.#state.again(written.againMs);
-    const busy = this.#state.records.all("busy");
-    if (this.#state.isInTurn) {
-      const hasActed = this.#state.watch.touched().some((id) => !busy.has(id));
-
-      memory.vainLooks = hasActed ? 0 : memory.vainLooks + 1;
-      this.#state.again(this.#state.turns.againMs({ hasActed, isBusy: busy.size > 0 }));
-    }
-    if (this.#state.items.some(({ leaving }) => leaving)) this.#state.again(leavingAgainMs);
-    if (this.#state.items.some(({ item }) => hasPodmanHealth(item.id, this.#state.attributes))) {
-      this.#state.again(podmanHealthPollMs);
-    }
-    for (const delayMs of memory.hooks.call("requeueAfterMs")) {
-      if (delayMs !== undefined) this.#state.again(delayMs);
-    }
-    const { againMs, generation } = this.#state;
-    return { ...written, generation, againMs, isBusy: busy.size > 0 };
-  }
-
-  /**
-   * Stops instances that must not run on this host after it was offline, and changes nothing else. The next pass writes
-   * the status. An instance that is waiting for its successor keeps running.
-   */
-  async stopBarred(barred: readonly Instance[]): Promise<void> {
-    const snapshot = await this.#state.snapshot();
-    this.#state.update(snapshot);
-    for (const { item } of this.#state.items) {
-      const isBarred = item.want !== "running" &&
-        barred.some(({ id }) => item.id === id || item.id.startsWith(`${id}.`));
-      if (!isBarred) {
-        this.#state.records.of(item.id).held = {
-          code: "WAIT_OTHERS",
-          why: "what may not run here is stopped first",
-        };
-      }
-    }
-    const { plan, items, answers } = await this.#planner.planInTurn(snapshot);
-    this.#state.update(snapshot, items);
-    for (const [id, response] of answers.responses) this.#state.records.of(id).answer = response;
-    if (plan.steps.length === 0 || this.#state.signal.aborted) return;
-    await this.#run.strikeRemoved(plan, await this.#run.execute(plan));
-  }
-
-  /** Observes the existing items, and applies the restart backoff to items that have exited. */
-  async #lookAtWhatIsThere(): Promise<void> {
-    this.#state.update(await this.#state.snapshot());
-    const seen = new Set(this.#state.subject.before?.items.map((each) => each.id));
-    const there = this.#state.items.filter(({ item }) =>
-      item.want === "running" && (item.owned.length > 0 || seen.has(item.id))
-    );
-    await this.#state.lookAt(there.map(({ item }) => item.id));
-    const idle = needingStopped(this.#state.items, this.#state.subject.snapshot.instances);
-    await Promise.all(there.map(async ({ item }) => {
-      const observation = this.#state.records.of(item.id).observation;
-      // A relationship without resources on this host cannot have exited.
-      if (item.kind === "edge" && item.owned.length === 0) return;
-      // Jobs have their own retry policy.
-      if (item.properties.job !== undefined) return;
-      if (!this.#state.isKnown(item.id) || observation === undefined || idle.has(item.id)) return;
-      const isHeld = observation.phase === "failed" && this.#restarts.holdBack(item.id);
-      const isLooping = this.#state.memory.runs.isLooping(
-        item.id,
-        this.#state.context.clock.monotonicMs(),
-      );
-      if (isHeld || isLooping) {
-        this.#restarts.fail(item.id, await this.#state.watch.failed(item.id, observation));
-      }
-    }));
-  }
-
-  /** Lets the jobs feature decide which jobs to run, based on the observations. */
-  async #settleJobs(): Promise<void> {
-    const { hooks } = this.#state.memory;
-    const statusOf = (id: string) => hooks.first("jobStatus", id);
-    const hasJobs = this.#state.items.some(({ item }) => item.properties.job !== undefined);
-    if (!hasJobs && !hooks.first("jobOrders")?.size) return;
-    const snapshot = await this.#state.snapshot();
-    this.#state.update(snapshot);
-    const seen = this.#state.items.map(({ item }) => item.id).filter((id) =>
-      this.#state.records.has(id, "observation")
-    );
-    const before = new Map(seen.map((id) => [id, statusOf(id)]));
-    for (const delayMs of await hooks.run("afterObserve", snapshot, this.#state.items)) {
-      if (delayMs !== undefined) this.#state.again(delayMs);
-    }
-    await this.#state.lookAt(seen.filter((id) => !sameJson(before.get(id), statusOf(id))));
-    for (const id of seen) {
-      const { observation } = this.#state.records.of(id);
-      if (observation === undefined || statusOf(id)?.phase !== "failed") continue;
-      this.#state.records.of(id).problem = await this.#state.watch.failed(id, observation);
-    }
-  }
-
-  async #beforeObserve(): Promise<void> {
-    const { records, signal } = this.#state;
-    const results = await this.#hooks.run("beforeObserve", () => this.#state.snapshot(), signal);
-    for (const { item, problem: found, isHeld } of results.flat()) {
-      records.of(item).problem = found;
-      if (isHeld) records.of(item).held = reasonOf(found);
-    }
-  }
-
-  async #beforeStart(items: readonly BuiltItem[]): Promise<void> {
-    await this.#hooks.run("beforeStart", new Set(items.map(({ item }) => item.id)), this.#pathOf);
-  }
-
-  readonly #pathOf = (directory: string): string | undefined => {
-    const path = this.#state.attributes.get(directory)?.path;
-    return typeof path === "string" ? path : undefined;
-  };
-
-  /** Runs immediately before a start step, because a disk can be unmounted while the start waits for earlier steps. */
-  async #checkStart(item: string): Promise<void> {
-    const found = (await this.#hooks.run("checkStart", item, this.#pathOf)).find(Boolean);
-    if (found !== undefined) throw new ProblemError(found);
-  }
-
-  #hasRun(id: string): boolean {
-    const phase = this.#state.records.of(id).observation?.phase;
+  await observeExisting(pass);
+  await scheduleJobs(pass);
+  holdUnprepared(pass);
+  await beforeStart(pass, (id) => {
+    const phase = records.of(id).observation?.phase;
     return phase !== undefined && phase !== "pending" && phase !== "absent";
+  });
+  await provideFiles(pass);
+  markUnhealthy(pass);
+  let round = await runRound(pass, notes);
+  for (let count = 1; count < roundsMax && !round.isDone; count++) {
+    round = await runRound(pass, notes);
   }
-
-  /** Plans and executes one round of steps. Returns true if no further round is needed. */
-  async #round(): Promise<boolean> {
-    const snapshot = await this.#state.snapshot();
-    const found = await this.#planner.planWithData(snapshot, this.#hooks, this.#pathOf);
-    const { items, answers } = found;
-    const plan = withoutVainStarts(found.plan, items, (id) => this.#state.serves(id));
-    this.#state.update(snapshot, items);
-    this.#plan = plan;
-    this.#note(plan, answers);
-    if (plan.steps.length === 0 || this.#state.signal.aborted) return true;
-    if (await this.#holdUnrecorded(plan, items)) return false;
-    const starting = new Set(
-      plan.steps.filter(({ gate }) => gate === "start").map(({ item }) => item),
-    );
-    await this.#beforeStart(items.filter(({ item }) => starting.has(item.id)));
-    if ((await this.#hooks.run("isOutdated", starting)).includes(true)) {
-      this.#state.again(changedAgainMs);
-      return true;
-    }
-    if (this.#state.endings.isNews()) await this.#notes.tellEndings();
-    await this.#tellRepairs(plan);
-    const result = await this.#run.execute(plan, (item) => this.#checkStart(item));
-    await this.#run.settle(plan, result);
-    return ![...result.outcomes.values()].some((each) => each.kind === "done");
-  }
-
-  /**
-   * Holds new items that cannot be added to the last-applied record (a full disk, for example), because they could
-   * never be removed. Returns true if the plan has steps for these items and must be recomputed.
-   */
-  async #holdUnrecorded(plan: HostPlan, items: readonly BuiltItem[]): Promise<boolean> {
-    const { records, subject } = this.#state;
-    const unrecorded = await subject.recordNew?.(items);
-    let isOutdated = false;
-    for (const { item: { id, want } } of items) {
-      const found = unrecorded?.get(id);
-      if (found === undefined || want === "absent" || records.has(id, "held")) continue;
-      Object.assign(records.of(id), { problem: found, held: reasonOf(found) });
-      isOutdated ||= plan.steps.some(({ item }) => item === id);
-    }
-    return isOutdated;
-  }
-
-  /**
-   * Records a "repaired" event for each ready item whose files were changed outside Khutulun. Expected writes do not
-   * count: a longer restart delay after an exit, newly rendered files, and a port that is opened to other hosts.
-   */
-  async #tellRepairs(plan: HostPlan): Promise<void> {
-    const { before } = this.#state.subject;
-    if (before?.acted !== this.#state.generation) return;
-    // An outdated item is rewritten because its turn in the rolling update has come.
-    const rendered = itemsRendered(plan.steps, this.#state.items);
-    const outdated = new Set(before.items.filter((each) => each.outdated).map(({ id }) => id));
-    const opened = this.#state.portsToOpen();
-    for (const { item, do: effect } of plan.steps) {
-      const isNew = "write" in effect &&
-        !this.#state.context.hooks.call("ownsFile", effect.write.path).includes(true) &&
-        !this.#state.records.has(item, "isRepaired") && !outdated.has(item) &&
-        !rendered.has(item) && !opened.has(item) &&
-        this.#state.memory.runs.ends(item) === 0;
-      if (!isNew || this.#state.records.of(item).observation?.phase !== "ready") continue;
-      this.#state.records.of(item).isRepaired = true;
-      const steps = plan.steps.filter((each) => each.item === item).map(stepText);
-      await this.#state.record({ item, type: "repaired", data: { why: steps.join(", ") } });
-    }
-  }
-
-  #note(plan: HostPlan, answers: Answers): void {
-    for (const [id, each] of answers.problems) this.#state.records.of(id).problem = each;
-    this.#state.records.clear("waiting");
-    for (const { item, why, code = "WAIT_PLUGIN" } of plan.later) {
-      if (!this.#state.records.has(item, "held")) {
-        this.#state.records.of(item).waiting = { code, why };
-      }
-    }
-    for (const [id, response] of answers.responses) {
-      this.#state.records.of(id).answer = response;
-      const { again } = response;
-      if (typeof again === "object") this.#state.again(again.afterMs);
-    }
-    for (const { item, problem: why } of this.#state.items) {
-      if (why === undefined) continue;
-      const found = plan.problems.find((each) => each.where?.subject === item.id);
-      if (found) this.#state.records.of(item.id).problem = found;
-    }
-  }
-
-  async #lookAtTheRest(): Promise<void> {
-    const rest = this.#state.items.filter(({ item }) =>
-      item.want !== "absent" && !this.#state.records.has(item.id, "observation")
-    );
-    await this.#state.lookAt(rest.map(({ item }) => item.id));
-  }
-
-  #neverDone(): void {
-    const items = new Set(this.#plan?.steps.map((step) => step.item));
-    for (const id of items) {
-      this.#state.records.of(id).problem = problem("AGENT_NEVER_DONE", {
-        what: `Instance "${id}" is not up to date after ${roundsMax} rounds of steps`,
-        where: { host: this.#state.context.options.hostName, subject: id },
-        why: "Its plugin keeps asking for more steps",
-        fix: "Report it to the author of the plugin",
-      });
-    }
-  }
-
-  /** Reports plugins that return no removal steps but do not report the item as absent. */
-  #tellNeverGone(): void {
-    if (this.#plan === undefined || this.#plan.steps.length > 0) return;
-    const { context, items, records } = this.#state;
-    for (const built of items) {
+  const hasInterimStatus = await notes.settle();
+  if (pass.signal.aborted) return { generation, problems: [] };
+  const { steps } = round.plan;
+  if (!round.isDone) reportEndlessSteps(pass, steps);
+  else if (steps.length === 0) {
+    for (const built of pass.items) {
       const record = records.of(built.item.id);
       record.problem ??= neverGone(built, record, context.options.hostName);
     }
   }
+  const unobserved = pass.items.filter(({ item }) =>
+    item.want !== "absent" && !records.has(item.id, "observation")
+  );
+  await pass.lookAt(unobserved.map(({ item }) => item.id));
+  await removeFiles(pass, round.plan);
+  await pass.hooks.run("afterPass");
+  const report = await reportPass(pass, steps, hasInterimStatus);
+  const busy = records.all("busy");
+  if (pass.isInTurn) {
+    const hasActed = pass.watch.touched().some((id) => !busy.has(id));
+    memory.vainLooks = hasActed ? 0 : memory.vainLooks + 1;
+    pass.again(pass.turns.againMs({ hasActed, isBusy: busy.size > 0 }));
+  }
+  for (const { item, leaving } of pass.items) {
+    if (leaving) pass.again(leavingAgainMs);
+    if (hasPodmanHealth(item.id, pass.attributes)) pass.again(podmanHealthPollMs);
+  }
+  for (const delayMs of memory.hooks.call("requeueAfterMs")) pass.again(delayMs);
+  return { ...report, generation, againMs: pass.againMs, isBusy: busy.size > 0 };
+}
 
-  #noteWaiting(id: string, note: WaitReason & { readonly waitedMs: number }): void {
-    const found = this.#state.items.find(({ item }) => item.id === id)?.item;
-    if (found?.kind !== "instance" || found.want !== "running") return;
-    const { request } = this.#state.turns;
-    const isOnTrial = this.#state.memory.trials.isOn(id, request);
-    this.#notes.note(found, this.#state.attributes.get(id) ?? {}, {
-      ...note,
-      ...(isOnTrial && { trial: request }),
+/**
+ * Stops instances that must not run on this host after it was offline, and changes nothing else. The next pass writes the
+ * status. An instance that is waiting for its successor keeps running.
+ */
+export async function stopForbidden(pass: PassState, forbidden: readonly Instance[]) {
+  const notes = new PassNotes(pass);
+  const snapshot = await pass.snapshot();
+  pass.update(snapshot);
+  const held = { code: "WAIT_OTHERS", why: "what may not run here is stopped first" } as const;
+  for (const { item } of pass.items) {
+    const mustStop = item.want !== "running" && forbidden.some(({ id }) => isPartOf(item.id, id));
+    if (!mustStop) pass.records.of(item.id).held = held;
+  }
+  const { plan, items, answers } = await planRollingUpdate(pass, snapshot);
+  pass.update(snapshot, items);
+  for (const [id, response] of answers.responses) pass.records.of(id).answer = response;
+  if (plan.steps.length === 0 || pass.signal.aborted) return;
+  await releaseRemoved(pass, plan, await runPlan(pass, notes, plan));
+}
+
+/** Restores the restart counts and minimum-uptime checks from this host's last status. */
+function restoreFromStatus({ context, generation, memory, subject, turns }: PassState): void {
+  const { runs, trials } = memory;
+  const nowMs = context.clock.monotonicMs();
+  // The previous agent process may have changed instances and crashed before it wrote the status.
+  const mayHaveChanged = trials.isNew && subject.before?.acted !== generation;
+  trials.isNew = false;
+  for (const { id, phase, trial, restarts } of subject.before?.items ?? []) {
+    if (restarts !== undefined) runs.resume(id, restarts);
+    if (trial === turns.request) trials.resume(id, trial, nowMs);
+    else if (mayHaveChanged && isServing(phase)) trials.begin(id, turns.request);
+  }
+}
+
+/** Observes the existing items, and applies the restart backoff to items that have exited. */
+async function observeExisting(pass: PassState): Promise<void> {
+  pass.update(await pass.snapshot());
+  const reported = new Set(pass.subject.before?.items.map((each) => each.id));
+  const existing = pass.items.map(({ item }) => item).filter(({ id, owned, want }) =>
+    want === "running" && (owned.length > 0 || reported.has(id))
+  );
+  await pass.lookAt(existing.map(({ id }) => id));
+  const idle = needingStopped(pass.items, pass.subject.snapshot.instances);
+  await Promise.all(existing.map(async ({ id, kind, owned, properties }) => {
+    const { observation } = pass.records.of(id);
+    // A relationship without resources on this host cannot have exited, and jobs have their own retry policy.
+    if (kind === "edge" && owned.length === 0 || properties.job !== undefined) return;
+    if (!pass.isKnown(id) || observation === undefined || idle.has(id)) return;
+    const isHeld = observation.phase === "failed" && delayRestart(pass, id);
+    if (isHeld || pass.memory.runs.isLooping(id, pass.context.clock.monotonicMs())) {
+      recordFailure(pass, id, await pass.watch.failed(id, observation));
+    }
+  }));
+}
+
+/** Lets the jobs feature decide which jobs to run, based on the observations. */
+async function scheduleJobs(pass: PassState): Promise<void> {
+  const { memory: { hooks }, records } = pass;
+  const statusOf = (id: string) => hooks.first("jobStatus", id);
+  const hasJobs = pass.items.some(({ item }) => item.properties.job !== undefined);
+  if (!hasJobs && !hooks.first("jobOrders")?.size) return;
+  const snapshot = await pass.snapshot();
+  pass.update(snapshot);
+  const observed = pass.items.map(({ item }) => item.id).filter((id) =>
+    records.has(id, "observation")
+  );
+  const before = new Map(observed.map((id) => [id, statusOf(id)]));
+  for (const delayMs of await hooks.run("afterObserve", snapshot, pass.items)) pass.again(delayMs);
+  await pass.lookAt(observed.filter((id) => !sameJson(before.get(id), statusOf(id))));
+  for (const id of observed) {
+    const { observation } = records.of(id);
+    if (observation === undefined || statusOf(id)?.phase !== "failed") continue;
+    records.of(id).problem = await pass.watch.failed(id, observation);
+  }
+}
+
+/** Holds items whose preparation (an image pull, for example) is still running or has failed. */
+function holdUnprepared(pass: PassState): void {
+  for (const [id, cause] of pass.subject.waiting ?? []) {
+    pass.memory.trials.begin(id, pass.turns.request);
+    pass.records.of(id).held = reasonOf(cause);
+    if (cause.code === "AGENT_STEP_LASTS") markBusy(pass, id, cause);
+    else pass.records.of(id).problem = cause;
+  }
+}
+
+async function beforeStart(pass: PassState, isIncluded: (id: string) => boolean): Promise<void> {
+  const ids = new Set(pass.items.map(({ item }) => item.id).filter(isIncluded));
+  await pass.hooks.run("beforeStart", ids, pass.pathOf);
+}
+
+/** Plans and executes one round of steps. `isDone` is true if no further round is needed. */
+async function runRound(pass: PassState, notes: PassNotes) {
+  const snapshot = await pass.snapshot();
+  const { items, answers, plan: fullPlan } = await planRound(pass, snapshot);
+  const plan = withoutVainStarts(fullPlan, items, (id) => pass.serves(id));
+  pass.update(snapshot, items);
+  recordAnswers(pass, plan, answers);
+  if (plan.steps.length === 0 || pass.signal.aborted) return { plan, isDone: true };
+  if (await holdUnrecorded(pass, plan)) return { plan, isDone: false };
+  const starting = startedBy(plan);
+  await beforeStart(pass, (id) => starting.has(id));
+  if ((await pass.hooks.run("isOutdated", starting)).includes(true)) {
+    pass.again(changedAgainMs);
+    return { plan, isDone: true };
+  }
+  if (pass.endings.isNews()) await notes.tellEndings();
+  await recordRepairs(pass, plan);
+  // Check immediately before each start, because a disk can be unmounted while the start waits for earlier steps.
+  const result = await runPlan(pass, notes, plan, async (item) => {
+    const problem = (await pass.hooks.run("checkStart", item, pass.pathOf)).find(Boolean);
+    if (problem !== undefined) throw new ProblemError(problem);
+  });
+  await settlePlan(pass, plan, result);
+  return { plan, isDone: ![...result.outcomes.values()].some((each) => each.kind === "done") };
+}
+
+/**
+ * Holds new items that cannot be added to the last-applied record (on a full disk, for example), because they could never
+ * be removed. Returns true if the plan has steps for these items and must be recomputed.
+ */
+async function holdUnrecorded(pass: PassState, plan: HostPlan): Promise<boolean> {
+  const unrecorded = await pass.subject.recordNew?.(pass.items);
+  let isOutdated = false;
+  for (const { item: { id, want } } of pass.items) {
+    const problem = unrecorded?.get(id);
+    if (problem === undefined || want === "absent" || pass.records.has(id, "held")) continue;
+    pass.block(id, problem);
+    isOutdated ||= plan.steps.some(({ item }) => item === id);
+  }
+  return isOutdated;
+}
+
+/**
+ * Records a "repaired" event for each ready item whose files were changed outside Khutulun. Expected writes do not count: a
+ * rolling update, a longer restart delay after an exit, newly rendered files, and a port that is opened to other hosts.
+ */
+async function recordRepairs(pass: PassState, plan: HostPlan): Promise<void> {
+  if (pass.subject.before?.acted !== pass.generation) return;
+  const expected = new Set([...itemsRendered(plan.steps, pass.items), ...pass.portsToOpen()]);
+  for (const { item, do: effect } of plan.steps) {
+    const record = pass.records.of(item);
+    const isRepair = "write" in effect &&
+      !pass.context.hooks.call("ownsFile", effect.write.path).includes(true) &&
+      !expected.has(item) && !pass.previous(item)?.outdated && pass.memory.runs.ends(item) === 0;
+    if (!isRepair || record.isRepaired || record.observation?.phase !== "ready") continue;
+    record.isRepaired = true;
+    const steps = plan.steps.filter((each) => each.item === item).map(stepText);
+    await pass.record({ item, type: "repaired", data: { why: steps.join(", ") } });
+  }
+}
+
+function recordAnswers(pass: PassState, plan: HostPlan, answers: Answers): void {
+  const { records } = pass;
+  for (const [id, each] of answers.problems) records.of(id).problem = each;
+  records.clear("waiting");
+  for (const { item, why, code = "WAIT_PLUGIN" } of plan.later) {
+    if (!records.has(item, "held")) records.of(item).waiting = { code, why };
+  }
+  for (const [id, response] of answers.responses) {
+    records.of(id).answer = response;
+    if (typeof response.again === "object") pass.again(response.again.afterMs);
+  }
+  for (const { item, problem } of pass.items) {
+    if (problem === undefined) continue;
+    const found = plan.problems.find((each) => each.where?.subject === item.id);
+    if (found) records.of(item.id).problem = found;
+  }
+}
+
+function reportEndlessSteps({ context, records }: PassState, steps: readonly Step[]): void {
+  for (const id of new Set(steps.map(({ item }) => item))) {
+    records.of(id).problem = problem("AGENT_NEVER_DONE", {
+      what: `Instance "${id}" is not up to date after ${roundsMax} rounds of steps`,
+      where: { host: context.options.hostName, subject: id },
+      why: "Its plugin keeps asking for more steps",
+      fix: "Report it to the author of the plugin",
     });
   }
 }
@@ -362,4 +281,31 @@ function neverGone(
     fix:
       `Report it to the author of the plugin: its last answer to "remove" has to be "absent", with nothing owned`,
   });
+}
+
+/** Creates the secret files, certificates and sockets of instances. An instance is held if that fails. */
+async function provideFiles(pass: PassState): Promise<void> {
+  const items = pass.items.filter(({ item: { kind, want } }) =>
+    kind === "instance" && want !== "absent"
+  );
+  const results = await pass.context.hooks.run("provideFiles", items, pass.subject.state);
+  // If several features have a problem with an item, the first feature's problem is reported.
+  for (const { problems, requeueAfterMs } of results.toReversed()) {
+    pass.again(requeueAfterMs);
+    for (const [id, problem] of problems) pass.block(id, problem);
+  }
+}
+
+/** Removes the secret files, certificates and sockets of removed instances, after the instances have stopped. */
+async function removeFiles(pass: PassState, plan: HostPlan): Promise<void> {
+  const busy = new Set(plan.steps.map(({ item }) => item));
+  const items = pass.items.map(({ item }) => item);
+  const staying = new Set(items.filter(({ want }) => want !== "absent").map(({ name }) => name));
+  const gone = items.filter(({ id, kind, want, name }) =>
+    kind === "instance" && want === "absent" && !staying.has(name) && !busy.has(id) &&
+    pass.records.has(id, "answer") && !pass.records.has(id, "held")
+  );
+  for (const problems of (await pass.context.hooks.run("releaseFiles", gone)).toReversed()) {
+    for (const [id, problem] of problems) pass.records.of(id).problem = problem;
+  }
 }

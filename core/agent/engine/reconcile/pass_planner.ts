@@ -1,11 +1,11 @@
+/** Plans the steps of a pass. Each function holds the items that must not change yet for one reason, and plans the rest. */
+import type { HostPlan } from "../../../plan/mod.ts";
 import type { ServiceSnapshot } from "../../services/items/built_item.ts";
 import { needingStopped } from "../../services/items/needing_stopped.ts";
-import type { HookChain } from "../hook_chain.ts";
-import type { PassHooks, PathOf } from "../hooks.ts";
 import { itemsChanged } from "../host_plan/rendered_files.ts";
 import { reasonOf } from "./item_records.ts";
 import type { PassState } from "./pass_state.ts";
-import type { Restarts } from "./restarts/restarts.ts";
+import { delayRestart, recordFailure } from "./restarts/restarts.ts";
 
 /**
  * The range of the poll interval while an exclusive instance may still run on another host. That host sends a
@@ -14,124 +14,101 @@ import type { Restarts } from "./restarts/restarts.ts";
 const barredMinMs = 1_000;
 const barredMaxMs = 15_000;
 
-/** Plans the steps of a pass, leaving out the items that must not be changed yet. */
-export class PassPlanner {
-  readonly #state: PassState;
-  readonly #restarts: Restarts;
+/** Plans, holding items that a feature blocks, such as instances whose data is missing. */
+export async function planRound(pass: PassState, snapshot: ServiceSnapshot) {
+  const planned = await planWithoutExited(pass, snapshot);
+  const changing = new Set(planned.plan.steps.map(({ item }) => item));
+  const results = await pass.hooks.run("holdReasons", changing, pass.pathOf);
+  const blocked = new Map(results.flatMap((each) => [...each]));
+  if (blocked.size === 0) return planned;
+  for (const [id, problem] of blocked) pass.records.of(id).problem = problem;
+  pass.hold(new Map([...blocked].map(([id, each]) => [id, reasonOf(each)])), planned.items);
+  return await planWithoutDraining(pass, snapshot);
+}
 
-  constructor(state: PassState, restarts: Restarts) {
-    this.#state = state;
-    this.#restarts = restarts;
+/**
+ * Plans, holding items that have exited since they were observed or started, so that an exit that is detected late does
+ * not bypass the restart backoff or the restart limit.
+ */
+async function planWithoutExited(pass: PassState, snapshot: ServiceSnapshot) {
+  const { records } = pass;
+  const planned = await planWithoutDraining(pass, snapshot);
+  const starting = startedBy(planned.plan);
+  const restarting = planned.items.map(({ item }) => item).filter(({ id, want }) =>
+    want === "running" && (pass.isKnown(id) || records.has(id, "hasBegun")) && starting.has(id)
+  ).map(({ id }) => id);
+  await pass.lookAt(restarting);
+  const exited = restarting.filter((id) => records.of(id).observation?.phase === "failed");
+  const held = exited.filter((id) => delayRestart(pass, id));
+  for (const id of held) {
+    recordFailure(pass, id, await pass.watch.failed(id, records.of(id).observation!));
   }
+  return held.length > 0 ? await planWithoutDraining(pass, snapshot) : planned;
+}
 
-  /** Plans, holding items that a feature blocks, such as instances whose data is missing. */
-  async planWithData(snapshot: ServiceSnapshot, hooks: HookChain<PassHooks>, pathOf: PathOf) {
-    const planned = await this.#planWithoutEnded(snapshot);
-    const changing = new Set(planned.plan.steps.map(({ item }) => item));
-    const missing = new Map(
-      (await hooks.run("holdReasons", changing, pathOf)).flatMap((each) => [...each]),
-    );
-    if (missing.size === 0) return planned;
-    for (const [id, found] of missing) this.#state.records.of(id).problem = found;
-    this.#state.hold(
-      new Map([...missing].map(([id, each]) => [id, reasonOf(each)])),
-      planned.items,
-    );
-    return await this.#planWithoutUsed(snapshot);
-  }
+/** Plans, holding replicas that are still draining. The same plan reconfigures their clients. */
+async function planWithoutDraining(pass: PassState, snapshot: ServiceSnapshot) {
+  const { endings } = pass;
+  const planned = await planRollingUpdate(pass, snapshot);
+  const used = await endings.stillUsed(planned.plan.steps, (id) => pass.isReady(id));
+  if (used.size === 0) return planned;
+  pass.hold(pass.turns.withUsed(used), planned.items);
+  for (const [id, why] of used) pass.records.of(id).outdated = why;
+  pass.again(endings.againMs);
+  return await planRollingUpdate(pass, { ...snapshot, state: endings.seen });
+}
 
-  /**
-   * Plans, holding items that have exited since they were observed or started, so that a late-detected exit does not
-   * bypass the restart backoff or the restart limit.
-   */
-  async #planWithoutEnded(snapshot: ServiceSnapshot) {
-    const planned = await this.#planWithoutUsed(snapshot);
-    const starts = planned.plan.steps.filter(({ gate }) => gate === "start");
-    const again = planned.items.map(({ item }) => item).filter(({ id, want }) =>
-      want === "running" &&
-      (this.#state.isKnown(id) || this.#state.records.has(id, "hasBegun")) &&
-      starts.some(({ item }) => item === id)
-    ).map(({ id }) => id);
-    await this.#state.lookAt(again);
-    const ended = again.filter((id) => this.#state.records.of(id).observation?.phase === "failed");
-    const held = ended.filter((id) => this.#restarts.holdBack(id));
-    for (const id of held) {
-      this.#restarts.fail(
-        id,
-        await this.#state.watch.failed(id, this.#state.records.of(id).observation!),
-      );
-    }
-    return held.length > 0 ? await this.#planWithoutUsed(snapshot) : planned;
-  }
+/** Plans, holding instances that are fenced, wait for their successor, or wait for their turn in a rolling update. */
+export async function planRollingUpdate(pass: PassState, snapshot: ServiceSnapshot) {
+  const serving = pass.turns.stillNeeded();
+  const fenced = await pass.fenced.barred();
+  const items = pass.context.planner.items(snapshot);
+  pass.hold(serving, items);
+  for (const [id, why] of serving) pass.records.of(id).outdated = why;
+  pass.hold(fenced, items);
+  scheduleFencePoll(pass, fenced.size > 0);
+  const planned = await planWithoutIdle(pass, snapshot);
+  const isReady = (id: string) => pass.isReady(id);
+  const changing = new Set([...itemsChanged(planned.plan.steps, planned.items)].filter(isReady));
+  const waiting = pass.turns.notYet(changing, isReady);
+  if (waiting.size > 0 || serving.size > 0) pass.isInTurn = true;
+  if (waiting.size === 0) return planned;
+  pass.hold(waiting, planned.items);
+  for (const [id, why] of waiting) pass.records.of(id).outdated = why;
+  return await planUnheld(pass, snapshot);
+}
 
-  /** Plans, holding replicas that are still draining. The same plan reconfigures their clients. */
-  async #planWithoutUsed(snapshot: ServiceSnapshot) {
-    const { endings } = this.#state;
-    const planned = await this.planInTurn(snapshot);
-    const used = await endings.stillUsed(planned.plan.steps, (id) => this.#state.isReady(id));
-    if (used.size === 0) return planned;
-    this.#state.hold(this.#state.turns.withUsed(used), planned.items);
-    for (const [id, why] of used) this.#state.records.of(id).outdated = why;
-    this.#state.again(endings.againMs);
-    return await this.planInTurn({ ...snapshot, state: endings.seen });
-  }
+function scheduleFencePoll(pass: PassState, isFenced: boolean): void {
+  const { context, fenced, memory } = pass;
+  const nowMs = context.clock.monotonicMs();
+  memory.barredSinceMs = isFenced ? memory.barredSinceMs ?? nowMs : undefined;
+  if (memory.barredSinceMs === undefined) return;
+  const waitedMs = nowMs - memory.barredSinceMs;
+  pass.again(Math.min(Math.max(waitedMs, barredMinMs), barredMaxMs, fenced.leftMs));
+}
 
-  /** Plans, holding instances that are fenced, wait for their successor, or wait for their turn in a rolling update. */
-  async planInTurn(snapshot: ServiceSnapshot) {
-    const { planner } = this.#state.context;
-    const serving = this.#state.turns.stillNeeded();
-    const barred = await this.#state.fenced.barred();
-    const items = planner.items(snapshot);
-    this.#state.hold(serving, items);
-    for (const [id, why] of serving) this.#state.records.of(id).outdated = why;
-    this.#state.hold(barred, items);
-    this.#lookAgain(barred.size > 0);
-    const planned = await this.#planWithoutIdle(snapshot);
-    const changing = new Set(
-      [...itemsChanged(planned.plan.steps, planned.items)].filter((id) => this.#state.isReady(id)),
-    );
-    const waiting = this.#state.turns.notYet(changing, (id) => this.#state.isReady(id));
-    if (waiting.size === 0 && serving.size === 0) return planned;
-    this.#state.isInTurn = true;
-    if (waiting.size === 0) return planned;
-    this.#state.hold(waiting, planned.items);
-    for (const [id, why] of waiting) this.#state.records.of(id).outdated = why;
-    return await this.#plan(snapshot);
-  }
+/** Plans, holding the start of instances whose dependencies were stopped for an unknown time. */
+async function planWithoutIdle(pass: PassState, snapshot: ServiceSnapshot) {
+  const planned = await planUnheld(pass, snapshot);
+  const starting = startedBy(planned.plan);
+  const idle = [...needingStopped(planned.items, snapshot.instances)].filter(([id]) =>
+    starting.has(id)
+  );
+  if (idle.length === 0) return planned;
+  pass.hold(new Map(idle), planned.items);
+  for (const [id, why] of idle) pass.records.of(id)[pass.serves(id) ? "outdated" : "idle"] = why;
+  return await planUnheld(pass, snapshot);
+}
 
-  #lookAgain(isBarred: boolean): void {
-    const { context, fenced, memory } = this.#state;
-    const nowMs = context.clock.monotonicMs();
-    memory.barredSinceMs = isBarred ? memory.barredSinceMs ?? nowMs : undefined;
-    if (memory.barredSinceMs === undefined) return;
-    const waitedMs = nowMs - memory.barredSinceMs;
-    const rarelyMs = Math.min(Math.max(waitedMs, barredMinMs), barredMaxMs);
-    this.#state.again(Math.min(rarelyMs, fenced.leftMs));
-  }
+function planUnheld(pass: PassState, snapshot: ServiceSnapshot) {
+  return pass.context.planner.plan(snapshot, pass.records.all("held"), {
+    takes: true,
+    isDown: (id) => pass.isDown(id),
+    isUnstarted: (id) => pass.records.of(id).observation?.phase === "pending",
+  });
+}
 
-  /** Plans, holding the start of instances whose dependencies were stopped for an unknown time. */
-  async #planWithoutIdle(snapshot: ServiceSnapshot) {
-    const planned = await this.#plan(snapshot);
-    const starting = new Set(
-      planned.plan.steps.filter(({ gate }) => gate === "start").map(({ item }) => item),
-    );
-    const idle = new Map(
-      [...needingStopped(planned.items, snapshot.instances)].filter(([id]) => starting.has(id)),
-    );
-    if (idle.size === 0) return planned;
-    this.#state.hold(idle, planned.items);
-    for (const [id, why] of idle) {
-      if (this.#state.serves(id)) this.#state.records.of(id).outdated = why;
-      else this.#state.records.of(id).idle = why;
-    }
-    return await this.#plan(snapshot);
-  }
-
-  #plan(snapshot: ServiceSnapshot) {
-    return this.#state.context.planner.plan(snapshot, this.#state.records.all("held"), {
-      takes: true,
-      isDown: (id) => this.#state.isDown(id),
-      isUnstarted: (id) => this.#state.records.of(id).observation?.phase === "pending",
-    });
-  }
+/** Returns the ids of the items that a plan starts. */
+export function startedBy({ steps }: HostPlan): Set<string> {
+  return new Set(steps.filter(({ gate }) => gate === "start").map(({ item }) => item));
 }

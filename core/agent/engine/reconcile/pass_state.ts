@@ -1,10 +1,11 @@
-import { type JsonObject, sameJson, type WaitReason } from "../../../base/mod.ts";
+import { type JsonObject, type Problem, sameJson, type WaitReason } from "../../../base/mod.ts";
 import { FlapDamper } from "../../../mesh/mod.ts";
+import type { ObservedItem } from "../../../store/mod.ts";
+import type { Signal } from "../../runtime/context/bus.ts";
 import type { Happening } from "../../runtime/context/happenings.ts";
 import { hasRendered } from "../../services/items/artifact_names.ts";
 import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
 import { remoteReplicas } from "../../services/items/find_elsewhere.ts";
-import { readHealthChecks } from "../../services/items/health.ts";
 import {
   isEnding,
   isOut,
@@ -13,22 +14,22 @@ import {
   type ServiceState,
 } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
+import { HookChain } from "../hook_chain.ts";
+import type { PassHooks, PathOf } from "../hooks.ts";
 import { Endings } from "./draining/endings.ts";
 import { FencedInstances } from "./fenced_instances.ts";
 import { Foreseen } from "./foreseen.ts";
-import { ItemRecords } from "./item_records.ts";
+import { isPartOf, ItemRecords, reasonOf } from "./item_records.ts";
 import { ItemWatch } from "./item_watch.ts";
+import { isServing } from "./observations.ts";
 import type { PassMemory, PassSubject } from "./pass_types.ts";
 import { Turns } from "./rolling_update/turns.ts";
 
 /** The state that the stages of one reconcile pass share. */
 export class PassState {
-  readonly context: EngineContext;
-  readonly memory: PassMemory;
-  readonly subject: PassSubject;
-  readonly signal: AbortSignal;
   readonly generation: number;
   readonly records = new ItemRecords();
+  readonly hooks = new HookChain<PassHooks>();
   /** Observed or predicted attributes by item id, including items on other hosts. */
   readonly attributes: Map<string, JsonObject>;
   readonly watch: ItemWatch;
@@ -47,26 +48,22 @@ export class PassState {
   againMs: number | undefined;
 
   constructor(
-    context: EngineContext,
-    memory: PassMemory,
-    subject: PassSubject,
-    signal: AbortSignal,
+    readonly context: EngineContext,
+    readonly memory: PassMemory,
+    readonly subject: PassSubject,
+    readonly signal: AbortSignal,
   ) {
-    this.context = context;
-    this.memory = memory;
-    this.subject = subject;
-    this.signal = signal;
     const graph = subject.state.graph!;
     this.generation = graph.generation;
     this.foreseen = new Foreseen(context.planner);
     this.attributes = new Map(subject.snapshot.attributes);
-    const checks = readHealthChecks(graph.spec.clout);
+
     this.fenced = new FencedInstances(context, subject.state);
     this.turns = new Turns(context, subject.state, memory);
     this.endings = new Endings(context, subject.state, memory, subject.snapshot);
     this.#elsewhere = subject.snapshot.elsewhere;
     this.#dampReplicas();
-    this.watch = new ItemWatch(context, subject.state, subject.snapshot.realisers, checks, memory);
+    this.watch = new ItemWatch(context, subject, memory);
   }
 
   /** Flap damping, if the service renders files: a replica's readiness counts only after it has lasted for a moment. */
@@ -90,7 +87,7 @@ export class PassState {
       (each) => phaseOf(state, each) === "ready",
       this.context.clock.monotonicMs(),
     );
-    if (afterMs !== undefined) this.again(afterMs);
+    this.again(afterMs);
     return damping;
   }
 
@@ -142,26 +139,49 @@ export class PassState {
     }
   }
 
+  item(id: string): BuiltItem | undefined {
+    return this.items.find(({ item }) => item.id === id);
+  }
+
+  /** Returns an item's entry in this host's previous status. */
+  previous(id: string): ObservedItem | undefined {
+    return this.subject.before?.items.find((each) => each.id === id);
+  }
+
+  readonly pathOf: PathOf = (directory) => {
+    const path = this.attributes.get(directory)?.path;
+    return typeof path === "string" ? path : undefined;
+  };
+
   /** Leaves instances and their relationships unchanged for the rest of the pass. */
   hold(instances: ReadonlyMap<string, WaitReason>, items: readonly BuiltItem[]): void {
     for (const [id, reason] of instances) {
       for (const { item } of items) {
-        if (item.id === id || item.id.startsWith(`${id}.`)) this.records.of(item.id).held = reason;
+        if (isPartOf(item.id, id)) this.records.of(item.id).held = reason;
       }
     }
   }
 
+  /** Records an item's problem, and leaves the item unchanged for the rest of the pass. */
+  block(id: string, problem: Problem): void {
+    Object.assign(this.records.of(id), { problem, held: reasonOf(problem) });
+  }
+
+  /** Whether an item was up to date and running in this generation, so that starting it again counts as a restart. */
+  wasUpToDate(id: string): boolean {
+    const { phase, outdated } = this.previous(id) ?? {};
+    return this.subject.before?.acted === this.generation && outdated === undefined &&
+      isServing(phase);
+  }
+
   /** Whether an earlier pass has applied this generation to the item, so that any later exit was not requested. */
   isKnown(id: string): boolean {
-    const { before } = this.subject;
-    return before?.acted === this.generation &&
-      before.items.find((each) => each.id === id)?.busy === undefined;
+    return this.subject.before?.acted === this.generation && this.previous(id)?.busy === undefined;
   }
 
   /** Whether an instance is observed as ready, and was ready or degraded in the last status. */
   serves(id: string): boolean {
-    const before = this.subject.before?.items.find((each) => each.id === id)?.phase;
-    return (before === "ready" || before === "degraded") && !this.records.has(id, "unwell") &&
+    return isServing(this.previous(id)?.phase) && !this.records.has(id, "unwell") &&
       this.records.of(id).observation?.phase === "ready";
   }
 
@@ -170,8 +190,7 @@ export class PassState {
    * connection draining: replacing an unhealthy replica costs no availability, and may be the repair.
    */
   isReady(id: string): boolean {
-    const reported = this.subject.before?.items.find((each) => each.id === id)?.phase;
-    return reported === "ready" && this.serves(id);
+    return this.previous(id)?.phase === "ready" && this.serves(id);
   }
 
   /** Whether the last observation found the item not running. An item whose restart failed may still have a process. */
@@ -196,8 +215,22 @@ export class PassState {
     return new Set(opened.map(({ id }) => id));
   }
 
-  again(afterMs: number): void {
-    this.againMs = Math.min(this.againMs ?? Infinity, afterMs);
+  /** Requests another pass after a delay. The shortest requested delay wins. */
+  again(afterMs: number | undefined): void {
+    if (afterMs !== undefined) this.againMs = Math.min(this.againMs ?? Infinity, afterMs);
+  }
+
+  publishProgress(progress: Extract<Signal, { kind: "progress" }>["progress"]): void {
+    const { ref } = this.subject.state;
+    this.context.bus.publish({ kind: "progress", ref, generation: this.generation, progress });
+  }
+
+  /** Notifies the other hosts, and the other services on this host, that this host has written a new status. */
+  notifyStatus(): void {
+    const { bus, host, membership } = this.context;
+    const { ref } = this.subject.state;
+    membership.hint({ ref, generation: this.generation, observer: host });
+    bus.publish({ kind: "reported", ref });
   }
 
   /** Records an event for this service. */

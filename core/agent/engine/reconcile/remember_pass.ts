@@ -1,17 +1,13 @@
-import type { Finding } from "./observations.ts";
-import type { PassMemory, PassSubject } from "./pass_types.ts";
+import { type Findings, isServing } from "./observations.ts";
 import type { PassState } from "./pass_state.ts";
-
-type Findings = ReadonlyMap<string, Finding>;
+import type { PassMemory, PassSubject } from "./pass_types.ts";
 
 /** Stores the units and hosts to watch, and the health checks to run, until the next pass. */
 export function rememberPass(pass: PassState, findings: Findings): void {
   const { context, memory, subject } = pass;
   forgetOthers(pass);
   const nowMs = context.clock.monotonicMs();
-  for (const [id, { phase }] of findings) {
-    if (phase === "ready") memory.backoff.ready(id, nowMs);
-  }
+  for (const [id, { phase }] of findings) if (phase === "ready") memory.backoff.ready(id, nowMs);
   memory.names = pass.names();
   memory.neighbours = neighboursOf(subject, context.host);
   memory.checks = checksOf(pass, findings);
@@ -24,9 +20,7 @@ function forgetOthers({ generation, items, memory }: PassState): void {
   for (const id of unread) if (!ids.has(id)) unread.delete(id);
   for (const notes of [backoff, checked, runs, logs, trials]) notes.keepOnly(ids);
   for (const since of [doneSince, ailingSince]) {
-    for (const key of since.keys()) {
-      if (!key.startsWith(`${generation} `)) since.delete(key);
-    }
+    for (const key of since.keys()) if (!key.startsWith(`${generation} `)) since.delete(key);
   }
 }
 
@@ -38,7 +32,7 @@ function checksOf(
     const check = watch.checkOf(item.id);
     const run = watch.checkRunner(item.id);
     const phase = findings.get(item.id)?.phase;
-    const runs = phase === "ready" || phase === "degraded" || phase === "starting";
+    const runs = isServing(phase) || phase === "starting";
     return check && run && runs
       ? [{ item: item.id, generation, wasOk: phase === "ready", check, run }]
       : [];

@@ -16,20 +16,19 @@ import { rollBackFailedUpdate } from "../deploy/rollbacks.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { HookChain } from "../hook_chain.ts";
 import { bootChecks } from "./boot_gate.ts";
-import { bringFirst } from "./bring_first.ts";
 import { CheckHistory } from "./check_history.ts";
 import { ItemLogs } from "./item_logs.ts";
-import { leftScripts } from "./left_scripts.ts";
+import { isPartOf } from "./item_records.ts";
 import { MadeRecord } from "./made_record.ts";
-import { OrphanCleanup } from "./orphan_cleanup.ts";
+import { leftScripts, OrphanCleanup } from "./orphan_cleanup.ts";
 import { ParentWatch } from "./parent_watch.ts";
-import { Pass } from "./pass.ts";
-import { soonest } from "./pass_report.ts";
+import { runPass, stopForbidden } from "./pass.ts";
+import { PassState } from "./pass_state.ts";
 import type { PassMemory, PassResult } from "./pass_types.ts";
 import { RestartBackoff } from "./restarts/restart_backoff.ts";
 import { Runs } from "./restarts/runs.ts";
 import { Trials } from "./rolling_update/trials.ts";
-import { isPartOf, isWantedOn } from "./tombstones.ts";
+import { isWantedOn } from "./tombstones.ts";
 
 export type WorkersDeployer = Pick<
   Deployer,
@@ -52,11 +51,7 @@ export class ServiceWorker {
   #runsHere = false;
   readonly #parent: ParentWatch;
 
-  constructor(
-    context: EngineContext,
-    ref: ServiceRef,
-    deployer: WorkersDeployer,
-  ) {
+  constructor(context: EngineContext, ref: ServiceRef, deployer: WorkersDeployer) {
     this.#context = context;
     this.#ref = ref;
 
@@ -98,10 +93,10 @@ export class ServiceWorker {
 
   /** Records a unit change. Returns whether the unit belongs to this service. */
   noteChange(unit: string): boolean {
-    const isOwn = this.#memory.names.has(unit);
-    if (isOwn) this.#memory.hooks.call("onUnitChanged", unit);
-    if (isOwn) this.#memory.changed.add(unit);
-    return isOwn;
+    if (!this.isWatching(unit)) return false;
+    this.#memory.hooks.call("onUnitChanged", unit);
+    this.#memory.changed.add(unit);
+    return true;
   }
 
   /** Whether a unit has changed since the last pass observed it. Starts by the pass itself do not count. */
@@ -164,53 +159,38 @@ export class ServiceWorker {
       const left = await this.#orphans.remove(state, () => [], signal);
       // Let features release the deleted service's state, which would block a later service with the same name.
       await new HookChain(await hooks.run("forPass", state)).run("afterPass");
-      return {
-        generation: 0,
-        ...left,
-        isGone: left.againMs === undefined && left.problems.length === 0,
-      };
+      const isGone = left.againMs === undefined && left.problems.length === 0;
+      return { generation: 0, ...left, isGone };
     }
-    this.#others = new Set(
-      [...externalNodesIn(state.graph.spec.clout).values()].map((each) => each.service),
-    );
+    const { generation, spec: { clout } } = state.graph;
+    this.#others = new Set([...externalNodesIn(clout).values()].map((each) => each.service));
     this.#runsHere = state.instances.some((each) => each.host === host && each.want === "running");
-    this.#isOpen = isOpenToOthers(state.graph.spec.clout) ||
-      isTrustedByOthers(state.graph.spec.clout);
+    this.#isOpen = isOpenToOthers(clout) || isTrustedByOthers(clout);
     hooks.call("onService", state);
     await letGo(this.#context, state);
     const stopped = hooks.call("stoppedInstances", this.#ref);
     const current = await currentSnapshot(this.#context, state);
     const instances = current.instances.filter(({ ejected }) => !ejected);
-    const wanted = without(
-      { ...current, instances },
-      state.instances.filter(({ id, host }) =>
-        host === this.#context.host && stopped.some(({ ids }) => ids.has(id))
-      ),
-    );
+    const mustStop = (each: Instance) =>
+      each.host === host && stopped.some(({ ids }) => ids.has(each.id));
+    const wanted = without({ ...current, instances }, state.instances.filter(mustStop));
     const left = await leftScripts(this.#context, state, wanted);
     const snapshot = left.length > 0 ? { ...wanted, left } : wanted;
-    const { problems } = await this.#orphans.remove(
-      state,
-      () => this.#context.planner.items(snapshot),
-      signal,
-    );
-    const { generation } = state.graph;
-    const replaced = await this.#orphans.removeReplaced(generation, {
-      here: () => this.#context.planner.items(snapshot),
-      bring: (ids) => bringFirst(this.#context, { generation, snapshot }, ids, signal),
-    }, signal);
+    const here = () => this.#context.planner.items(snapshot);
+    const { problems } = await this.#orphans.remove(state, here, signal);
+    const replaced = await this.#orphans.removeReplaced(generation, snapshot, signal);
     if (replaced.isDone) {
       const isWell = replaced.problems.length === 0 && !signal.aborted;
       return isWell ? await this.pass(signal) : { generation, problems: replaced.problems };
     }
-    const before = state.observed.get(this.#context.host);
+    const before = state.observed.get(host);
     const { waiting } = replaced;
     const acted = waiting.size === 0 ? generation : undefined;
     const making = { pins: snapshot.realisers.pins, leaving: this.#orphans.leaving };
     const recordNew = (built: readonly BuiltItem[]) => this.#made.add(acted, { ...making, built });
     const subject = { state, before, snapshot, waiting, recordNew };
-    const pass = new Pass(this.#context, this.#memory, subject, signal);
-    const result = await pass.run();
+    const pass = new PassState(this.#context, this.#memory, subject, signal);
+    const result = await runPass(pass);
     if (!signal.aborted) {
       for (const each of stopped) each.seen();
       lasting.forget(this.#ref, begunMs);
@@ -220,11 +200,10 @@ export class ServiceWorker {
       const resting = await dataAtRest(this.#context, state);
       await this.#made.replace(result.generation, { ...making, built: pass.items }, resting);
     }
-    return {
-      ...result,
-      problems: [...result.problems, ...problems],
-      againMs: soonest(result.againMs, parentMs),
-    };
+    const againMs = parentMs === undefined
+      ? result.againMs
+      : Math.min(result.againMs ?? Infinity, parentMs);
+    return { ...result, problems: [...result.problems, ...problems], againMs };
   }
 
   /**
@@ -239,7 +218,7 @@ export class ServiceWorker {
     await hooks.run("verifyState", state);
     if (state.graph === undefined) return;
     // An instance that was ejected while the host was offline starts unchanged.
-    if (state.instances.some((each) => isEjectedHere(this.#context, each))) return;
+    if (state.instances.some((each) => each.ejected && each.host === host)) return;
     const barred = [
       ...(await Promise.all(bootChecks.map((check) => check(state, host)))).flat(),
       ...await this.#withoutData(state),
@@ -253,12 +232,9 @@ export class ServiceWorker {
       await this.#orphans.remove(state, () => planner.items(snapshot), signal);
     }
     if (barred.length > 0) {
-      const subject = {
-        state,
-        before: state.observed.get(host),
-        snapshot: without(snapshot, barred),
-      };
-      await new Pass(this.#context, this.#memory, subject, signal).stopBarred(barred);
+      const before = state.observed.get(host);
+      const subject = { state, before, snapshot: without(snapshot, barred) };
+      await stopForbidden(new PassState(this.#context, this.#memory, subject, signal), barred);
     }
     if (!hasSecrets) return;
     const starting = planner.items(snapshot).map(({ item }) => item).filter(({ kind, id }) =>
@@ -284,15 +260,13 @@ export class ServiceWorker {
   async checkHealth(signal: AbortSignal): Promise<boolean> {
     const { clock } = this.#context;
     const { checked, checks } = this.#memory;
-    const news = await Promise.all(
-      checks.map(async ({ item, generation, wasOk, check, run }) => {
-        if (!checked.isDue(item, check.intervalMs, clock.monotonicMs())) return false;
-        const { ok } = await run(signal);
-        if (signal.aborted) return false;
-        const failures = checked.note(item, generation, ok, clock.monotonicMs());
-        return ok !== wasOk || failures === check.restartAfter;
-      }),
-    );
+    const news = await Promise.all(checks.map(async ({ item, generation, wasOk, check, run }) => {
+      if (!checked.isDue(item, check.intervalMs, clock.monotonicMs())) return false;
+      const { ok } = await run(signal);
+      if (signal.aborted) return false;
+      const failures = checked.note(item, generation, ok, clock.monotonicMs());
+      return ok !== wasOk || failures === check.restartAfter;
+    }));
     return news.includes(true);
   }
 }
@@ -305,21 +279,11 @@ function without(snapshot: ServiceSnapshot, barred: readonly Instance[]): Servic
   return { ...snapshot, instances };
 }
 
-function isEjectedHere(
-  { host }: Pick<EngineContext, "host">,
-  each: ServiceState["instances"][number],
-): boolean {
-  return each.ejected === true && each.host === host;
-}
-
 /**
  * Removes ejected instances from the ledger, so that neither this pass nor orphan cleanup deletes their resources.
  * Idempotent.
  */
-async function letGo(
-  context: Pick<EngineContext, "host" | "own">,
-  { instances, ref }: Pick<ServiceState, "instances" | "ref">,
-): Promise<void> {
+async function letGo(context: EngineContext, { instances, ref }: ServiceState): Promise<void> {
   const ejected = instances.filter(({ ejected }) => ejected);
   if (ejected.length === 0) return;
   const staying = instances.filter(({ want, host }) => want !== "absent" && host === context.host);

@@ -6,7 +6,7 @@ import type { BuiltItem } from "../../services/items/built_item.ts";
 import { isBeingDeleted } from "../../services/state/being_deleted.ts";
 import { instancesOf, isRemoved, type ServiceState } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
-import type { ItemRecords } from "./item_records.ts";
+import { isPartOf, type ItemRecords } from "./item_records.ts";
 import type { PassMemory } from "./pass_types.ts";
 
 /** The results of the last planning round that determine which removals are complete. */
@@ -39,9 +39,7 @@ export async function finishTombstones(
   const gone: Instance[] = [];
   const cleared: string[] = [];
   for (const instance of mine) {
-    const ids = facts.items.filter(({ item }) => isPartOf(item.id, instance.id)).map(({ item }) =>
-      item.id
-    );
+    const ids = facts.items.map(({ item }) => item.id).filter((id) => isPartOf(id, instance.id));
     const isDone = ids.every((id) => {
       const { answer, problem, held } = facts.records.of(id);
       return answer !== undefined && !busy.has(id) && problem === undefined && held === undefined &&
@@ -58,18 +56,20 @@ export async function finishTombstones(
   await own.ledger.set(state.ref, cleared.map((item) => ({ item, resources: [] })));
   for (const instance of gone) {
     await context.fence.forget(state.ref, instance.id);
-    if (!isRemoved(state, instance)) {
-      await context.recorder.record({
-        ref: state.ref,
-        item: instance.id,
-        type: "removed",
-        data: { host, ...(instance.ejected && { ejected: true as const }) },
-      });
-    }
+    if (isRemoved(state, instance)) continue;
+    const data = { host, ...(instance.ejected && { ejected: true as const }) };
+    await context.recorder.record({ ref: state.ref, item: instance.id, type: "removed", data });
   }
   return {
     removed: gone.map(({ id, epoch }) => ({ id, epoch })),
-    finish: (written) => finish(context, state, { gone, keeping, written, ...facts }),
+    async finish(written) {
+      await freeRemovedClaims(context, state.ref, gone);
+      if (await isBeingDeleted(context.store, state)) {
+        return await completeDeletion(context, state, facts, written);
+      }
+      if (keeping.length > 0) await removeKept(context, state.ref, keeping);
+      return false;
+    },
   };
 }
 
@@ -81,27 +81,16 @@ export function isWantedOn(host: string, item: string, instances: readonly Insta
   );
 }
 
-/** Whether an item is the given instance or one of its relationships. */
-export function isPartOf(item: string, instance: string): boolean {
-  return item === instance || item.startsWith(`${instance}.`);
-}
-
-async function finish(
+/** Removes the service from shared storage if all hosts have acknowledged the removal of its instances. */
+async function completeDeletion(
   context: EngineContext,
   state: ServiceState,
-  { gone, keeping, written, deleteChildren, forgetMade }: RemovalFacts & {
-    readonly gone: readonly Instance[];
-    readonly keeping: readonly BuiltItem[];
-    readonly written: ObservedSpec;
-  },
+  { deleteChildren, forgetMade }: RemovalFacts,
+  written: ObservedSpec,
 ): Promise<boolean> {
   const { store, recorder } = context;
   const { ref } = state;
-  await freeRemovedClaims(context, ref, gone);
-  if (!await isBeingDeleted(store, state)) {
-    if (keeping.length > 0) await removeKept(context, ref, keeping);
-    return false;
-  }
+
   const after = { ...state, observed: await observedNow(context, state, written) };
   const isGone = state.instances.every((each) => each.want === "absent" && isRemoved(after, each));
   if (!isGone) return false;

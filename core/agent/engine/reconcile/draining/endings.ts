@@ -6,7 +6,9 @@ import {
   type WaitReason,
 } from "../../../../base/mod.ts";
 import { durationMs, type Instance, partsOfInstanceId, type Step } from "../../../../plan/mod.ts";
+import type { Clock, Files } from "../../../../ports/mod.ts";
 import type { ObservedSpec } from "../../../../store/mod.ts";
+import { connectionsTo } from "../../../services/claims/connections.ts";
 import type { ServiceSnapshot } from "../../../services/items/built_item.ts";
 import {
   endsProgram,
@@ -20,7 +22,6 @@ import { isEnding, phaseOf, type ServiceState } from "../../../services/state/se
 import type { EngineContext } from "../../engine_context.ts";
 import { abortedProblem } from "../../execute/execution.ts";
 import { drainAcknowledgements, type LocalClients } from "./drain_acknowledgements.ts";
-import { fallQuiet } from "./fall_quiet.ts";
 
 const drainUsualMs = 10_000;
 
@@ -30,6 +31,10 @@ const lookEveryMs = 1_000;
 /** Limits how long a pass waits for connections to close, because the pass blocks all other work on the service. */
 const quietMaxMs = 10_000;
 const quietAgainMs = 5_000;
+/** A port is idle after this long without a new connection. Load balancers probe their backends once a second. */
+const quietMs = 1_200;
+
+const connectionPollMs = 100;
 
 /** The connection draining state that lasts from one pass to the next. */
 export interface EndingMemory {
@@ -136,7 +141,9 @@ export class Endings {
   async quiet(step: Step, signal: AbortSignal): Promise<void> {
     const copy = this.#free.has(step.item) ? this.#here(step.item) : undefined;
     if (copy === undefined || !endsProgram(step)) return;
-    const quiet = this.#quiet.get(copy.id) ?? this.#fallQuiet(copy, signal);
+    const withinMs = Math.min(this.#leftMs(copy), quietMaxMs);
+    const quiet = this.#quiet.get(copy.id) ??
+      fallQuiet(this.#portsOf(copy), this.#context, withinMs, signal);
     this.#quiet.set(copy.id, quiet);
     try {
       if (await quiet || this.#leftMs(copy) <= 0) return;
@@ -194,28 +201,18 @@ export class Endings {
       this.#free.add(copy.id);
       return undefined;
     }
-    const names = awaitedNames(
-      using.map(({ instance, service }) =>
-        qualifiedName(instance.id, service.ref, this.#state.ref)
-      ),
-    ).join(", ");
+    const { ref } = this.#state;
+    const ids = using.map(({ instance, service }) => qualifiedName(instance.id, service.ref, ref));
+    const names = awaitedNames(ids).join(", ");
     if (this.#leftMs(copy) <= 0) {
       const hosts = [...new Set(using.map(({ instance }) => instance.host))].join(", ");
       logger.log("warning", `${copy.id} ends though ${names} may still use it`, { hosts });
       return undefined;
     }
     this.#waiting.add(copy.id);
-    return {
-      code: "WAIT_USED",
-      why: `it keeps running until ${names} no longer ${
-        using.length === 1 ? "uses" : "use"
-      } it, for ${formatDurationMs(drainMs)} at most`,
-    };
-  }
-
-  #fallQuiet(copy: Instance, signal: AbortSignal): Promise<boolean> {
-    const withinMs = Math.min(this.#leftMs(copy), quietMaxMs);
-    return fallQuiet(this.#portsOf(copy), this.#context, withinMs, signal);
+    const [verb, limit] = [using.length === 1 ? "uses" : "use", formatDurationMs(drainMs)];
+    const why = `it keeps running until ${names} no longer ${verb} it, for ${limit} at most`;
+    return { code: "WAIT_USED", why };
   }
 
   /** Returns the delay before stopping a drained replica: 0, unless this pass timed out waiting for its connections. */
@@ -280,4 +277,27 @@ export class Endings {
 
 function nodeOf({ id }: Pick<Instance, "id">): string {
   return partsOfInstanceId(id).node;
+}
+
+/**
+ * Waits until the ports have no open or new connections. Clients may keep connecting briefly after they were signalled
+ * to reload. Returns false on timeout.
+ */
+export async function fallQuiet(
+  ports: ReadonlySet<number>,
+  { clock, files }: { readonly clock: Clock; readonly files: Pick<Files, "readText"> },
+  withinMs: number,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const endMs = clock.monotonicMs() + withinMs;
+  let known = await connectionsTo(ports, files);
+  let newestMs = clock.monotonicMs();
+  for (let nowMs = newestMs; nowMs < endMs; nowMs = clock.monotonicMs()) {
+    if (!known.isAnyOpen && nowMs - newestMs >= quietMs) return true;
+    await clock.sleep(connectionPollMs, signal);
+    const found = await connectionsTo(ports, files);
+    if (!found.all.isSubsetOf(known.all)) newestMs = clock.monotonicMs();
+    known = found;
+  }
+  return false;
 }

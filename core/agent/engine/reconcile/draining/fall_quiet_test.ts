@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { VirtualClock } from "../../../../sim/mod.ts";
-import { fallQuiet } from "./fall_quiet.ts";
+import { fallQuiet } from "./endings.ts";
 
 const quietMs = 1_200;
 const never = new AbortController().signal;

@@ -71,10 +71,8 @@ export class RestartBackoff {
     if (limit && this.#isOver(item, generation, readySinceMs ?? nowMs, nowMs, limit)) {
       const { policy, starts, withinMs } = limit;
       const within = formatDurationMs(withinMs);
-      return {
-        code: "WAIT_RESTART_LIMIT",
-        why: `policy "${policy}" allows ${starts} starts within ${within}`,
-      };
+      const why = `policy "${policy}" allows ${starts} starts within ${within}`;
+      return { code: "WAIT_RESTART_LIMIT", why };
     }
     let fall = this.#falls.get(item);
     if (fall === undefined || fall.generation !== generation) {
@@ -85,11 +83,8 @@ export class RestartBackoff {
     this.#falls.set(item, fall);
     if (nowMs >= fall.notBeforeMs) return undefined;
     const waitMs = fall.notBeforeMs - nowMs;
-    return {
-      code: "WAIT_RESTART",
-      why: `it failed and restarts in ${formatDurationMs(waitMs)}`,
-      waitMs,
-    };
+    const why = `it failed and restarts in ${formatDurationMs(waitMs)}`;
+    return { code: "WAIT_RESTART", why, waitMs };
   }
 
   /** Records the restart of a failed item. Returns the restart count. */

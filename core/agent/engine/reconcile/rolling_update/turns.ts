@@ -19,6 +19,7 @@ import {
   whyOutdated,
 } from "../../../services/state/service_state.ts";
 import type { EngineContext } from "../../engine_context.ts";
+import { isServing } from "../observations.ts";
 import type { Trials } from "./trials.ts";
 
 /**
@@ -114,11 +115,7 @@ export class Turns {
    * Whether other replicas of the node still run an older generation. `here` lists the outdated local replicas. With
    * `isLikely`, replicas whose hosts have not reported this generation yet also count.
    */
-  hasOthersWaiting(
-    id: string,
-    here: ReadonlyMap<string, unknown>,
-    isLikely = false,
-  ): boolean {
+  hasOthersWaiting(id: string, here: ReadonlyMap<string, unknown>, isLikely = false): boolean {
     const self = this.#here(id);
     if (self === undefined) return false;
     const { generation } = this.#state.graph!;
@@ -192,7 +189,7 @@ export class Turns {
   #hasServed(going: Instance): boolean {
     const node = this.#state.graph!.spec.clout.vertexes.get(going.vertex);
     const seen = observedHere(this.#state, going);
-    return seen === undefined || seen.phase === "ready" || seen.phase === "degraded" ||
+    return seen === undefined || isServing(seen.phase) ||
       node !== undefined && followsOf(node) !== undefined;
   }
 

@@ -1,5 +1,5 @@
 import { deepEqual } from "node:assert/strict";
-import { ownedNow } from "./owned_now.ts";
+import { ownedNow } from "./pass_report.ts";
 
 Deno.test("mergeOwned() uses the observed resources but keeps ledger changes made after the observation", () => {
   const look = {

@@ -1,0 +1,163 @@
+/** Determines the status of each item at the end of a pass. */
+import { type JsonObject, lowerFirst } from "../../../base/mod.ts";
+import type { EndSpec } from "../../../store/mod.ts";
+import { withoutNode } from "../host_plan/released.ts";
+import { type Finding, type Findings, isServing } from "./observations.ts";
+import type { PassState } from "./pass_state.ts";
+
+/** The delay before retrying a configuration update that failed. */
+const staleRetryMs = 30_000;
+
+export async function collectFindings(pass: PassState): Promise<Findings> {
+  const findings = new Map<string, Finding>();
+  await Promise.all(pass.items.map(async ({ item: { id, want } }) => {
+    const finding = await findingOf(pass, id, want === "absent");
+    const trial = pendingUptimeCheck(pass, id, finding);
+    const { busy } = pass.records.of(id);
+    const reported = want === "stopped" ? asStopped(finding) : finding;
+    findings.set(id, { ...reported, trial, busy, restarts: pass.memory.runs.restarts(id) });
+  }));
+  return findings;
+}
+
+async function findingOf(pass: PassState, id: string, isRemoval: boolean): Promise<Finding> {
+  const attributes = pass.attributes.get(id) ?? {};
+  const { answer, busy, held, idle, observation, outdated, problem, waiting } = pass.records.of(id);
+  if (problem) {
+    const { code, fix, what } = problem;
+    const why = problem.why ? `${what}: ${lowerFirst(problem.why)}` : what;
+    return { phase: "failed", why, code, fix, end: exitOf(pass, id), attributes };
+  }
+  if (isRemoval) {
+    if (!outdated) {
+      return blockedRemoval(pass, id) ?? { phase: answer?.phase ?? "absent", attributes };
+    }
+    // Use the previous status, because the current attributes under this id may belong to the successor on another host.
+    const previous = pass.previous(id);
+    const phase = previous?.phase === "degraded" ? "degraded" : "ready";
+    return { phase, attributes: previous?.attributes ?? {}, outdated: outdated.why };
+  }
+  if (idle !== undefined) return { phase: "pending", ...idle, attributes };
+  const waits = waiting ?? held;
+  // If a background command is preparing the new version, a failure belongs to the old version.
+  if (observation === undefined || observation.phase === "failed" && busy) {
+    return { phase: "pending", ...waits, attributes };
+  }
+  const { phase, why, fix, runs } = observation;
+  if (phase === "ready") return await findingOfReady(pass, id, attributes);
+  // An instance whose node was removed keeps running until its replacement is prepared, and may hold the resource.
+  const user = phase === "failed" && !runs
+    ? withoutNode(pass.items).find(({ item }) => blockedRemoval(pass, item.id))
+    : undefined;
+  if (user !== undefined) {
+    const why = `${user.item.id} may use it until it is replaced`;
+    return { phase: "pending", code: "WAIT_USED", why, attributes };
+  }
+  const hasFix = phase === "degraded" || phase === "stopped";
+  const ofPlugin = why === undefined
+    ? undefined
+    : { code: "WAIT_PLUGIN" as const, why, ...(hasFix && { fix }) };
+  // For a pending item, the wait reason is more useful than the plugin's "not started".
+  return { phase, ...(phase === "pending" ? waits ?? ofPlugin : ofPlugin ?? waits), attributes };
+}
+
+/** Checks the configuration, the crash history and the health of an item that its plugin reports as ready. */
+async function findingOfReady(
+  pass: PassState,
+  id: string,
+  attributes: JsonObject,
+): Promise<Finding> {
+  const { context: { clock }, memory: { runs } } = pass;
+  const stale = staleConfiguration(pass, id);
+  if (stale !== undefined) {
+    pass.again(staleRetryMs);
+    return { phase: "degraded", ...stale, attributes };
+  }
+  const recoveredInMs = runs.recoveredInMs(id, clock.monotonicMs());
+  if (recoveredInMs > 0) {
+    pass.again(recoveredInMs);
+    const why = runs.tell(id);
+    return { phase: "starting", ...(why && { code: "WAIT_READY" as const, why }), attributes };
+  }
+  const outdated = pass.records.of(id).outdated?.why;
+  const verdict = await pass.watch.verdict(id, pass.signal);
+  if (verdict === undefined || verdict.ok) return { phase: "ready", attributes, outdated };
+  const before = pass.previous(id)?.phase;
+  // An unhealthy replica does not have to wait for its turn in the rolling update.
+  if (outdated !== undefined && before === "ready") pass.again(0);
+  const why = `its health check says: ${verdict.detail}`;
+  const phase = isServing(before) ? "degraded" : "starting";
+  return { phase, why, code: "AGENT_UNHEALTHY", attributes, outdated };
+}
+
+/** Returns the previous status of an item whose removal is blocked, or `undefined` if the removal has begun. */
+function blockedRemoval(pass: PassState, id: string): Finding | undefined {
+  const { answer, held, waiting } = pass.records.of(id);
+  const reason = waiting ?? (answer && held);
+  const previous = pass.previous(id);
+  if (!reason || !previous || pass.watch.touched().includes(id)) return undefined;
+  const { phase, attributes } = previous;
+  return { phase: phase as Finding["phase"], attributes, outdated: reason.why };
+}
+
+/**
+ * Returns why the configuration of a running instance cannot be updated, or `undefined` if it can. Such an instance is
+ * degraded: a proxy, for example, keeps sending requests to replicas that have moved.
+ */
+function staleConfiguration(
+  { context, items, records, subject: { snapshot } }: PassState,
+  id: string,
+): Pick<Finding, "why" | "code" | "fix"> | undefined {
+  const { waiting } = records.of(id);
+  if (waiting?.code !== "WAIT_VALUE") return undefined;
+  const instance = snapshot.instances.find((each) => each.id === id && each.host === context.host);
+  const edges = (instance && snapshot.clout.vertexes.get(instance.vertex)?.edges) ?? [];
+  const problem = snapshot.remote?.problems.find(({ where }) =>
+    edges.some(({ target }) => target === where?.subject)
+  );
+  const prefix = "its configuration cannot be updated";
+  if (problem !== undefined) {
+    const { what, why = "", code, fix } = problem;
+    return { why: `${prefix}: ${lowerFirst(what)}: ${lowerFirst(why)}`, code, fix };
+  }
+  const isHeldBack = items.some(({ item, isFileHeldBack }) => item.id === id && isFileHeldBack);
+  return isHeldBack ? { why: `${prefix}: ${waiting.why}`, code: waiting.code } : undefined;
+}
+
+/** Updates an item's minimum-uptime check. Returns the request that changed the item, until the check has passed. */
+function pendingUptimeCheck(
+  pass: PassState,
+  id: string,
+  { phase, outdated }: Finding,
+): number | undefined {
+  const { context: { host }, memory: { trials }, subject: { before, state }, turns } = pass;
+  const isStoppedByUser = state.instances.some((each) =>
+    each.id === id && each.host === host && each.want === "stopped"
+  );
+  if (isStoppedByUser) trials.end(id);
+  // A change can break a new or healthy item in the first pass of a generation, before any step has run for the item.
+  const previous = pass.previous(id);
+  const mayBeBroken = before?.acted !== pass.generation && (!previous || isServing(previous.phase));
+  if (phase === "failed" && mayBeBroken) trials.begin(id, turns.request);
+  if (outdated !== undefined || !trials.isOn(id, turns.request)) return undefined;
+  if (phase !== "ready") return turns.request;
+  const leftMs = turns.trialLeftMs(id, pass.records.all("outdated"));
+  if (leftMs > 0) pass.again(leftMs);
+  else trials.end(id);
+  return leftMs > 0 ? turns.request : undefined;
+}
+
+/** Returns the exit details of an item, if the exit is the item's current problem. */
+export function exitOf({ records, watch }: PassState, id: string): EndSpec | undefined {
+  const { problem, givenUp } = records.of(id);
+  const end = watch.endOf(id);
+  const isExit = problem?.code === "AGENT_PROCESS_DIED" || problem?.code === "AGENT_RESTART_LIMIT";
+  if (!end || !isExit || problem.where?.subject !== id) return undefined;
+  return { ...end, ...(givenUp && { givenUp: givenUp.why }) };
+}
+
+/** Reports an item that should be stopped as "stopped" if it is not running, even if it crashed. */
+function asStopped(found: Finding): Finding {
+  const runs = isServing(found.phase) || found.phase === "starting";
+  return runs ? found : { phase: "stopped", attributes: found.attributes };
+}
