@@ -1,4 +1,4 @@
-interface Note {
+interface CheckRecord {
   readonly generation: number;
   /** The number of consecutive failures. */
   readonly failures: number;
@@ -9,7 +9,7 @@ interface Note {
  * Recent health check results of a service. Held in memory only, because an unhealthy instance fails its check again.
  */
 export class CheckHistory {
-  readonly #notes = new Map<string, Note>();
+  readonly #notes = new Map<string, CheckRecord>();
 
   /** Whether an instance's check interval has elapsed. Each instance may have a different interval. */
   isDue(item: string, intervalMs: number, nowMs: number): boolean {

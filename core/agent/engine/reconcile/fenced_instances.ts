@@ -35,7 +35,7 @@ export class FencedInstances {
    * Returns the instances that must not start yet, because the fence is closed or they may still run on another host.
    * Running instances are not stopped.
    */
-  async barred(): Promise<ReadonlyMap<string, WaitReason>> {
+  async blocked(): Promise<ReadonlyMap<string, WaitReason>> {
     const barred = new Map<string, WaitReason>();
     this.leftMs = Infinity;
     for (const each of this.#state.instances) {

@@ -70,12 +70,12 @@ async function findingOfReady(
   const { context: { clock }, memory: { runs } } = pass;
   const stale = staleConfiguration(pass, id);
   if (stale !== undefined) {
-    pass.again(staleRetryMs);
+    pass.requeueAfter(staleRetryMs);
     return { phase: "degraded", ...stale, attributes };
   }
   const recoveredInMs = runs.recoveredInMs(id, clock.monotonicMs());
   if (recoveredInMs > 0) {
-    pass.again(recoveredInMs);
+    pass.requeueAfter(recoveredInMs);
     const why = runs.tell(id);
     return { phase: "starting", ...(why && { code: "WAIT_READY" as const, why }), attributes };
   }
@@ -84,7 +84,7 @@ async function findingOfReady(
   if (verdict === undefined || verdict.ok) return { phase: "ready", attributes, outdated };
   const before = pass.previous(id)?.phase;
   // An unhealthy replica does not have to wait for its turn in the rolling update.
-  if (outdated !== undefined && before === "ready") pass.again(0);
+  if (outdated !== undefined && before === "ready") pass.requeueAfter(0);
   const why = `its health check says: ${verdict.detail}`;
   const phase = isServing(before) ? "degraded" : "starting";
   return { phase, why, code: "AGENT_UNHEALTHY", attributes, outdated };
@@ -130,7 +130,12 @@ function pendingUptimeCheck(
   id: string,
   { phase, outdated }: Finding,
 ): number | undefined {
-  const { context: { host }, memory: { trials }, subject: { before, state }, turns } = pass;
+  const {
+    context: { host },
+    memory: { trials },
+    subject: { before, state },
+    rollingUpdate: turns,
+  } = pass;
   const isStoppedByUser = state.instances.some((each) =>
     each.id === id && each.host === host && each.want === "stopped"
   );
@@ -142,7 +147,7 @@ function pendingUptimeCheck(
   if (outdated !== undefined || !trials.isOn(id, turns.request)) return undefined;
   if (phase !== "ready") return turns.request;
   const leftMs = turns.trialLeftMs(id, pass.records.all("outdated"));
-  if (leftMs > 0) pass.again(leftMs);
+  if (leftMs > 0) pass.requeueAfter(leftMs);
   else trials.end(id);
   return leftMs > 0 ? turns.request : undefined;
 }

@@ -6,7 +6,7 @@ import type { HostPlanner } from "../host_plan/host_planner.ts";
  * Caches the attributes that plugins predict from a service's placements. A pass requests them many times, usually with
  * unchanged input.
  */
-export class Foreseen {
+export class PredictedAttributes {
   readonly #planner: Pick<HostPlanner, "foresee">;
   #last: { readonly from: ServiceSnapshot; readonly found: ServiceSnapshot } | undefined;
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { JsonObject } from "../../../base/mod.ts";
 import type { ServiceSnapshot } from "../../services/items/built_item.ts";
-import { Foreseen } from "./foreseen.ts";
+import { PredictedAttributes } from "./foreseen.ts";
 
 /** Returns a snapshot with only the fields that change during a pass. */
 function snapshotOf(changing: Partial<ServiceSnapshot>): ServiceSnapshot {
@@ -14,7 +14,7 @@ const owned = new Map([["web-0", ["file:/a"]]]);
 
 Deno.test("predicted attributes are requested from plugins again only if the snapshot has changed", async () => {
   let asked = 0;
-  const foreseen = new Foreseen({
+  const foreseen = new PredictedAttributes({
     foresee: (snapshot) => {
       asked++;
       const attributes = new Map([...snapshot.attributes, ["web-0", { port: 80 }]]);

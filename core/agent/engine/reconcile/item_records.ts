@@ -28,9 +28,9 @@ export interface ItemRecord {
   /** Set if the item has failed and has reached its restart limit. */
   givenUp?: WaitReason;
   /** The number of failed health checks, if that number requires a restart. */
-  unwell?: number;
+  failedChecks?: number;
   /** The number of failed health checks that caused a restart in this pass. */
-  cured?: number;
+  restartedAfterChecks?: number;
   /** The item had exited, and is being restarted. */
   isRestarting?: boolean;
   /** This pass has started the item. */

@@ -53,7 +53,7 @@ export class ItemWatch {
   readonly #verdicts = new Map<string, CheckResult>();
   readonly #ends = new Map<string, EndSpec>();
   /** The last log lines of failed programs. Service manager messages are left out, because they are generic. */
-  readonly #said = new Map<string, readonly string[]>();
+  readonly #lastOutput = new Map<string, readonly string[]>();
   #items: ReadonlyMap<string, BuiltItem> = new Map();
   #state: ServiceState;
   #stateReadMs: number;
@@ -173,7 +173,7 @@ export class ItemWatch {
 
   #noteEnd(item: string, look: Pick<Observation, "ended">): void {
     const ended = this.#memory.runs.endOf(item) ?? look.ended;
-    const log = this.#said.get(item) ?? [];
+    const log = this.#lastOutput.get(item) ?? [];
     if (!ended || !this.#items.has(item)) return;
     this.#ends.set(item, { ...ended, ...(log.length > 0 && { log }) });
   }
@@ -198,7 +198,7 @@ export class ItemWatch {
         const built = this.#items.get(item);
         if (built === undefined) return [];
         const { lines, isOwn } = await logs.lastLines(built, this.#realisers);
-        this.#said.set(item, isOwn ? lines.map(({ text }) => text) : []);
+        this.#lastOutput.set(item, isOwn ? lines.map(({ text }) => text) : []);
         return lines.map(({ told }) => told);
       },
       changed: (signal) => this.#changed(signal),

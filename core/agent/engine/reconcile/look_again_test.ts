@@ -12,7 +12,7 @@ for (
     { phase: "degraded", why: "its plugin asks to wait", again: { afterMs: 60 * minuteMs } },
   ] as const
 ) {
-  Deno.test(`run() finds within about a minute that a port is ready again which was ${lack.phase} as ${lack.why}`, async () => {
+  Deno.test(`polling detects within about a minute that a ${lack.phase} port is ready again (${lack.why})`, async () => {
     let [isLacking, looks] = [false, 0];
     const host = await SimulatedHost.seeded({}, {
       tcp: async (request, ...rest) => {

@@ -1,3 +1,8 @@
+/**
+ * The reconciler makes this host match the graphs in shared storage. `ReconcileQueue` schedules passes, one
+ * `ServiceReconciler` holds the state of each service between passes, and `runPass` observes, plans, executes and reports.
+ * `draining/`, `restarts/` and `rolling_update/` decide when an instance may stop, restart or be updated.
+ */
 import {
   formatDurationMs,
   formatServiceRef,
@@ -18,7 +23,7 @@ import { runOfHint } from "../../runtime/members/hint_text.ts";
 import type { Hint } from "../../runtime/members/membership.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { isBootGateOpen, openBootGate } from "./boot_gate.ts";
-import { ServiceWorker, type WorkersDeployer } from "./service_reconciler.ts";
+import { type ReconcilerDeployer, ServiceReconciler } from "./service_reconciler.ts";
 
 /** The number of services that are reconciled concurrently. */
 const parallelMax = 4;
@@ -31,7 +36,7 @@ const resyncMaxMs = 60_000;
 const resyncServicesPerSecond = 0.4;
 
 /** The number of services that a resync polls concurrently, so that their storage reads are batched. */
-const looksAtOnce = 8;
+const pollConcurrency = 8;
 
 /** A resync only polls for a new generation, which is cheap. Every nth resync also runs a full pass. */
 const resyncsPerPass = 10;
@@ -46,7 +51,7 @@ const backoff = new Backoff(1_000, 60_000);
 
 interface Entry {
   readonly ref: ServiceRef;
-  readonly worker: ServiceWorker;
+  readonly worker: ServiceReconciler;
   /** Set while a pass runs. Aborted if a newer generation arrives. */
   running?: AbortController;
   /** Hosts whose status changed during the pass. The hosts that affect the service are known only after the pass. */
@@ -69,7 +74,7 @@ interface Entry {
  */
 export class Loop {
   readonly #context: EngineContext;
-  readonly #deployer: WorkersDeployer;
+  readonly #deployer: ReconcilerDeployer;
 
   readonly #entries = new Map<string, Entry>();
   readonly #passes: WorkQueue<ServiceRef>;
@@ -79,7 +84,7 @@ export class Loop {
   #isGateDue = false;
   #hasReadPlacements = false;
 
-  constructor(context: EngineContext, deployer: WorkersDeployer) {
+  constructor(context: EngineContext, deployer: ReconcilerDeployer) {
     this.#context = context;
     this.#deployer = deployer;
     this.#resyncs = new WorkQueue(context.clock);
@@ -112,9 +117,9 @@ export class Loop {
       concurrency: parallelMax,
       triggers: [
         () => bus.listen((signal) => this.#onSignal(signal)),
-        () => membership.onHint((hint) => void this.#takeHint(hint)),
-        () => membership.onMoved((host) => this.#wantUsersOf(host)),
-        () => membership.onChange((hosts) => this.#wantProxiesOf(hosts)),
+        () => membership.onHint((hint) => void this.#onHint(hint)),
+        () => membership.onMoved((host) => this.#enqueueUsersOf(host)),
+        () => membership.onChange((hosts) => this.#enqueueProxiesOf(hosts)),
       ],
       reconcile: (ref, signal) => this.#pass(this.#entry(ref), signal),
     }, {
@@ -136,15 +141,15 @@ export class Loop {
   #onSignal(signal: Signal): void {
     switch (signal.kind) {
       case "graph":
-        return this.#wantNewer(signal.ref);
+        return this.#onNewGeneration(signal.ref);
       case "ended":
-        return this.#want(signal.ref);
+        return this.#enqueue(signal.ref);
       case "reconcile":
-        return this.#want(signal.ref, signal.reason === "move");
+        return this.#enqueue(signal.ref, signal.reason === "move");
       case "reconcile-all":
         return this.#unitChanged(undefined);
       case "reported":
-        return this.#wantConsumersOf(signal.ref);
+        return this.#enqueueConsumersOf(signal.ref);
       case "unit":
         return this.#unitChanged(signal.unit);
     }
@@ -156,11 +161,11 @@ export class Loop {
    */
   async #openGate(signal: AbortSignal): Promise<void> {
     this.#isGateDue = false;
-    if (!this.#hasReadPlacements) await this.#remember();
+    if (!this.#hasReadPlacements) await this.#loadLastApplied();
     this.#hasReadPlacements = true;
     let elsewhere: ReadonlyMap<string, number> = new Map();
     try {
-      await this.#find();
+      await this.#discoverServices();
       const made = new Set((await this.#context.own.ledger.services()).map(formatServiceRef));
       // Services without entries in this host's ledger have nothing to stop here. A running pass stops its service itself.
       const left = [...this.#entries.values()].filter(({ ref, running }) =>
@@ -170,7 +175,9 @@ export class Loop {
       await mapConcurrently(left, parallelMax, async ({ ref, worker }) => {
         if (signal.aborted) return;
         const action = `stop what may not run here of service "${formatServiceRef(ref)}"`;
-        await worker.beforeStarts(signal, isSameBoot).catch((error) => this.#note(error, action));
+        await worker.beforeStarts(signal, isSameBoot).catch((error) =>
+          this.#logError(error, action)
+        );
       });
       // If shared storage is unreachable, the checks cannot run. The gate then opens after its own timeout.
       if (!this.#context.isolation.problem && !signal.aborted) {
@@ -178,11 +185,11 @@ export class Loop {
         elsewhere = await servicesElsewhere(this.#context);
       }
     } catch (error) {
-      this.#note(error, "find the services");
+      this.#logError(error, "find the services");
     }
     for (const [key, entry] of this.#entries) {
       const generation = elsewhere.get(key);
-      if (generation === undefined) this.#want(entry.ref);
+      if (generation === undefined) this.#enqueue(entry.ref);
       else if (!this.#passes.isActive(entry.ref)) {
         entry.isElsewhere = true;
         entry.generation = generation;
@@ -193,7 +200,7 @@ export class Loop {
   }
 
   /** Queues a service. With `isNewer`, also aborts the running pass and resets the backoff. */
-  #want(ref: ServiceRef, isNewer = false): void {
+  #enqueue(ref: ServiceRef, isNewer = false): void {
     const entry = this.#entry(ref);
     if (isNewer) {
       entry.failures = entry.lacks = 0;
@@ -206,18 +213,18 @@ export class Loop {
   }
 
   /** Queues a service that has a new graph, its child services, and the services that are or may be connected to it. */
-  #wantNewer(ref: ServiceRef): void {
-    this.#want(ref, true);
+  #onNewGeneration(ref: ServiceRef): void {
+    this.#enqueue(ref, true);
     for (const { ref: user, worker } of this.#entries.values()) {
-      if (worker.uses(ref) || worker.isOpenTo(ref) || worker.isChildOf(ref)) this.#want(user);
+      if (worker.uses(ref) || worker.isOpenTo(ref) || worker.isChildOf(ref)) this.#enqueue(user);
     }
   }
 
   /** Reconciles the services that connect to a service whose status has changed. */
-  #wantConsumersOf(ref: ServiceRef): void {
+  #enqueueConsumersOf(ref: ServiceRef): void {
     for (const entry of this.#entries.values()) {
       if (entry.ref.service === ref.service || !entry.worker.followsStatusOf(ref)) continue;
-      this.#want(entry.ref);
+      this.#enqueue(entry.ref);
     }
   }
 
@@ -225,27 +232,27 @@ export class Loop {
    * Queues services with rendered files after the liveness of hosts has changed. No graph or status file may have
    * changed, and a suspect host could not send its status notifications.
    */
-  #wantProxiesOf(hosts: readonly string[]): void {
+  #enqueueProxiesOf(hosts: readonly string[]): void {
     for (const { ref, worker } of this.#entries.values()) {
-      if (hosts.some((host) => worker.listsReplicasOn(host))) this.#want(ref);
+      if (hosts.some((host) => worker.listsReplicasOn(host))) this.#enqueue(ref);
     }
   }
 
   /** Queues the services that involve a host whose address has changed. */
-  #wantUsersOf(host: string): void {
-    for (const entry of this.#entries.values()) this.#hear(entry, host);
+  #enqueueUsersOf(host: string): void {
+    for (const entry of this.#entries.values()) this.#onHostChanged(entry, host);
   }
 
   /** Queues a service if the status of `host` affects it. */
-  #hear(entry: Entry, host: string): void {
-    if (entry.worker.concerns(host)) this.#want(entry.ref);
+  #onHostChanged(entry: Entry, host: string): void {
+    if (entry.worker.concerns(host)) this.#enqueue(entry.ref);
     else if (entry.running) entry.heard.add(host);
   }
 
   /**
    * Handles a gossip notification. The notification is only a trigger: the pass reads the facts from shared storage.
    */
-  async #takeHint(hint: Hint): Promise<void> {
+  async #onHint(hint: Hint): Promise<void> {
     const { bus, isolation, membership } = this.#context;
     const { ref, generation, observer } = hint;
     if (isolation.problem) return;
@@ -258,16 +265,16 @@ export class Loop {
     const entry = this.#entries.get(formatServiceRef(ref));
     if (observer !== undefined) {
       this.#context.bus.publish({ kind: "observed", ref, host: observer });
-      if (entry) this.#hear(entry, observer);
-      this.#wantConsumersOf(ref);
+      if (entry) this.#onHostChanged(entry, observer);
+      this.#enqueueConsumersOf(ref);
       return;
     }
     // A recreated service reuses generation numbers, so a known generation also triggers a pass.
     const isNewer = entry === undefined || generation > entry.generation;
     // Read the generation by name, because NFS listings can be stale. If the read fails, the pass reports the error.
     if (isNewer) await this.#context.store.graph(ref).at(generation).catch(() => {});
-    if (isNewer) this.#wantNewer(ref);
-    else this.#want(ref);
+    if (isNewer) this.#onNewGeneration(ref);
+    else this.#enqueue(ref);
     this.#context.bus.publish({ kind: "observed", ref, host: "" });
   }
 
@@ -275,7 +282,7 @@ export class Loop {
     const key = formatServiceRef(ref);
     let entry = this.#entries.get(key);
     if (entry === undefined) {
-      const worker = new ServiceWorker(this.#context, ref, this.#deployer);
+      const worker = new ServiceReconciler(this.#context, ref, this.#deployer);
       const counts = { failures: 0, lacks: 0, generation: 0, resyncs: 0 };
       entry = { ref, worker, isElsewhere: false, ...counts, heard: new Set() };
       this.#entries.set(key, entry);
@@ -295,8 +302,8 @@ export class Loop {
 
   #unitChanged(unit: string | undefined): void {
     for (const entry of this.#entries.values()) {
-      if (unit === undefined) !entry.isElsewhere && this.#want(entry.ref);
-      else if (entry.worker.noteChange(unit) && !entry.running) this.#want(entry.ref);
+      if (unit === undefined) !entry.isElsewhere && this.#enqueue(entry.ref);
+      else if (entry.worker.noteChange(unit) && !entry.running) this.#enqueue(entry.ref);
     }
   }
 
@@ -322,14 +329,14 @@ export class Loop {
     } catch (error) {
       entry.failures++;
       this.#context.tallies.controllerFailures.add("services");
-      this.#note(error, `go over service "${formatServiceRef(ref)}"`);
+      this.#logError(error, `go over service "${formatServiceRef(ref)}"`);
       return this.#requeue(entry, [toProblem(error, "go over a service")]);
     } finally {
       shutdown.removeEventListener("abort", abort);
       entry.running = undefined;
       const hasMissedStatus = entry.heard.values().some((host) => worker.concerns(host));
       entry.heard.clear();
-      if (worker.hasMissedChange || hasMissedStatus) this.#want(ref);
+      if (worker.hasMissedChange || hasMissedStatus) this.#enqueue(ref);
       else if (this.#passes.isDirty(ref)) worker.noteNews();
     }
   }
@@ -355,7 +362,7 @@ export class Loop {
     // If a pass has started in the meantime, that pass schedules the checks.
     if (entry.checks !== checks) return;
     if (!hasChanged) return { ms: checks.everyMs };
-    this.#want(ref);
+    this.#enqueue(ref);
   }
 
   #resyncDelay(): Delay {
@@ -366,17 +373,17 @@ export class Loop {
 
   /** Polls for changes whose notification was lost: graphs that other hosts wrote, and drift on this host. */
   async #resync(signal: AbortSignal): Promise<Delay> {
-    await this.#find().catch((error) => this.#note(error, "look for services"));
+    await this.#discoverServices().catch((error) => this.#logError(error, "look for services"));
     const look = (entry: Entry) =>
-      this.#look(entry).catch((error) => this.#note(error, "look for changes"));
+      this.#poll(entry).catch((error) => this.#logError(error, "look for changes"));
     const left = [...this.#entries.values()];
     while (left.length > 0 && !signal.aborted && !this.#context.isolation.problem) {
-      await Promise.all(left.splice(0, looksAtOnce).map(look));
+      await Promise.all(left.splice(0, pollConcurrency).map(look));
     }
     return this.#resyncDelay();
   }
 
-  async #look(entry: Entry): Promise<void> {
+  async #poll(entry: Entry): Promise<void> {
     if (entry.running) return;
     entry.resyncs++;
     // List the generations without reading them. If the listing is stale, the next resync finds the change.
@@ -386,26 +393,26 @@ export class Loop {
     const { listedHostCount } = entry.worker;
     const isDue = entry.resyncs % resyncsPerPass === 0 ||
       listedHostCount > 0 && listedHostCount <= resyncedHostsMax;
-    if (isNewer) this.#wantNewer(entry.ref);
-    else if (isDue) this.#want(entry.ref);
+    if (isNewer) this.#onNewGeneration(entry.ref);
+    else if (isDue) this.#enqueue(entry.ref);
   }
 
   /** Registers the services that have a last-applied record, which may be the only trace of a deleted service. */
-  async #remember(): Promise<void> {
+  async #loadLastApplied(): Promise<void> {
     try {
       for (const ref of await this.#context.own.tidyPlacements()) this.#entry(ref);
     } catch (error) {
-      this.#note(error, "read what this host made before");
+      this.#logError(error, "read what this host made before");
     }
   }
 
-  async #find(): Promise<void> {
+  async #discoverServices(): Promise<void> {
     for (const ref of await this.#context.store.services()) this.#entry(ref);
     // The ledger also lists deleted services that left resources on this host.
     for (const ref of await this.#context.own.ledger.services()) this.#entry(ref);
   }
 
-  #note(error: unknown, doing: string): void {
+  #logError(error: unknown, doing: string): void {
     const found = toProblem(error, doing);
     this.#context.logger.log("warning", found.what, { why: found.why });
   }

@@ -7,7 +7,7 @@ import { type Made, madeIn } from "../host_plan/former_items.ts";
 type Placements = ReturnType<EngineContext["own"]["placements"]>;
 
 /** The items and pinned plugins that a pass applies. */
-export interface Making {
+export interface AppliedItems {
   readonly pins: Readonly<Record<string, string>>;
   readonly built: readonly BuiltItem[];
   /** Orphaned items that are still being removed. */
@@ -18,7 +18,7 @@ export interface Making {
  * The last-applied record of a service, on the host's local disk. It holds the information needed to remove an item
  * that is not in the graph any more. The file is written only if its content changes.
  */
-export class MadeRecord {
+export class LastAppliedRecord {
   readonly #open: () => Placements;
   /** The cached content of the file. */
   #written: Pick<PlacementsSpec, "pins" | "items"> | undefined;
@@ -38,7 +38,7 @@ export class MadeRecord {
    */
   async add(
     generation: number | undefined,
-    { pins, built, leaving }: Making,
+    { pins, built, leaving }: AppliedItems,
   ): Promise<ReadonlyMap<string, Problem>> {
     if (lackingIn(this.#written, built).length === 0) return new Map();
     const before = await this.read();
@@ -65,7 +65,7 @@ export class MadeRecord {
    */
   async replace(
     generation: number,
-    { pins, built, leaving }: Making,
+    { pins, built, leaving }: AppliedItems,
     resting: ReadonlySet<string>,
   ): Promise<void> {
     const items = asJson([...built.map(asMade), ...await this.#atRest(resting, built), ...leaving]);

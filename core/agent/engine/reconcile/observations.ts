@@ -33,7 +33,7 @@ export interface PhaseChange extends Partial<WaitReason> {
  * Builds this host's status of a service, and compares it with the previous status. `removed` lists the acknowledged
  * removals whose tombstones are still in the graph.
  */
-export function observe(
+export function buildStatus(
   before: ObservedSpec | undefined,
   now: {
     readonly acted: number;
@@ -87,7 +87,7 @@ export function observe(
   }
   const { acted, removed, holds = [], endings } = now;
   const spec: ObservedSpec = { acted, items, removed, holds, ...endings };
-  const isNews = !before || !sameJson(withoutSentences(before), withoutSentences(spec));
+  const isNews = !before || !sameJson(withoutMessages(before), withoutMessages(spec));
   return { spec, changed: !sameJson(before, spec), isNews, phases };
 }
 
@@ -129,7 +129,7 @@ export function isFailing(
 }
 
 /** Returns the status without its message texts, for comparison. */
-function withoutSentences({ items, ...others }: ObservedSpec) {
+function withoutMessages({ items, ...others }: ObservedSpec) {
   const facts = items.map((item) => {
     const { why: _why, fix: _fix, end: _end, restarts: _restarts, busy, outdated, ...each } = item;
     return { ...each, isBusy: busy !== undefined, isOutdated: outdated !== undefined };

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { ObservedSpec } from "../../../store/mod.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
-import { observe } from "./observations.ts";
+import { buildStatus } from "./observations.ts";
 
 /** Builds the status that follows `before` for one ready process with the given pid. */
 function seen(before: ObservedSpec | undefined, pid: number, at: string) {
@@ -9,7 +9,7 @@ function seen(before: ObservedSpec | undefined, pid: number, at: string) {
     item: { id: "web-0", want: "running", epoch: 1, revision: 1 },
   }] as unknown as BuiltItem[];
   const findings = new Map([["web-0", { phase: "ready" as const, attributes: { pid } }]]);
-  return observe(before, { acted: 2, items, findings, removed: [], at });
+  return buildStatus(before, { acted: 2, items, findings, removed: [], at });
 }
 
 Deno.test("buildStatus() keeps the `since` time and reports no phase change for an unchanged ready process", () => {
@@ -34,7 +34,7 @@ Deno.test("buildStatus() notifies other hosts only if more than a message text h
   const waiting = (why: string, before?: ObservedSpec, busy?: string) => {
     const finding = { phase: "pending" as const, why, attributes: {}, ...(busy && { busy }) };
     const findings = new Map([["web-0", finding]]);
-    return observe(before, { acted: 2, items, findings, removed: [], at: "noon" });
+    return buildStatus(before, { acted: 2, items, findings, removed: [], at: "noon" });
   };
   const first = waiting("for 10 s", undefined, "for 10 s");
   const second = waiting("for 20 s", first.spec, "for 20 s");
@@ -58,7 +58,7 @@ Deno.test("buildStatus() keeps a failed item in the phase failed while it is bei
     { acted = 2, revision = 1 } = {},
   ) => {
     const item = { id: "web-0", want: "running", epoch: 1, revision };
-    return observe(before, {
+    return buildStatus(before, {
       acted,
       items: [{ item }] as unknown as BuiltItem[],
       findings: new Map([["web-0", found]]),

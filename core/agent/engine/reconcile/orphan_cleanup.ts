@@ -13,7 +13,7 @@ import { executePlan } from "../execute/execute_plan.ts";
 import { type Made, madeIn, planRemoval, replacedItems } from "../host_plan/former_items.ts";
 import { bringingSteps } from "../host_plan/replacing_steps.ts";
 import { isPartOf } from "./item_records.ts";
-import type { MadeRecord } from "./made_record.ts";
+import type { LastAppliedRecord } from "./made_record.ts";
 
 /** How long a service must be missing from shared storage to count as deleted. NFS listings can be a minute stale. */
 const goneMsMin = 70_000;
@@ -40,13 +40,13 @@ interface Replacements {
 export class OrphanCleanup {
   readonly #context: EngineContext;
   readonly #ref: ServiceRef;
-  readonly #record: MadeRecord;
+  readonly #record: LastAppliedRecord;
   #goneSinceMs: number | undefined;
   #leaving: readonly Made[] = [];
   /** The newest generation that is known to have no instance left over from another node type. */
   #settled = 0;
 
-  constructor(context: EngineContext, ref: ServiceRef, record: MadeRecord) {
+  constructor(context: EngineContext, ref: ServiceRef, record: LastAppliedRecord) {
     this.#context = context;
     this.#ref = ref;
     this.#record = record;
@@ -104,7 +104,7 @@ export class OrphanCleanup {
 
   /**
    * Removes instances whose node type has changed, using the old type's plugin, because the new plugin does not know
-   * their resources. Instances for which `bringFirst` returns a problem keep running.
+   * their resources. Instances for which `prepareReplacements` returns a problem keep running.
    */
   async removeReplaced(
     generation: number,
@@ -122,7 +122,7 @@ export class OrphanCleanup {
       this.#settled = generation;
       return none;
     }
-    const waiting = await bringFirst(this.#context, { generation, snapshot }, all, signal);
+    const waiting = await prepareReplacements(this.#context, { generation, snapshot }, all, signal);
     const replaced = all.filter((id) => !waiting.has(id));
     if (replaced.length === 0 || signal.aborted) return { ...none, waiting };
     const staying = built.map(({ item }) => item).filter(({ id }) => !replaced.includes(id));
@@ -137,7 +137,7 @@ export class OrphanCleanup {
    * Returns the ledger's items that own resources but belong to no instance on this host. Relationship scripts are
    * included if they have moved to another host. Otherwise a normal pass undoes them (`orphanedScripts`).
    */
-  strangersIn(
+  orphansIn(
     ledger: ReadonlyMap<string, readonly unknown[]>,
     { graph, instances }: Pick<ServiceState, "graph" | "instances">,
   ): string[] {
@@ -155,7 +155,7 @@ export class OrphanCleanup {
 
   /** Returns the orphaned items, excluding items that the graph wants on this host and retained data directories. */
   async #find(state: ServiceState, here: () => readonly BuiltItem[]): Promise<string[]> {
-    const strange = this.strangersIn(await this.#context.own.ledger.of(this.#ref), state);
+    const strange = this.orphansIn(await this.#context.own.ledger.of(this.#ref), state);
     if (strange.length === 0) return [];
     // The target side of a relationship can be on this host while its source instance is on another host.
     const known = new Set(here().map(({ item }) => item.id));
@@ -219,7 +219,7 @@ export class OrphanCleanup {
  * Runs the slow preparation steps of items, such as image pulls, while the instances that they replace keep running.
  * Returns a problem for each item whose preparation is still running or has failed.
  */
-async function bringFirst(
+async function prepareReplacements(
   context: EngineContext,
   { generation, snapshot }: { readonly generation: number; readonly snapshot: ServiceSnapshot },
   ids: readonly string[],
@@ -250,7 +250,7 @@ async function bringFirst(
  * Returns the relationship scripts that ran on this host but whose relationship is not in the graph any more. If the
  * source instance is stopping, the scripts are undone after it has stopped.
  */
-export async function leftScripts(
+export async function orphanedScripts(
   { catalog, own, planner }: EngineContext,
   { ref, graph, instances }: ServiceState,
   snapshot: ServiceSnapshot,

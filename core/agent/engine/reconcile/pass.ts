@@ -7,14 +7,14 @@ import type { Answers } from "../host_plan/recent_answers.ts";
 import { itemsRendered } from "../host_plan/rendered_files.ts";
 import { isPartOf, type ItemRecord, reasonOf } from "./item_records.ts";
 import { isServing } from "./observations.ts";
-import { PassNotes } from "./pass_notes.ts";
+import { InterimStatus } from "./pass_notes.ts";
 import { planRollingUpdate, planRound, startedBy } from "./pass_planner.ts";
 import { reportPass } from "./pass_report.ts";
 import type { PassState } from "./pass_state.ts";
 import type { PassResult } from "./pass_types.ts";
 import { markBusy, releaseRemoved, runPlan, settlePlan } from "./plan_run.ts";
 import { delayRestart, markUnhealthy, recordFailure } from "./restarts/restarts.ts";
-import { withoutVainStarts } from "./starts_in_vain.ts";
+import { postponeBlockedStarts } from "./starts_in_vain.ts";
 
 /** The delay before repeating a pass during which the service changed. */
 const changedAgainMs = 1_000;
@@ -28,7 +28,7 @@ const roundsMax = 8;
 /** One reconcile pass over the instances of a service on this host: observe, plan, execute, wait and report. */
 export async function runPass(pass: PassState): Promise<PassResult> {
   const { context, generation, memory, records, subject } = pass;
-  const notes = new PassNotes(pass);
+  const notes = new InterimStatus(pass);
   pass.hooks.all.push(...await context.hooks.run("forPass", subject.state));
   restoreFromStatus(pass);
   const results = await pass.hooks.run("beforeObserve", () => pass.snapshot(), pass.signal);
@@ -62,7 +62,7 @@ export async function runPass(pass: PassState): Promise<PassResult> {
   const unobserved = pass.items.filter(({ item }) =>
     item.want !== "absent" && !records.has(item.id, "observation")
   );
-  await pass.lookAt(unobserved.map(({ item }) => item.id));
+  await pass.observe(unobserved.map(({ item }) => item.id));
   await removeFiles(pass, round.plan);
   await pass.hooks.run("afterPass");
   const report = await reportPass(pass, steps, hasInterimStatus);
@@ -70,13 +70,13 @@ export async function runPass(pass: PassState): Promise<PassResult> {
   if (pass.isInTurn) {
     const hasActed = pass.watch.touched().some((id) => !busy.has(id));
     memory.vainLooks = hasActed ? 0 : memory.vainLooks + 1;
-    pass.again(pass.turns.againMs({ hasActed, isBusy: busy.size > 0 }));
+    pass.requeueAfter(pass.rollingUpdate.againMs({ hasActed, isBusy: busy.size > 0 }));
   }
   for (const { item, leaving } of pass.items) {
-    if (leaving) pass.again(leavingAgainMs);
-    if (hasPodmanHealth(item.id, pass.attributes)) pass.again(podmanHealthPollMs);
+    if (leaving) pass.requeueAfter(leavingAgainMs);
+    if (hasPodmanHealth(item.id, pass.attributes)) pass.requeueAfter(podmanHealthPollMs);
   }
-  for (const delayMs of memory.hooks.call("requeueAfterMs")) pass.again(delayMs);
+  for (const delayMs of memory.hooks.call("requeueAfterMs")) pass.requeueAfter(delayMs);
   return { ...report, generation, againMs: pass.againMs, isBusy: busy.size > 0 };
 }
 
@@ -85,7 +85,7 @@ export async function runPass(pass: PassState): Promise<PassResult> {
  * status. An instance that is waiting for its successor keeps running.
  */
 export async function stopForbidden(pass: PassState, forbidden: readonly Instance[]) {
-  const notes = new PassNotes(pass);
+  const notes = new InterimStatus(pass);
   const snapshot = await pass.snapshot();
   pass.update(snapshot);
   const held = { code: "WAIT_OTHERS", why: "what may not run here is stopped first" } as const;
@@ -101,7 +101,9 @@ export async function stopForbidden(pass: PassState, forbidden: readonly Instanc
 }
 
 /** Restores the restart counts and minimum-uptime checks from this host's last status. */
-function restoreFromStatus({ context, generation, memory, subject, turns }: PassState): void {
+function restoreFromStatus(
+  { context, generation, memory, subject, rollingUpdate: turns }: PassState,
+): void {
   const { runs, trials } = memory;
   const nowMs = context.clock.monotonicMs();
   // The previous agent process may have changed instances and crashed before it wrote the status.
@@ -121,7 +123,7 @@ async function observeExisting(pass: PassState): Promise<void> {
   const existing = pass.items.map(({ item }) => item).filter(({ id, owned, want }) =>
     want === "running" && (owned.length > 0 || reported.has(id))
   );
-  await pass.lookAt(existing.map(({ id }) => id));
+  await pass.observe(existing.map(({ id }) => id));
   const idle = needingStopped(pass.items, pass.subject.snapshot.instances);
   await Promise.all(existing.map(async ({ id, kind, owned, properties }) => {
     const { observation } = pass.records.of(id);
@@ -147,8 +149,10 @@ async function scheduleJobs(pass: PassState): Promise<void> {
     records.has(id, "observation")
   );
   const before = new Map(observed.map((id) => [id, statusOf(id)]));
-  for (const delayMs of await hooks.run("afterObserve", snapshot, pass.items)) pass.again(delayMs);
-  await pass.lookAt(observed.filter((id) => !sameJson(before.get(id), statusOf(id))));
+  for (const delayMs of await hooks.run("afterObserve", snapshot, pass.items)) {
+    pass.requeueAfter(delayMs);
+  }
+  await pass.observe(observed.filter((id) => !sameJson(before.get(id), statusOf(id))));
   for (const id of observed) {
     const { observation } = records.of(id);
     if (observation === undefined || statusOf(id)?.phase !== "failed") continue;
@@ -159,7 +163,7 @@ async function scheduleJobs(pass: PassState): Promise<void> {
 /** Holds items whose preparation (an image pull, for example) is still running or has failed. */
 function holdUnprepared(pass: PassState): void {
   for (const [id, cause] of pass.subject.waiting ?? []) {
-    pass.memory.trials.begin(id, pass.turns.request);
+    pass.memory.trials.begin(id, pass.rollingUpdate.request);
     pass.records.of(id).held = reasonOf(cause);
     if (cause.code === "AGENT_STEP_LASTS") markBusy(pass, id, cause);
     else pass.records.of(id).problem = cause;
@@ -172,10 +176,10 @@ async function beforeStart(pass: PassState, isIncluded: (id: string) => boolean)
 }
 
 /** Plans and executes one round of steps. `isDone` is true if no further round is needed. */
-async function runRound(pass: PassState, notes: PassNotes) {
+async function runRound(pass: PassState, notes: InterimStatus) {
   const snapshot = await pass.snapshot();
   const { items, answers, plan: fullPlan } = await planRound(pass, snapshot);
-  const plan = withoutVainStarts(fullPlan, items, (id) => pass.serves(id));
+  const plan = postponeBlockedStarts(fullPlan, items, (id) => pass.serves(id));
   pass.update(snapshot, items);
   recordAnswers(pass, plan, answers);
   if (plan.steps.length === 0 || pass.signal.aborted) return { plan, isDone: true };
@@ -183,10 +187,10 @@ async function runRound(pass: PassState, notes: PassNotes) {
   const starting = startedBy(plan);
   await beforeStart(pass, (id) => starting.has(id));
   if ((await pass.hooks.run("isOutdated", starting)).includes(true)) {
-    pass.again(changedAgainMs);
+    pass.requeueAfter(changedAgainMs);
     return { plan, isDone: true };
   }
-  if (pass.endings.isNews()) await notes.tellEndings();
+  if (pass.drainer.isNews()) await notes.tellEndings();
   await recordRepairs(pass, plan);
   // Check immediately before each start, because a disk can be unmounted while the start waits for earlier steps.
   const result = await runPlan(pass, notes, plan, async (item) => {
@@ -241,7 +245,7 @@ function recordAnswers(pass: PassState, plan: HostPlan, answers: Answers): void 
   }
   for (const [id, response] of answers.responses) {
     records.of(id).answer = response;
-    if (typeof response.again === "object") pass.again(response.again.afterMs);
+    if (typeof response.again === "object") pass.requeueAfter(response.again.afterMs);
   }
   for (const { item, problem } of pass.items) {
     if (problem === undefined) continue;
@@ -291,7 +295,7 @@ async function provideFiles(pass: PassState): Promise<void> {
   const results = await pass.context.hooks.run("provideFiles", items, pass.subject.state);
   // If several features have a problem with an item, the first feature's problem is reported.
   for (const { problems, requeueAfterMs } of results.toReversed()) {
-    pass.again(requeueAfterMs);
+    pass.requeueAfter(requeueAfterMs);
     for (const [id, problem] of problems) pass.block(id, problem);
   }
 }

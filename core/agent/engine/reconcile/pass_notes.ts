@@ -16,7 +16,7 @@ const passEndsMs = 50;
  * Writes the host's status while a pass is still running: wait reasons for `khutulun why`, and ready or stopped
  * instances that other hosts are waiting for. Only the final status of the pass acknowledges the generation.
  */
-export class PassNotes {
+export class InterimStatus {
   readonly #pass: PassState;
   readonly #notes = new Map<string, ObservedItem>();
   readonly #over = new AbortController();
@@ -32,7 +32,7 @@ export class PassNotes {
 
   /** Records why an instance is not ready yet. */
   #note(id: string, { why, code }: WaitReason, waitedMs: number): void {
-    const { context: { clock }, memory, turns: { request } } = this.#pass;
+    const { context: { clock }, memory, rollingUpdate: { request } } = this.#pass;
     const item = this.#pass.item(id)?.item;
     if (item?.kind !== "instance" || item.want !== "running") return;
     const before = this.#notes.get(id);
@@ -101,7 +101,7 @@ export class PassNotes {
   }
 
   async #writeNotes(): Promise<void> {
-    const { context: { store, host }, endings: { entries }, subject: { state, before } } =
+    const { context: { store, host }, drainer: { entries }, subject: { state, before } } =
       this.#pass;
     const others = before?.items.filter((each) => !this.#notes.has(each.id)) ?? [];
     const spec: ObservedSpec = {

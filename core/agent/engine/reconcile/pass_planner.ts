@@ -37,7 +37,7 @@ async function planWithoutExited(pass: PassState, snapshot: ServiceSnapshot) {
   const restarting = planned.items.map(({ item }) => item).filter(({ id, want }) =>
     want === "running" && (pass.isKnown(id) || records.has(id, "hasBegun")) && starting.has(id)
   ).map(({ id }) => id);
-  await pass.lookAt(restarting);
+  await pass.observe(restarting);
   const exited = restarting.filter((id) => records.of(id).observation?.phase === "failed");
   const held = exited.filter((id) => delayRestart(pass, id));
   for (const id of held) {
@@ -48,20 +48,20 @@ async function planWithoutExited(pass: PassState, snapshot: ServiceSnapshot) {
 
 /** Plans, holding replicas that are still draining. The same plan reconfigures their clients. */
 async function planWithoutDraining(pass: PassState, snapshot: ServiceSnapshot) {
-  const { endings } = pass;
+  const { drainer: endings } = pass;
   const planned = await planRollingUpdate(pass, snapshot);
   const used = await endings.stillUsed(planned.plan.steps, (id) => pass.isReady(id));
   if (used.size === 0) return planned;
-  pass.hold(pass.turns.withUsed(used), planned.items);
+  pass.hold(pass.rollingUpdate.withUsed(used), planned.items);
   for (const [id, why] of used) pass.records.of(id).outdated = why;
-  pass.again(endings.againMs);
+  pass.requeueAfter(endings.againMs);
   return await planRollingUpdate(pass, { ...snapshot, state: endings.seen });
 }
 
 /** Plans, holding instances that are fenced, wait for their successor, or wait for their turn in a rolling update. */
 export async function planRollingUpdate(pass: PassState, snapshot: ServiceSnapshot) {
-  const serving = pass.turns.stillNeeded();
-  const fenced = await pass.fenced.barred();
+  const serving = pass.rollingUpdate.stillNeeded();
+  const fenced = await pass.fenced.blocked();
   const items = pass.context.planner.items(snapshot);
   pass.hold(serving, items);
   for (const [id, why] of serving) pass.records.of(id).outdated = why;
@@ -70,7 +70,7 @@ export async function planRollingUpdate(pass: PassState, snapshot: ServiceSnapsh
   const planned = await planWithoutIdle(pass, snapshot);
   const isReady = (id: string) => pass.isReady(id);
   const changing = new Set([...itemsChanged(planned.plan.steps, planned.items)].filter(isReady));
-  const waiting = pass.turns.notYet(changing, isReady);
+  const waiting = pass.rollingUpdate.notYet(changing, isReady);
   if (waiting.size > 0 || serving.size > 0) pass.isInTurn = true;
   if (waiting.size === 0) return planned;
   pass.hold(waiting, planned.items);
@@ -84,7 +84,7 @@ function scheduleFencePoll(pass: PassState, isFenced: boolean): void {
   memory.barredSinceMs = isFenced ? memory.barredSinceMs ?? nowMs : undefined;
   if (memory.barredSinceMs === undefined) return;
   const waitedMs = nowMs - memory.barredSinceMs;
-  pass.again(Math.min(Math.max(waitedMs, barredMinMs), barredMaxMs, fenced.leftMs));
+  pass.requeueAfter(Math.min(Math.max(waitedMs, barredMinMs), barredMaxMs, fenced.leftMs));
 }
 
 /** Plans, holding the start of instances whose dependencies were stopped for an unknown time. */

@@ -7,7 +7,7 @@ import { claimsOn, freeReplacedClaims } from "../../services/claims/free_claims.
 import { hasRendered } from "../../services/items/artifact_names.ts";
 import { settlementOf } from "../../services/state/service_state.ts";
 import { collectFindings, exitOf } from "./findings.ts";
-import { type Findings, observe, type PhaseChange } from "./observations.ts";
+import { buildStatus, type Findings, type PhaseChange } from "./observations.ts";
 import type { PassState } from "./pass_state.ts";
 import type { PassResult } from "./pass_types.ts";
 import type { Observation } from "./readiness.ts";
@@ -39,14 +39,16 @@ export async function reportPass(
   const { removed, finish } = await finishTombstones(context, state, facts);
   const ledgerProblem = await updateLedger(pass);
   const at = timeText(clock.nowMs());
-  const { againMs, ...endings } = pass.endings.settle({
+  const { againMs, ...endings } = pass.drainer.settle({
     isUpToDate: (id) => hasLoadedConfiguration(pass, id, pending),
     isOutdated: (id) => records.has(id, "outdated"),
   });
-  pass.again(againMs);
-  const status = observe(before, { acted, items, findings, removed, at, holds, endings });
+  pass.requeueAfter(againMs);
+  const status = buildStatus(before, { acted, items, findings, removed, at, holds, endings });
   // Rendered files still list the replicas as they were at the start of this pass.
-  if (status.phases.length > 0 && hasRendered(state.graph!.spec.clout)) pass.again(renderedAgainMs);
+  if (status.phases.length > 0 && hasRendered(state.graph!.spec.clout)) {
+    pass.requeueAfter(renderedAgainMs);
+  }
   const involvesHost = items.length > 0 || before !== undefined || removed.length > 0;
   if ((status.changed || hasInterimStatus) && involvesHost) {
     await store.observed(state.ref, host).write(status.spec);
@@ -116,7 +118,7 @@ async function updateLedger(pass: PassState): Promise<Problem | undefined> {
     const owned = pass.items.flatMap(({ item: { id: item, want } }) => {
       const { observation, problem } = pass.records.of(item);
       if (want === "absent" || !observation?.owned || problem) return [];
-      return [{ item, resources: ownedNow(observation, current.get(item) ?? []) }];
+      return [{ item, resources: mergeOwned(observation, current.get(item) ?? []) }];
     });
     await ledger.set(ref, owned);
   } catch (error) {
@@ -128,7 +130,7 @@ async function updateLedger(pass: PassState): Promise<Problem | undefined> {
  * Merges the resources that a plugin observed with the current ledger. Ledger changes made after the observation take
  * precedence, for example a unit file that was written while its restart is delayed.
  */
-export function ownedNow(
+export function mergeOwned(
   { owned = [], listed = [] }: Pick<Observation, "owned" | "listed">,
   ledger: readonly string[],
 ): string[] {

@@ -1,12 +1,12 @@
 import { deepEqual } from "node:assert/strict";
-import { ownedNow } from "./pass_report.ts";
+import { mergeOwned } from "./pass_report.ts";
 
 Deno.test("mergeOwned() uses the observed resources but keeps ledger changes made after the observation", () => {
   const look = {
     listed: ["file:/a", "file:/b", "file:/c"],
     owned: ["file:/a", "file:/b", "file:/d"],
   } as const;
-  deepEqual(ownedNow(look, look.listed), ["file:/a", "file:/b", "file:/d"]);
+  deepEqual(mergeOwned(look, look.listed), ["file:/a", "file:/b", "file:/d"]);
   const since = ["file:/a", "file:/c", "file:/d", "file:/e"];
-  deepEqual(ownedNow(look, since), ["file:/a", "file:/d", "file:/e"]);
+  deepEqual(mergeOwned(look, since), ["file:/a", "file:/d", "file:/e"]);
 });

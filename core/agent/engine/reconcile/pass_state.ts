@@ -16,14 +16,14 @@ import {
 import type { EngineContext } from "../engine_context.ts";
 import { HookChain } from "../hook_chain.ts";
 import type { PassHooks, PathOf } from "../hooks.ts";
-import { Endings } from "./draining/endings.ts";
+import { ConnectionDrainer } from "./draining/endings.ts";
 import { FencedInstances } from "./fenced_instances.ts";
-import { Foreseen } from "./foreseen.ts";
+import { PredictedAttributes } from "./foreseen.ts";
 import { isPartOf, ItemRecords, reasonOf } from "./item_records.ts";
 import { ItemWatch } from "./item_watch.ts";
 import { isServing } from "./observations.ts";
 import type { PassMemory, PassSubject } from "./pass_types.ts";
-import { Turns } from "./rolling_update/turns.ts";
+import { RollingUpdate } from "./rolling_update/turns.ts";
 
 /** The state that the stages of one reconcile pass share. */
 export class PassState {
@@ -33,10 +33,10 @@ export class PassState {
   /** Observed or predicted attributes by item id, including items on other hosts. */
   readonly attributes: Map<string, JsonObject>;
   readonly watch: ItemWatch;
-  readonly turns: Turns;
-  readonly endings: Endings;
+  readonly rollingUpdate: RollingUpdate;
+  readonly drainer: ConnectionDrainer;
   readonly fenced: FencedInstances;
-  readonly foreseen: Foreseen;
+  readonly predicted: PredictedAttributes;
   #failed: ReadonlySet<string> | undefined;
   #steadiness: FlapDamper | undefined;
   #elsewhere: ServiceSnapshot["elsewhere"];
@@ -55,12 +55,12 @@ export class PassState {
   ) {
     const graph = subject.state.graph!;
     this.generation = graph.generation;
-    this.foreseen = new Foreseen(context.planner);
+    this.predicted = new PredictedAttributes(context.planner);
     this.attributes = new Map(subject.snapshot.attributes);
 
     this.fenced = new FencedInstances(context, subject.state);
-    this.turns = new Turns(context, subject.state, memory);
-    this.endings = new Endings(context, subject.state, memory, subject.snapshot);
+    this.rollingUpdate = new RollingUpdate(context, subject.state, memory);
+    this.drainer = new ConnectionDrainer(context, subject.state, memory, subject.snapshot);
     this.#elsewhere = subject.snapshot.elsewhere;
     this.#dampReplicas();
     this.watch = new ItemWatch(context, subject, memory);
@@ -69,36 +69,36 @@ export class PassState {
   /** Flap damping, if the service renders files: a replica's readiness counts only after it has lasted for a moment. */
   #dampReplicas(): void {
     const { snapshot } = this.subject;
-    const { steadiness } = this.memory;
+    const { flapDampers: steadiness } = this.memory;
     if (!hasRendered(snapshot.clout)) return steadiness.clear();
     const remote = snapshot.remote?.services ?? [];
     const names = [snapshot.ref, ...remote.map(({ state }) => state.ref)].map((ref) => ref.service);
     for (const name of steadiness.keys()) if (!names.includes(name)) steadiness.delete(name);
-    this.#steadiness = this.#damp(this.endings.seen);
+    this.#steadiness = this.#damp(this.drainer.seen);
     this.#elsewhere = remoteReplicas(remote, (state) => this.#damp(state));
   }
 
   #damp(state: ServiceState): FlapDamper {
-    const damping = this.memory.steadiness.get(state.ref.service) ?? new FlapDamper();
-    this.memory.steadiness.set(state.ref.service, damping);
+    const damping = this.memory.flapDampers.get(state.ref.service) ?? new FlapDamper();
+    this.memory.flapDampers.set(state.ref.service, damping);
     // A drained replica has not failed, so it receives traffic as soon as it is ready again.
     const afterMs = damping.record(
       state.instances.filter((each) => !isEnding(state, each)),
       (each) => phaseOf(state, each) === "ready",
       this.context.clock.monotonicMs(),
     );
-    this.again(afterMs);
+    this.requeueAfter(afterMs);
     return damping;
   }
 
   async snapshot(): Promise<ServiceSnapshot> {
     const owned = await this.context.own.ledger.of(this.subject.state.ref);
-    const unwell = new Set(this.records.all("unwell").keys());
+    const unwell = new Set(this.records.all("failedChecks").keys());
     const damped = { steadiness: this.#steadiness, elsewhere: this.#elsewhere };
-    const seen = { state: this.endings.seen, failed: this.#findFailed, ...damped };
+    const seen = { state: this.drainer.seen, failed: this.#findFailed, ...damped };
     const jobs = this.memory.hooks.first("jobOrders");
     const found = { attributes: this.attributes, owned, unwell, jobs, ...seen };
-    return await this.foreseen.of({ ...this.subject.snapshot, ...found });
+    return await this.predicted.of({ ...this.subject.snapshot, ...found });
   }
 
   readonly #findFailed = (): ReadonlySet<string> => {
@@ -127,7 +127,7 @@ export class PassState {
     }));
   }
 
-  async lookAt(ids: readonly string[]): Promise<void> {
+  async observe(ids: readonly string[]): Promise<void> {
     if (ids.length === 0) return;
     const observations = await this.watch.look(ids);
     for (const id of ids) {
@@ -181,7 +181,7 @@ export class PassState {
 
   /** Whether an instance is observed as ready, and was ready or degraded in the last status. */
   serves(id: string): boolean {
-    return isServing(this.previous(id)?.phase) && !this.records.has(id, "unwell") &&
+    return isServing(this.previous(id)?.phase) && !this.records.has(id, "failedChecks") &&
       this.records.of(id).observation?.phase === "ready";
   }
 
@@ -201,8 +201,8 @@ export class PassState {
   }
 
   /** Whether an item is being started because it exited or was unhealthy, and not because of a request. */
-  isAgain(id: string): boolean {
-    return this.records.has(id, "isRestarting") || this.records.has(id, "unwell");
+  isRestart(id: string): boolean {
+    return this.records.has(id, "isRestarting") || this.records.has(id, "failedChecks");
   }
 
   /** Returns the local ports whose list of client hosts has changed since the last status. */
@@ -216,7 +216,7 @@ export class PassState {
   }
 
   /** Requests another pass after a delay. The shortest requested delay wins. */
-  again(afterMs: number | undefined): void {
+  requeueAfter(afterMs: number | undefined): void {
     if (afterMs !== undefined) this.againMs = Math.min(this.againMs ?? Infinity, afterMs);
   }
 
@@ -236,6 +236,6 @@ export class PassState {
   /** Records an event for this service. */
   record(happening: Happening): Promise<void> {
     const { ref } = this.subject.state;
-    return this.context.recorder.record({ ...happening, ref, request: this.turns.request });
+    return this.context.recorder.record({ ...happening, ref, request: this.rollingUpdate.request });
   }
 }

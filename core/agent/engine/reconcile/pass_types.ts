@@ -8,11 +8,11 @@ import type { ServiceState } from "../../services/state/service_state.ts";
 import type { HookChain } from "../hook_chain.ts";
 import type { ServiceHooks } from "../hooks.ts";
 import type { CheckHistory } from "./check_history.ts";
-import type { EndingMemory } from "./draining/endings.ts";
+import type { DrainMemory } from "./draining/endings.ts";
 import type { ItemLogs } from "./item_logs.ts";
 import type { RestartBackoff } from "./restarts/restart_backoff.ts";
-import type { Runs } from "./restarts/runs.ts";
-import type { TurnMemory } from "./rolling_update/turns.ts";
+import type { CrashLoopTracker } from "./restarts/runs.ts";
+import type { RollingUpdateMemory } from "./rolling_update/turns.ts";
 
 export interface PassResult {
   /** The generation that was reconciled, or 0 if the service has no graph. */
@@ -32,7 +32,7 @@ export interface PassResult {
 }
 
 /** The in-memory state of a service that lasts from one pass to the next. */
-export interface PassMemory extends TurnMemory, EndingMemory {
+export interface PassMemory extends RollingUpdateMemory, DrainMemory {
   /** Rolls back a failed update. Returns the problem that reports the rollback, or `undefined` if there was none. */
   readonly rollBack: (
     generation: number,
@@ -44,15 +44,15 @@ export interface PassMemory extends TurnMemory, EndingMemory {
   readonly deleteChildren: (state: ServiceState) => Promise<unknown>;
   readonly backoff: RestartBackoff;
   readonly checked: CheckHistory;
-  readonly runs: Runs;
+  readonly runs: CrashLoopTracker;
   readonly hooks: HookChain<ServiceHooks>;
   /** Flap damping for the replicas that rendered files list, by the name of their service. */
-  readonly steadiness: Map<string, FlapDamper>;
+  readonly flapDampers: Map<string, FlapDamper>;
   readonly logs: ItemLogs;
   /** When an instance first had to wait for the fence or for its exclusive predecessor, on the monotonic clock. */
   barredSinceMs?: number;
   /** When each updated instance became unhealthy, on the monotonic clock, by `<generation> <id>`. */
-  readonly ailingSince: Map<string, number>;
+  readonly unreadySince: Map<string, number>;
   /** Whether a deploy of the service is in progress on this host. */
   readonly isDeploying: () => boolean;
   /** The service's claims on this host when it last converged. */

@@ -10,7 +10,7 @@ import type { ExecutionResult } from "../execute/executor.ts";
 import { writesRendered } from "../host_plan/rendered_files.ts";
 import { reasonOf } from "./item_records.ts";
 import { isServing } from "./observations.ts";
-import type { PassNotes } from "./pass_notes.ts";
+import type { InterimStatus } from "./pass_notes.ts";
 import type { PassState } from "./pass_state.ts";
 import { delayRestart, recordFailure, recordStart } from "./restarts/restarts.ts";
 import { busyEveryMs } from "./rolling_update/turns.ts";
@@ -18,12 +18,12 @@ import { busyEveryMs } from "./rolling_update/turns.ts";
 /** `checkStart` runs immediately before each start step, and throws if the item may not start. */
 export function runPlan(
   pass: PassState,
-  notes: PassNotes,
+  notes: InterimStatus,
   plan: HostPlan,
   checkStart?: (item: string) => Promise<void>,
 ): Promise<ExecutionResult> {
   const { context, generation, memory, signal, subject: { state }, watch } = pass;
-  pass.foreseen.forget();
+  pass.predicted.forget();
   const total = plan.steps.length;
   let done = 0;
   const isOpenPort = (id: string) => pass.item(id)?.item.properties.callers !== undefined;
@@ -36,16 +36,18 @@ export function runPlan(
   return executePlan(context, state.ref, plan, {
     items: pass.items.map(({ item }) => item),
     before: async (step) => {
-      await pass.endings.quiet(step, signal);
+      await pass.drainer.quiet(step, signal);
       await pass.fenced.pass(step);
       if (step.gate === "start") await checkStart?.(step.item);
       await recordLeaving(step);
-      if (isRequestedChange(pass, step.item)) memory.trials.begin(step.item, pass.turns.request);
-      if (step.gate === "start" && !pass.isAgain(step.item)) await memory.logs.begin(step);
+      if (isRequestedChange(pass, step.item)) {
+        memory.trials.begin(step.item, pass.rollingUpdate.request);
+      }
+      if (step.gate === "start" && !pass.isRestart(step.item)) await memory.logs.begin(step);
     },
     after: (step) => {
       watch.touch(step.item);
-      pass.endings.noteStep(step, writesRendered(step, pass.items));
+      pass.drainer.noteStep(step, writesRendered(step, pass.items));
       if (step.gate === "start") recordStart(pass, step.item);
       if (step.gate !== undefined && !isOpenPort(step.item)) notes.follow(step.item, step.gate);
     },
@@ -116,7 +118,7 @@ export async function settlePlan(pass: PassState, plan: HostPlan, result: Execut
     gate === "stop" && outcomes.get(key)!.kind !== "done"
   );
   const kept = new Map(running.map(({ item }) => [item, records.of(item).held!]));
-  pass.hold(pass.turns.withUsed(kept), pass.items);
+  pass.hold(pass.rollingUpdate.withUsed(kept), pass.items);
   await releaseRemoved(pass, plan, result);
   // A long-running command may only have prepared the item, as with OpenTofu's plan before its apply.
   const hasMoreSteps = (id: string) =>
@@ -129,7 +131,7 @@ export async function settlePlan(pass: PassState, plan: HostPlan, result: Execut
   for (const { id } of started) {
     const hadExited = records.has(id, "hasBegun") && !records.has(id, "isRepaired") &&
       pass.wasUpToDate(id);
-    if (records.has(id, "cured") || hadExited) records.of(id).isRestarting = true;
+    if (records.has(id, "restartedAfterChecks") || hadExited) records.of(id).isRestarting = true;
   }
   await Promise.all(started.map(({ id }) => awaitReady(pass, id)));
   // This pass observes and plans the started items again, so their unit changes need no further pass, unless an item is blocked.
@@ -137,14 +139,14 @@ export async function settlePlan(pass: PassState, plan: HostPlan, result: Execut
   if (isPlannedAgain && !records.hasAny("problem", "held", "outdated")) {
     for (const { name } of started) pass.memory.changed.delete(name);
   }
-  await pass.lookAt(started.map(({ id }) => id));
+  await pass.observe(started.map(({ id }) => id));
 }
 
 /** Marks an item as waiting for a background command. A serving instance keeps running meanwhile. */
 export function markBusy(pass: PassState, id: string, cause: Problem): void {
   pass.records.of(id).busy = cause.what;
   if (pass.serves(id)) pass.records.of(id).outdated = reasonOf(cause);
-  pass.again(busyEveryMs);
+  pass.requeueAfter(busyEveryMs);
 }
 
 /** Updates the ledger after successful removal steps, with the resources that the plugin said would remain. */
@@ -167,7 +169,10 @@ async function awaitReady(pass: PassState, id: string): Promise<void> {
   if (record.isRestarting) {
     record.isRestarting = false;
     const count = pass.memory.backoff.restarted(id, pass.context.clock.monotonicMs());
-    const data = { count, ...(record.cured !== undefined && { failures: record.cured }) };
+    const data = {
+      count,
+      ...(record.restartedAfterChecks !== undefined && { failures: record.restartedAfterChecks }),
+    };
     await pass.record({ item: id, type: "restarted", data });
   }
   if (failure === undefined) return;

@@ -19,18 +19,18 @@ import { bootChecks } from "./boot_gate.ts";
 import { CheckHistory } from "./check_history.ts";
 import { ItemLogs } from "./item_logs.ts";
 import { isPartOf } from "./item_records.ts";
-import { MadeRecord } from "./made_record.ts";
-import { leftScripts, OrphanCleanup } from "./orphan_cleanup.ts";
+import { LastAppliedRecord } from "./made_record.ts";
+import { OrphanCleanup, orphanedScripts } from "./orphan_cleanup.ts";
 import { ParentWatch } from "./parent_watch.ts";
 import { runPass, stopForbidden } from "./pass.ts";
 import { PassState } from "./pass_state.ts";
 import type { PassMemory, PassResult } from "./pass_types.ts";
 import { RestartBackoff } from "./restarts/restart_backoff.ts";
-import { Runs } from "./restarts/runs.ts";
-import { Trials } from "./rolling_update/trials.ts";
+import { CrashLoopTracker } from "./restarts/runs.ts";
+import { MinUptimeChecks } from "./rolling_update/trials.ts";
 import { isWantedOn } from "./tombstones.ts";
 
-export type WorkersDeployer = Pick<
+export type ReconcilerDeployer = Pick<
   Deployer,
   "isUnderway" | "change" | "delete" | "deleteChildren"
 >;
@@ -39,11 +39,11 @@ export type WorkersDeployer = Pick<
  * Reconciles one service on this host, one pass at a time. The state kept between passes is in memory only, because
  * shared storage and the ledger are sufficient after an agent restart.
  */
-export class ServiceWorker {
+export class ServiceReconciler {
   readonly #context: EngineContext;
   readonly #ref: ServiceRef;
   readonly #memory: PassMemory;
-  readonly #made: MadeRecord;
+  readonly #made: LastAppliedRecord;
   readonly #orphans: OrphanCleanup;
   /** The other services in the namespace that this service's graph refers to. */
   #others: ReadonlySet<string> = new Set();
@@ -51,14 +51,14 @@ export class ServiceWorker {
   #runsHere = false;
   readonly #parent: ParentWatch;
 
-  constructor(context: EngineContext, ref: ServiceRef, deployer: WorkersDeployer) {
+  constructor(context: EngineContext, ref: ServiceRef, deployer: ReconcilerDeployer) {
     this.#context = context;
     this.#ref = ref;
 
-    this.#made = new MadeRecord(() => context.own.placements(ref));
+    this.#made = new LastAppliedRecord(() => context.own.placements(ref));
     this.#orphans = new OrphanCleanup(context, ref, this.#made);
     this.#parent = new ParentWatch(context, deployer);
-    const runs = new Runs();
+    const runs = new CrashLoopTracker();
     this.#memory = {
       rollBack: (generation, failed) =>
         rollBackFailedUpdate(context, deployer, ref, generation, failed),
@@ -70,15 +70,15 @@ export class ServiceWorker {
       checked: new CheckHistory(),
       runs,
       hooks: new HookChain(context.hooks.call("forService", ref)),
-      steadiness: new Map(),
+      flapDampers: new Map(),
       logs: new ItemLogs(context),
-      trials: new Trials(runs),
+      trials: new MinUptimeChecks(runs),
       doneSince: new Map(),
       vainLooks: 0,
       ending: new Map(),
       letGo: [],
       unread: new Set(),
-      ailingSince: new Map(),
+      unreadySince: new Map(),
       names: new Set(),
       changed: new Set(),
       neighbours: new Set(),
@@ -131,7 +131,7 @@ export class ServiceWorker {
 
   /** The number of other hosts whose replicas the rendered files on this host may list. */
   get listedHostCount(): number {
-    return this.#memory.steadiness.size > 0 ? this.#memory.neighbours.size : 0;
+    return this.#memory.flapDampers.size > 0 ? this.#memory.neighbours.size : 0;
   }
 
   isChildOf(ref: ServiceRef): boolean {
@@ -167,14 +167,14 @@ export class ServiceWorker {
     this.#runsHere = state.instances.some((each) => each.host === host && each.want === "running");
     this.#isOpen = isOpenToOthers(clout) || isTrustedByOthers(clout);
     hooks.call("onService", state);
-    await letGo(this.#context, state);
+    await releaseEjected(this.#context, state);
     const stopped = hooks.call("stoppedInstances", this.#ref);
     const current = await currentSnapshot(this.#context, state);
     const instances = current.instances.filter(({ ejected }) => !ejected);
     const mustStop = (each: Instance) =>
       each.host === host && stopped.some(({ ids }) => ids.has(each.id));
-    const wanted = without({ ...current, instances }, state.instances.filter(mustStop));
-    const left = await leftScripts(this.#context, state, wanted);
+    const wanted = withStopped({ ...current, instances }, state.instances.filter(mustStop));
+    const left = await orphanedScripts(this.#context, state, wanted);
     const snapshot = left.length > 0 ? { ...wanted, left } : wanted;
     const here = () => this.#context.planner.items(snapshot);
     const { problems } = await this.#orphans.remove(state, here, signal);
@@ -224,7 +224,7 @@ export class ServiceWorker {
       ...await this.#withoutData(state),
     ].filter((each) => !isSameBoot || each.want !== "stopped" || !isAsWanted(state, each));
     const hasSecrets = secretsNamedIn(state.graph.spec.clout).size > 0;
-    const hasLeftovers = this.#orphans.strangersIn(ledger, state).length > 0;
+    const hasLeftovers = this.#orphans.orphansIn(ledger, state).length > 0;
     if (barred.length === 0 && !hasSecrets && !hasLeftovers) return;
     const snapshot = await currentSnapshot(this.#context, state);
     if (hasLeftovers) {
@@ -233,7 +233,7 @@ export class ServiceWorker {
     }
     if (barred.length > 0) {
       const before = state.observed.get(host);
-      const subject = { state, before, snapshot: without(snapshot, barred) };
+      const subject = { state, before, snapshot: withStopped(snapshot, barred) };
       await stopForbidden(new PassState(this.#context, this.#memory, subject, signal), barred);
     }
     if (!hasSecrets) return;
@@ -272,7 +272,7 @@ export class ServiceWorker {
 }
 
 /** Returns a snapshot in which the given instances are marked as stopped. */
-function without(snapshot: ServiceSnapshot, barred: readonly Instance[]): ServiceSnapshot {
+function withStopped(snapshot: ServiceSnapshot, barred: readonly Instance[]): ServiceSnapshot {
   const instances = snapshot.instances.map((each): Instance =>
     each.want === "running" && barred.includes(each) ? { ...each, want: "stopped" } : each
   );
@@ -283,7 +283,10 @@ function without(snapshot: ServiceSnapshot, barred: readonly Instance[]): Servic
  * Removes ejected instances from the ledger, so that neither this pass nor orphan cleanup deletes their resources.
  * Idempotent.
  */
-async function letGo(context: EngineContext, { instances, ref }: ServiceState): Promise<void> {
+async function releaseEjected(
+  context: EngineContext,
+  { instances, ref }: ServiceState,
+): Promise<void> {
   const ejected = instances.filter(({ ejected }) => ejected);
   if (ejected.length === 0) return;
   const staying = instances.filter(({ want, host }) => want !== "absent" && host === context.host);

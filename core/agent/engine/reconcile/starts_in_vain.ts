@@ -5,7 +5,7 @@ import type { BuiltItem } from "../../services/items/built_item.ts";
  * Postpones the steps of instances whose dependency cannot start until a value is known. Other steps produce the value,
  * and the next round plans both instances. Otherwise this round would wait for a dependency that it never starts.
  */
-export function withoutVainStarts(
+export function postponeBlockedStarts(
   plan: HostPlan,
   items: readonly Pick<BuiltItem, "item" | "needs">[],
   serves: (id: string) => boolean,

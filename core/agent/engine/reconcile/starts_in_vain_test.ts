@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { HostPlan, Step } from "../../../plan/mod.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
-import { withoutVainStarts } from "./starts_in_vain.ts";
+import { postponeBlockedStarts } from "./starts_in_vain.ts";
 
 function step(key: string, item: string, needs: readonly string[] = []): Step {
   const rest = { why: "", owns: [], timeoutMs: 1, do: { exec: { argv: ["true"] } } };
@@ -19,7 +19,7 @@ const plan = {
 } as unknown as HostPlan;
 
 Deno.test("instances that depend on an instance waiting for a value are postponed to a later round", () => {
-  const { steps, later } = withoutVainStarts(plan, items, () => false);
+  const { steps, later } = postponeBlockedStarts(plan, items, () => false);
   assert.deepEqual(steps.map(({ key }) => key), ["a"]);
   assert.deepEqual(later.slice(1).map(({ item, why }) => `${item}: ${why}`), [
     "web: it waits for tables",
@@ -29,5 +29,5 @@ Deno.test("instances that depend on an instance waiting for a value are postpone
 });
 
 Deno.test("an instance that is serving while it waits for a value does not postpone its dependants", () => {
-  assert.equal(withoutVainStarts(plan, items, (id) => id === "tables"), plan);
+  assert.equal(postponeBlockedStarts(plan, items, (id) => id === "tables"), plan);
 });

@@ -23,10 +23,10 @@ import type { EngineContext } from "../../engine_context.ts";
 import { abortedProblem } from "../../execute/execution.ts";
 import { drainAcknowledgements, type LocalClients } from "./drain_acknowledgements.ts";
 
-const drainUsualMs = 10_000;
+const defaultDrainTimeoutMs = 10_000;
 
 /** Poll for drain acknowledgements, because the gossip notification can be lost. */
-const lookEveryMs = 1_000;
+const ackPollIntervalMs = 1_000;
 
 /** Limits how long a pass waits for connections to close, because the pass blocks all other work on the service. */
 const quietMaxMs = 10_000;
@@ -37,7 +37,7 @@ const quietMs = 1_200;
 const connectionPollMs = 100;
 
 /** The connection draining state that lasts from one pass to the next. */
-export interface EndingMemory {
+export interface DrainMemory {
   /** This host's draining replicas by id, each with its entry in `ObservedSpec.ending`. */
   readonly ending: Map<string, { readonly entry: string; readonly sinceMs: number }>;
   /** This host's drain acknowledgements (`ObservedSpec.letGo`). */
@@ -61,10 +61,10 @@ interface Client {
  *
  * Hosts coordinate only through shared storage, and skip hosts that are down. After `drain_timeout` the replica is stopped anyway.
  */
-export class Endings {
+export class ConnectionDrainer {
   readonly #context: EngineContext;
   readonly #state: ServiceState;
-  readonly #memory: EndingMemory;
+  readonly #memory: DrainMemory;
   /** Draining replicas that this pass leaves running. */
   readonly #waiting = new Set<string>();
   /** Replicas whose drain all clients have acknowledged. This pass stops them after their connections close. */
@@ -78,7 +78,7 @@ export class Endings {
   constructor(
     context: EngineContext,
     state: ServiceState,
-    memory: EndingMemory,
+    memory: DrainMemory,
     related: Pick<ServiceSnapshot, "consumers" | "remote"> = {},
   ) {
     this.#related = related;
@@ -131,7 +131,7 @@ export class Endings {
   /** The delay until the draining replicas are checked again. */
   get againMs(): number {
     const left = [...this.#waiting].map((id) => this.#leftMs(this.#here(id)!));
-    return Math.min(lookEveryMs, ...left);
+    return Math.min(ackPollIntervalMs, ...left);
   }
 
   /**
@@ -143,7 +143,7 @@ export class Endings {
     if (copy === undefined || !endsProgram(step)) return;
     const withinMs = Math.min(this.#leftMs(copy), quietMaxMs);
     const quiet = this.#quiet.get(copy.id) ??
-      fallQuiet(this.#portsOf(copy), this.#context, withinMs, signal);
+      waitForConnectionsToClose(this.#portsOf(copy), this.#context, withinMs, signal);
     this.#quiet.set(copy.id, quiet);
     try {
       if (await quiet || this.#leftMs(copy) <= 0) return;
@@ -177,7 +177,7 @@ export class Endings {
     memory.letGo = drainAcknowledgements(seen, owners, this.#context.planner.host, clients);
     const { entries } = this;
     const free = [...memory.ending.keys()].map((id) => this.#here(id)!)
-      .filter((copy) => this.#using(copy).length === 0);
+      .filter((copy) => this.#unacknowledgedClients(copy).length === 0);
     return {
       ...(entries.length > 0 && { ending: entries }),
       ...(memory.letGo.length > 0 && { letGo: memory.letGo }),
@@ -188,7 +188,7 @@ export class Endings {
   #whyNotYet(copy: Instance): WaitReason | undefined {
     const { clock, logger } = this.#context;
     const { ending } = this.#memory;
-    const users = this.#usersOf(copy);
+    const users = this.#clientsOf(copy);
     const drainMs = this.#drainMs(copy);
     if (users.length === 0 || drainMs === 0 || !this.#hasOthersServing(copy)) return undefined;
     if (!ending.has(copy.id)) {
@@ -196,7 +196,7 @@ export class Endings {
       ending.set(copy.id, { entry: `${copy.id}@${Math.floor(sinceMs)}`, sinceMs });
       this.#isNews = true;
     }
-    const using = this.#using(copy);
+    const using = this.#unacknowledgedClients(copy);
     if (using.length === 0) {
       this.#free.add(copy.id);
       return undefined;
@@ -221,9 +221,9 @@ export class Endings {
   }
 
   /** Returns the clients of a draining replica whose hosts have not acknowledged the drain. */
-  #using(copy: Instance): Client[] {
+  #unacknowledgedClients(copy: Instance): Client[] {
     const { entry } = this.#memory.ending.get(copy.id)!;
-    return this.#usersOf(copy).filter(({ instance: { host }, service }) => {
+    return this.#clientsOf(copy).filter(({ instance: { host }, service }) => {
       const letGo = service === this.#state && host === this.#context.host
         ? this.#memory.letGo
         : service.observed.get(host)?.letGo;
@@ -231,7 +231,7 @@ export class Endings {
     });
   }
 
-  #usersOf(copy: Instance): Client[] {
+  #clientsOf(copy: Instance): Client[] {
     const owner = placedCopiesOf(this.#state);
     return [this.#state, ...this.#consumers].flatMap((service) =>
       usersOfCopy(copy, owner, placedCopiesOf(service), this.#context.planner.host)
@@ -256,7 +256,7 @@ export class Endings {
 
   #drainMs({ vertex }: Instance): number {
     const node = this.#state.graph!.spec.clout.vertexes.get(vertex);
-    return durationMs(node?.properties.get("drain_timeout")) ?? drainUsualMs;
+    return durationMs(node?.properties.get("drain_timeout")) ?? defaultDrainTimeoutMs;
   }
 
   /** Returns the TCP ports that are claimed for a replica. */
@@ -283,7 +283,7 @@ function nodeOf({ id }: Pick<Instance, "id">): string {
  * Waits until the ports have no open or new connections. Clients may keep connecting briefly after they were signalled
  * to reload. Returns false on timeout.
  */
-export async function fallQuiet(
+export async function waitForConnectionsToClose(
   ports: ReadonlySet<number>,
   { clock, files }: { readonly clock: Clock; readonly files: Pick<Files, "readText"> },
   withinMs: number,

@@ -5,7 +5,7 @@ import type { Step } from "../../../../plan/mod.ts";
 import { VirtualClock } from "../../../../sim/mod.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import type { EngineContext } from "../../engine_context.ts";
-import { type EndingMemory, Endings } from "./endings.ts";
+import { ConnectionDrainer, type DrainMemory } from "./endings.ts";
 
 const type = (name: string) => `org.khutulun:1.0::${name}`;
 
@@ -52,18 +52,18 @@ function ending(item: string, verb: "restart" | "stop"): Step {
 
 function endingsOf(
   state: ServiceState,
-  memory: EndingMemory,
+  memory: DrainMemory,
   clock = new VirtualClock(),
   connections = "",
 ) {
   const planner = { host: { id: "a", systemd: "system" } };
   const files = { readText: () => Promise.resolve(connections) };
   const context = { host: "a", clock, files, planner, options: { hostName: "a" } };
-  return new Endings(context as unknown as EngineContext, state, memory);
+  return new ConnectionDrainer(context as unknown as EngineContext, state, memory);
 }
 
 Deno.test("a draining replica does not wait for peers that come after it in the rolling update", async () => {
-  const memory: EndingMemory = { ending: new Map(), letGo: [], unread: new Set() };
+  const memory: DrainMemory = { ending: new Map(), letGo: [], unread: new Set() };
   const endings = endingsOf(stateOf(["running", "running", "running"]), memory);
   const used = await endings.stillUsed([ending("web-1", "restart")], () => true);
   deepEqual([...used.keys()], ["web-1"]);
@@ -79,7 +79,7 @@ async function endFreed(wants: readonly string[], connections?: string) {
   const clock = new VirtualClock();
   const begunMs = clock.monotonicMs();
   const entry = "web-1@0";
-  const memory: EndingMemory = {
+  const memory: DrainMemory = {
     ending: new Map([["web-1", { entry, sinceMs: begunMs }]]),
     letGo: [entry],
     unread: new Set(),

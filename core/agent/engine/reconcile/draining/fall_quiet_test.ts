@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { VirtualClock } from "../../../../sim/mod.ts";
-import { fallQuiet } from "./endings.ts";
+import { waitForConnectionsToClose } from "./endings.ts";
 
 const quietMs = 1_200;
 const never = new AbortController().signal;
@@ -15,7 +15,7 @@ async function quietAfter(connections: (nowMs: number) => readonly string[]): Pr
       return Promise.resolve(["", ...now.map((each) => `0: ${each} 0 0`)].join("\n"));
     },
   };
-  await clock.run(fallQuiet(new Set([80]), { clock, files }, 10_000, never));
+  await clock.run(waitForConnectionsToClose(new Set([80]), { clock, files }, 10_000, never));
   return clock.monotonicMs() - begunMs;
 }
 

@@ -26,7 +26,7 @@ export interface Hold extends WaitReason {
   readonly waitMs?: number;
 }
 
-interface Fall {
+interface BackoffState {
   readonly generation: number;
   readonly count: number;
   readonly notBeforeMs: number;
@@ -47,7 +47,7 @@ interface Starts {
  * delay and restart limit. A new generation resets the backoff, so that a deploy is not delayed.
  */
 export class RestartBackoff {
-  readonly #falls = new Map<string, Fall>();
+  readonly #backoffs = new Map<string, BackoffState>();
   readonly #starts = new Map<string, Starts>();
   readonly #readySince = new Map<string, number>();
 
@@ -66,7 +66,7 @@ export class RestartBackoff {
     const readySinceMs = this.#readySince.get(item);
     this.#readySince.delete(item);
     if (readySinceMs !== undefined && nowMs - readySinceMs >= forgivenAfterMs) {
-      this.#falls.delete(item);
+      this.#backoffs.delete(item);
     }
     if (limit && this.#isOver(item, generation, readySinceMs ?? nowMs, nowMs, limit)) {
       const { policy, starts, withinMs } = limit;
@@ -74,13 +74,13 @@ export class RestartBackoff {
       const why = `policy "${policy}" allows ${starts} starts within ${within}`;
       return { code: "WAIT_RESTART_LIMIT", why };
     }
-    let fall = this.#falls.get(item);
+    let fall = this.#backoffs.get(item);
     if (fall === undefined || fall.generation !== generation) {
       fall = { generation, count: 0, notBeforeMs: nowMs + delayMs, isDown: true };
     } else if (!fall.isDown) {
       fall = { ...fall, notBeforeMs: Math.max(fall.notBeforeMs, nowMs + delayMs), isDown: true };
     }
-    this.#falls.set(item, fall);
+    this.#backoffs.set(item, fall);
     if (nowMs >= fall.notBeforeMs) return undefined;
     const waitMs = fall.notBeforeMs - nowMs;
     const why = `it failed and restarts in ${formatDurationMs(waitMs)}`;
@@ -91,16 +91,16 @@ export class RestartBackoff {
   restarted(item: string, nowMs: number): number {
     const starts = this.#starts.get(item);
     if (starts) this.#starts.set(item, { ...starts, atMs: [...starts.atMs, nowMs] });
-    const fall = this.#falls.get(item);
+    const fall = this.#backoffs.get(item);
     if (fall === undefined) return 0;
     const count = fall.count + 1;
     const delayMs = backoff.delayMs(count + 1);
-    this.#falls.set(item, { ...fall, count, notBeforeMs: nowMs + delayMs, isDown: false });
+    this.#backoffs.set(item, { ...fall, count, notBeforeMs: nowMs + delayMs, isDown: false });
     return count;
   }
 
   keepOnly(items: ReadonlySet<string>): void {
-    for (const notes of [this.#falls, this.#starts, this.#readySince]) {
+    for (const notes of [this.#backoffs, this.#starts, this.#readySince]) {
       for (const item of notes.keys()) if (!items.has(item)) notes.delete(item);
     }
   }

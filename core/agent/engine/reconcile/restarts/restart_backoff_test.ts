@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { RestartBackoff } from "./restart_backoff.ts";
 
-Deno.test("failed() waits twice as long after each restart, up to a minute", () => {
+Deno.test("the restart backoff doubles after each restart, up to a minute", () => {
   const backoff = new RestartBackoff();
   const waits: number[] = [];
   let nowMs = 0;
@@ -15,14 +15,14 @@ Deno.test("failed() waits twice as long after each restart, up to a minute", () 
   assert.deepEqual(waits, [1_000, 2_000, 4_000, 8_000, 16_000, 32_000, 60_000, 60_000]);
 });
 
-Deno.test("failed() starts over in a new generation", () => {
+Deno.test("a new generation resets the restart backoff", () => {
   const backoff = new RestartBackoff();
   backoff.failed("web-0", 1, 0);
   for (let round = 0; round < 5; round++) backoff.restarted("web-0", 0);
   assert.equal(backoff.failed("web-0", 2, 0)?.waitMs, 1_000);
 });
 
-Deno.test("failed() leaves an item alone for its own delay after each end", () => {
+Deno.test("an item's restart delay applies after each exit", () => {
   const backoff = new RestartBackoff();
   const pace = { delayMs: 5_000 };
   assert.equal(backoff.failed("web-0", 1, 0, pace)?.waitMs, 5_000);

@@ -15,7 +15,7 @@ export function delayRestart(pass: PassState, id: string): boolean {
   }
   record.held = hold;
   if (hold.waitMs === undefined) record.givenUp = hold;
-  pass.again(hold.waitMs);
+  pass.requeueAfter(hold.waitMs);
   return true;
 }
 
@@ -30,8 +30,8 @@ export function markUnhealthy(pass: PassState): void {
     // The service manager counts only exits, so the agent enforces the limit for unhealthy instances.
     const pace = { delayMs, limit: limit && { ...limit, isCounted: false } };
     const hold = backoff.failed(id, generation, clock.monotonicMs(), pace);
-    if (hold === undefined) records.of(id).unwell = failures;
-    else pass.again(hold.waitMs);
+    if (hold === undefined) records.of(id).failedChecks = failures;
+    else pass.requeueAfter(hold.waitMs);
   }
 }
 
@@ -39,12 +39,12 @@ export function markUnhealthy(pass: PassState): void {
 export function recordStart(pass: PassState, id: string): void {
   const { checked, hooks, runs } = pass.memory;
   hooks.call("afterStart", id);
-  runs.started(id, pass.context.clock.monotonicMs(), pass.isAgain(id));
+  runs.started(id, pass.context.clock.monotonicMs(), pass.isRestart(id));
   checked.forget(id);
   const record = pass.records.of(id);
   record.hasBegun = true;
-  if (record.unwell !== undefined) record.cured = record.unwell;
-  record.unwell = undefined;
+  if (record.failedChecks !== undefined) record.restartedAfterChecks = record.failedChecks;
+  record.failedChecks = undefined;
 }
 
 /** Records an item's failure, and mentions the restart limit if the item has reached it. */

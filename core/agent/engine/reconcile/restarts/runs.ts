@@ -23,7 +23,7 @@ const crashForgivenAfterMs = 10 * 60_000;
 const crashRecoverMaxMs = 60_000;
 
 /** The process history of one item. */
-interface Run {
+interface ProcessHistory {
   readonly pid?: Json;
   /** The start of the current process on the monotonic clock, or `undefined` if no process is running. */
   readonly sinceMs?: number;
@@ -51,14 +51,14 @@ interface Run {
   readonly again: number;
 }
 
-const never: Run = { wasSeen: false, ends: 0, again: 0 };
+const never: ProcessHistory = { wasSeen: false, ends: 0, again: 0 };
 
 /**
  * Tracks the uptime and the exits of a service's processes from observations, to detect crash loops. After the agent
  * restarts, a running process is assumed to have unlimited uptime.
  */
-export class Runs {
-  readonly #runs = new Map<string, Run>();
+export class CrashLoopTracker {
+  readonly #runs = new Map<string, ProcessHistory>();
   readonly #resumed = new Map<string, number>();
 
   /** Records a start. `isAgain` marks a restart after a failure, which keeps the exit history. */

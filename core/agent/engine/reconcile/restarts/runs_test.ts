@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Observation } from "../readiness.ts";
-import { Runs } from "./runs.ts";
+import { CrashLoopTracker } from "./runs.ts";
 
 type Seen = Pick<Observation, "phase" | "why" | "ended" | "attributes">;
 
@@ -16,8 +16,8 @@ const restarting = (restarts: number): Seen => ({
 const failed: Seen = { phase: "failed", attributes: {} };
 
 /** Starts an item at time 0 and applies one observation per second. Returns the tracker and the final time. */
-function follow(seen: readonly Seen[]): { runs: Runs; nowMs: number } {
-  const runs = new Runs();
+function follow(seen: readonly Seen[]): { runs: CrashLoopTracker; nowMs: number } {
+  const runs = new CrashLoopTracker();
   runs.started("web-0", 0);
   seen.forEach((each, second) => runs.seen("web-0", each, second * 1_000));
   return { runs, nowMs: (seen.length - 1) * 1_000 };
@@ -65,7 +65,7 @@ Deno.test("the exit count survives restarts by the agent, and is reset by a requ
 });
 
 Deno.test("the exit count is reset after a minute of uptime, and ignores the service manager's earlier restarts", () => {
-  const runs = new Runs();
+  const runs = new CrashLoopTracker();
   runs.seen("web-0", up(10, 40), 0);
   runs.seen("web-0", restarting(41), 100_000);
   runs.seen("web-0", up(11, 41), 101_000);
@@ -74,7 +74,7 @@ Deno.test("the exit count is reset after a minute of uptime, and ignores the ser
 });
 
 Deno.test("exits at long intervals do not accumulate, because a restart policy can run a program periodically", () => {
-  const runs = new Runs();
+  const runs = new CrashLoopTracker();
   runs.started("web-0", 0);
   for (let run = 0; run < 10; run++) {
     runs.seen("web-0", up(10 + run, run), run * 20_000);
@@ -99,8 +99,8 @@ function threeRuns(
   exitCode: number,
   uptimeMs: number,
   pauseMs: number,
-): { runs: Runs; nowMs: number } {
-  const runs = new Runs();
+): { runs: CrashLoopTracker; nowMs: number } {
+  const runs = new CrashLoopTracker();
   runs.started("web-0", 0);
   let nowMs = 0;
   for (let run = 0; run < 3; run++, nowMs += pauseMs) {
@@ -135,7 +135,7 @@ Deno.test("isLooping() ignores periodic clean exits, and crashes that are ten mi
 });
 
 Deno.test("startedInMs() rounds a tiny floating-point remainder up to one millisecond", () => {
-  const runs = new Runs();
+  const runs = new CrashLoopTracker();
   const [startedMs, nowMs] = [66_000.1, 66_300.1 - 1e-11];
   runs.started("web-0", startedMs);
   runs.seen("web-0", up(1), startedMs);
@@ -151,7 +151,7 @@ Deno.test("the restart count includes restarts by the service manager and by the
   assert.equal(runs.restarts("web-0"), 3);
   runs.started("web-0", nowMs);
   assert.equal(runs.restarts("web-0"), 0);
-  const next = new Runs();
+  const next = new CrashLoopTracker();
   next.resume("web-0", 7);
   next.seen("web-0", up(12), nowMs);
   next.started("web-0", nowMs, true);

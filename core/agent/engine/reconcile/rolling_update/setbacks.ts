@@ -3,14 +3,14 @@ import type { Findings } from "../observations.ts";
 import type { PassState } from "../pass_state.ts";
 
 /** How long an updated instance without a health check may be unready before the update is rolled back. */
-const ailingDefaultMs = 60_000;
+const defaultUnreadyTimeoutMs = 60_000;
 
 /** Rolls back an update if a changed instance fails or does not stay ready. Returns the problem that reports the rollback. */
 export async function rollBackIfFailed(
   pass: PassState,
   findings: Findings,
 ): Promise<Problem | undefined> {
-  const { memory, records, subject, turns } = pass;
+  const { memory, records, subject, rollingUpdate: turns } = pass;
   const outdated = records.all("outdated");
   const unready = findUnready(pass, findings);
   const [item, problem] =
@@ -29,7 +29,12 @@ export async function rollBackIfFailed(
  * forever. If no timeout has expired yet, requests a pass for the time when the first one does.
  */
 function findUnready(pass: PassState, findings: Findings): [string, Problem] | undefined {
-  const { context, generation, memory: { ailingSince, trials }, turns } = pass;
+  const {
+    context,
+    generation,
+    memory: { unreadySince: ailingSince, trials },
+    rollingUpdate: turns,
+  } = pass;
   const outdated = pass.records.all("outdated");
   const nowMs = context.clock.monotonicMs();
   let first: { item: string; why?: string; waitMs: number } | undefined;
@@ -45,10 +50,10 @@ function findUnready(pass: PassState, findings: Findings): [string, Problem] | u
     }
     const since = ailingSince.get(key) ?? inheritedUnreadySince(pass, item) ?? nowMs;
     ailingSince.set(key, since);
-    const waitMs = since + (pass.watch.checkOf(item)?.startMs ?? ailingDefaultMs) - nowMs;
+    const waitMs = since + (pass.watch.checkOf(item)?.startMs ?? defaultUnreadyTimeoutMs) - nowMs;
     if (waitMs < (first?.waitMs ?? Infinity)) first = { item, why, waitMs };
   }
-  if (first === undefined || first.waitMs > 0) return void pass.again(first?.waitMs);
+  if (first === undefined || first.waitMs > 0) return void pass.requeueAfter(first?.waitMs);
   const what = `Instance "${first.item}" was ready after the update, but did not stay ready`;
   const where = { host: context.options.hostName, subject: first.item };
   return [first.item, problem("AGENT_NOT_READY", { what, where, why: first.why })];
@@ -57,5 +62,5 @@ function findUnready(pass: PassState, findings: Findings): [string, Problem] | u
 /** Returns when an item became unready in the previous generation, if the agent wrote this generation during the update. */
 function inheritedUnreadySince({ memory, subject }: PassState, item: string): number | undefined {
   if (subject.state.graph!.spec.trial === undefined) return undefined;
-  return [...memory.ailingSince].findLast(([key]) => key.endsWith(` ${item}`))?.[1];
+  return [...memory.unreadySince].findLast(([key]) => key.endsWith(` ${item}`))?.[1];
 }

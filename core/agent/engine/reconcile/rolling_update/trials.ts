@@ -1,17 +1,17 @@
-import type { Runs } from "../restarts/runs.ts";
+import type { CrashLoopTracker } from "../restarts/runs.ts";
 
 /**
  * Tracks the updated instances that have not yet reached their minimum uptime. A rolling update waits for them, and is
  * rolled back if one fails. `ObservedItem.trial` persists this state for other hosts and across agent restarts.
  */
-export class Trials {
+export class MinUptimeChecks {
   /** Whether the service has not been reconciled since the agent started. */
   isNew = true;
-  readonly #runs: Runs;
+  readonly #runs: CrashLoopTracker;
   /** The request that last changed each instance. */
   readonly #requests = new Map<string, number>();
 
-  constructor(runs: Runs) {
+  constructor(runs: CrashLoopTracker) {
     this.#runs = runs;
   }
 

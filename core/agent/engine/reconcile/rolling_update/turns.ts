@@ -20,23 +20,23 @@ import {
 } from "../../../services/state/service_state.ts";
 import type { EngineContext } from "../../engine_context.ts";
 import { isServing } from "../observations.ts";
-import type { Trials } from "./trials.ts";
+import type { MinUptimeChecks } from "./trials.ts";
 
 /**
  * The range of the poll interval while an instance waits for its turn. Polling backs off, because it only covers lost
  * notifications and stale reads.
  */
-const turnMinMs = 500;
-const turnMaxMs = 4_000;
+const pollMinMs = 500;
+const pollMaxMs = 4_000;
 
 /** The poll interval while a background command runs. It is long, because the command's end triggers a pass. */
 export const busyEveryMs = 15_000;
 
 /** The rolling update state that lasts from one pass to the next. */
-export interface TurnMemory {
+export interface RollingUpdateMemory {
   /** The number of consecutive polls without progress since the last notification. */
   vainLooks: number;
-  readonly trials: Trials;
+  readonly trials: MinUptimeChecks;
   /** When each updated instance was first seen ready (monotonic), and its status `since`, by `<generation> <id>`. */
   readonly doneSince: Map<string, { readonly seen: string; readonly atMs: number }>;
 }
@@ -45,15 +45,15 @@ export interface TurnMemory {
  * Decides which local instances a rolling update may change, and which must keep running until their successors are
  * ready. Hosts coordinate only through shared storage: each host reads all status files and computes the same order.
  */
-export class Turns {
+export class RollingUpdate {
   readonly #context: EngineContext;
   readonly #state: ServiceState;
   readonly #rules: ReadonlyMap<string, UpdateRule>;
-  readonly #memory: TurnMemory;
+  readonly #memory: RollingUpdateMemory;
   /** The longest remaining pause or minimum uptime that the update is waiting for. */
-  #againMs = turnMinMs;
+  #againMs = pollMinMs;
 
-  constructor(context: EngineContext, state: ServiceState, memory: TurnMemory) {
+  constructor(context: EngineContext, state: ServiceState, memory: RollingUpdateMemory) {
     this.#context = context;
     this.#state = state;
     this.#rules = readUpdateRules(state.graph!.spec.clout, state.asked?.spec.update);
@@ -67,9 +67,9 @@ export class Turns {
 
   /** Returns the delay until the waiting instances are checked again. */
   againMs({ hasActed, isBusy }: { readonly hasActed: boolean; readonly isBusy: boolean }): number {
-    if (hasActed || this.#againMs > turnMinMs) return this.#againMs;
+    if (hasActed || this.#againMs > pollMinMs) return this.#againMs;
     if (isBusy || this.#isBusyElsewhere()) return busyEveryMs;
-    return new Backoff(turnMinMs, turnMaxMs).delayMs(this.#memory.vainLooks);
+    return new Backoff(pollMinMs, pollMaxMs).delayMs(this.#memory.vainLooks);
   }
 
   #isBusyElsewhere(): boolean {

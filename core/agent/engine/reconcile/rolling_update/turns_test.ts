@@ -1,7 +1,7 @@
 import { deepEqual, equal } from "node:assert/strict";
 import { graph } from "../../../../plan/_shop.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
-import { busyEveryMs, Turns } from "./turns.ts";
+import { busyEveryMs, RollingUpdate } from "./turns.ts";
 
 /** Returns the poll delay of a waiting host after the given number of polls without progress. */
 function againMs(liveness: string, vainLooks = 1): number {
@@ -12,10 +12,10 @@ function againMs(liveness: string, vainLooks = 1): number {
     observed: new Map([["b", { acted: 1, items, removed: [] }]]),
   } as unknown as ServiceState;
   const context = { host: "a", membership: { liveness: () => liveness } };
-  const turns = new Turns(
-    context as unknown as ConstructorParameters<typeof Turns>[0],
+  const turns = new RollingUpdate(
+    context as unknown as ConstructorParameters<typeof RollingUpdate>[0],
     state,
-    { vainLooks } as ConstructorParameters<typeof Turns>[2],
+    { vainLooks } as ConstructorParameters<typeof RollingUpdate>[2],
   );
   return turns.againMs({ hasActed: false, isBusy: false });
 }
