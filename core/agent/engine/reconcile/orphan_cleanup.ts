@@ -13,7 +13,7 @@ import { executePlan } from "../execute/execute_plan.ts";
 import { type Made, madeIn, planRemoval, replacedItems } from "../host_plan/former_items.ts";
 import { bringingSteps } from "../host_plan/replacing_steps.ts";
 import { isPartOf } from "./item_records.ts";
-import type { LastAppliedRecord } from "./made_record.ts";
+import type { LastAppliedRecord } from "./last_applied_record.ts";
 
 /** How long a service must be missing from shared storage to count as deleted. NFS listings can be a minute stale. */
 const goneMsMin = 70_000;

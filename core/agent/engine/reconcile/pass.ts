@@ -14,7 +14,7 @@ import type { PassState } from "./pass_state.ts";
 import type { PassResult } from "./pass_types.ts";
 import { markBusy, releaseRemoved, runPlan, settlePlan } from "./plan_run.ts";
 import { delayRestart, markUnhealthy, recordFailure } from "./restarts/restarts.ts";
-import { postponeBlockedStarts } from "./starts_in_vain.ts";
+import { postponeBlockedStarts } from "./blocked_starts.ts";
 
 /** The delay before repeating a pass during which the service changed. */
 const changedAgainMs = 1_000;

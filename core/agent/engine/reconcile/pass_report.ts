@@ -12,7 +12,7 @@ import type { PassState } from "./pass_state.ts";
 import type { PassResult } from "./pass_types.ts";
 import type { Observation } from "./readiness.ts";
 import { rememberPass } from "./remember_pass.ts";
-import { rollBackIfFailed } from "./rolling_update/setbacks.ts";
+import { rollBackIfFailed } from "./rolling_update/rollback_trigger.ts";
 import { finishTombstones } from "./tombstones.ts";
 
 /** The delay before files are rendered again after a phase change. More changes usually follow in this time. */

@@ -16,14 +16,14 @@ import {
 import type { EngineContext } from "../engine_context.ts";
 import { HookChain } from "../hook_chain.ts";
 import type { PassHooks, PathOf } from "../hooks.ts";
-import { ConnectionDrainer } from "./draining/endings.ts";
+import { ConnectionDrainer } from "./draining/connection_draining.ts";
 import { FencedInstances } from "./fenced_instances.ts";
-import { PredictedAttributes } from "./foreseen.ts";
+import { PredictedAttributes } from "./predicted_attributes.ts";
 import { isPartOf, ItemRecords, reasonOf } from "./item_records.ts";
 import { ItemWatch } from "./item_watch.ts";
 import { isServing } from "./observations.ts";
 import type { PassMemory, PassSubject } from "./pass_types.ts";
-import { RollingUpdate } from "./rolling_update/turns.ts";
+import { RollingUpdate } from "./rolling_update/rolling_update.ts";
 
 /** The state that the stages of one reconcile pass share. */
 export class PassState {

@@ -8,11 +8,11 @@ import type { ServiceState } from "../../services/state/service_state.ts";
 import type { HookChain } from "../hook_chain.ts";
 import type { ServiceHooks } from "../hooks.ts";
 import type { CheckHistory } from "./check_history.ts";
-import type { DrainMemory } from "./draining/endings.ts";
+import type { DrainMemory } from "./draining/connection_draining.ts";
 import type { ItemLogs } from "./item_logs.ts";
 import type { RestartBackoff } from "./restarts/restart_backoff.ts";
-import type { CrashLoopTracker } from "./restarts/runs.ts";
-import type { RollingUpdateMemory } from "./rolling_update/turns.ts";
+import type { CrashLoopTracker } from "./restarts/crash_loop_tracker.ts";
+import type { RollingUpdateMemory } from "./rolling_update/rolling_update.ts";
 
 export interface PassResult {
   /** The generation that was reconciled, or 0 if the service has no graph. */

@@ -13,7 +13,7 @@ import { isServing } from "./observations.ts";
 import type { InterimStatus } from "./pass_notes.ts";
 import type { PassState } from "./pass_state.ts";
 import { delayRestart, recordFailure, recordStart } from "./restarts/restarts.ts";
-import { busyEveryMs } from "./rolling_update/turns.ts";
+import { busyEveryMs } from "./rolling_update/rolling_update.ts";
 
 /** `checkStart` runs immediately before each start step, and throws if the item may not start. */
 export function runPlan(

@@ -19,15 +19,15 @@ import { bootChecks } from "./boot_gate.ts";
 import { CheckHistory } from "./check_history.ts";
 import { ItemLogs } from "./item_logs.ts";
 import { isPartOf } from "./item_records.ts";
-import { LastAppliedRecord } from "./made_record.ts";
+import { LastAppliedRecord } from "./last_applied_record.ts";
 import { OrphanCleanup, orphanedScripts } from "./orphan_cleanup.ts";
 import { ParentWatch } from "./parent_watch.ts";
 import { runPass, stopForbidden } from "./pass.ts";
 import { PassState } from "./pass_state.ts";
 import type { PassMemory, PassResult } from "./pass_types.ts";
 import { RestartBackoff } from "./restarts/restart_backoff.ts";
-import { CrashLoopTracker } from "./restarts/runs.ts";
-import { MinUptimeChecks } from "./rolling_update/trials.ts";
+import { CrashLoopTracker } from "./restarts/crash_loop_tracker.ts";
+import { MinUptimeChecks } from "./rolling_update/min_uptime_checks.ts";
 import { isWantedOn } from "./tombstones.ts";
 
 export type ReconcilerDeployer = Pick<

@@ -20,7 +20,7 @@ import {
 } from "../../../services/state/service_state.ts";
 import type { EngineContext } from "../../engine_context.ts";
 import { isServing } from "../observations.ts";
-import type { MinUptimeChecks } from "./trials.ts";
+import type { MinUptimeChecks } from "./min_uptime_checks.ts";
 
 /**
  * The range of the poll interval while an instance waits for its turn. Polling backs off, because it only covers lost

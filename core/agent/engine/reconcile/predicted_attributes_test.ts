@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { JsonObject } from "../../../base/mod.ts";
 import type { ServiceSnapshot } from "../../services/items/built_item.ts";
-import { PredictedAttributes } from "./foreseen.ts";
+import { PredictedAttributes } from "./predicted_attributes.ts";
 
 /** Returns a snapshot with only the fields that change during a pass. */
 function snapshotOf(changing: Partial<ServiceSnapshot>): ServiceSnapshot {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { VirtualClock } from "../../../../sim/mod.ts";
-import { waitForConnectionsToClose } from "./endings.ts";
+import { waitForConnectionsToClose } from "./connection_draining.ts";
 
 const quietMs = 1_200;
 const never = new AbortController().signal;

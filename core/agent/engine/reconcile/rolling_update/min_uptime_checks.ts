@@ -1,4 +1,4 @@
-import type { CrashLoopTracker } from "../restarts/runs.ts";
+import type { CrashLoopTracker } from "../restarts/crash_loop_tracker.ts";
 
 /**
  * Tracks the updated instances that have not yet reached their minimum uptime. A rolling update waits for them, and is

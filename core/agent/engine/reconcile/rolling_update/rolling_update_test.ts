@@ -1,7 +1,7 @@
 import { deepEqual, equal } from "node:assert/strict";
 import { graph } from "../../../../plan/_shop.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
-import { busyEveryMs, RollingUpdate } from "./turns.ts";
+import { busyEveryMs, RollingUpdate } from "./rolling_update.ts";
 
 /** Returns the poll delay of a waiting host after the given number of polls without progress. */
 function againMs(liveness: string, vainLooks = 1): number {

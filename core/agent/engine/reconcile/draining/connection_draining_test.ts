@@ -5,7 +5,7 @@ import type { Step } from "../../../../plan/mod.ts";
 import { VirtualClock } from "../../../../sim/mod.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import type { EngineContext } from "../../engine_context.ts";
-import { ConnectionDrainer, type DrainMemory } from "./endings.ts";
+import { ConnectionDrainer, type DrainMemory } from "./connection_draining.ts";
 
 const type = (name: string) => `org.khutulun:1.0::${name}`;
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Observation } from "../readiness.ts";
-import { CrashLoopTracker } from "./runs.ts";
+import { CrashLoopTracker } from "./crash_loop_tracker.ts";
 
 type Seen = Pick<Observation, "phase" | "why" | "ended" | "attributes">;
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { HostPlan, Step } from "../../../plan/mod.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
-import { postponeBlockedStarts } from "./starts_in_vain.ts";
+import { postponeBlockedStarts } from "./blocked_starts.ts";
 
 function step(key: string, item: string, needs: readonly string[] = []): Step {
   const rest = { why: "", owns: [], timeoutMs: 1, do: { exec: { argv: ["true"] } } };
