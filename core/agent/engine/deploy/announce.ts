@@ -4,17 +4,16 @@ import { type Asking, knownAsker } from "../../runtime/context/progress.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
 
-/** Of how many instances that stay where they are an event tells why they change. */
+/** Limits the `changed` events that one generation records for instances. */
 const toldMax = 100;
 
-/** A generation that was written: why, and what it changes. */
 interface Written extends Asking {
   readonly generation: number;
   readonly cause: GenerationCause;
   readonly changes: readonly InstanceChange[];
 }
 
-/** Tells this host and the others of a new generation of a service, and records what it changes. */
+/** Notifies all hosts of a service's new generation, and records events for its changes. */
 export async function announce(
   { bus, membership, recorder }: Pick<EngineContext, "bus" | "membership" | "recorder">,
   { ref, instances: before }: ServiceState,

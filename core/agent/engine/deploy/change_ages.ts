@@ -2,14 +2,13 @@ import { formatServiceRef, LruCache, type ServiceRef } from "../../../base/mod.t
 import type { Clock } from "../../../ports/mod.ts";
 import type { InputChange } from "../../../store/mod.ts";
 
-/** Of how many services the ages are remembered. */
 const servicesMax = 1_000;
 
 /**
- * Tells how long ago inputs were changed.
+ * Computes the age of input changes without trusting the writer's clock.
  *
- * This agent counts from when it has seen a change first. Its date says how much older it was by then, which cannot be more than the
- * time since this agent looked before. So a wrong clock has a say only at the first look in an agent's life.
+ * The age counts from the time when this agent first saw the change. The change's timestamp can add at most the time
+ * since the previous check, so a wrong clock only affects the first check after the agent starts.
  */
 export class ChangeAges {
   readonly #clock: Pick<Clock, "nowMs" | "monotonicMs">;
@@ -19,7 +18,7 @@ export class ChangeAges {
     this.#clock = clock;
   }
 
-  /** Returns all changes of a service's inputs with their ages. */
+  /** Returns the changes of a service's inputs, each with its age. */
   of(
     ref: ServiceRef,
     inputs: Readonly<Record<string, readonly InputChange[]>>,
@@ -50,7 +49,7 @@ export class ChangeAges {
   }
 }
 
-/** When a service was looked at last, and since when its changes are there: by the monotonic clock. */
+/** The time of the last check of a service, and the start time of each change, by the monotonic clock. */
 interface Look {
   readonly atMs: number;
   readonly since: ReadonlyMap<string, number>;

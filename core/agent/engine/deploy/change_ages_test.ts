@@ -4,7 +4,7 @@ import { ChangeAges } from "./change_ages.ts";
 const ref = { namespace: "default", service: "shop" };
 const minuteMs = 60_000;
 
-/** Tells ages by two clocks that a test sets. */
+/** Creates a `ChangeAges` with a wall clock and a monotonic clock that the test controls. */
 function told() {
   const now = { wallMs: Date.parse("2026-01-01T12:00:00Z"), monotonicMs: 5_000 };
   const ages = new ChangeAges({ nowMs: () => now.wallMs, monotonicMs: () => now.monotonicMs });
@@ -19,7 +19,7 @@ function told() {
   return { minutesOf, pass };
 }
 
-Deno.test("ChangeAges.of() goes by dates at its first look, and by what it has seen afterwards", () => {
+Deno.test("ChangeAges.of() uses timestamps at the first check, and the monotonic clock afterwards", () => {
   const { minutesOf, pass } = told();
   assert.deepEqual(minutesOf("11:50:00"), [10]);
   pass(5);
@@ -28,7 +28,7 @@ Deno.test("ChangeAges.of() goes by dates at its first look, and by what it has s
   assert.deepEqual(minutesOf("11:50:00", "12:02:00"), [16, 4], "the clock has jumped");
 });
 
-Deno.test("ChangeAges.of() takes no change for older than its last look, nor for younger than now", () => {
+Deno.test("ChangeAges.of() clamps a new change's age between zero and the time since the last check", () => {
   const { minutesOf, pass } = told();
   minutesOf();
   pass(2);

@@ -3,7 +3,7 @@ import { type Instance, isProgram, type Stopped, stoppedBy } from "../../../plan
 import type { ServiceState } from "../../services/state/service_state.ts";
 import type { Redraft } from "./draft.ts";
 
-/** Restarts instances, or all programs that run. One that is named and stopped is started. */
+/** Restarts the named instances, or else all running programs. A named instance that is stopped is started. */
 export function toRestart(state: ServiceState, names: readonly string[]): Redraft {
   const there = state.instances.filter(({ want }) => want !== "absent");
   const ids = there.map(({ id }) => id);
@@ -16,34 +16,34 @@ export function toRestart(state: ServiceState, names: readonly string[]): Redraf
   return { restart: new Set(asked), stops: new Map(stopped.map(({ id }) => [id, undefined])) };
 }
 
-/** Stops programs that run; nothing where none does. */
+/** Stops the selected programs. Returns `undefined` if none is running. */
 export function toStop(
   state: ServiceState,
   names: readonly string[],
   stopped: Stopped,
 ): Redraft | undefined {
-  // Programs that are stopped only for a moment, as for an export, stay stopped from now on.
+  // A temporary stop, such as for a data export, becomes permanent.
   const running = choosePrograms(state, names, "stop")
     .filter((each) => each.want === "running" || each.stopped?.hold);
   if (running.length === 0) return undefined;
   return { stops: new Map(running.map(({ id }) => [id, stopped])) };
 }
 
-/** Starts programs that were stopped; nothing where none was. */
+/** Starts the selected programs. Returns `undefined` if none is stopped. */
 export function toStart(state: ServiceState, names: readonly string[]): Redraft | undefined {
   const stopped = choosePrograms(state, names, "start").filter((each) => stoppedBy(each));
   if (stopped.length === 0) return undefined;
   return { stops: new Map(stopped.map(({ id }) => [id, undefined])) };
 }
 
-/** Returns the instances that are programs, also those that are stopped. */
+/** Returns the instances that are programs, including stopped programs. */
 function programsOf({ graph, instances }: ServiceState): Instance[] {
   return instances.filter(({ want, vertex }) =>
     want !== "absent" && isProgram(graph?.spec.clout.vertexes.get(vertex))
   );
 }
 
-/** Returns the programs that are named; all where none is. */
+/** Returns the named programs, or all programs if `names` is empty. */
 function choosePrograms(
   state: ServiceState,
   names: readonly string[],

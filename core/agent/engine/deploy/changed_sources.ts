@@ -6,10 +6,8 @@ import { observedHere, type ServiceState } from "../../services/state/service_st
 import { wire } from "../../services/state/wiring.ts";
 
 /**
- * Refuses to mount something else, or nothing any more, where running programs write: they would continue without what they have
- * written, on whatever is there. Whoever has stopped them has had the time to copy it.
- *
- * @param planned The instances as they are to be.
+ * Rejects a change of the mount source of a directory that running programs write to, because they would lose their
+ * data. Users must stop the programs first, which gives them time to copy the data.
  */
 export function changedSources(
   state: ServiceState,
@@ -55,7 +53,7 @@ export function changedSources(
   });
 }
 
-/** Whether a file system is mounted for a node, on which its users may write what is to last. */
+/** Whether the node is a writable mount that holds persistent data. */
 function isWritten(vertex: Vertex): boolean {
   const type = mountedType(vertex);
   const options = vertex.properties.get("options");

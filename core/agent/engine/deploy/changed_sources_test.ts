@@ -8,7 +8,7 @@ import {
 
 const options = { isAlone: true, content: "data" } as const;
 
-Deno.test("deploy() mounts no other disk while programs write to the one that is there", async () => {
+Deno.test("deploy() refuses to change a directory's disk while programs write to it", async () => {
   const host = await SimulatedHost.seeded();
   const life = await host.start();
   const { clock, machine } = host;
@@ -27,7 +27,7 @@ Deno.test("deploy() mounts no other disk while programs write to the one that is
   await life.stop();
 });
 
-Deno.test("deploy() unmounts no disk while programs write to it", async () => {
+Deno.test("deploy() refuses to unmount a disk while programs write to it", async () => {
   const host = await SimulatedHost.seeded();
   const life = await host.start();
   const { clock, machine } = host;

@@ -29,20 +29,17 @@ import { templateOfProposer } from "./proposer.ts";
 import type { DeployAnswer } from "./requests.ts";
 import { askedNow } from "./write_draft.ts";
 
-/** Who asks for a change of which child service. */
 interface Asked {
   readonly parent: ServiceRef;
   readonly instance: string;
   readonly service: string;
 }
 
-/** How a proposal is carried out. */
 interface Options {
-  /** Only answers what would change. */
   readonly dryRun?: boolean;
 }
 
-/** Deploys and deletes child services, as instances of their parents propose. */
+/** Deploys and deletes child services at the request of instances of the parent service. */
 export class ChildProposals {
   readonly #context: EngineContext;
   readonly #deployer: Deployer;
@@ -55,8 +52,8 @@ export class ChildProposals {
   }
 
   /**
-   * Makes a child service as an instance of its parent wants it. Asking for the same again changes nothing, whatever a person has
-   * changed since. Throws `ProposalRefused`.
+   * Deploys a child service. Repeating a request has no effect, even if a user has since changed the child. Throws
+   * `ProposalRefused`.
    */
   async deploy(asked: Asked, request: ChildRequest, { dryRun }: Options): Promise<DeployAnswer> {
     const why = request.why && visibleLine(request.why);
@@ -71,7 +68,7 @@ export class ChildProposals {
     return answer;
   }
 
-  /** Deletes a child service. One that there is not is no error: who gets no answer asks again. */
+  /** Deletes a child service. A missing child is not an error, because callers retry if a response is lost. */
   async delete(
     asked: Asked,
     { why: reason }: { readonly why?: string },
@@ -96,7 +93,7 @@ export class ChildProposals {
     }
   }
 
-  /** Returns what is to be deployed; nothing where a program has asked for the same last. */
+  /** Returns the deploy to run, or `undefined` if the request equals the last request and was completed. */
   async #wanted(asked: Asked, request: ChildRequest, state: ServiceState) {
     const { ref } = state;
     const proposer = await this.#proposer(asked);
@@ -118,7 +115,7 @@ export class ChildProposals {
     const isSame = last !== undefined && isSameWish(last, wish);
     if (isSame && state.graph?.spec.serviceGeneration === state.asked?.generation) return undefined;
     const change = this.#change(proposer, known?.wish, wish);
-    // The same again is what was cut short before its graph was written.
+    // A repeated request resumes an interrupted deploy, so it is not rate-limited.
     if (!isSame) this.#checkAge(ref, change, { known, template, proposer });
     const now = last && state.asked!.spec;
     const isSameTemplate = last?.template === template && last.digest === wish.digest;
@@ -129,7 +126,7 @@ export class ChildProposals {
         inputs: now ? mergeInputs(now.inputs, last.inputs, inputs) : inputs,
         ...(isSameTemplate && now?.scale && { scale: now.scale }),
       },
-      // A person may have deployed another one since.
+      // Keep the child's current template, which a user may have replaced.
       source: isSameTemplate ? now!.template : (await readTemplate(packages, found)).ref,
       state,
       parent: {
@@ -155,7 +152,6 @@ export class ChildProposals {
     this.#checkAge(state.ref, change, { known, template, proposer });
   }
 
-  /** Returns who asks, by the newest that there is of its service. */
   async #proposer({ parent: ref, instance, ...asked }: Asked): Promise<
     Proposer & { readonly parent: Pick<Parent, "service" | "controls"> }
   > {
@@ -192,7 +188,7 @@ export class ChildProposals {
     if (early) throw new ProposalRefused(early);
   }
 
-  /** Takes a child back whose parent has been deleted while it was made. */
+  /** Deletes the new child if its parent was deleted during the deploy. */
   async #checkParent(parent: ServiceRef, child: ServiceRef): Promise<void> {
     const { membership, store } = this.#context;
     const { asked } = await readServiceState(store, parent, membership, "newest");
@@ -213,7 +209,6 @@ function refOf({ parent, service }: Asked): ServiceRef {
   return { namespace: parent.namespace, service };
 }
 
-/** Returns an instance as records name it. */
 function nameOf({ parent, instance }: Asked): string {
   return `${formatServiceRef(parent)}/${instance}`;
 }

@@ -12,10 +12,8 @@ import { isBeingDeleted } from "../../services/state/being_deleted.ts";
 import { requireService, type ServiceState } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
 
-/** How many services are read at the same time. */
 const readsMax = 16;
 
-/** Returns the child services of a service, by name. */
 export async function childrenOf(
   context: Pick<EngineContext, "store" | "summaries">,
   { namespace, service }: ServiceRef,
@@ -25,7 +23,7 @@ export async function childrenOf(
     const all = await summaries.all(namespace);
     return all.filter(({ view }) => view.parent?.service === service).map(({ view }) => view.ref);
   } catch {
-    // A service that is damaged keeps no other from being found.
+    // A damaged service must not hide the other services, so read each service separately.
     const refs = await store.services(namespace);
     const found = await mapConcurrently(refs, readsMax, async (ref) => {
       const asked = await store.asked(ref).listed().catch(skipDamaged);
@@ -35,18 +33,18 @@ export async function childrenOf(
   }
 }
 
-/** How many child services are deleted at the same time. */
 const deletionsMax = 8;
 
 /**
- * Has the child services of a service deleted, which is deleted itself. Their data is set aside, also where that of their parent is
- * purged. Returns them. Throws the first problem once all have been tried: until each of them knows, their parent is to stay.
+ * Deletes and returns the children of a service that is being deleted. Their data is set aside, even if the parent's
+ * data is purged. Tries all children before throwing the first error, because the parent must stay until every deletion
+ * is recorded.
  */
 export async function deleteChildren(
   context: Pick<EngineContext, "store" | "summaries">,
   parent: Pick<ServiceState, "ref" | "asked" | "graph">,
   { forget, remove }: {
-    /** Hosts that do not come back. */
+    /** Hosts that will not return. */
     readonly forget: readonly string[];
     readonly remove: (child: ServiceRef, why: string) => Promise<unknown>;
   },
@@ -64,7 +62,7 @@ export async function deleteChildren(
       if (!isGoing || forget.length > 0) await remove(child, whyWithParent(parent.ref));
     } catch (error) {
       const code = error instanceof ProblemError ? error.problem.code : undefined;
-      // One that is damaged sees to it itself, once it is repaired.
+      // A damaged child detects the parent's deletion after it is repaired.
       if (code !== "AGENT_SERVICE_UNKNOWN" && !isDamaged(error)) errors.push(error);
     }
   });
@@ -72,14 +70,14 @@ export async function deleteChildren(
   return children;
 }
 
-/** Whether a service may have child services, by its present template or an earlier one. */
+/** Whether the current or an earlier template of the service allows child services. */
 export function mayHaveChildren({ asked, graph }: Pick<ServiceState, "asked" | "graph">): boolean {
   if (graph === undefined) return false;
   return asked?.spec.asked.hadChildren === true ||
     readControls(graph.spec.clout).some(({ services }) => services.length > 0);
 }
 
-/** Returns the services above a service, the nearest first. */
+/** Returns the names of a service's ancestors, starting with its parent. */
 export async function servicesAbove(
   { store }: { readonly store: Pick<Store, "asked"> },
   ref: ServiceRef,
@@ -88,17 +86,16 @@ export async function servicesAbove(
   let at = ref;
   while (true) {
     const parent = (await store.asked(at).listed().catch(skipDamaged))?.spec.asked.parent;
-    // Names may come again where services were replaced: nothing is followed in a circle.
+    // Replacing services can create a cycle of parent names.
     if (parent === undefined || above.includes(parent.service)) return above;
     above.push(parent.service);
     at = { namespace: ref.namespace, service: parent.service };
   }
 }
 
-/** How many services are named. */
 const namedMax = 5;
 
-/** Tells who deletes a service which others go with it. */
+/** Returns a warning that lists the child services that are deleted with their parent. */
 export function tellChildren(children: readonly ServiceRef[]): Problem[] {
   if (children.length === 0) return [];
   const named = children.slice(0, namedMax).map((each) => `"${formatServiceRef(each)}"`);
@@ -109,7 +106,7 @@ export function tellChildren(children: readonly ServiceRef[]): Problem[] {
   })];
 }
 
-/** Warns who deploys a template under the name of a child service, perhaps without knowing that there is one. */
+/** Returns a warning if a user deploys a template under the name of an existing child service. */
 export function warnOfParent({ ref, asked }: Pick<ServiceState, "ref" | "asked">): Problem[] {
   const parent = asked?.spec.deleting ? undefined : asked?.spec.asked.parent;
   if (parent === undefined) return [];
@@ -121,7 +118,6 @@ export function warnOfParent({ ref, asked }: Pick<ServiceState, "ref" | "asked">
   })];
 }
 
-/** Says why a child service is deleted with its parent. */
 export function whyWithParent(parent: ServiceRef): string {
   return `its parent service "${formatServiceRef(parent)}" is deleted`;
 }

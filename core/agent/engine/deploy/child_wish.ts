@@ -2,14 +2,16 @@ import { type JsonObject, sameJson } from "../../../base/mod.ts";
 import { abbreviateValue } from "../../../mesh/mod.ts";
 import type { ChildRequestSpec, InputChange, ParentSpec } from "../../../store/mod.ts";
 
-/** How many changes of a child are kept: enough to see two programs undo each other's. */
+/** The length of a child's change history: enough to detect two programs that undo each other's changes. */
 const changesMax = 8;
 
 export function isSameWish(one: ChildRequestSpec, other: ChildRequestSpec): boolean {
   return sameJson(asJson(one), asJson(other));
 }
 
-/** Returns two wishes as a change records them. No wish means that there is no child. */
+/**
+ * Returns the `from` and `to` values of a change record. An `undefined` request means that the child does not exist.
+ */
 export function fromTo(
   from: ChildRequestSpec | undefined,
   to: ChildRequestSpec | undefined,
@@ -18,14 +20,13 @@ export function fromTo(
   return { from: short(from), to: short(to) };
 }
 
-/** Returns the latest changes of a child, with one more. */
 export function withChange(known: ParentSpec | undefined, change: InputChange): InputChange[] {
   return [...known?.changes ?? [], change].slice(-changesMax);
 }
 
 /**
- * Returns the parent of a child after a failed update: the wish is rolled back with the child. Otherwise a program that asks for the
- * same again would be told that it has it. Returns nothing if no wish has changed.
+ * Rolls back a child's recorded request after a failed update, so that a repeat of the failed request is not ignored as
+ * a duplicate. Returns `undefined` if the request has not changed.
  */
 export function parentRolledBack(
   known: ParentSpec | undefined,

@@ -10,28 +10,26 @@ import type { EngineContext } from "../engine_context.ts";
 
 const profile = "org.khutulun:1.0::";
 const privateType = `${profile}PrivateFile`;
-/** What is compiled: a template with its inputs. */
 export interface TemplateRequest {
   readonly files: PackageFiles;
   readonly entry: string;
   readonly inputs: JsonObject;
 }
 
-/** What a request gives. */
 export interface Compiled {
-  /** Absent where the template has errors. */
+  /** `undefined` if the template has errors. */
   readonly clout: Clout | undefined;
   /**
-   * The same, with the profiles of agents that the graph which is there was made with: compared with that graph, it tells what
-   * people have changed. What such a profile has gained since is no change that anybody asked for.
+   * The graph compiled with the built-in profiles of the deployed graph. Comparing the two shows only changes by users,
+   * not profile upgrades.
    */
   readonly comparable: Clout | undefined;
-  /** Which profiles of agents it was made with. */
+  /** The built-in profiles that the graph was compiled with. */
   readonly profiles: GraphSpec["profiles"];
   readonly problems: readonly Problem[];
 }
 
-/** Compiles a template for a namespace, to take the place of a graph where there is one. */
+/** Compiles a template in a namespace. `deployed` is the graph that the result replaces, if any. */
 export async function compileRequest(
   { language, profiles: catalog, substitutes }: EngineContext,
   namespace: string,
@@ -54,7 +52,7 @@ export async function compileRequest(
   const { clout, problems } = await compile(known);
   const earlier = clout && there && await catalog.asThen(namespace, there.profiles);
   if (!earlier) return { clout, comparable: clout, profiles, problems };
-  // A template may use by now what those profiles did not have.
+  // The template may use features that the earlier profiles lack.
   const comparable = (await compile(earlier)).clout ?? clout;
   return { clout, comparable, profiles, problems };
 }

@@ -3,18 +3,17 @@ import { FileError, type Files } from "../../../ports/mod.ts";
 import { filesAt } from "../../runtime/context/files_at.ts";
 import type { EngineContext } from "../engine_context.ts";
 
-/** A file that has more is written without what it says now being shown. */
+/** The plan shows no diff for a larger file. */
 const fileBytesMax = 64 * 1024;
-/** How much one host tells of all the files of a plan. */
+/** Limits the total size of the files that one host returns for a plan. */
 const allBytesMax = 1024 * 1024;
-/** Every user of the host may read it. */
 const readableByAll = 0o004;
 
 /**
- * Returns the present text of files that steps will replace, by path, so that users see which lines change.
+ * Returns the current text of the files that the steps replace, by path, so that the plan can show a diff.
  *
- * Who asks for a plan may be far from this host, and names the paths: so only files count that the service has made itself, and that
- * every user of the host may read or that hold the variables of its template. Secrets are in no such file.
+ * A remote client chooses the paths, so a file is only returned if the service created it, and it is world-readable or
+ * holds the template's environment variables. Such files contain no secrets.
  */
 export async function currentFiles(
   { files, stateFiles, options: { state, paths } }: Pick<
@@ -58,7 +57,7 @@ async function readShown(
       info.sizeBytes <= bytesMax;
     return isShown ? await files.readPart(path, 0, info.sizeBytes) : undefined;
   } catch (error) {
-    // What cannot be read is no reason to refuse the plan: its step says so if it has to.
+    // An unreadable file must not fail the plan. The step reports the error if it matters.
     if (error instanceof FileError) return undefined;
     throw error;
   }

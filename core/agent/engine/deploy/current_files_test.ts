@@ -10,7 +10,7 @@ function writing(path: string, parts: { text?: string; artifact?: object } = { t
   return { key: path, item: "web-0", why: "", needs: [], owns: [], do: { write } } as never as Step;
 }
 
-Deno.test("currentFiles() tells of files that the service has made, and that every user may read", async () => {
+Deno.test("currentFiles() returns only world-readable files that the service created", async () => {
   const files = new MemoryFiles(new MemoryDisk(() => 0));
   await files.makeDirectory("/etc");
   const written: readonly (readonly [string, string | Uint8Array, number])[] = [
@@ -34,7 +34,7 @@ Deno.test("currentFiles() tells of files that the service has made, and that eve
   deepEqual(await currentFiles(context as never, steps, owned), { "/etc/unit": "old\n" });
 });
 
-Deno.test("currentFiles() tells of no more than a mebibyte of a host", async () => {
+Deno.test("currentFiles() returns at most 1 MiB per host", async () => {
   const files = new MemoryFiles(new MemoryDisk(() => 0));
   const paths = Array.from({ length: 20 }, (_, at) => `/${at}`);
   for (const path of paths) await files.writeNew(path, "x".repeat(64 * 1024), { mode: 0o644 });

@@ -20,20 +20,20 @@ import { refuseStale, unchangedPlan, viewOf } from "./plan_view.ts";
 import type { DeleteOptions, DeployAnswer } from "./requests.ts";
 import { askedNow, type RequestOrigin, writeRequest } from "./write_draft.ts";
 
-/** How many graphs are read at the same time. */
 const readsMax = 16;
 
-/** How many services are named. */
 const namedMax = 5;
-/** How a service is deleted, by whom and why. */
 export interface Deletion extends DeleteOptions, RequestOrigin {
-  /** The hosts of the service leave all that they have of it. */
+  /** Hosts keep the service's units and files. */
   readonly ejects?: boolean;
-  /** Throws where the service, as it is now, is not to be deleted. */
+  /** Throws if the service must not be deleted in its current state. */
   readonly check?: (state: ServiceState) => Promise<void>;
 }
 
-/** Writes the graph in which nothing of a service is wanted any more: its hosts make it so, and the last one removes the service. */
+/**
+ * Writes a graph in which all instances are absent. Hosts then remove the instances, and the last host removes the
+ * service.
+ */
 export async function deleteOnce(
   context: EngineContext,
   drafter: Drafter,
@@ -70,7 +70,7 @@ export async function deleteOnce(
     removed: removals(state),
     forget,
   });
-  // Another agent may complete what was begun, and does not turn it into a deletion.
+  // If another agent resumes an interrupted eject, the eject must not turn into a deletion.
   const { ejects: wasEjected, ...before } = state.asked.spec;
   const isEjected = ejects || before.deleting === true && wasEjected === true;
   const marks = {
@@ -121,7 +121,10 @@ export async function deleteOnce(
   return { generation: written.generation, changed: true, plan, problems };
 }
 
-/** Refuses to delete a service that others connect to, unless they are below it and go too. Where it lets none connect, no other is read. */
+/**
+ * Refuses to delete a service that other services connect to, except its descendants. Reads other services only if this
+ * service has an external capability.
+ */
 async function refuseUsedElsewhere(
   { ref, graph }: ServiceState,
   store: Pick<Store, "services" | "graph" | "asked">,
@@ -134,7 +137,7 @@ async function refuseUsedElsewhere(
     each.service !== ref.service
   );
   const used = await mapConcurrently(others, readsMax, async (other): Promise<ServiceRef[]> => {
-    // A damaged service cannot be read. It must not keep others from being deleted.
+    // A damaged service must not block the deletion of other services.
     const clout = (await store.graph(other).listed().catch(skipDamaged))?.spec.clout;
     const named = clout ? [...externalNodesIn(clout).values()] : [];
     const isUser = named.some(({ service }) => service === ref.service);

@@ -38,24 +38,22 @@ import type {
 import { isCarriedOut, isNothingNew, isSamePlacement } from "./same_request.ts";
 import { askedNow, type RequestOrigin, writeDraft } from "./write_draft.ts";
 
-/** How often a decision is made again after a conflict with another write. */
+/** The maximum number of attempts if concurrent writes conflict. */
 const attemptsMax = 5;
 
-/** How a generation is made from a change. */
 interface ChangeOptions extends RequestOrigin, PlannedChange, Confirmation {
-  /** Whether the new graph says nothing else than the one that is there. */
+  /** Decides whether the new graph is equivalent to the deployed graph, in which case nothing is written. */
   readonly isNothing?: (before: Clout, after: Clout) => boolean;
 }
 
-/** What is to change, with the parent if the wish of its programs changes too. */
+/** A change to a service, with the fields that it sets in the request record. */
 type Decided = Redraft & Pick<RequestOrigin, "parent" | "rollbackTo">;
 
-/** A child service to deploy. */
 interface ChildDeploy extends Drafting, Required<Pick<RequestOrigin, "parent">> {
   readonly request: DeployRequest;
 }
 
-/** The codes of such conflicts; one is that the service was removed between two of our writes. */
+/** Errors that cause a retry. `STATE_MISSING` means that the service was removed between two writes. */
 const redone: ReadonlySet<string | undefined> = new Set([
   "STATE_CONFLICT",
   "STATE_MISSING",
@@ -63,16 +61,17 @@ const redone: ReadonlySet<string | undefined> = new Set([
 ]);
 
 /**
- * From a request to a new generation of the desired graph: compile, place, claim, plan, write.
+ * Turns a request into a new generation of a service's desired graph.
  *
- * Nothing is written before all of it is worked out. Then come the package, `service.<gen>`, the claims and, last of all,
- * `clout.<gen>`: only that one makes any host act. A deploy that is interrupted before that has changed no running instance,
- * and the next deploy uses what it has written.
+ * 1. `Drafter` compiles the template, places the instances and collects the host plans, without writing anything.
+ * 2. `writeDraft` writes the package, `service.<gen>`, the claims and finally `clout.<gen>`.
+ *
+ * Hosts act only on `clout.<gen>`, so an interrupted deploy changes no instance, and the next deploy reuses its writes.
  */
 export class Deployer {
   readonly #context: EngineContext;
   readonly #drafter: Drafter;
-  /** Services with a deploy under way here: their claims may be ahead of their graphs. */
+  /** Counts the deploys in progress by service. The claims of these services may be ahead of their graphs. */
   readonly #underway = new Map<string, number>();
 
   constructor(context: EngineContext) {
@@ -89,7 +88,7 @@ export class Deployer {
     return { ...viewOf(request, draft), ...(isNothingNew(draft) && { isUpToDate: true }) };
   }
 
-  /** Plans as if nothing of the service were on the host yet; what it has claimed stays its own. */
+  /** Plans as if the hosts had no resources of the service yet. The service keeps its claims. */
   async planFresh(request: DeployRequest): Promise<PlanView> {
     const drafter = new Drafter(this.#context, { isFresh: true });
     return viewOf(request, await drafter.draft(request));
@@ -107,10 +106,7 @@ export class Deployer {
     );
   }
 
-  /**
-   * Restarts instances: each gets another revision, and its host restarts it. A stopped instance is started if it is named; if
-   * none is named, stopped instances stay stopped.
-   */
+  /** Restarts instances by incrementing their revisions. A stopped instance is started only if it is named. */
   restart(
     ref: ServiceRef,
     instances: readonly string[],
@@ -119,7 +115,7 @@ export class Deployer {
     return this.change(ref, { action: "restart" }, (state) => toRestart(state, instances), asking);
   }
 
-  /** Stops programs, all of the service's if none is named: they keep their places until a user starts them. */
+  /** Stops the named programs, or all programs. They keep their placement until a user starts them. */
   stop(
     ref: ServiceRef,
     { instances = [], ...asking }: StopOptions & Asking,
@@ -132,7 +128,7 @@ export class Deployer {
     );
   }
 
-  /** Starts programs that were stopped, all of the service's if none is named. */
+  /** Starts the named stopped programs, or all stopped programs. */
   start(
     ref: ServiceRef,
     { instances = [], ...asking }: StopOptions & Asking,
@@ -151,8 +147,8 @@ export class Deployer {
   }
 
   /**
-   * Places a service again: instances that fit on their host stay there, and so do those that fit on none. If the service is
-   * being deleted, it no longer waits for the hosts in `forget`.
+   * Repeats the placement of a service. An instance stays if it fits on its host or on no host. A deletion stops
+   * waiting for the hosts in `forget`.
    */
   async replan(ref: ServiceRef, forget: readonly string[] = []): Promise<DeployAnswer> {
     const state = await this.#newest(ref);
@@ -160,14 +156,17 @@ export class Deployer {
     return await this.change(ref, { action: "place-again" }, () => ({ forget }));
   }
 
-  /** Moves instances away from hosts that are down or have left. Those that no other host takes wait where they were. */
+  /**
+   * Fails over the instances of hosts that are down or have left. An instance that fits on no other host stays
+   * assigned.
+   */
   async takeOver(ref: ServiceRef, hosts: readonly string[]): Promise<DeployAnswer> {
     const { host: self, membership } = this.#context;
     const { asked } = await this.#newest(ref);
     if (asked?.spec.deleting) return await this.delete(ref, {});
     const lost = hosts.map((host) => ({ host, hasLeft: membership.liveness(host) === "left" }));
     return await this.change(ref, { action: "fail-over", by: self, lost }, (state) => {
-      // Another host may have done it since.
+      // Another host may have completed the failover already.
       const isLost = state.instances.some((each) =>
         each.want !== "absent" && state.away.has(each.host)
       );
@@ -175,7 +174,7 @@ export class Deployer {
     });
   }
 
-  /** Returns why instances of a service find no place but the one that they have, as things are now; nothing is changed. */
+  /** Returns the reasons why instances cannot be placed on other hosts. Changes nothing. */
   async refusals(ref: ServiceRef): Promise<readonly Problem[]> {
     const state = await readServiceState(this.#context.store, ref, this.#context.membership);
     if (!state.graph || !state.asked || state.asked.spec.deleting) return [];
@@ -183,7 +182,9 @@ export class Deployer {
     return graph ? (await this.#drafter.place(graph)).problems.filter(isPlacementFailure) : [];
   }
 
-  /** Deletes a service with its child services: theirs is written by now, or is by the hosts that see it (see `ParentWatch`). */
+  /**
+   * Deletes a service and its children. If deleting a child fails, the hosts of the service retry (see `ParentWatch`).
+   */
   async delete(ref: ServiceRef, options: Deletion): Promise<DeployAnswer> {
     let before: ServiceState | undefined;
     const answer = await this.#holding(
@@ -203,14 +204,13 @@ export class Deployer {
       const children = await this.deleteChildren(before, options.forget);
       return { ...answer, problems: [...answer.problems, ...tellChildren(children)] };
     } catch (error) {
-      // The hosts of the service do it before they are done with it.
+      // The service's hosts delete the children before they finish the deletion.
       const { what, why } = toProblem(error, "delete a child service");
       this.#context.logger.log("warning", what, { ...ref, why });
       return answer;
     }
   }
 
-  /** See `deleteChildren()`. */
   deleteChildren(
     parent: Pick<ServiceState, "ref" | "asked" | "graph">,
     forget: readonly string[] = [],
@@ -221,7 +221,9 @@ export class Deployer {
     });
   }
 
-  /** Deploys what `decide` makes of a service as it is now, which may not be there yet; nothing happens where it returns nothing. */
+  /**
+   * Deploys the request that `decide` returns for the service's current state, if any. The service need not exist yet.
+   */
   deployChild(
     ref: ServiceRef,
     decide: (state: ServiceState) => Promise<ChildDeploy | undefined>,
@@ -253,7 +255,7 @@ export class Deployer {
     if (saved) refuseStale(saved, plan);
     if (isNothingNew(draft)) return { generation, changed: false, plan, problems: plan.problems };
     if (dryRun) return { generation, changed: false, plan, problems: plan.problems };
-    // What is deployed again while it is deleted is another service: the children of the one before go all the same.
+    // A deploy during a deletion creates a new service, so the old service's children must still be deleted.
     if (await isBeingDeleted(this.#context.store, draft.state)) {
       await this.deleteChildren(draft.state);
     }
@@ -270,7 +272,7 @@ export class Deployer {
     return { generation: written, changed: true, plan, problems: plan.problems };
   }
 
-  /** Writes a new generation of a service with the changes that `change` returns; none if it returns nothing. */
+  /** Writes a new generation of a service with the result of `change`, unless the result is `undefined`. */
   change(
     ref: ServiceRef,
     cause: GenerationCause,
@@ -312,14 +314,13 @@ export class Deployer {
       const { changes } = plan.service;
       const origin = { parent: wanted.parent, rollbackTo: wanted.rollbackTo, ...asking };
       const written = await writeDraft(this.#context, draft, { changes, ...origin });
-      const by = asking.isProposed ? undefined : asking.by; // the cause names the instance
+      const by = asking.isProposed ? undefined : asking.by; // the cause names the proposing instance
       await announce(this.#context, state, { generation: written, cause, changes, by });
       return { generation: written, changed: true, plan, problems };
     };
     return this.#holding(ref, () => this.#redoing(once));
   }
 
-  /** Returns a service as it is, for a change to be decided on. */
   #newest(ref: ServiceRef): Promise<ServiceState> {
     return requireService(this.#context.store, ref, this.#context.membership, "newest");
   }
@@ -336,7 +337,6 @@ export class Deployer {
     }
   }
 
-  /** Makes a decision again after a conflict with another write. */
   async #redoing(decide: () => Promise<DeployAnswer>): Promise<DeployAnswer> {
     for (let attempt = 1;; attempt++) {
       try {

@@ -46,20 +46,20 @@ import { planHere } from "./plan_here.ts";
 import type { DeployRequest } from "./requests.ts";
 import { unstoredOf } from "./unstored_files.ts";
 
-/** A deploy that is worked out and not yet written. */
+/** A planned deploy that has not been written yet. */
 export interface Draft {
   readonly state: ServiceState;
   readonly template: PackageRef & { readonly entry: string };
-  /** To be stored first, where the template came with the request. */
+  /** Template files that came with the request and must be stored first. */
   readonly upload?: PackageFiles;
   readonly inputs: JsonObject;
-  /** What else is asked, beside template and inputs. */
+  /** The rest of the request, other than the template and inputs. */
   readonly beside: Beside;
   readonly realisers: Realisers;
   readonly clout: Clout | undefined;
-  /** What is compared with the graph that is there (see `Compiled`). */
+  /** The graph to compare with the deployed graph (see `Compiled`). */
   readonly comparable: Clout | undefined;
-  /** Which profiles of agents it was made with. */
+  /** The built-in profiles that the graph was compiled with. */
   readonly profiles?: GraphSpec["profiles"];
   readonly service: ServicePlan;
   readonly hosts: readonly HostPlan[];
@@ -68,30 +68,24 @@ export interface Draft {
 
 type DraftParts = Omit<Draft, "clout" | "service" | "hosts" | "problems">;
 
-/** A draft before any host is chosen or asked. */
+/** A draft before placement. `graph` is absent if the template has errors. */
 export interface Prepared {
   readonly parts: DraftParts;
-  /** Absent where the template has errors. */
   readonly graph?: PlacingRequest;
   readonly problems: readonly Problem[];
 }
 
-/** The parts of what is asked that are neither template nor inputs. */
 export type Beside = Pick<ServiceSpec, "scale" | "update" | "rolledBack">;
 
-/** What is to be different about a service whose template and inputs stay. */
+/** A change to a deployed service. `spec` replaces the service's request. */
 export interface Redraft {
-  /** What is asked; as it is where absent. */
   readonly spec?: ServiceSpec;
-  /** Inputs that instances have set stay so, whatever `spec` has. */
+  /** Inputs that instances have set keep their values, even if `spec` has other values. */
   readonly keepsSet?: boolean;
-  /** Instances to restart. */
   readonly restart?: ReadonlySet<string>;
-  /** Instances that are not restarted after all: the revisions in which they run. */
+  /** Cancels pending restarts: the revisions that these instances keep. */
   readonly revisions?: ReadonlyMap<string, number>;
-  /** Data that was set aside and is to be used again. */
   readonly restores?: readonly RestoredData[];
-  /** See `ServicePlanInput`. */
   readonly sentTo?: ServicePlanInput["sentTo"];
   readonly moves?: ServicePlanInput["moves"];
   readonly unbound?: ServicePlanInput["unbound"];
@@ -101,24 +95,22 @@ export interface Redraft {
   readonly suppose?: PlacingRequest["suppose"];
 }
 
-/** What is known already of a service that is to be deployed. */
 export interface Drafting {
-  /** The service as it is. */
   readonly state?: ServiceState;
-  /** The template that is meant, by what it was once registered as. */
+  /** The stored package to use, instead of resolving the request's template. */
   readonly source?: TemplateSource["ref"];
 }
 
 /**
- * Works a deploy out, from the template to the steps of each host. Nothing is written.
+ * Plans a deploy, from the template to the steps of each host, without writing anything.
  *
- * Problems of the template, of the placement and of the host are all in the draft; what cannot even be begun is thrown.
+ * Template, placement and host problems are returned in the draft. Errors that prevent any planning are thrown.
  */
 export class Drafter {
   readonly #context: EngineContext;
   readonly #isFresh: boolean;
 
-  /** With `isFresh`, hosts are asked as if nothing of the service were there yet. */
+  /** With `isFresh`, hosts plan as if they had no resources of the service yet. */
   constructor(context: EngineContext, options: { readonly isFresh?: boolean } = {}) {
     this.#context = context;
     this.#isFresh = options.isFresh ?? false;
@@ -128,7 +120,7 @@ export class Drafter {
     return await this.#finish(await this.prepare(request, known));
   }
 
-  /** Does all that comes before the hosts: compiles the template that is asked for. */
+  /** Resolves and compiles the requested template. Does not place instances. */
   async prepare(request: DeployRequest, known: Drafting = {}): Promise<Prepared> {
     const { catalog } = this.#context;
     checkRef(request.ref);
@@ -180,12 +172,11 @@ export class Drafter {
     return { parts, problems, graph: await this.#graph(parts, clout, own, { isAsBefore }) };
   }
 
-  /** Plans a service anew without compiling its template: the graph is there, or is made of an earlier request. */
+  /** Plans a change to a deployed service. Compiles only if the change has a different template, inputs or plugins. */
   async redraft(state: ServiceState, change: Redraft = {}): Promise<Draft> {
     return await this.#finish(await this.prepareAgain(state, change));
   }
 
-  /** Does all that comes before the hosts. */
   async prepareAgain(state: ServiceState, change: Redraft = {}): Promise<Prepared> {
     const { catalog, snapshots } = this.#context;
     const spec = change.spec ?? state.asked!.spec;
@@ -208,7 +199,6 @@ export class Drafter {
     return { parts, problems, graph: { ...graph, ...(suppose && { suppose }) } };
   }
 
-  /** Compiles what was asked before. */
   async #compile(
     { ref, graph }: ServiceState,
     { template, inputs }: Pick<ServiceSpec, "template" | "inputs">,
@@ -247,7 +237,7 @@ export class Drafter {
     };
   }
 
-  /** Places a graph, and asks the hosts for their steps. */
+  /** Places the graph, and asks the hosts for their steps. */
   async #finish({ parts, problems: before, graph }: Prepared): Promise<Draft> {
     if (graph === undefined) return nothingDrafted(parts, before);
     const { state } = parts;
@@ -279,7 +269,6 @@ export class Drafter {
     return { ref, files: await this.#context.store.packages.files(withoutEntry(ref)) };
   }
 
-  /** Asks hosts for their steps: those of the instances, where no others are given. */
   async askHosts(
     { template, upload }: DraftParts,
     { state, realisers, clout, artifacts }: PlacingRequest,
@@ -298,7 +287,7 @@ export class Drafter {
     return await this.#ask(clout, request, hosts);
   }
 
-  /** Finds the template's files: uploaded, registered, or those of the last deploy. */
+  /** Finds the template's files: in the upload, in the registry, or from the last deploy. */
   async #source(request: DeployRequest, state: ServiceState): Promise<TemplateSource> {
     const { packages } = this.#context.store;
     const { ref, template } = request;
@@ -323,7 +312,7 @@ export class Drafter {
     );
   }
 
-  /** Plans which instances are where. No other host is asked for anything. */
+  /** Assigns instances to hosts, without contacting other hosts. */
   async place(graph: PlacingRequest): Promise<ServicePlan> {
     const { placing, inventory, problems } = await askPlacing(this.#context, graph);
     const known = await takeInventory(this.#context, inventory);
@@ -332,7 +321,7 @@ export class Drafter {
     return { ...plan, problems: [...problems, ...plan.problems] };
   }
 
-  /** Asks for the steps that take a service away, with the plugins that it was deployed with. */
+  /** Asks the hosts for the steps that remove a service, using the plugins that it was deployed with. */
   async removalPlans(state: ServiceState, instances: readonly Instance[]): Promise<HostPlan[]> {
     const { snapshots } = this.#context;
     const { plugins, template } = state.asked!.spec;
@@ -343,14 +332,13 @@ export class Drafter {
     });
   }
 
-  /** Asks each host for its steps. */
   async #ask(
     clout: Clout,
     request: Omit<HostPlanRequest, "clout">,
     hosts: readonly string[] = [...new Set(request.instances.map(({ host }) => host))],
   ): Promise<HostPlan[]> {
     const json = lazy(() => cloutToJson(clout));
-    // Who has stopped one makes no other step, and agents of an earlier version refuse what they do not know.
+    // `stopped` affects no step, and older agents reject unknown fields.
     const instances = request.instances.map(({ stopped: _, ...each }) => each);
     return await Promise.all(
       hosts.map((each) =>
@@ -362,12 +350,12 @@ export class Drafter {
   }
 }
 
-/** Several hosts may say the same of a node. */
+/** Removes duplicates, because several hosts may report the same problem for a node. */
 function withoutRepeats(problems: readonly Problem[]): readonly Problem[] {
   return [...new Map(problems.map((each) => [JSON.stringify(each), each])).values()];
 }
 
-/** Whether the same template is asked for with the same inputs and plugins as what is there: at most their number is another. */
+/** Whether the deployed graph was compiled from the same template, inputs and plugins. Instance counts may differ. */
 function asksForNothingElse(
   { asked, graph }: ServiceState,
   { template, inputs, plugins }: Pick<ServiceSpec, "template" | "inputs" | "plugins">,
@@ -402,7 +390,7 @@ function checkRef(ref: ServiceRef): void {
   }
 }
 
-/** Inputs that are given replace all earlier ones; with "the same template again" or an update they are laid over them. */
+/** The request's inputs replace all earlier inputs, unless it is an update or has no template: then they are merged. */
 function inputsOf(request: DeployRequest, state: ServiceState): JsonObject {
   const earlier = isLaidOver(request) ? state.asked?.spec.inputs : undefined;
   return { ...earlier, ...request.inputs };
@@ -412,7 +400,7 @@ function isLaidOver({ template, update }: DeployRequest): boolean {
   return template === undefined || update !== undefined;
 }
 
-/** Counts hold until another template is given; how instances change is asked each time. */
+/** Instance counts are inherited like inputs. Update settings apply only to this request. */
 function besideOf(request: DeployRequest, state: ServiceState): Beside {
   const update = request.turns ?? request.update;
   const kept = isLaidOver(request) ? state.asked?.spec.scale : undefined;
@@ -427,7 +415,6 @@ function withoutEntry({ namespace, kind, name, digest }: PackageRef): PackageRef
   return { namespace, kind, name, digest };
 }
 
-/** Returns the parts of what is asked that are neither template nor inputs. */
 export function besideIn({ scale, update, rolledBack }: ServiceSpec): Beside {
   return { ...(scale && { scale }), ...(update && { update }), ...(rolledBack && { rolledBack }) };
 }
@@ -439,7 +426,7 @@ function nothingDrafted(
   return { ...parts, clout: undefined, service: emptyPlan(parts.state), hosts: [], problems };
 }
 
-/** A plan in which everything stays as it is. */
+/** Returns a plan that changes no instance. */
 export function emptyPlan(state: ServiceState): ServicePlan {
   const baseGeneration = state.graph?.generation ?? 0;
   return {

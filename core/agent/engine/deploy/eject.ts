@@ -7,8 +7,8 @@ import type { Deployer } from "./deployer.ts";
 import type { EjectAnswer, EjectOptions, LeftView } from "./requests.ts";
 
 /**
- * Takes a service out of the state, and leaves on its hosts all that it has there. It is a deletion in which each host forgets what it
- * has made before it says that this is gone.
+ * Removes a service from shared storage, but leaves it running. This is a deletion in which each host forgets the
+ * service's resources instead of removing them.
  */
 export async function ejectService(
   context: EngineContext,
@@ -30,7 +30,7 @@ export async function ejectService(
   return { ...rest, left };
 }
 
-/** Refuses what would not run on without Khutulun. */
+/** Throws if the service cannot keep running without Khutulun, or if a host's agent is too old to eject it. */
 async function refuse(context: EngineContext, state: ServiceState): Promise<void> {
   const { asked, graph, instances, ref } = state;
   const name = formatServiceRef(ref);
@@ -85,7 +85,7 @@ async function refuse(context: EngineContext, state: ServiceState): Promise<void
   }
 }
 
-/** Returns what each host has of a service, and its administrator sees to from then on. */
+/** Returns the units, paths and ports that stay on each host, for the administrator to manage. */
 async function leftOf(
   { store }: Pick<EngineContext, "store">,
   { away, graph, instances, observed, ref }: ServiceState,
@@ -102,7 +102,7 @@ async function leftOf(
           return typeof value === "string" ? [value] : [];
         })),
       ].sort();
-    // Who may not connect to a port is refused by rules that a unit makes at each boot.
+    // A restricted port has a unit that installs its firewall rules at each boot.
     const guards = each.filter(({ vertex }) => {
       const openTo = graph?.spec.clout.vertexes.get(vertex)?.properties.get("open_to");
       return Array.isArray(openTo) && !openTo.includes("all");

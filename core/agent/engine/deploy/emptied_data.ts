@@ -6,7 +6,6 @@ import { heldData, usersOf } from "../../services/data/held_data.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import { wire } from "../../services/state/wiring.ts";
 
-/** A directory that an instance uses. */
 interface Directory {
   readonly instance: Instance;
   readonly users: readonly string[];
@@ -55,7 +54,7 @@ export function emptiedData(
   });
 }
 
-/** Returns the problems with each of those warnings as an error, unless the change is confirmed. */
+/** Turns `PLAN_DATA_EMPTY` warnings into errors, unless the change is confirmed. */
 export function unlessConfirmed(problems: readonly Problem[], confirm = false): readonly Problem[] {
   if (confirm) return problems;
   return problems.map((each) =>

@@ -2,7 +2,7 @@ import { commonNamespace, fail } from "../../../base/mod.ts";
 import type { PackageRef, Store } from "../../../store/mod.ts";
 import { entryOf, type PackageFiles } from "../../services/packages/upload.ts";
 
-/** A template's files, and the package that they are or will be. */
+/** A template's files, and the package that stores or will store them. */
 export interface TemplateSource {
   readonly ref: PackageRef & { readonly entry: string };
   readonly files: PackageFiles;
@@ -11,7 +11,7 @@ export interface TemplateSource {
 
 type Packages = Pick<Store["packages"], "current" | "files" | "list">;
 
-/** Returns what the name of a registered template means, in a namespace or the common one. */
+/** Resolves the name of a registered template in the given namespace, then in the common namespace. */
 export async function findTemplate(
   packages: Pick<Packages, "current">,
   within: string,
@@ -27,7 +27,6 @@ export async function findTemplate(
   });
 }
 
-/** Reads a registered template. */
 export async function readTemplate(
   packages: Packages,
   found: PackageRef,

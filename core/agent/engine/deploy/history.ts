@@ -12,13 +12,12 @@ import { requireService, type ServiceState } from "../../services/state/service_
 import { setByInstances } from "./kept_inputs.ts";
 import type { GenerationView } from "./requests.ts";
 
-/** What a generation was made of and may be gone: the template's files, a plugin. */
+/** Errors that mean that a template or plugin of an earlier request was removed. */
 const goneCodes: ReadonlySet<string> = new Set(["STATE_PACKAGE_MISSING", "AGENT_PACKAGE_UNKNOWN"]);
 
-/** How much of a digest is shown in a sentence. */
 const digestShown = 12;
 
-/** Returns what was asked for a service as far back as it is kept, oldest first. */
+/** Returns the retained requests of a service, oldest first. */
 export async function readHistory(store: Store, ref: ServiceRef): Promise<GenerationView[]> {
   const state = await requireService(store, ref);
   const current = currentGeneration(state);
@@ -44,7 +43,7 @@ export async function readHistory(store: Store, ref: ServiceRef): Promise<Genera
   return views;
 }
 
-/** Whether a person has asked for anything after a generation. */
+/** Whether a user has made a request after the given generation. */
 export async function hasPersonAsked(
   store: Store,
   ref: ServiceRef,
@@ -126,7 +125,7 @@ function without(spec: ServiceSpec, inputs: readonly string[]): ServiceSpec {
   return { ...spec, inputs: Object.fromEntries(others) };
 }
 
-/** Does the work of a rollback, and says so where what the generation was made of is gone. */
+/** Runs a rollback. Reports a removed template or plugin as `AGENT_GENERATION_INCOMPLETE`. */
 export async function withPartsOf<T>(
   ref: ServiceRef,
   generation: number,
@@ -147,7 +146,6 @@ export async function withPartsOf<T>(
   }
 }
 
-/** The generation of what was asked that the graph was made from. */
 function currentGeneration({ graph, asked }: ServiceState): number {
   return graph?.spec.serviceGeneration ?? asked?.generation ?? 0;
 }
@@ -156,7 +154,7 @@ async function generationsOf(store: Store, ref: ServiceRef): Promise<number[]> {
   return [...await store.asked(ref).history()].sort((a, b) => a - b);
 }
 
-/** Returns in words what is different about a later request. */
+/** Describes the differences between two requests, one line each. */
 function changesOf(before: ServiceSpec, after: ServiceSpec): string[] {
   const changes: string[] = [];
   if (before.template.name !== after.template.name) {

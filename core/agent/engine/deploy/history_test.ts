@@ -43,7 +43,7 @@ async function problemOf(host: SimulatedHost, work: Promise<unknown>) {
   return error.problem;
 }
 
-Deno.test("history() lists what was asked, what changed, and which is current", async () => {
+Deno.test("history() lists the requests and their changes, and marks the current request", async () => {
   const { host, life } = await hostWith("hello", "good evening");
   const [first, second, ...more] = await history(host, life);
   assert.deepEqual(more, []);
@@ -54,7 +54,7 @@ Deno.test("history() lists what was asked, what changed, and which is current", 
   await life.stop();
 });
 
-Deno.test("events say who has asked for a change from far away", async () => {
+Deno.test("events name the remote user who requested a change", async () => {
   const { host, life } = await hostWith("hello");
   const { useCases } = life.agent;
   const told = async () => {
@@ -68,7 +68,7 @@ Deno.test("events say who has asked for a change from far away", async () => {
   await life.stop();
 });
 
-Deno.test("rollback() makes what was asked before a new generation", async () => {
+Deno.test("rollback() deploys the previous request as a new generation", async () => {
   const { host, life } = await hostWith("hello", "good evening");
   const { answer, end } = await rollBack(host, life);
   assert.deepEqual([answer.changed, answer.request, end?.kind], [true, 1, "settled"]);
@@ -114,7 +114,7 @@ Deno.test("a service keeps running and accepts changes after a delete that faile
   await life.stop();
 });
 
-Deno.test("rollback() is carried out though another write comes between its request and its graph", async () => {
+Deno.test("rollback() completes even if a concurrent write conflicts with its graph", async () => {
   const { host, life } = await hostWith("hello", "good evening");
   const rule = { operations: ["link"], subject: /\/clout\.3\b/, times: 1 };
   life.faults.add({ ...rule, fault: { fail: "EEXIST" } });
@@ -124,7 +124,7 @@ Deno.test("rollback() is carried out though another write comes between its requ
   await life.stop();
 });
 
-Deno.test("rollback() goes to the generation that is named, and has nothing to do the second time", async () => {
+Deno.test("rollback() restores the named generation, and changes nothing if repeated", async () => {
   const { host, life } = await hostWith("one", "two", "three");
   await rollBack(host, life, 1);
   assert.equal(greeting(host), "one");
@@ -134,7 +134,7 @@ Deno.test("rollback() goes to the generation that is named, and has nothing to d
   await life.stop();
 });
 
-Deno.test("rollback() answers only the plan where that is asked", async () => {
+Deno.test("rollback() only returns the plan in a dry run", async () => {
   const { host, life } = await hostWith("hello", "good evening");
   const answer = await host.clock.run(
     life.agent.useCases.services.rollback(helloRef, { dryRun: true }),
@@ -150,7 +150,7 @@ Deno.test("rollback() answers only the plan where that is asked", async () => {
   await life.stop();
 });
 
-Deno.test("rollback() takes the plugins of then", async () => {
+Deno.test("rollback() restores the plugin versions of the earlier request", async () => {
   const { host, life } = await hostWith("hello");
   const manifest = "name: extra\nversion: 1.0.0\ncontract: 1\n";
   const files = uploadOf({ "plugin.yaml": manifest, "plugin.wasm": "code" });
@@ -163,7 +163,7 @@ Deno.test("rollback() takes the plugins of then", async () => {
   await life.stop();
 });
 
-Deno.test("rollback() says which generations there are not", async () => {
+Deno.test("rollback() reports a generation that does not exist", async () => {
   const { host, life } = await hostWith("hello");
   const { useCases } = life.agent;
   for (const to of [undefined, 7]) {
@@ -179,7 +179,7 @@ Deno.test("rollback() says which generations there are not", async () => {
   await life.stop();
 });
 
-Deno.test("rollback() says so where the template of then was removed", async () => {
+Deno.test("rollback() reports that the earlier request's template was removed", async () => {
   const { host, life } = await hostWith();
   const { useCases } = life.agent;
   const run = <T>(work: Promise<T>) => host.clock.run(work);

@@ -6,14 +6,12 @@ import type { AskedSpec, InputChange, Store } from "../../../store/mod.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import { valueToJson } from "../../services/state/values.ts";
 
-/** How many changes of an input are kept: enough to see two writers undo each other's. */
+/** The length of an input's change history: enough to detect two writers that undo each other's changes. */
 const changesMax = 8;
 
 type InputChanges = NonNullable<AskedSpec["inputs"]>;
 
-/**
- * Returns how inputs came to the values that they have in the graph. A newer request that has no graph yet has changed nothing.
- */
+/** Returns the input change history of the deployed graph. Ignores a newer request that has no graph yet. */
 export async function inputChangesOf(
   store: Pick<Store, "asked">,
   { ref, asked, graph }: Pick<ServiceState, "ref" | "asked" | "graph">,
@@ -27,8 +25,8 @@ export async function inputChangesOf(
 }
 
 /**
- * Returns the same for a graph that takes the place of another, without inputs that instances may not change. What the newest
- * request has changed already stays the change of who asked for that. Long values are kept in short: they are only compared.
+ * Returns the change history for a new graph, for the inputs that instances may change. A change that the newest
+ * request has recorded keeps its author. Long values are abbreviated, because they are only compared.
  */
 export function withNewChanges(
   { known, asked }: { readonly known: InputChanges; readonly asked: InputChanges },

@@ -13,25 +13,23 @@ import type { EngineContext } from "../engine_context.ts";
 import { findMissing } from "./missing_commands.ts";
 
 export interface InventoryOptions {
-  /** Which of these commands this host lacks is told. */
+  /** Report which of these commands the local host lacks. */
   readonly commands?: readonly string[];
-  /** Those of them that the host's service manager is to start. */
+  /** The subset of `commands` that systemd starts. */
   readonly unitCommands?: ReadonlySet<string>;
-  /** What instances of all services but this one ask for is told. It takes a look at every service. */
+  /** Report the resource requests of all other services. This reads every service. */
   readonly requests?: { readonly except: ServiceRef };
-  /** A plugin of these that a host's agent is too old for is told. */
+  /** Report if a host's agent is too old for one of these plugins. */
   readonly plugins?: readonly PinnedPlugin[];
-  /** What foreign programs listen on is told. It may take a look at every process of this host. */
+  /** Report the ports of unmanaged programs. This may scan every local process. */
   readonly listeners?: boolean;
 }
 
-/** How many hosts are read at the same time. */
 const hostsAtOnceMax = 16;
 
 /**
- * Returns what is known of every host: its claims, which of `commands` it lacks, and what else is asked for.
- *
- * Only this host can look at itself; others have written what they saw.
+ * Returns the placement inventory of every host. Only the local host is inspected; other hosts are read from shared
+ * storage.
  */
 export async function takeInventory(
   context: EngineContext,
@@ -54,7 +52,7 @@ export async function takeInventory(
   return hosts.flat();
 }
 
-/** Returns what is known of one host; nothing where its document is gone. */
+/** Returns `undefined` if the host's record was removed. */
 async function readHost(
   context: EngineContext,
   id: string,
@@ -79,7 +77,7 @@ async function readHost(
     service: holder.service,
     instance: holder.instance,
   }));
-  // What listens on a claimed port is taken for the claim's holder: its plugin tells who it really is.
+  // A listener on a claimed port is assumed to be the claim's holder. The holder's plugin verifies this.
   const claimed = new Set(claims.map(({ kind, key }) => `${kind}/${key}`));
   const listeners = isHere && hasListeners
     ? await context.listeners.find(claimed)
@@ -95,7 +93,7 @@ async function readHost(
     isDraining: wanted?.spec.drained ?? false,
     liveness: isLost ? "dead" : membership.liveness(id),
     ...(!isLost && membership.isRestarting(id) && { isRestarting: true }),
-    // One that was given up and is back removes what it has like any other.
+    // A host that was declared lost and has returned removes its instances like any other host.
     ...(isLost && membership.liveness(id) !== "alive" && { isLost }),
     ...(unknown && { unknownPlugin: unknown.manifest.name }),
     machine: machineOf(spec),
@@ -124,7 +122,7 @@ function capacityOf({ facts }: Pick<HostSpec, "facts">): Resources {
   };
 }
 
-/** Adds up, by host, what the instances of other services ask for: those that are to go too, while they are there. */
+/** Sums the resource requests of other services by host, including instances that are still being removed. */
 async function requestsOfOthers(
   { summaries }: EngineContext,
   { except }: { readonly except: ServiceRef },

@@ -4,7 +4,7 @@ import { SimulatedHost, uploadOf } from "../../../../tests/support/simulation/si
 
 const directory = "org.khutulun:1.0::Directory";
 
-Deno.test("takeInventory() counts what other services ask for against what the host has", async () => {
+Deno.test("takeInventory() counts other services' resource requests against the host's capacity", async () => {
   const host = await SimulatedHost.seeded();
   Object.assign(host.options.facts, { cpus: 2 });
   const life = await host.start();
@@ -23,7 +23,7 @@ Deno.test("takeInventory() counts what other services ask for against what the h
   await life.stop();
 });
 
-Deno.test("plan() looks for who listens on ports only where a service wants one", async () => {
+Deno.test("plan() scans for listening ports only if the service claims a port", async () => {
   const host = await SimulatedHost.seeded();
   const life = await host.start();
   const { commandLines } = life.processes;

@@ -3,26 +3,23 @@ import { readControls } from "../../../plan/mod.ts";
 import type { ServiceSpec } from "../../../store/mod.ts";
 import type { Compiled } from "./compile_request.ts";
 
-/** How much of a value is in a sentence. */
 const shownCharactersMax = 60;
 
-/** What a template is compiled with. */
 interface AskedInputs {
-  /** What a user gives now. */
+  /** Inputs in the current request. They override values that instances have set. */
   readonly given?: JsonObject;
-  /** The inputs of an earlier request that is asked again. A value that an instance has set since comes first. */
+  /** Inputs of an earlier request that is being restored. Values that instances have set override them. */
   readonly earlier?: JsonObject;
 }
 
-/** A template that is compiled with inputs. */
 interface CompiledWith extends Compiled {
   readonly inputs: JsonObject;
 }
 
 /**
- * Compiles a template in place of an earlier one. Inputs that instances have set keep their values, unless others are given: a new
- * version of a template does not undo what an autoscaler has done. They fall back to what the template says where it lets no
- * instance change them any more, or refuses the values.
+ * Compiles a template, and keeps the input values that instances have set, so that a deploy does not undo an
+ * autoscaler's changes. A value is dropped if the user overrides it, if instances may not change the input, or if the
+ * template rejects the value.
  */
 export async function compileKeeping(
   before: ServiceSpec | undefined,
@@ -50,7 +47,7 @@ export async function compileKeeping(
   };
 }
 
-/** Returns the inputs of a request that its instances have set last. */
+/** Returns the names of the inputs whose last change was proposed by an instance. */
 export function setByInstances(before: ServiceSpec | undefined): string[] {
   return Object.entries(before?.asked.inputs ?? {})
     .filter(([name, changes]) => changes.at(-1)?.isProposed && Object.hasOwn(before!.inputs, name))

@@ -1,7 +1,7 @@
 import type { HostInventory } from "../../../plan/mod.ts";
 import type { Processes } from "../../../ports/mod.ts";
 
-/** Folders in which every release of systemd looks for the command of a unit. */
+/** Folders in which every systemd release searches for a unit's command. */
 const usualFolders = [
   ...["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin"],
   ...["/sbin", "/bin"],
@@ -10,9 +10,8 @@ const usualFolders = [
 const commandMsMax = 5_000;
 
 /**
- * Returns which commands a host lacks, and which of those that systemd is to start are where it does not look.
- *
- * An agent that was started in a shell has more in its PATH than systemd searches: `/snap/bin`, `~/.local/bin`.
+ * Returns the commands that the host lacks, and the unit commands that are outside systemd's search path. An agent
+ * started from a shell has a longer PATH than systemd, with folders such as `/snap/bin`.
  */
 export async function findMissing(
   processes: Pick<Processes, "run" | "which">,
@@ -29,7 +28,7 @@ export async function findMissing(
     if (path === undefined) missingCommands.push(command);
     else if (ofUnits.has(command) && !usualFolders.includes(folderOf(path))) {
       folders ??= await foldersOfSystemd(processes);
-      // Where it does not say, nothing is refused for that.
+      // If systemd does not report its search path, assume that it finds the command.
       const isFound = folders.length === 0 || await isIn(folders, command, processes);
       if (!isFound) strayCommands.set(command, path);
     }
@@ -37,7 +36,7 @@ export async function findMissing(
   return { missingCommands, strayCommands };
 }
 
-/** Asks systemd where it looks: some distributions have folders of their own. */
+/** Returns systemd's search path, which some distributions extend. */
 async function foldersOfSystemd(processes: Pick<Processes, "run">): Promise<string[]> {
   const argv = ["systemd-path", "search-binaries-default"];
   const { exit, stdout } = await processes.run({ argv, timeoutMs: commandMsMax });

@@ -7,7 +7,7 @@ const files = [
   ...["/snap/bin/certbot", "/nix/bin/caddy"],
 ];
 
-/** A host on which a shell's PATH names more than systemd searches. */
+/** A host on which the shell's PATH has more folders than systemd searches. */
 const processes = {
   which(name: string): Promise<string | undefined> {
     const path = ["/home/alice/.local/bin", "/usr/bin", "/snap/bin", "/nix/bin"];
@@ -21,7 +21,7 @@ const processes = {
   },
 };
 
-Deno.test("findMissing() tells what the agent finds and systemd does not, of what systemd is to start", async () => {
+Deno.test("findMissing() reports unit commands that are in the agent's PATH but not in systemd's search path", async () => {
   const commands = ["python3", "certbot", "caddy", "nothing"];
   assert.deepEqual(await findMissing(processes, commands, new Set(commands)), {
     missingCommands: ["nothing"],

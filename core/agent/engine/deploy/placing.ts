@@ -9,10 +9,10 @@ import type { EngineContext } from "../engine_context.ts";
 import { askNeeds } from "../host_plan/placement_needs.ts";
 import type { InventoryOptions } from "./inventory.ts";
 
-/** All that the places of a service follow from, except for the hosts. */
+/** The input of placement, except for the hosts. */
 export type Placing = Omit<ServicePlanInput, "hosts">;
 
-/** What a request asks of places, beside its graph. */
+/** The parts of a request that affect placement, other than the graph. */
 export type PlacingChange = Pick<
   ServicePlanInput,
   | "restart"
@@ -27,7 +27,6 @@ export type PlacingChange = Pick<
   | "isAsBefore"
 >;
 
-/** A graph that is to be placed. */
 export interface PlacingRequest {
   readonly state: ServiceState;
   readonly realisers: Realisers;
@@ -35,14 +34,14 @@ export interface PlacingRequest {
   readonly clout: Clout;
   readonly artifacts: ArtifactIndex;
   readonly change: PlacingChange;
-  /** Returns hosts as they would be, where it is only asked what would become of the service then. */
+  /** For what-if plans: returns a hypothetical inventory to use instead of the real hosts. */
   readonly suppose?: (
     hosts: readonly HostInventory[],
     countsRequests: boolean,
   ) => readonly HostInventory[];
 }
 
-/** Asks plugins what each instance claims. Returns what a plan is made from, and what has to be known of each host for it. */
+/** Asks plugins for each node's claims. Returns the placement input, and the options for taking the host inventory. */
 export async function askPlacing(
   context: EngineContext,
   { state, realisers, comparable, clout, artifacts, change }: PlacingRequest,

@@ -15,7 +15,7 @@ import { replacingSteps } from "../host_plan/replacing_steps.ts";
 import { currentFiles } from "./current_files.ts";
 import { unmetStartNeeds } from "./start_needs.ts";
 
-/** Returns the steps that would make this host as the request wants it. */
+/** Returns the steps that the request would run on the local host. */
 export async function planHere(
   context: EngineContext,
   request: Omit<HostPlanRequest, "clout">,
@@ -43,7 +43,7 @@ export async function planHere(
   };
 }
 
-/** Returns the instances here whose nodes have another type now, and the steps that remove them. */
+/** Returns the local instances whose node type has changed, and the steps that remove them. */
 async function plannedReplacements(
   context: EngineContext,
   ref: ServiceRef,
@@ -80,7 +80,7 @@ async function snapshotOf(
     attributes: isFresh ? new Map() : stillObserved(state, instances, context.host),
     owned: isFresh ? new Map() : await own.ledger.of(ref),
     realisers: await catalog.pinned(ref.namespace, plugins),
-    // Each host has the state where it was mounted.
+    // Each host may mount shared storage at a different path.
     artifacts: new Map(
       Object.entries(artifacts).map(([file, digest]) => {
         const { ref, path } = substituteFile(file) ?? profileFile(file) ??
@@ -93,8 +93,8 @@ async function snapshotOf(
 }
 
 /**
- * Returns what has been observed. Of instances elsewhere whose claims change that is not so any more: as with new ones, what follows
- * from their claims counts for their users here.
+ * Returns the observed attributes, except for remote instances whose claims change. Their attributes are predicted from
+ * the new claims.
  */
 function stillObserved(
   state: ServiceState,

@@ -22,7 +22,7 @@ type Shown =
   & Pick<Draft, "service" | "hosts" | "problems" | "clout">
   & Partial<Pick<Draft, "state" | "beside">>;
 
-/** Returns a draft as it is shown, with what it takes to carry out this very plan later. */
+/** Converts a draft to the plan that clients see, including the `SavedPlan` for applying it later. */
 export function viewOf(request: DeployRequest, draft: Shown): PlanView {
   const { service, hosts, problems } = draft;
   const { ref } = request;
@@ -32,7 +32,7 @@ export function viewOf(request: DeployRequest, draft: Shown): PlanView {
   return { service: { ...service, changes: changesOf(draft) }, hosts: shown, problems, saved };
 }
 
-/** Puts what is in a file now beside the step that writes it. */
+/** Attaches each file's current text to the step that writes the file. */
 function withFiles({ files = {}, ...host }: HostPlan): ShownHostPlan {
   const steps = host.steps.map((step) => {
     const path = "write" in step.do ? step.do.write.path : "";
@@ -56,7 +56,6 @@ function changesOf({ service, hosts, clout, state, beside }: Shown): readonly In
   });
 }
 
-/** Returns the plan of a change that has nothing to do. */
 export function unchangedPlan(state: ServiceState): PlanView {
   return viewOf({ ref: state.ref }, {
     service: emptyPlan(state),
@@ -66,7 +65,7 @@ export function unchangedPlan(state: ServiceState): PlanView {
   });
 }
 
-/** Adds problems to an answer and to its plan, and leaves out those that they make wrong. */
+/** Adds problems to an answer and its plan, and removes the problems that match `isWrong`. */
 export function withProblems(
   answer: DeployAnswer,
   found: readonly Problem[],
@@ -84,12 +83,12 @@ export function withProblems(
   };
 }
 
-/** Refuses a saved plan where the same request gives another one by now. */
+/** Throws if the same request now produces a plan that differs from the saved plan. */
 export function refuseStale(saved: SavedPlan, now: PlanView): void {
   if (saved.digest !== now.saved.digest) failStale(saved, now.saved.baseGeneration);
 }
 
-/** Refuses a saved plan, given the generation that the service has now. */
+/** Throws `AGENT_STALE_PLAN`. `generation` is the service's current generation. */
 export function failStale(saved: SavedPlan, generation: number): never {
   fail("AGENT_STALE_PLAN", {
     what: `Cannot carry out the plan of service "${formatServiceRef(saved.ref)}"`,

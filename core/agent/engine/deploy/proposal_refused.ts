@@ -1,7 +1,7 @@
 import { ProblemError } from "../../../base/mod.ts";
 import type { Refusal } from "../../../mesh/mod.ts";
 
-/** Refuses a proposal, with what its program needs to go on. */
+/** A rejected proposal, with the details that the program needs in order to retry. */
 export class ProposalRefused extends ProblemError {
   constructor(readonly refusal: Refusal) {
     super(refusal.problem);

@@ -13,7 +13,7 @@ import { ProposalRefused } from "./proposal_refused.ts";
 import { templateOfProposer } from "./proposer.ts";
 import type { DeployAnswer } from "./requests.ts";
 
-/** Carries out what instances propose for their own services. */
+/** Applies input changes that instances propose for their own service. */
 export class Proposals {
   readonly #context: EngineContext;
   readonly #deployer: Deployer;
@@ -26,8 +26,8 @@ export class Proposals {
   }
 
   /**
-   * Changes inputs of a service, as one of its instances proposes. It is decided on the newest request, and again if another write
-   * comes in between. Throws `ProposalRefused`.
+   * Validates the proposal against the newest request and applies it, retrying after a write conflict. Throws
+   * `ProposalRefused`.
    */
   async propose(
     ref: ServiceRef,
@@ -50,13 +50,12 @@ export class Proposals {
       by,
       why,
       isProposed: true,
-      // Texts may differ where values do not: "60 s" and "1 m".
+      // Compare compiled values, because different texts such as "60 s" and "1 m" can be equal.
       isNothing: (before, after) =>
         names.every((name) => sameJson(inputOf(before, name), inputOf(after, name))),
     });
   }
 
-  /** Returns the inputs to change. */
   async #decide(
     state: ServiceState,
     instance: string,

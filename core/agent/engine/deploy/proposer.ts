@@ -2,7 +2,10 @@ import { problem } from "../../../base/mod.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import { ProposalRefused } from "./proposal_refused.ts";
 
-/** Returns the node template of an instance that asks for a change. What is to stop has nothing more to say: a newer copy may run elsewhere. */
+/**
+ * Returns the node template of a proposing instance. Rejects an instance that is being stopped, because its replacement
+ * may run elsewhere.
+ */
 export function templateOfProposer(
   { graph, instances }: Pick<ServiceState, "graph" | "instances">,
   instance: string,

@@ -40,7 +40,8 @@ export async function rollBackFailedUpdate(
     const { previous } = graph.spec;
     if (previous !== undefined) {
       const before = await store.asked(ref).at(previous);
-      // If only programs have changed inputs since then, one of their values caused the failure.
+      // If no user has made a request since then, a proposed input value caused the failure and must be rolled back
+      // too.
       const keepsSet = await hasPersonAsked(store, ref, previous);
       const parent = parentRolledBack(
         asked.spec.asked.parent,

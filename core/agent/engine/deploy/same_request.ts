@@ -5,23 +5,23 @@ import type { ServiceSpec } from "../../../store/mod.ts";
 import { type ServiceState, settlementOf } from "../../services/state/service_state.ts";
 import type { Draft } from "./draft.ts";
 
-/** Whether two wishes ask for the same, whoever asked when. */
+/** Whether two requests are equal, ignoring author and time. */
 export function isSameRequest(before: ServiceSpec | undefined, now: ServiceSpec): boolean {
   if (before === undefined || before.deleting) return false;
   return sameJson(wishOf(before), wishOf(now));
 }
 
-/** Whether the graph was made from a wish: one that was only written is still to be carried out. */
+/** Whether the deployed graph was built from this request. A request can be stored without its graph. */
 export function isCarriedOut({ asked, graph }: ServiceState, wish: ServiceSpec): boolean {
   return graph?.spec.serviceGeneration === asked?.generation && isSameRequest(asked?.spec, wish);
 }
 
-/** Leaves out who asked when, and how it is to change where that is as usual. */
+/** Drops the author, the time and empty update settings. */
 function wishOf({ asked: _, update = {}, ...spec }: ServiceSpec): JsonObject {
   return { ...spec, ...(Object.keys(update).length > 0 && { update }) } as unknown as JsonObject;
 }
 
-/** Whether a draft is what the state says already. */
+/** Whether writing the draft would change nothing. */
 export function isNothingNew({ state, service, comparable, ...draft }: Draft): boolean {
   const { graph, asked } = state;
   if (graph === undefined || asked === undefined || comparable === undefined) return false;
@@ -30,7 +30,7 @@ export function isNothingNew({ state, service, comparable, ...draft }: Draft): b
     inputs: draft.inputs,
     plugins: draft.realisers.pins,
     ...draft.beside,
-    // How it is to change is nothing new to what changes no more.
+    // Update settings are irrelevant once the service is ready.
     ...(settlementOf(state).phase === "ready" && { update: asked.spec.update }),
     asked: asked.spec.asked,
   };
@@ -41,7 +41,7 @@ export function isNothingNew({ state, service, comparable, ...draft }: Draft): b
     sameJson(graphText(comparable), graphText(graph.spec.clout));
 }
 
-/** Whether instances are as they were. That the host of one is back is no change: it is where it is wanted. */
+/** Whether the instances are unchanged. Clearing `stranded` because a host has returned does not count as a change. */
 export function isSamePlacement(now: readonly Instance[], before: readonly Instance[]): boolean {
   const stranded = new Set(now.filter((each) => each.stranded).map(({ id }) => id));
   const known = before.map(({ stranded: was, ...each }) =>
@@ -50,7 +50,7 @@ export function isSamePlacement(now: readonly Instance[], before: readonly Insta
   return sameJson(now, known);
 }
 
-/** Where in the template a part comes from is no part of what is wanted. */
+/** Omits source positions, which are not part of the desired state. */
 function graphText(clout: Clout): JsonObject {
   return cloutToJson(clout, { withoutSources: true });
 }

@@ -11,10 +11,8 @@ import { temporaryOf } from "../execute/effects.ts";
 import { quote } from "../execute/shell_quote.ts";
 
 /**
- * Returns host plans as one shell script (POSIX sh) that a person can read, and run by hand on each host.
- *
- * It says what the agent does, step by step and in the same order; waits for readiness are comments, because a script
- * has nobody to ask.
+ * Renders host plans as a POSIX shell script with the agent's steps in order. Readiness waits become comments, because
+ * a script cannot check them.
  */
 export function renderScript(plans: readonly HostPlan[]): string {
   const lines = ["#!/bin/sh"];
@@ -36,12 +34,12 @@ function renderStep(plan: HostPlan, step: Step): string[] {
     );
   }
   const commands = renderEffect(step.do);
-  // A script cannot know who else uses it: whoever runs it does.
+  // Comment out the removal of a shared resource: only the administrator knows whether it is still in use.
   const isOpen = step.sole === undefined;
   return [...lines, ...isOpen ? commands : commands.join("\n").split("\n").map(comment)];
 }
 
-/** Names and reasons come from templates and plugins: a line break in one would end the comment, and be a command. */
+/** Escapes line breaks, which would let names from templates and plugins inject commands. */
 function comment(text: string): string {
   return `# ${visibleLine(text)}`;
 }
@@ -101,7 +99,7 @@ function renderWrite(effect: WriteEffect): string[] {
   return withInput(install("/dev/stdin"), effect.text ?? "");
 }
 
-/** The script ends where the check does not accept the new file. */
+/** Writes a temporary file first, so that a failed check stops the script before the file is replaced. */
 function renderChecked({ check: _, ...effect }: WriteEffect, check: readonly string[]): string[] {
   const path = temporaryOf(effect.path);
   return [
@@ -111,14 +109,14 @@ function renderChecked({ check: _, ...effect }: WriteEffect, check: readonly str
   ];
 }
 
-/** The first line ends the script where there is no secret: what comes before a pipe does not. */
+/** The first line stops the script if the secret is missing, because `set -e` ignores failures before a pipe. */
 function renderSecret({ namespace, name, through }: SecretSource, install: string): string[] {
   const show = ["khutulun", "secret", "show", name, "--namespace", namespace, "--reveal"];
   const commands = [show, ...through ? [through] : []].map((argv) => argv.map(quote).join(" "));
   return [`${commands[0]} >/dev/null`, [...commands, install].join(" | ")];
 }
 
-/** Feeds a text to a command: as a here-document where it ends with a newline, which those always do. */
+/** Passes text to a command's stdin. A here-document always ends with a newline, so other text uses `printf`. */
 function withInput(command: string, text: string): string[] {
   if (!text.endsWith("\n")) return [`printf %s ${quote(text)} | ${command}`];
   let mark = "END";

@@ -25,14 +25,14 @@ Deno.test("renderScript() writes a unit with a here-document", () => {
   );
 });
 
-Deno.test("renderScript() quotes what sh would take apart", () => {
+Deno.test("renderScript() quotes arguments with shell metacharacters", () => {
   assert.equal(
     scriptOf({ exec: { argv: ["echo", "it's $HOME", "a b"], env: { A: "x y" } } }),
     `env 'A=x y' echo 'it'\\''s $HOME' 'a b'`,
   );
 });
 
-Deno.test("renderScript() goes on after the exit codes that a step allows, and after no other", async () => {
+Deno.test("renderScript() continues only after the exit codes that a step allows", async () => {
   const ends = async (code: number, okExit: number[]) => {
     const line = scriptOf({ exec: { argv: ["sh", "-c", `exit ${code}`], okExit } });
     const args = ["-c", `set -eu\n${line}\nexit 42`];
@@ -49,14 +49,14 @@ Deno.test("renderScript() goes on after the exit codes that a step allows, and a
   ]);
 });
 
-Deno.test("renderScript() keeps a text that ends without a newline as it is", () => {
+Deno.test("renderScript() adds no trailing newline to a file's text", () => {
   assert.equal(
     scriptOf({ write: { path: "/x", mode: "0600", text: "no newline", owner: "web:www" } }),
     "printf %s 'no newline' | install -D -m 0600 -o web -g www /dev/stdin /x",
   );
 });
 
-Deno.test("renderScript() asks for a secret, and has none in it", () => {
+Deno.test("renderScript() fetches a secret at run time instead of embedding it", () => {
   const secret = { namespace: "default", name: "key", through: ["encrypt", "a b"] };
   assert.equal(
     scriptOf({ write: { path: "/x", mode: "0400", secret } }),
@@ -65,7 +65,7 @@ Deno.test("renderScript() asks for a secret, and has none in it", () => {
   );
 });
 
-Deno.test("renderScript() puts a file in place after its check alone", () => {
+Deno.test("renderScript() replaces a file only after its check passes", () => {
   const write = { path: "/etc/x.cfg", mode: "0644", text: "a\n", check: ["visudo", "-cf", "%s"] };
   assert.equal(
     scriptOf({ write }),
@@ -74,11 +74,11 @@ Deno.test("renderScript() puts a file in place after its check alone", () => {
   );
 });
 
-Deno.test("renderScript() chooses another mark where the text has the usual one", () => {
+Deno.test("renderScript() picks another here-document delimiter if the text contains the default delimiter", () => {
   assert.match(scriptOf({ exec: { argv: ["cat"], stdin: "END\n" } }), /^cat <<'END_'\nEND\nEND_$/);
 });
 
-Deno.test("renderScript() says what a step waits for", () => {
+Deno.test("renderScript() lists the instances that a step waits for in a comment", () => {
   const script = renderScript([{
     host: "h1",
     ref: { namespace: "default", service: "shop" },
@@ -99,7 +99,7 @@ Deno.test("renderScript() says what a step waits for", () => {
   assert.match(script, /# start client-0\n# \(once ready: web-0\)\nsystemctl start x\n/);
 });
 
-Deno.test("renderScript() keeps a name with line breaks in its comment: it is no command", async () => {
+Deno.test("renderScript() escapes line breaks in names, so that they cannot inject commands", async () => {
   const item = "web\necho mended\r\n\x1b[2J#-0";
   const script = renderScript([{
     host: "h1",
@@ -118,7 +118,7 @@ Deno.test("renderScript() keeps a name with line breaks in its comment: it is no
   assert.ok(comments.every((line) => line.startsWith("# ") && !line.includes("\x1b")));
 });
 
-Deno.test("renderScript() leaves to whoever runs it what others may use", () => {
+Deno.test("renderScript() comments out the removal of a shared resource", () => {
   const remove = { exec: { argv: ["podman", "image", "rm", "web"] } };
   const script = renderScript([{
     host: "h1",

@@ -8,17 +8,17 @@ type Parts = Pick<EngineContext, "files" | "host" | "options" | "processes">;
 
 const typed = (name: string) => `org.khutulun:1.0::${name}`;
 
-/** Settings of systemd by which a unit makes its user or directory itself, or sees other directories. */
+/** systemd settings with which a unit creates its own user or directory, or sees a different file system. */
 const making = /^(DynamicUser|\w*Directory|\w*Image|Bind\w*|TemporaryFileSystem)$/;
 
 const commandMsMax = 5_000;
 
-/** How `getent` ends where there is no such name. */
+/** The exit code of `getent` for an unknown name. */
 const unknownExit = 2;
 
 /**
- * Returns a warning for each user, group and directory that a program is to start with on this host, and that is not there: systemd
- * would refuse to start it. Nothing is said of what may come with the service.
+ * Returns a warning for each user, group or working directory that a program needs and the local host lacks, unless the
+ * service may create it.
  */
 export async function unmetStartNeeds(
   parts: Parts,
@@ -26,7 +26,7 @@ export async function unmetStartNeeds(
   steps: readonly Step[],
 ): Promise<Problem[]> {
   const busy = new Set(steps.map(({ item }) => item));
-  // A package may bring all of them.
+  // Installing a package may create users, groups and directories.
   if (items.some((each) => busy.has(each.id) && hasTrait(each, "preparesHost"))) return [];
   const starting = new Set(steps.filter(({ gate }) => gate === "start").map(({ item }) => item));
   const programs = items.filter((each) => starting.has(each.id) && isOnHost(each));
@@ -36,7 +36,7 @@ export async function unmetStartNeeds(
   return (await Promise.all(programs.map((each) => host.unmetBy(each)))).flat();
 }
 
-/** Whether it is a program of the host, and not of an instance that it runs inside of. */
+/** Whether the item is a process that runs directly on the host, not inside another instance. */
 function isOnHost({ types, relations }: Item): boolean {
   return hasType({ types }, typed("Process")) &&
     !relations.some((each) => each.side === "source" && hasType(each, typed("Inside")));
@@ -44,9 +44,7 @@ function isOnHost({ types, relations }: Item): boolean {
 
 class StartNeeds {
   readonly #parts: Parts;
-  /** Directories that the service makes. */
   readonly #made: readonly unknown[];
-  /** Many programs have the same user. */
   readonly #unknown = new Map<string, Promise<boolean>>();
 
   constructor(parts: Parts, made: readonly unknown[]) {
@@ -78,7 +76,6 @@ class StartNeeds {
     ];
   }
 
-  /** Whether no source of names knows a user or group. Numbers need none. */
   async #isUnknown(database: "passwd" | "group", name: unknown): Promise<boolean> {
     if (typeof name !== "string" || !/\D/.test(name)) return false;
     const argv = ["getent", database, name];

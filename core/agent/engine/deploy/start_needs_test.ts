@@ -11,7 +11,7 @@ interface Wanted {
   readonly type?: string;
   readonly properties: JsonObject;
   readonly relations?: readonly object[];
-  /** Whether nothing is done for it. */
+  /** The plan has no steps for the item. */
   readonly isIdle?: boolean;
 }
 
@@ -48,7 +48,7 @@ async function unmet(...wanted: readonly Wanted[]): Promise<string[]> {
   return found.map(({ what }) => what.replace(" cannot start: there is no", ":"));
 }
 
-Deno.test("a plan warns of users, groups and directories that a program starts with and its host lacks", async () => {
+Deno.test("a plan warns if the host lacks a program's user, group or working directory", async () => {
   const wrong = { user: "bob", group: "crew", working_directory: "/srv/web" };
   assert.deepEqual(await unmet({ properties: wrong }, { properties: { user: "bob" } }), [
     'Instance "web-0": user "bob"',
@@ -61,7 +61,7 @@ Deno.test("a plan warns of users, groups and directories that a program starts w
   assert.deepEqual(await unmet({ properties: wrong, isIdle: true }), [], "it is not started");
 });
 
-Deno.test("a plan does not warn of what comes with the service, or is meant elsewhere", async () => {
+Deno.test("a plan does not warn about users and directories that the service creates or that are in a container", async () => {
   const properties = { user: "bob", working_directory: "/srv/web" };
   const nowhere = { working_directory: "/srv/web" };
   const inside = { side: "source", types: [typed("Inside")] };

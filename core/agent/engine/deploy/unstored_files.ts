@@ -4,13 +4,15 @@ import { isRendered } from "../../services/items/artifact_names.ts";
 import { moduleFilesIn } from "../../services/items/module_files.ts";
 import type { PackageFiles } from "../../services/packages/upload.ts";
 
-/** Returns what hosts need of a template's files for their plans, as their request has it. */
+/**
+ * Returns the text of the uploaded files that hosts need for planning, because the upload is not in shared storage yet.
+ */
 export function unstoredOf(clout: Clout, files: PackageFiles): { jinja?: Record<string, string> } {
   const jinja = { ...moduleFilesIn(clout, files), ...jinjaIn(clout, files) };
   return Object.keys(jinja).length > 0 ? { jinja } : {};
 }
 
-/** Returns the texts of the files that hosts have to render for their plans. */
+/** Returns the text of the Jinja templates that the graph uses. */
 function jinjaIn({ vertexes }: Clout, files: PackageFiles): Record<string, string> {
   const texts: Record<string, string> = {};
   for (const { artifacts } of vertexes.values()) {

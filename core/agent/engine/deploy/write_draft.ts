@@ -23,8 +23,8 @@ import { inputChangesOf, withNewChanges } from "./input_changes.ts";
 import { isSameRequest } from "./same_request.ts";
 
 /**
- * Writes a draft, and returns its generation: the package, the request, the claims, and last of all the graph. Claims that were taken
- * for it are freed again where the graph cannot be written.
+ * Writes the package, the request, the claims and finally the graph. Returns the graph's generation. Releases the new
+ * claims on failure.
  */
 export async function writeDraft(
   context: EngineContext,
@@ -85,8 +85,8 @@ export function writeRequest(
 }
 
 /**
- * Fails if a first graph does not belong to the current request. A service without a graph may be deleted and deployed again
- * in between, and then this graph is of the deleted one.
+ * Fails if the service was deleted and redeployed while its first graph was being written, so that the graph belongs to
+ * the deleted service.
  */
 async function checkStillAsked(
   { store }: EngineContext,
@@ -102,8 +102,8 @@ async function checkStillAsked(
 }
 
 /**
- * Fails where a host has told of data since the state was read, as one does before it starts a program: the instance is to stay
- * with that.
+ * Fails if a host has recorded a new data directory since the state was read, because placement must keep the instance
+ * with its data.
  */
 async function checkData(
   { membership, store }: EngineContext,
@@ -111,7 +111,7 @@ async function checkData(
 ): Promise<void> {
   const { ref } = before;
   const after = await readServiceState(store, ref, membership, "newest");
-  if (after.graph === undefined) return; // what is written next finds that out
+  if (after.graph === undefined) return; // the next write detects the removal
   const placesOf = (state: ServiceState) =>
     heldData(state).map(({ directory, host }) => `${directory.id} ${host}`);
   const known = new Set(placesOf(before));
@@ -122,27 +122,25 @@ async function checkData(
   });
 }
 
-/** Who asks for a new generation, and for what reason. */
 export interface RequestOrigin extends Asking {
   readonly why?: string;
-  /** An instance of a service asks. */
+  /** The request comes from an instance, not from a user. */
   readonly isProposed?: boolean;
-  /** The service that it is a child of, where the wish of its programs changes. */
+  /** Set if the parent service has changed its request for this child. */
   readonly parent?: ParentSpec;
-  /** What was asked before an update that has failed is taken up again. */
+  /** The request is the automatic rollback of a failed update. */
   readonly isRolledBack?: boolean;
-  /** See `AskedSpec`. */
   readonly rollbackTo?: number;
 }
 
-/** Returns what a request says of who asked for it, with how inputs came to their values. */
+/** Builds the metadata of a request: author, time, parent and input change history. */
 async function askedFor(
   context: EngineContext,
   { state, clout }: Draft,
   { by, why, isProposed, isRolledBack, rollbackTo, parent: given }: RequestOrigin,
 ): Promise<AskedSpec> {
   const now = askedNow(context, by);
-  // A service that is deployed again while it is deleted is another one.
+  // A deploy during a deletion creates a new service, which inherits no parent or children.
   const isOther = await isBeingDeleted(context.store, state);
   const parent = given ?? (isOther ? undefined : state.asked?.spec.asked.parent);
   const before = state.graph?.spec.clout;
@@ -165,7 +163,7 @@ async function askedFor(
   };
 }
 
-/** Returns when something is asked, and by whom: by this host unless told. */
+/** Returns the time and author for a request. The default author is this host. */
 export function askedNow(
   { clock, options }: Pick<EngineContext, "clock" | "options">,
   by?: string,

@@ -20,26 +20,22 @@ import {
 import { readPieces } from "../../../store/mod.ts";
 import { describeFailure, readPidFile } from "../../runtime/context/commands.ts";
 
-/** A removal that keeps what is in the directory. */
 export type AsideEffect = RemoveEffect & { readonly aside: string };
 
-/** What effects need of the host. */
 export interface EffectPorts {
-  /** The host's own files. */
+  /** The host's local file system. */
   readonly files: Files;
-  /** Returns the files that a path is reached by, where it may be on the share. */
+  /** Selects the file system for a path that may be on shared storage. */
   readonly filesAt?: (path: string) => Files;
   readonly processes: Processes;
-  /** The files of the shared state, where packages are. */
+  /** Shared storage, which holds the packages. */
   readonly artifacts: Pick<Files, "readPart">;
-  /** Opens a secret; needed for steps that write one. */
   readonly openSecret?: (source: SecretSource) => Promise<Uint8Array>;
   readonly host: string;
-  /** Sets a directory aside; needed for steps that do. */
   readonly setAside?: (step: Step, effect: AsideEffect) => Promise<void>;
-  /** Strikes what a step owns out of the ledger: its command has failed, and made nothing. */
+  /** Removes a step's resources from the ledger, after its command has failed without creating them. */
   readonly disown?: (step: Step) => Promise<void>;
-  /** Runs a command that may take long; it is run like any other where absent. */
+  /** Runs a long command in the background. If absent, such commands run in the foreground. */
   readonly runLasting?: (
     step: Step,
     command: Command,
@@ -47,14 +43,12 @@ export interface EffectPorts {
   ) => Promise<CommandResult>;
 }
 
-/** How many directories deep a recursive removal goes before it refuses. */
 const removeDepthMax = 64;
 
 /**
- * Carries out one step: exactly what it says. Carrying it out twice has the effect of once, so that a step that was cut
- * short by a crash is simply planned and run again.
+ * Runs one step. Steps are idempotent, so a step that a crash interrupted can be run again.
  *
- * Every failure is a `ProblemError` that names the host and the item; what the step had done by then stays.
+ * Throws a `ProblemError` that names the host and the item. Partial effects are not undone.
  */
 export async function runStep(step: Step, ports: EffectPorts, signal?: AbortSignal): Promise<void> {
   const effect = step.do;
@@ -101,7 +95,7 @@ async function exec(
     ? await ports.runLasting(step, command, signal)
     : await ports.processes.run(command, signal);
   if (result.exit !== undefined && (effect.okExit ?? [0]).includes(result.exit)) return;
-  // How far one came that was ended is not known.
+  // A killed command may have created some of its resources, so they stay in the ledger.
   const hasFailed = result.exit !== undefined || /^not-/.test(result.failure ?? "");
   if (effect.whole && hasFailed) await ports.disown?.(step);
   refuseMissing(step, effect.argv, result, ports);
@@ -114,7 +108,7 @@ async function exec(
   });
 }
 
-/** Throws where a command could not be started because the host has no such program. */
+/** Throws if the command could not start because the program is missing or not executable. */
 function refuseMissing(
   step: Step,
   [program]: readonly string[],
@@ -132,7 +126,7 @@ function refuseMissing(
   });
 }
 
-/** Returns what to do about a failure whose cause a command has named, whatever it was to do. */
+/** Returns the fix for a known error in a command's stderr. */
 function fixBySaid({ stderr }: CommandResult): string | undefined {
   return fixesBySaid.find(([said]) => said.test(stderr))?.[1];
 }
@@ -159,7 +153,7 @@ async function write(step: Step, effect: WriteEffect, ports: EffectPorts): Promi
   await files.syncDirectory(directory);
 }
 
-/** Refuses a new file that its check does not accept. It stays where it is, for whoever wants to look at it. */
+/** Runs the check command on a new file. A rejected file is left in place for inspection. */
 async function checkFile(
   step: Step,
   check: readonly string[],
@@ -199,7 +193,7 @@ async function secretBytes(
   });
 }
 
-/** Copies a file of the state, all of it or nothing. */
+/** Copies an artifact from shared storage and verifies its digest. Removes the copy on failure. */
 async function copyArtifact(
   step: Step,
   artifact: ArtifactSource,
@@ -207,7 +201,7 @@ async function copyArtifact(
   { artifacts, files, host }: EffectPorts,
 ): Promise<void> {
   const digest = await copyPieces(artifacts, artifact.path, files, target).catch(async (error) => {
-    await removeQuietly(files, target).catch(() => {}); // on a full disk it would keep it full
+    await removeQuietly(files, target).catch(() => {}); // a partial copy would keep a full disk full
     throw error;
   });
   if (digest === artifact.digest) return;
@@ -220,7 +214,7 @@ async function copyArtifact(
   });
 }
 
-/** Copies a file piece by piece, as it may be larger than the memory. Returns the digest of what was read. */
+/** Copies a file in chunks, because it may not fit in memory. Returns the digest of the bytes read. */
 async function copyPieces(
   source: Pick<Files, "readPart">,
   path: string,
@@ -238,7 +232,7 @@ async function copyPieces(
   return `sha256:${hash.digest("hex")}`;
 }
 
-/** Asks the host's name service, as chown(1) would: the user may come from LDAP. */
+/** Resolves an owner through the name service, like chown(1), because the user may come from LDAP. */
 async function resolveOwner(
   step: Step,
   owner: string,
@@ -299,14 +293,13 @@ async function removeTree(files: Files, path: string, depth: number): Promise<vo
   await files.removeDirectory(path);
 }
 
-/** How long what an ended process has left running may take to end. */
+/** The grace period for the leftover children of a process that has exited. */
 const leftoversMsMax = 10_000;
 
 /**
- * Starts the process unless that very revision runs already.
+ * Starts the process, unless this revision is already running. First stops the previous process and its children.
  *
- * The process writes its pid file itself (`DetachedCommand.record`), so that a crash right after the start does not start
- * a second one. What an ended process has left running is ended before, as a service manager does.
+ * The process writes its own pid file (`DetachedCommand.record`), so that an agent crash cannot cause a duplicate.
  */
 async function spawn(step: Step, effect: SpawnEffect, ports: EffectPorts): Promise<void> {
   const running = await readPidFile(ports.files, effect.pidPath);
@@ -338,8 +331,8 @@ async function removeQuietly(files: Files, path: string): Promise<void> {
 }
 
 /**
- * The name under which a file is written before it takes its place. It is always the same, so that what a crash left
- * is written over, or removed with the file.
+ * Returns the temporary path for writing a file. The name is fixed, so that a crash's leftover is later overwritten or
+ * removed.
  */
 export function temporaryOf(path: string): string {
   const slash = path.lastIndexOf("/");
@@ -354,7 +347,7 @@ const fullFix = "Free space on that file system; the agent tries again automatic
 
 const fixesBySaid: readonly (readonly [said: RegExp, fix: string])[] = [
   [/no space left on device|disk quota exceeded/i, fullFix],
-  // Podman unpacks an image with files of several users, for a user who has no ids for them.
+  // Rootless podman needs subordinate ids to unpack an image whose files have several owners.
   [
     /\/etc\/subuid/,
     "Give the agent's user subuids and subgids: khutulun doctor has the commands. Then the agent tries again automatically",

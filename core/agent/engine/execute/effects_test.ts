@@ -53,7 +53,7 @@ async function problemOf(work: Promise<unknown>) {
   return error.problem;
 }
 
-Deno.test("runStep() writes a file with its mode and owner, over what was there", async () => {
+Deno.test("runStep() overwrites a file and sets its mode and owner", async () => {
   const { files, run } = host();
   for (const text of ["one", "two"]) {
     await run({ write: { path: "/a/b/x", mode: "0640", owner: "web", text } });
@@ -64,7 +64,7 @@ Deno.test("runStep() writes a file with its mode and owner, over what was there"
   assert.deepEqual(await files.list("/a/b"), ["x"]);
 });
 
-Deno.test("runStep() replaces a file once its check accepts the new one", async () => {
+Deno.test("runStep() replaces a file only if the new file passes its check", async () => {
   const { files, run } = host();
   const write = (text: string, ...check: string[]) =>
     run({ write: { path: "/etc/web.cfg", mode: "0644", text, check } });
@@ -92,7 +92,7 @@ Deno.test("runStep() refuses an owner that the host does not know", async () => 
   assert.equal(await files.stat("/x"), undefined);
 });
 
-Deno.test("runStep() refuses an artifact whose digest is another", async () => {
+Deno.test("runStep() rejects an artifact with the wrong digest", async () => {
   const { files, run } = host();
   await files.writeNew("/script", "echo");
   const right = { path: "/script", digest: sha256("echo") };
@@ -106,7 +106,7 @@ Deno.test("runStep() refuses an artifact whose digest is another", async () => {
   assert.equal(await files.stat("/copy2"), undefined);
 });
 
-Deno.test("runStep() writes a secret, as it is or through a command, and says nothing of it where that fails", async () => {
+Deno.test("runStep() writes a secret directly or through a command, and never shows the secret in errors", async () => {
   const { files, run } = host();
   const write = (path: string, through?: readonly string[]) =>
     run({
@@ -127,7 +127,7 @@ Deno.test("runStep() writes a secret, as it is or through a command, and says no
   assert.equal(await files.stat("/none"), undefined);
 });
 
-Deno.test("runStep() copies an artifact of any size whole", async () => {
+Deno.test("runStep() copies artifacts of any size completely", async () => {
   const { files, run } = host();
   for (const length of [0, partBytes, partBytes + 5]) {
     const bytes = new Uint8Array(length).map((_, at) => at % 251);
@@ -138,7 +138,7 @@ Deno.test("runStep() copies an artifact of any size whole", async () => {
   }
 });
 
-Deno.test("runStep() leaves nothing of an artifact whose copy fills the disk", async () => {
+Deno.test("runStep() removes the partial copy of an artifact if the disk is full", async () => {
   const rule: FaultRule = {
     operations: ["append"],
     subject: /copy/,
@@ -154,7 +154,7 @@ Deno.test("runStep() leaves nothing of an artifact whose copy fills the disk", a
   assert.deepEqual(await files.list("/a"), []);
 });
 
-Deno.test("runStep() names host, item, command and its last words when a command fails", async () => {
+Deno.test("runStep() reports the host, item, command and last output of a failed command", async () => {
   const { run } = host();
   const found = await problemOf(run({ exec: { argv: ["fails", "now"] } }));
   assert.deepEqual(found.where, { host: "h1", subject: "web-0" });
@@ -164,7 +164,7 @@ Deno.test("runStep() names host, item, command and its last words when a command
   assert.equal(told.fix, "Log in again");
 });
 
-Deno.test("runStep() says in one sentence that a command found the disk full, and to free space", async () => {
+Deno.test("runStep() advises freeing space if a command fails on a full disk", async () => {
   const { run } = host();
   const found = await problemOf(
     run({ exec: { argv: ["pull", "web"] } }, { fix: "Check the name" }),
@@ -176,19 +176,19 @@ Deno.test("runStep() says in one sentence that a command found the disk full, an
   assert.match(found.fix!, /^Free space/);
 });
 
-Deno.test("runStep() says where a user finds the commands for subuids that podman misses", async () => {
+Deno.test("runStep() points to khutulun doctor if podman lacks subuids", async () => {
   const found = await problemOf(host().run({ exec: { argv: ["unpack"] } }, { fix: "Try again" }));
   assert.match(found.fix!, /subuids .* khutulun doctor/);
 });
 
-Deno.test("runStep() says which command is not on the host", async () => {
+Deno.test("runStep() names a command that is not installed", async () => {
   const { run } = host();
   const found = await problemOf(run({ exec: { argv: ["podman", "run"] } }));
   assert.equal(found.code, "AGENT_COMMAND_MISSING");
   assert.match(found.why!, /"podman" is not on the host/);
 });
 
-Deno.test("runStep() removes a file, a tree, and nothing where nothing is", async () => {
+Deno.test("runStep() removes a directory tree, and succeeds if the path does not exist", async () => {
   const { files, run } = host();
   await files.makeDirectory("/d/e", { parents: true });
   await files.writeNew("/d/e/x", "");
@@ -201,7 +201,7 @@ const spawnWeb = (revision: string): Effect => ({
   spawn: { argv: ["web"], env: {}, logPath: "/log/web", pidPath: "/run/web.pid", revision },
 });
 
-Deno.test("runStep() starts a process once, however often it is asked for the same revision", async () => {
+Deno.test("runStep() does not start a second process for the same revision", async () => {
   const { machine, files, run } = host();
   await run(spawnWeb("r1"));
   await run(spawnWeb("r1"));
@@ -217,7 +217,7 @@ Deno.test("runStep() replaces a process of another revision", async () => {
   assert.deepEqual(machine.running().map(({ pid }) => pid), [machine.started[1].pid]);
 });
 
-Deno.test("runStep() ends a process and its pid file, and nothing where nothing runs", async () => {
+Deno.test("runStep() stops a process and removes its pid file, and succeeds if no process runs", async () => {
   const { machine, files, run } = host();
   await run(spawnWeb("r1"));
   await run({ end: { pidPath: "/run/web.pid", graceMs: 100 } });
@@ -227,7 +227,7 @@ Deno.test("runStep() ends a process and its pid file, and nothing where nothing 
 });
 
 for (const code of ["ENOSPC", "EROFS", "EACCES", "EIO"] as const) {
-  Deno.test(`runStep() keeps the old file and says what to do on ${code}`, async () => {
+  Deno.test(`runStep() keeps the old file and suggests a fix on ${code}`, async () => {
     const faults = new Faults();
     const { files, run } = host(faults);
     await run({ write: { path: "/x", mode: "0644", text: "old" } });

@@ -1,6 +1,6 @@
 import { type CommandResult, FileError, type Files, type Processes } from "../../../ports/mod.ts";
 
-/** Files of a host that has none: for plans of what a first deploy would do. Nothing can be written. */
+/** An empty, read-only file system, for planning a first deploy. */
 export const emptyFiles: Files = {
   readText: (path) => absent("readText", path),
   readBytes: (path) => absent("readBytes", path),
@@ -24,7 +24,7 @@ export const emptyFiles: Files = {
   syncDirectory: (path) => refused("syncDirectory", path),
 };
 
-/** Processes of a host on which nothing runs: commands that look find nothing, and say so by their exit code. */
+/** Simulates a host on which nothing runs: every command exits with code 1. */
 export function idleProcesses(real: Processes): Processes {
   const nothing: CommandResult = { exit: 1, stdout: "", stderr: "", truncated: false };
   return {

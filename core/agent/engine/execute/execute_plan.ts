@@ -8,21 +8,20 @@ import { execute } from "./execute.ts";
 import type { ExecutionResult, Executor } from "./executor.ts";
 import type { LastingAsker } from "./lasting_commands.ts";
 
-/** What goes with the steps of a plan. */
 export interface StepHooks extends Pick<Executor, "gate" | "report"> {
-  /** The items of the service on this host. A plan that starts workloads needs them, to grant access to their files. */
+  /** The service's local items. Needed to grant workloads access to their files. */
   readonly items?: readonly Item[];
   readonly before?: (step: Step) => Promise<void>;
   readonly after?: (step: Step) => void;
-  /** Says for whom a command is run that may take long: for a removal where absent. */
+  /** Identifies the requester of a background command. By default, the command counts as a removal. */
   readonly asker?: (step: Step) => Omit<LastingAsker, "ref">;
-  /** Whether this host has the newest data of an item. It is taken not to where absent. */
+  /** Whether this host has the newest data of an item. The default is false. */
   readonly isNewest?: (item: string) => boolean;
-  /** Returns the error to throw in place of this one: it may say more of why a step failed. Nothing where it is none. */
+  /** Returns a more detailed error to throw for a failed step, or `undefined` to ignore the failure. */
   readonly explain?: (step: Step, error: unknown) => Promise<unknown>;
 }
 
-/** Carries out a plan for a service on this host. What a step will own is in the ledger before it is begun. */
+/** Runs a service's plan on the local host. Records each step's resources in the ledger before the step starts. */
 export async function executePlan(
   context: EngineContext,
   ref: ServiceRef,

@@ -24,7 +24,7 @@ function hostPlan(steps: readonly Step[], waits: readonly Wait[] = []): HostPlan
   return { host: "h1", ref, steps, waits, later: [], problems: [] };
 }
 
-/** An executor that records what happens, in order; steps named in `failing` fail. */
+/** An executor that logs its calls in order. The steps in `failing` fail. */
 function recorder(failing: readonly string[] = [], parts: Partial<Executor> = {}) {
   const log: string[] = [];
   const executor: Executor = {
@@ -46,7 +46,7 @@ function recorder(failing: readonly string[] = [], parts: Partial<Executor> = {}
 
 const never = new AbortController().signal;
 
-Deno.test("execute() runs a step after those that it needs", async () => {
+Deno.test("execute() runs a step after its dependencies", async () => {
   const { log, executor } = recorder();
   await execute(
     hostPlan([step("a"), step("b"), step("c", { needs: ["a", "b"] })]),
@@ -69,7 +69,7 @@ Deno.test("execute() does not run a step that could not be written to the ledger
   assert.equal(result.outcomes.get("a")?.kind, "failed");
 });
 
-Deno.test("execute() skips what needs a failed step and runs the rest", async () => {
+Deno.test("execute() skips the dependents of a failed step and runs the other steps", async () => {
   const { log, executor } = recorder(["a"]);
   const plan = hostPlan([
     step("a"),
@@ -109,7 +109,7 @@ Deno.test("execute() opens a gate once the awaited items' steps are done and the
   assert.deepEqual(log, ["run start server", "gate start server-0", "run start client"]);
 });
 
-Deno.test("execute() skips a gated step when what it waits for will not be ready", async () => {
+Deno.test("execute() skips a gated step if an awaited item will not become ready", async () => {
   const why = problem("AGENT_NOT_READY", { what: `Instance "server-0" is not ready` });
   const { log, executor } = recorder([], { gate: () => Promise.resolve(why) });
   const plan = hostPlan(
@@ -121,7 +121,7 @@ Deno.test("execute() skips a gated step when what it waits for will not be ready
   assert.equal(outcome.kind === "skipped" && outcome.problem.cause?.code, "AGENT_NOT_READY");
 });
 
-Deno.test("execute() keeps to its bound of steps at the same time", async () => {
+Deno.test("execute() respects the concurrency limit", async () => {
   let [running, most] = [0, 0];
   const { executor } = recorder([], {
     run: async () => {
@@ -135,7 +135,7 @@ Deno.test("execute() keeps to its bound of steps at the same time", async () => 
   assert.equal(most, 3);
 });
 
-Deno.test("execute() begins nothing once it is told to leave off", async () => {
+Deno.test("execute() starts no step after the signal is aborted", async () => {
   const controller = new AbortController();
   const { log, executor } = recorder([], {
     run: (each) => {
@@ -150,7 +150,7 @@ Deno.test("execute() begins nothing once it is told to leave off", async () => {
   assert.equal(result.outcomes.get("b")?.kind, "skipped");
 });
 
-/** An executor for steps that can be one command, which fails where any of them is in `failing`. */
+/** An executor that batches steps. A batch fails if any of its steps is in `failing`. */
 function joining(failing: readonly string[] = []) {
   const clock = new VirtualClock();
   const { log, executor } = recorder(failing);
@@ -167,7 +167,7 @@ function starting(name: string, parts: Partial<Step> = {}): Step {
   return step(name, { do: { exec }, ...parts });
 }
 
-Deno.test("execute() writes what is ready together to the ledger at once", async () => {
+Deno.test("execute() records steps that are ready together in one ledger write", async () => {
   const { log, executor } = recorder();
   const owns = ["file:/x"] as const;
   await execute(
@@ -178,7 +178,7 @@ Deno.test("execute() writes what is ready together to the ledger at once", async
   assert.deepEqual(log, ["own a,b", "run a", "run b", "own c", "run c"]);
 });
 
-Deno.test("execute() gives commands that differ in their last word together, once what they need is done", async () => {
+Deno.test("execute() batches commands that differ only in their last argument", async () => {
   const { log, clock, executor } = joining();
   const needs = ["reload"];
   const steps = [step("reload"), ...["a", "b", "c"].map((name) => starting(name, { needs }))];
@@ -187,7 +187,7 @@ Deno.test("execute() gives commands that differ in their last word together, onc
   assert.deepEqual(problems, []);
 });
 
-Deno.test("execute() gives each command by itself where all together fail", async () => {
+Deno.test("execute() retries each step alone if a batch fails", async () => {
   const { log, clock, executor } = joining(["b"]);
   const steps = [starting("a"), starting("b"), starting("c"), step("after b", { needs: ["b"] })];
   const { outcomes } = await clock.run(execute(hostPlan(steps), executor, never));
@@ -200,7 +200,7 @@ Deno.test("execute() gives each command by itself where all together fail", asyn
   ]);
 });
 
-Deno.test("execute() lets a command wait a moment for one that is on its way, and no longer", async () => {
+Deno.test("execute() delays a batch only briefly for a step that is almost ready", async () => {
   const { log, clock, executor } = joining();
   const run = async (each: Step) => {
     if (each.key.startsWith("sleep ")) await clock.sleep(Number(each.key.slice(6)));
@@ -218,7 +218,7 @@ Deno.test("execute() lets a command wait a moment for one that is on its way, an
   assert.deepEqual(log, ["run sleep 30", "run sleep 60", "run a + b", "run sleep 5000", "run c"]);
 });
 
-Deno.test("execute() does not let a command wait for one whose gate is closed", async () => {
+Deno.test("execute() does not delay a batch for a step whose gate is closed", async () => {
   const { log, clock, executor } = joining();
   const opened = Promise.withResolvers<undefined>();
   const plan = hostPlan(
@@ -233,7 +233,7 @@ Deno.test("execute() does not let a command wait for one whose gate is closed", 
   assert.deepEqual(log.slice(2), ["run b"]);
 });
 
-Deno.test("execute() fails all of a command that is ended because it is no longer wanted", async () => {
+Deno.test("execute() fails all steps of a batch that is aborted", async () => {
   const controller = new AbortController();
   const { clock, executor } = joining();
   const run = () => {
@@ -248,7 +248,7 @@ Deno.test("execute() fails all of a command that is ended because it is no longe
   assert.deepEqual([...outcomes.values()].map(({ kind }) => kind), ["failed", "failed"]);
 });
 
-Deno.test("execute() carries out what it would alone, in whatever company", async () => {
+Deno.test("execute() produces the same outcomes with and without batching", async () => {
   const drawn = fc.array(
     fc.record({ needs: fc.array(fc.nat(30), { maxLength: 3 }), command: fc.nat(2) }),
     { maxLength: 30 },

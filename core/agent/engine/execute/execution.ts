@@ -5,8 +5,8 @@ import { StepCompanies } from "./joined_steps.ts";
 import { type TrackedStep, trackSteps } from "./tracked_steps.ts";
 
 /**
- * One plan while it is carried out. A step goes from what holds it back to its gate, then to the ledger, to its company
- * and to a free place; whatever ends lets those go on that waited for it.
+ * One run of a plan. Each step waits in turn for its dependencies, its gate, the ledger write, its batch and a free
+ * slot.
  */
 export class Execution {
   readonly #plan: HostPlan;
@@ -16,10 +16,10 @@ export class Execution {
   readonly #steps: ReadonlyMap<string, TrackedStep>;
   readonly #outcomes = new Map<string, StepOutcome>();
   readonly #companies: StepCompanies | undefined;
-  /** Ready, but for the ledger. */
+  /** Steps that wait only for the ledger write. */
   #unowned: TrackedStep[] = [];
   #isOwning = false;
-  /** What waits for a free place. */
+  /** Work that waits for a free slot. */
   readonly #queue: (() => Promise<void>)[] = [];
   #running = 0;
   readonly #finished = Promise.withResolvers<void>();
@@ -53,7 +53,7 @@ export class Execution {
     return { outcomes, problems };
   }
 
-  /** All steps before this one are done: it waits for its gate, where it has one. */
+  /** Called when a step's dependencies are done. Waits for the step's gate, if it has one. */
   #open(tracked: TrackedStep): void {
     const { awaits, step } = tracked;
     if (step.gate === undefined || awaits.length === 0 || this.#signal.aborted) {
@@ -85,7 +85,6 @@ export class Execution {
     }
   }
 
-  /** Begins all that can begin. */
   #dispatch(): void {
     if (this.#unowned.length > 0 && !this.#isOwning) void this.#own();
     for (const hooks of this.#companies?.depart() ?? []) this.#enqueue(hooks);
@@ -99,7 +98,7 @@ export class Execution {
     if (this.#outcomes.size === this.#steps.size) this.#finished.resolve();
   }
 
-  /** Writes all that waits for it to the ledger; what becomes ready meanwhile comes next, together again. */
+  /** Records all waiting steps in one ledger write. Steps that become ready meanwhile go into the next write. */
   async #own(): Promise<void> {
     const waiting = this.#unowned;
     this.#unowned = [];
@@ -146,7 +145,7 @@ export class Execution {
     }
   }
 
-  /** Returns whether the step may begin: nothing does once the signal is given. */
+  /** Reports the start of a step. Returns false, and skips the step, if the run was aborted. */
   #begin(tracked: TrackedStep): boolean {
     const { step } = tracked;
     if (!this.#signal.aborted) {
@@ -157,7 +156,7 @@ export class Execution {
     return false;
   }
 
-  /** Notes how a step ended. Those that come after it go on, or are skipped with it. */
+  /** Records a step's outcome, then unblocks or skips its dependents. */
   #end(tracked: TrackedStep, outcome: StepOutcome): void {
     const ended = [{ tracked, outcome }];
     for (let each = ended.pop(); each !== undefined; each = ended.pop()) {
@@ -178,7 +177,7 @@ export class Execution {
   }
 }
 
-/** Whether a step's command still runs when its plan ends. */
+/** Whether the error means that the step's command is still running in the background. */
 export function isUnderWay(error: unknown): error is ProblemError {
   return error instanceof ProblemError && error.problem.code === "AGENT_STEP_LASTS";
 }
@@ -204,7 +203,7 @@ function skipped(plan: HostPlan, step: Step, cause: Problem): StepOutcome {
   };
 }
 
-/** Returns why a step was not carried out, once the signal has been given. */
+/** Returns the problem for a step that was skipped because the run was aborted. */
 export function abortedProblem(plan: Pick<HostPlan, "host">, step: Step): Problem {
   return problem("AGENT_STEP_SKIPPED", {
     severity: "warning",

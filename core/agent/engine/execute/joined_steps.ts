@@ -1,18 +1,18 @@
 import type { Clock } from "../../../ports/mod.ts";
 import type { TrackedStep } from "./tracked_steps.ts";
 
-/** How long a step waits for others to become one command with, while what those need is under way. */
+/** How long a batch waits for steps whose dependencies are still running. */
 const lingerMs = 100;
 
 interface StepHooks {
   readonly steps: TrackedStep[];
   readonly departed: AbortController;
   isLingering: boolean;
-  /** It has waited long enough. */
+  /** The batch has waited for `lingerMs`. */
   isDue: boolean;
 }
 
-/** Gathers steps that can be one command: those that are ready, and for a moment those that are about to be. */
+/** Batches steps that can run as one command. A batch waits briefly for steps that are almost ready. */
 export class StepCompanies {
   readonly #clock: Pick<Clock, "sleep">;
   readonly #signal: AbortSignal;
@@ -41,7 +41,7 @@ export class StepCompanies {
     }
   }
 
-  /** Returns the companies that wait for nobody any more, and lets go of them. */
+  /** Removes and returns the batches that are ready to run. */
   depart(): TrackedStep[][] {
     const departing: TrackedStep[][] = [];
     for (const [command, hooks] of this.#companies) {
@@ -56,7 +56,7 @@ export class StepCompanies {
     return departing;
   }
 
-  /** Whether another step is held by nothing but what is under way. */
+  /** Whether another step with this command waits only for steps that are already ready or running. */
   #expectsOthers(command: string): boolean {
     return !this.#signal.aborted &&
       this.#byCommand.get(command)!.some(({ stage, before }) =>

@@ -21,28 +21,27 @@ import type { Bus } from "../../runtime/context/bus.ts";
 import type { Recorder } from "../../runtime/context/recorder.ts";
 import type { RecentAnswers } from "../host_plan/recent_answers.ts";
 
-/** How long after its start a pass waits for a long command before it goes on without it. */
+/** How long after a command's start a reconcile pass waits for it, before the pass continues without the result. */
 const patienceMs = 3_000;
 
-/** From TERM to KILL: what is cut short may have to write down how far it is. */
+/** The time between SIGTERM and SIGKILL, in which a command can save its progress. */
 const graceMs = 60_000;
 
-/** How often those who wait are told what a command says. */
+/** The minimum interval between progress reports with a command's output. */
 const tellEveryMs = 5_000;
 
-/** An event tells of a command that is under way for so long. */
+/** An event is recorded when a command has run for each of the durations in `eventsAfterMs`. */
 const minuteMs = 60_000;
 const eventsAfterMs = [1, 5, 15, 30, 60].map((minutes) => minutes * minuteMs);
 
-/** What is said of a command stays the same for so long: hosts write it down, and look again where another one has written. */
+/** Throttles changes of a command's status text, because each change causes a status write that wakes other hosts. */
 const describeEveryMs = 10_000;
 
 const saidLengthMax = 200;
 
-/** Who asks for a command that may take long. */
 export interface LastingAsker {
   readonly ref: ServiceRef;
-  /** It is to take the step's items away, which ends nothing else than such a command. */
+  /** The command removes the step's items, so their removal must not cancel it. */
   readonly isRemoval: boolean;
   /** Progress of the deploy that waits for the command; absent if none does. */
   readonly progress?: {
@@ -58,7 +57,7 @@ interface Run {
   readonly stop: AbortController;
   /** Resolves when the command has ended, or the agent has detached from it. */
   readonly over: Promise<void>;
-  /** By service. Who has been told how it ended asks no more. */
+  /** The requesters by service. A requester is removed when it has received the result. */
   readonly askers: Map<string, Asker>;
   ending?: { readonly result: CommandResult; readonly atMs: number };
   said?: string;
@@ -74,13 +73,13 @@ interface CommandNote extends Pick<LastingAsker, "ref" | "isRemoval"> {
 
 interface Asker extends LastingAsker {
   readonly items: Set<string>;
-  /** A pass waits for it at this moment. */
+  /** A reconcile pass is currently waiting for the command. */
   isWaiting: boolean;
 }
 
 /**
- * The commands of this host that may take minutes or hours, such as the pull of an image. No pass waits for them: it leaves what
- * needs one for the pass that follows its end. So they go on when a service gets a newer generation, and hold up nothing else.
+ * Tracks long commands, such as image pulls. A reconcile pass does not wait for them; a later pass collects the result.
+ * The commands therefore survive a new generation, and block no other work.
  *
  * The commands outlive the agent. A restarted agent reattaches to them before it starts or stops any command.
  */
@@ -109,8 +108,9 @@ export class LastingCommands {
   }
 
   /**
-   * Returns how a step's command has ended. One that is under way with the same key is joined. Fails with `AGENT_STEP_LASTS` where
-   * it takes longer than a moment: `ended` is published once it is over, and whoever asks again then is told.
+   * Starts a step's command, or joins a running command with the same key, and returns the result. Throws
+   * `AGENT_STEP_LASTS` if the command takes longer than `foregroundWaitMs`. The caller then calls again after the
+   * `ended` event.
    */
   async run(
     step: Step,
@@ -130,7 +130,7 @@ export class LastingCommands {
     if (run.ending !== undefined && !signal.aborted) {
       this.#leave(run, key);
       const { result } = run.ending;
-      // It was ended for others, who needed it no more, when this one came.
+      // The command was already being cancelled when this requester joined, so start it again.
       if (result.failure !== "aborted") return result;
       return await this.run(step, command, asker, signal);
     }
@@ -163,7 +163,7 @@ export class LastingCommands {
     await Promise.all(ended);
   }
 
-  /** Forgets how commands ended that a pass, begun after that, has not asked for any more. */
+  /** Discards results that a reconcile pass did not collect, although the pass began after the command ended. */
   forget(ref: ServiceRef, begunMs: number): void {
     const key = formatServiceRef(ref);
     for (const run of this.#runs) {
@@ -193,8 +193,8 @@ export class LastingCommands {
   }
 
   /**
-   * Returns the run of a step, or another one under its key that has to end first. How one has ended is told to those alone who
-   * had asked for it.
+   * Returns the step's run, or a different run with the same key that must end first. Only its requesters can find a
+   * finished run.
    */
   #find(step: Step, asker: string): Run | undefined {
     const runs = [...this.#runs].filter((run) =>
@@ -255,7 +255,6 @@ export class LastingCommands {
     if (run.askers.size === 0 && run.ending !== undefined) this.#runs.delete(run);
   }
 
-  /** Returns when the command has ended, or after `durationMs`. */
   async #waitFor(run: Run, durationMs: number, signal: AbortSignal): Promise<void> {
     if (run.ending !== undefined || durationMs <= 0) return;
     const early = new AbortController();
@@ -296,7 +295,7 @@ export class LastingCommands {
     }
   }
 
-  /** Few of them, however long it takes. */
+  /** Records an event if the command has reached the next duration in `eventsAfterMs`. */
   async #tellEvent(run: Run, { ref }: Asker): Promise<void> {
     const forMs = this.#clock.monotonicMs() - run.startedMs;
     const due = eventsAfterMs.filter((each) => each <= forMs).length;

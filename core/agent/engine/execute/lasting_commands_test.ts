@@ -18,7 +18,7 @@ const step: Step = {
   do: { exec: { argv, lasting: true } },
 };
 
-Deno.test("run() begins a command anew that was being ended for a service which needs it no more", async () => {
+Deno.test("run() restarts a background command that was being cancelled for another service", async () => {
   const clock = new VirtualClock();
   const bus = new Bus();
   let begun = 0;

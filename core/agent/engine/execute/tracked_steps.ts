@@ -1,25 +1,24 @@
 import { assert } from "../../../base/mod.ts";
 import { batchKey, type HostPlan, type Step } from "../../../plan/mod.ts";
 
-/** A step while its plan is carried out. */
 export interface TrackedStep {
   readonly step: Step;
-  /** Items that have to be ready, or stopped, before it begins. */
+  /** Items that must be ready or stopped before the step starts. */
   readonly awaits: readonly string[];
-  /** What it has in common with others that can be one command with it. */
+  /** The batch key: steps with the same key can run as one command. */
   readonly command?: string;
-  /** Steps that end before it begins, and those that begin after it has ended. */
+  /** The step's dependencies (`before`) and dependents (`after`). */
   readonly before: readonly TrackedStep[];
   readonly after: readonly TrackedStep[];
-  /** `held` by other steps, then by its gate (`gated`); `ready` until it is `over`. */
+  /** `held`: waits for other steps. `gated`: waits for its gate. `ready`: queued or running. `over`: has ended. */
   stage: "held" | "gated" | "ready" | "over";
-  /** How many of those before it have not ended. */
+  /** The number of dependencies that have not ended. */
   unfinished: number;
 }
 
 /**
- * Returns the steps of a plan with what holds each back: its needs, and of the items that its gate waits for all steps
- * (`start`) or those that stop them (`stop`).
+ * Builds the dependency graph of a plan. A step depends on its `needs`, and on the steps of the items that its gate
+ * waits for: all their steps for a `start` gate, and their stop steps for a `stop` gate.
  */
 export function trackSteps({ steps, waits }: HostPlan): ReadonlyMap<string, TrackedStep> {
   const awaited = new Map<string, string[]>();
@@ -35,7 +34,7 @@ export function trackSteps({ steps, waits }: HostPlan): ReadonlyMap<string, Trac
     const gated = awaits.flatMap((item) => byItem.get(item) ?? []).filter((each) =>
       each !== step && (step.gate === "start" || each.gate === "stop")
     );
-    // A plan's steps are in an order in which they can run: what comes later holds nothing back.
+    // The steps are in execution order, so dependencies on later steps are ignored.
     const keys = new Set([...step.needs, ...gated.map(({ key }) => key)]);
     const before = [...keys].flatMap((key) => tracked.get(key) ?? []);
     const command = batchKey(step);

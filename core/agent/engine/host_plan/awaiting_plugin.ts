@@ -1,12 +1,12 @@
 import { lowerFirst, ProblemError } from "../../../base/mod.ts";
 import type { Item, ItemResponse } from "../../../plugin/mod.ts";
 
-/** How soon the program of a plugin is asked again. */
+/** The retry interval for a plugin server that is unavailable. */
 const againMs = 3_000;
 
 /**
- * Returns how items are whose plugin is a program that is away, as while it restarts: they wait, and keep what they have. Nothing for
- * any other error.
+ * Returns `pending` responses that keep the items' resources if a plugin server is unavailable. Returns `undefined` for
+ * other errors.
  */
 export function awaitingPlugin(
   plugin: string,

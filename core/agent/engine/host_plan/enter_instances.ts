@@ -15,8 +15,9 @@ interface Planner {
 }
 
 /**
- * Returns what has commands run in instances, as their plugins say: with the user, the environment and the directory of each. Where
- * a plugin says nothing of it, a command runs on the host as it is. Plugins are asked once, though checks run all the time.
+ * Returns a function that asks an instance's plugin how to run a command with the instance's user, environment and
+ * directory. If the plugin cannot, the command runs unchanged on the host. Results are cached, because health checks
+ * repeat.
  */
 export function enterInstances(
   planner: Planner,
@@ -42,7 +43,7 @@ async function enter(
   const options = { argv: [...argv], check: true };
   const { responses, problems } = await planner.ask("interact", realisers, [built], options);
   const found = problems.get(built.item.id);
-  // A plugin need not know the verb, or how to do it for this instance.
+  // Plugins need not support `interact` for every instance, or at all.
   const isUnable = found?.code === "PLUGIN_PANIC" || found?.code === "PLUGIN_REFUSED";
   if (found && !isUnable) throw new ProblemError(found);
   return responses.get(built.item.id)?.command ?? { argv };

@@ -7,26 +7,25 @@ import type { EngineContext } from "../engine_context.ts";
 import { movedAway, waitsOf } from "./host_planner.ts";
 import type { Answers } from "./recent_answers.ts";
 
-/** What this host made of a service, as it is written down on its own disk. */
+/** An item in the last-applied record on the host's local disk. */
 export interface Made {
   readonly item: Item;
   readonly plugin: { readonly name: string; readonly digest: string };
   readonly needs: readonly string[];
-  /** A newer graph than the one that it was made for does not have it here: it is being taken away. */
+  /** The item is being removed, because a newer graph does not place it on this host. */
   readonly leaves?: true;
 }
 
-/** Returns the items of what a host has written down. */
 export function madeIn(written: Pick<PlacementsSpec, "items"> | undefined): readonly Made[] {
   return (written?.items ?? []) as unknown as readonly Made[];
 }
 
-/** What each item of a service has on this host. */
+/** The resources that each item of a service owns on this host. */
 type Ledger = ReadonlyMap<string, readonly string[]>;
 
 /**
- * Returns the instances that still run here as their node's former type. The plugin of the new type knows nothing of what the old one
- * made.
+ * Returns the instances that still run as their node's previous type. The new type's plugin cannot remove their
+ * resources.
  */
 export function replacedItems(
   made: Pick<PlacementsSpec, "items"> | undefined,
@@ -42,26 +41,26 @@ export function replacedItems(
   ).map(({ item }) => item.id);
 }
 
-/** Whether an instance was made by another plugin, or by the same one as something else. */
+/** Whether the instance was created by a different plugin, or by the same plugin as a different type. */
 function isReplaced(former: Made | undefined, { item, plugin: { manifest } }: BuiltItem): boolean {
   if (former === undefined) return false;
   if (former.plugin.name !== manifest.name) return true;
   const kindOf = ({ types }: Item) => types.find((type) => manifest.realises.nodes.includes(type));
-  // What is to go, or was, has no type where its node is gone too.
+  // An item whose node was removed from the template has no types.
   const isKnown = item.types.length > 0 && former.item.types.length > 0;
   return isKnown && kindOf(former.item) !== kindOf(item);
 }
 
-/** Asks the plugins that have made items how to take them away. Those that own nothing are left out. */
+/** Plans the removal of items with the plugins that created them. Skips items that own no resources. */
 export async function planRemoval(
   { catalog, host, own, planner }: Pick<EngineContext, "catalog" | "host" | "own" | "planner">,
   ref: ServiceRef,
   ids: readonly string[],
   { made: { pins, items }, instances, staying }: {
     readonly made: Pick<PlacementsSpec, "pins" | "items">;
-    /** Those of the service on all hosts. */
+    /** The service's instances on all hosts. */
     readonly instances: readonly Instance[];
-    /** What stays on this host. */
+    /** The items that stay on this host. */
     readonly staying: readonly Item[];
   },
 ): Promise<{ readonly going: readonly BuiltItem[]; answers: Answers; plan: HostPlan }> {
@@ -80,7 +79,7 @@ export async function planRemoval(
       },
       plugin: await catalog.find(ref.namespace, plugin.name, plugin.digest),
       needs,
-      // Those on other hosts were told without this one.
+      // Remote users have already been configured without this item.
       remoteUsers: [],
     });
   }
@@ -96,7 +95,7 @@ export async function planRemoval(
     host,
     ref,
     steps,
-    // What runs may write to any of the directories, as where a template has neither any more.
+    // Clear the types, so that all programs stop before any directory is removed: a program may write to any directory.
     waits: waitsOf(going.map((each) => ({ ...each, item: { ...each.item, types: [] } }))),
     later: [],
     problems: [...new Set(answers.problems.values())],

@@ -8,7 +8,7 @@ function made(id: string, needs: readonly string[] = []): Made {
   return { item, needs, plugin: { name: "any", digest: "" } };
 }
 
-/** Returns the order in which items are removed that own something on a host. */
+/** Returns the order in which items with the given resources are removed. */
 async function removalOf(owned: Record<string, string>, items: readonly Made[]) {
   const step = ({ id }: Item) => ({
     key: id,
@@ -44,7 +44,7 @@ async function removalOf(owned: Record<string, string>, items: readonly Made[]) 
   return plan.steps.map(({ key }) => key);
 }
 
-Deno.test("planRemoval() stops all programs before it takes away what they may have used", async () => {
+Deno.test("planRemoval() stops all programs before it removes resources that they may use", async () => {
   const owned = { "data-0": "directory:/data", "db-0": "unit:db-0.service" };
   deepEqual(await removalOf(owned, [made("data-0"), made("db-0")]), ["db-0", "data-0"]);
   const share = { "share-0": "unit:share.mount", "server-0": "unit:server.service" };

@@ -35,15 +35,18 @@ import {
 import { type RenderedFiles, withTexts } from "./rendered_files.ts";
 import { tellUsers } from "./tell_users.ts";
 
-/** How many times attributes are passed on from one item to the next before that is taken for a circle. */
+/** Limits the rounds of attribute propagation, in case the items form a cycle. */
 const foreseeRoundsMax = 16;
 
-/** Up to how many items of a failed call are asked again one by one, so that one bad item does not hold back the rest. */
+/**
+ * A failed plugin call with up to this many items is retried item by item, so that one bad item does not block the
+ * rest.
+ */
 const singlesMax = 256;
 
 /**
- * Asks plugins what they would do on one host, and makes a host plan of it. It changes nothing: the same questions are
- * asked to print a plan and to carry it out.
+ * Builds the plan for one host by asking each item's plugin for its steps. It has no side effects, so the same code
+ * produces the plans that are printed and the plans that are executed.
  */
 export class HostPlanner {
   readonly #invoker: Invoker;
@@ -51,7 +54,7 @@ export class HostPlanner {
   readonly #recent: RecentAnswers | undefined;
   readonly hooks: HookChain<PlanHooks>;
   readonly #renderedFiles: RenderedFiles | undefined;
-  /** What was made of each snapshot, kept as long as the snapshot is in use: a pass asks for it again and again. */
+  /** Caches the items of each snapshot, because a reconcile pass requests them repeatedly. */
   readonly #built = new WeakMap<ServiceSnapshot, readonly BuiltItem[]>();
 
   constructor(
@@ -74,7 +77,6 @@ export class HostPlanner {
     return this.#host;
   }
 
-  /** Returns the items of a snapshot on this host. */
   items(snapshot: ServiceSnapshot): readonly BuiltItem[] {
     const built = this.#built.get(snapshot) ?? buildItems(snapshot, this.#host);
     this.#built.set(snapshot, built);
@@ -85,8 +87,8 @@ export class HostPlanner {
   }
 
   /**
-   * Returns the snapshot with the attributes that follow from placements and claims alone (verb `place`), each passed on to
-   * the items that wait for it until nothing new is learnt. What was observed is kept where it says the same thing.
+   * Predicts the attributes that follow from placement and claims (verb `place`), and propagates them between items
+   * until they are stable.
    */
   async foresee(before: ServiceSnapshot): Promise<{ snapshot: ServiceSnapshot; answers: Answers }> {
     let snapshot = await this.#foreseeFarEnds(before);
@@ -111,7 +113,7 @@ export class HostPlanner {
     return { snapshot, answers: { responses, steps: [], problems } };
   }
 
-  /** Adds the same of what items here lead to on other hosts. */
+  /** Adds the predicted attributes of the remote instances that local items are related to. */
   async #foreseeFarEnds(snapshot: ServiceSnapshot): Promise<ServiceSnapshot> {
     const attributes = new Map(snapshot.attributes);
     for (const { host, items } of farEnds(snapshot, this.#host)) {
@@ -126,8 +128,8 @@ export class HostPlanner {
   }
 
   /**
-   * Returns the steps that make the host as the snapshot wants it. Items in `held` are left as they are. A draft keeps what it
-   * hears; what carries it out takes that for its answer, where it asks the same a moment later.
+   * Returns the steps that bring the host to the snapshot's desired state, except for the items in `held`. A draft
+   * caches the plugin responses (`keeps`), and the reconcile pass that follows reuses them (`takes`).
    */
   async plan(
     snapshot: ServiceSnapshot,
@@ -135,9 +137,9 @@ export class HostPlanner {
     use: {
       readonly keeps?: boolean;
       readonly takes?: boolean;
-      /** Whether an item is known not to run now. */
+      /** Whether an item is known to be down. */
       readonly isDown?: (item: string) => boolean;
-      /** Whether an item is known not to have been started yet. */
+      /** Whether an item is known to have never started. */
       readonly isUnstarted?: (item: string) => boolean;
     } = {},
   ): Promise<{
@@ -231,12 +233,12 @@ export class HostPlanner {
     return { plan, items, answers: { ...answers, responses: asGone(answers.responses, resting) } };
   }
 
-  /** Returns steps that keep what services have written, whatever their plugins would remove. */
+  /** Lets features rewrite removal steps, so that the data of services is kept. */
   async keepData(planned: PlannedRemovals): Promise<ReturnType<typeof keepData>> {
     return await this.hooks.first("protectData", planned) ?? { steps: planned.steps, stays: [] };
   }
 
-  /** Asks what was not answered a moment ago. */
+  /** Calls the plugins through the response cache. */
   async #askAnew(
     verb: Verb,
     { ref, realisers: { pins } }: Pick<ServiceSnapshot, "ref" | "realisers">,
@@ -260,7 +262,7 @@ export class HostPlanner {
     return answers;
   }
 
-  /** Asks each plugin once about all its items, in the order of the items. */
+  /** Calls each plugin once with all of its items, in order. */
   ask(
     verb: Verb,
     { pins }: Pick<Realisers, "pins">,
@@ -321,7 +323,7 @@ export class HostPlanner {
   }
 }
 
-/** Returns attributes with those of answers; nothing where these say what is known already. */
+/** Merges the responses' attributes into the known attributes. Returns `undefined` if nothing changes. */
 function withNews(
   known: ServiceSnapshot["attributes"],
   responses: Answers["responses"],
@@ -337,13 +339,12 @@ function withNews(
 interface Question {
   readonly verb: Verb;
   readonly pins: Readonly<Record<string, string>>;
-  /** The host that the items are on. */
   readonly host: HostFacts;
   readonly options?: JsonObject;
   readonly seen?: BuiltItem["seen"];
 }
 
-/** Returns those of some items that go which are wanted elsewhere. */
+/** Returns the removed items that are wanted on another host. */
 export function movedAway(
   going: readonly string[],
   instances: readonly Instance[],
@@ -352,7 +353,10 @@ export function movedAway(
   return new Set(going.filter((id) => wanted.has(id)));
 }
 
-/** Returns which items wait for which: starts for what an item needs, stops for what needs it and goes too, here or elsewhere. */
+/**
+ * Returns the ordering constraints: an item starts after its dependencies, and stops after its local and remote
+ * dependents that also stop.
+ */
 export function waitsOf(items: readonly BuiltItem[]): Wait[] {
   const waits: Wait[] = [];
   const stopping = new Set(
@@ -383,7 +387,7 @@ export function waitsOf(items: readonly BuiltItem[]): Wait[] {
   return waits;
 }
 
-/** Returns what an item needs, and what that needs in turn. */
+/** Returns an item's transitive dependencies. */
 function allNeeds({ needs }: BuiltItem, items: readonly BuiltItem[]): ReadonlySet<string> {
   const found = new Set(needs);
   for (const id of found) {
@@ -403,7 +407,7 @@ function obstacleProblem(built: BuiltItem, host: string): Problem[] {
   })];
 }
 
-/** What stays in its place is done with, whatever its plugin waits for. */
+/** Reports resting items as absent, regardless of their plugin's response, because their resources stay in place. */
 function asGone(
   responses: Answers["responses"],
   resting: ReadonlySet<string>,

@@ -5,7 +5,7 @@ import type { HostServices } from "../../services/plugins/mod.ts";
 import type { ServicesContext } from "../../services/services_context.ts";
 import { readServiceStates } from "../../services/state/service_state.ts";
 
-/** Returns the host function `lookup` for other services: they are seen as the state has them now. */
+/** Implements the plugin host function `lookup`, which reads the instances of other services from shared storage. */
 export function lookupService(
   context: ServicesContext,
   host: HostFacts,

@@ -7,8 +7,8 @@ import type { Realisers } from "../../services/packages/realisers.ts";
 import type { EngineContext } from "../engine_context.ts";
 
 /**
- * Asks plugins what each node claims and which commands it needs, wherever it will be: before there are instances, with
- * one stand-in for each vertex on this host.
+ * Asks plugins for each node's claims and required commands. Placement has not happened yet, so each node gets a local
+ * placeholder instance.
  */
 export async function askNeeds(
   context: EngineContext,
@@ -18,7 +18,7 @@ export async function askNeeds(
   artifacts: ArtifactIndex,
 ): Promise<{
   readonly needs: ReadonlyMap<string, PlacementNeeds>;
-  /** The commands among them that the host's service manager is to start. */
+  /** The required commands that systemd starts. */
   readonly unitCommands: ReadonlySet<string>;
   readonly problems: readonly Problem[];
 }> {
@@ -44,13 +44,13 @@ export async function askNeeds(
     if (planner.host.systemd === "none" || !isOfUnits(plugin, realisers)) continue;
     for (const command of response.needsCommands ?? []) unitCommands.add(command);
   }
-  // What cannot be told before a value is known is told by the host's own plan, when it is.
+  // Ignore the problems of items with unresolved values. The host plan reports them once the values are known.
   const isWhole = new Map(items.map(({ item, waitsFor }) => [item.id, waitsFor === undefined]));
   const found = [...problems].filter(([id]) => isWhole.get(id)).map(([, each]) => each);
   return { needs, unitCommands, problems: [...new Set(found)] };
 }
 
-/** Whether a plugin hands its programs to the plugin that makes units of them. */
+/** Whether a plugin delegates its programs to the systemd plugin. */
 function isOfUnits(plugin: string, realisers: Realisers): boolean {
   return realisers.named(plugin)?.manifest.calls.includes("systemd") ?? false;
 }

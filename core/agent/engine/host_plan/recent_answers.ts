@@ -3,10 +3,9 @@ import type { Step } from "../../../plan/mod.ts";
 import type { ItemResponse } from "../../../plugin/mod.ts";
 import type { Clock } from "../../../ports/mod.ts";
 
-/** What was asked before is asked anew after so long: the host may be another by then. */
+/** Cached responses expire quickly, because the host may change. */
 const recentMs = 2_000;
 
-/** Of how many services answers are kept at the same time. */
 const servicesMax = 16;
 
 interface Kept {
@@ -17,11 +16,10 @@ interface Kept {
 }
 
 /**
- * What plugins answered a moment ago, to the same questions about the same items: a draft asks what a host would do, and the
- * pass that carries it out asks that again.
+ * Caches plugin responses, so that the reconcile pass after a deploy can reuse the responses from the draft.
  *
- * It is forgotten once a step was carried out for the service, or anything on the host has changed. What is wrong with it
- * all the same is put right by the pass's next round, which asks the plugins.
+ * Entries are invalidated when a step runs for the service or the host changes. The pass's next round calls the plugins
+ * again, which corrects any stale response.
  */
 export class RecentAnswers {
   readonly #clock: Pick<Clock, "monotonicMs">;
@@ -31,12 +29,12 @@ export class RecentAnswers {
     this.#clock = clock;
   }
 
-  /** How many answers are kept, those of a while ago among them. */
+  /** The number of entries, including expired entries. */
   get size(): number {
     return [...this.#services.values()].reduce((sum, kept) => sum + kept.length, 0);
   }
 
-  /** Keeps what was answered to a question, which is any value that says all of it; with `isOnce` it is given out once. */
+  /** Caches responses under `question`, which is compared as JSON. An entry with `isOnce` is returned only once. */
   keep(
     ref: ServiceRef,
     question: unknown,
@@ -52,7 +50,6 @@ export class RecentAnswers {
     if (this.#services.size > servicesMax) this.#services.delete(oldest);
   }
 
-  /** Returns what was answered to the question a moment ago. */
   find(ref: ServiceRef, question: unknown): Answers | undefined {
     const key = formatServiceRef(ref);
     const kept = this.#fresh(key);
@@ -66,17 +63,17 @@ export class RecentAnswers {
     return (this.#services.get(key) ?? []).filter(({ atMs }) => nowMs - atMs <= recentMs);
   }
 
-  /** Lets go of all that was answered for a service; of everything where none is named. */
+  /** Invalidates the entries of a service, or all entries if `ref` is absent. */
   forget(ref?: ServiceRef): void {
     if (ref) this.#services.delete(formatServiceRef(ref));
     else this.#services.clear();
   }
 }
 
-/** What plugins answered for a set of items. */
+/** The plugin responses for a set of items. */
 export interface Answers {
   readonly responses: ReadonlyMap<string, ItemResponse>;
   readonly steps: readonly Step[];
-  /** By item: the plugin could not answer for it. */
+  /** The errors of failed plugin calls, by item. */
   readonly problems: ReadonlyMap<string, Problem>;
 }

@@ -9,7 +9,7 @@ const shop = { namespace: "default", service: "shop" };
 const cafe = { namespace: "default", service: "cafe" };
 const answers: Answers = { responses: new Map(), steps: [], problems: new Map() };
 
-Deno.test("find() gives what was answered to the very question, of the very service", () => {
+Deno.test("find() returns cached responses only for the same question and service", () => {
   const recent = new RecentAnswers(new VirtualClock());
   recent.keep(shop, ["place", { a: 1, b: 2 }], answers, { isOnce: false });
   assert.equal(recent.find(shop, ["place", { b: 2, a: 1 }]), answers);
@@ -18,14 +18,14 @@ Deno.test("find() gives what was answered to the very question, of the very serv
   assert.equal(recent.find(cafe, ["place", { b: 2, a: 1 }]), undefined);
 });
 
-Deno.test("find() gives out once what is to be given once", () => {
+Deno.test("find() returns a single-use entry only once", () => {
   const recent = new RecentAnswers(new VirtualClock());
   recent.keep(shop, "reconcile", answers, { isOnce: true });
   assert.equal(recent.find(shop, "reconcile"), answers);
   assert.equal(recent.find(shop, "reconcile"), undefined);
 });
 
-Deno.test("find() knows nothing of a while ago, and nothing that was forgotten", async () => {
+Deno.test("find() ignores expired and invalidated entries", async () => {
   const clock = new VirtualClock();
   const recent = new RecentAnswers(clock);
   recent.keep(shop, "place", answers, { isOnce: false });
@@ -40,7 +40,7 @@ Deno.test("find() knows nothing of a while ago, and nothing that was forgotten",
   }
 });
 
-Deno.test("keep() keeps answers of a few services alone", () => {
+Deno.test("keep() evicts the oldest service if the cache is full", () => {
   const recent = new RecentAnswers(new VirtualClock());
   const of = (index: number) => ({ namespace: "default", service: `s${index}` });
   for (let index = 0; index < 20; index++) {
@@ -50,7 +50,7 @@ Deno.test("keep() keeps answers of a few services alone", () => {
   assert.equal(recent.find(of(19), "place"), answers);
 });
 
-Deno.test("a deploy asks its plugins once what they would do, and carries that out", async () => {
+Deno.test("the reconcile pass after a deploy reuses the draft's plugin responses", async () => {
   const asked: string[] = [];
   const host = await SimulatedHost.seeded({}, {
     directory: (request, functions) => {
@@ -66,7 +66,7 @@ Deno.test("a deploy asks its plugins once what they would do, and carries that o
   await life.stop();
 });
 
-Deno.test("keep() lets go of what is too old to be given out, though nobody asked for it again", async () => {
+Deno.test("keep() drops expired entries that were never looked up", async () => {
   const clock = new VirtualClock();
   const recent = new RecentAnswers(clock);
   for (let minute = 0; minute < 100; minute++) {

@@ -2,7 +2,7 @@ import type { WaitReason } from "../../../base/mod.ts";
 import type { Released, Replaced } from "../../../plan/mod.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
 
-/** Whether a program was started for an item. A mount and a network have units too, and run none. */
+/** Whether an item owns a program. Mounts and networks have units too, but are not programs. */
 export function runsProgram({ item: { owned } }: Pick<BuiltItem, "item">): boolean {
   return !owned.some((each) => each.startsWith("network:")) &&
     owned.some((each) =>
@@ -12,8 +12,8 @@ export function runsProgram({ item: { owned } }: Pick<BuiltItem, "item">): boole
 }
 
 /**
- * Returns instances that go as their nodes are gone from the template. Nothing says any more which of them uses which: what runs may
- * write to any of the directories.
+ * Returns the instances whose nodes were removed from the template. Their relationships are unknown, so any of their
+ * programs may use any of their directories.
  */
 export function withoutNode(items: readonly BuiltItem[]): readonly BuiltItem[] {
   return items.filter(({ item: { kind, want, types } }) =>
@@ -22,8 +22,8 @@ export function withoutNode(items: readonly BuiltItem[]): readonly BuiltItem[] {
 }
 
 /**
- * Returns what goes here as its node is gone from the template, and what has never run and may take its place. What has run and ended
- * takes no place: it is started again whatever else has to wait.
+ * Returns the instances whose nodes were removed, and the never-started instances that may replace them. An instance
+ * that has run before is restarted without waiting, so it is not a replacement.
  */
 export function replacedOf(
   items: readonly BuiltItem[],
@@ -42,10 +42,7 @@ export function replacedOf(
   };
 }
 
-/**
- * Returns why what goes has to wait though nothing is planned that takes long: something that comes could not be brought, or cannot be
- * planned, and is tried again. Nothing where there is no such thing.
- */
+/** Returns the reason to delay removals if a possible replacement cannot be downloaded or planned yet. */
 export function notReplaceable(
   items: readonly BuiltItem[],
   problems: ReadonlyMap<string, unknown>,
@@ -66,8 +63,8 @@ function idsOf(items: readonly BuiltItem[]): ReadonlySet<string> {
 }
 
 /**
- * Returns which items here go, and the programs that stay and may have used them. Left out is what is `kept`: it rests here, or only moves,
- * with what uses it, and others may wait for it elsewhere.
+ * Returns the non-program instances that are being removed, and the running programs that may use them. Excludes `kept`
+ * items, which rest on this host or move together with their users.
  */
 export function releasedOf(items: readonly BuiltItem[], kept: ReadonlySet<string>): Released {
   const instances = items.filter(({ item }) => item.kind === "instance");
@@ -81,7 +78,10 @@ export function releasedOf(items: readonly BuiltItem[], kept: ReadonlySet<string
   };
 }
 
-/** Returns why what is released has to wait: a program runs on as before, and no step is planned for it yet. Nothing where none does. */
+/**
+ * Returns the reason to delay removals if a possible user still runs with its old configuration and has no planned
+ * steps.
+ */
 export function inUse(
   { items, users }: Released,
   isPlannedOrDown: (item: string) => boolean,

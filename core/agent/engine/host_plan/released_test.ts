@@ -6,7 +6,7 @@ function built(id: string, want: "running" | "absent", ...owned: string[]): Buil
   return { item: { id, kind: "instance", want, owned } } as unknown as BuiltItem;
 }
 
-Deno.test("releasedOf() finds what goes without a program of its own, and what may have used it", () => {
+Deno.test("releasedOf() finds removed non-program instances and the programs that may use them", () => {
   const items = [
     built("data-0", "absent", "directory:/data"),
     built("disk-0", "absent", "unit:srv-disk.mount", "file:/units/srv-disk.mount"),

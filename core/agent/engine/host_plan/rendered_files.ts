@@ -17,7 +17,7 @@ import { hasFilesRead } from "../../services/items/copy_users.ts";
 import { knownService } from "../../services/items/known_service.ts";
 import type { ShownPaths } from "../../services/state/trusted_ends.ts";
 
-/** What rendered files say, by where they are on the host. */
+/** Rendered files, by their path on the host. */
 export type RenderedTexts = ReadonlyMap<string, RenderedText>;
 
 interface RenderedText {
@@ -27,10 +27,9 @@ interface RenderedText {
   readonly check?: readonly string[];
 }
 
-/** The weights are characters. */
+/** An entry's weight is its length in characters. */
 const madeBounds = { entriesMax: 1_000, weightMax: 4 * 1_024 * 1_024 };
 
-/** Properties of the type. */
 interface RenderedProperties {
   readonly mode?: string;
   readonly check?: readonly string[];
@@ -38,18 +37,19 @@ interface RenderedProperties {
 
 interface RenderPorts {
   readonly renderer: Pick<Renderer, "render">;
-  /** The files of the shared state, where packages are. */
+  /** Shared storage, which holds the packages. */
   readonly stateFiles: Pick<Files, "readText">;
 }
 
 /**
- * Makes files of the Jinja files of a template, each from what its instance may know. Plugins are told the digest of the text as if
- * it were the artifact's own: so they bring the file, and restart its program, as with any other. `withTexts` has the text written.
+ * Renders Jinja artifacts from each instance's view. Plugins receive the rendered text's digest as the artifact's
+ * digest, so they install the file and restart the program as usual. `withTexts` then puts the text into their write
+ * steps.
  */
 export class RenderedFiles {
   readonly #ports: RenderPorts;
   readonly #host: HostFacts;
-  /** What files gave last: a service is looked at again and again, and mostly nothing is different. */
+  /** Caches rendered text, because most reconcile passes have the same values. */
   readonly #made = new LruCache<string>(madeBounds);
 
   constructor(ports: RenderPorts, host: HostFacts) {
@@ -80,11 +80,11 @@ export class RenderedFiles {
   #know(snapshot: ServiceSnapshot): KnownService {
     const { state, steadiness } = snapshot;
     assert(state !== undefined, "whoever plans has read the state");
-    // No file sees when the state was read.
+    // Templates cannot see the time at which the state was read.
     return { ...knownService(snapshot, state, { asOf: "", host: this.#host }), steadiness };
   }
 
-  /** An item whose file cannot be rendered is left as it is, with the file that it has. */
+  /** If a template cannot be rendered, the item is left unchanged and keeps its current file. */
   async #renderFor(
     built: BuiltItem,
     { service, unstored, ...snapshot }: ServiceSnapshot & { readonly service: KnownService },
@@ -114,7 +114,7 @@ export class RenderedFiles {
         artifacts[name] = { ...artifact, digest };
       } catch (error) {
         if (!(error instanceof ProblemError)) throw error;
-        // Of a template that was there before, others than its author may be at fault.
+        // If the template was stored earlier, the error may come from changed values and may be temporary.
         const mayPass = !unstored?.has(artifact.path);
         return { ...built, ...obstacleOf(artifact, error), mayPass };
       }
@@ -127,7 +127,7 @@ export class RenderedFiles {
     values: JsonObject,
     unstored: ServiceSnapshot["unstored"],
   ): Promise<string> {
-    // The path has the digest of the package.
+    // The path contains the package's digest, so it identifies the template's content.
     const key = `${path} ${sha256(stableJson(values))}`;
     const known = this.#made.get(key);
     if (known !== undefined) return known;
@@ -149,8 +149,8 @@ function unreadableTarget(
 }
 
 /**
- * Returns what a file may say. With a time, a generation, or what follows from the start of its own program, it would change each
- * time that it is read.
+ * Returns the values that a template can use. Omits the time, the generation and the instance's own attributes, which
+ * would change the file on every render.
  */
 function valuesOf(
   { asOf: _, generation: __, self, ...rest }: View,
@@ -177,7 +177,7 @@ function obstacleOf(
   return { problem: `${place}: ${why}` };
 }
 
-/** Returns the items for which a rendered file is written. */
+/** Returns the items for which the steps write a rendered file. */
 export function itemsRendered(
   steps: readonly Step[],
   items: readonly BuiltItem[],
@@ -193,7 +193,7 @@ export function itemsRendered(
   return new Set(writing.map(({ item }) => item));
 }
 
-/** Whether a step writes a file that was rendered. */
+/** Whether a step writes a rendered file. */
 export function writesRendered(
   { item: id, do: effect }: Step,
   items: readonly BuiltItem[],
@@ -205,7 +205,7 @@ export function writesRendered(
   );
 }
 
-/** Returns the items that these steps change otherwise than by having their programs read rendered files again. */
+/** Returns the items that the steps change, other than by writing and reloading rendered files. */
 export function itemsChanged(
   steps: readonly Step[],
   items: readonly BuiltItem[],
@@ -216,7 +216,7 @@ export function itemsChanged(
   return new Set(others.map(({ item }) => item));
 }
 
-/** Returns steps that write what files say, in place of those that copy what they are made of. */
+/** Replaces each step that copies a Jinja template with a step that writes the rendered text. */
 export function withTexts(steps: readonly Step[], texts: RenderedTexts): readonly Step[] {
   if (texts.size === 0) return steps;
   return steps.map((step) => {

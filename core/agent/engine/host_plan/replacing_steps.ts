@@ -1,6 +1,9 @@
 import { isLongDownload, type Step } from "../../../plan/mod.ts";
 
-/** Returns those of the steps for these items that take long, with what comes before them, and commands that only need these. */
+/**
+ * Returns the items' long download steps, with their dependencies and the ungated commands that depend only on those
+ * steps.
+ */
 export function bringingSteps(steps: readonly Step[], items: readonly string[]): Step[] {
   const byKey = new Map(steps.map((step) => [step.key, step]));
   const chosen = new Set(steps.filter((step) => items.includes(step.item) && isLongDownload(step)));
@@ -13,8 +16,8 @@ export function bringingSteps(steps: readonly Step[], items: readonly string[]):
 }
 
 /**
- * Returns the steps for items that run as their nodes' former types in the order in which they are carried out: what takes long to
- * bring, the removal of what runs, and the rest. That starts what its plugin would have restarted, as it still sees it run.
+ * Orders the steps for items whose node type has changed: downloads, removal of the old instance, then the rest.
+ * Restarts become starts, because the new plugin planned while the old instance was running.
  */
 export function replacingSteps(
   steps: readonly Step[],

@@ -8,7 +8,7 @@ function step(key: string, needs: readonly string[], lasting?: true): Step {
   return { key, item: "web-0", why: key, needs, owns: [], timeoutMs: 1, do: effect };
 }
 
-Deno.test("replacingSteps() pulls before what runs is removed, and starts what is new after that", () => {
+Deno.test("replacingSteps() pulls the image, then removes the old instance, then starts the new instance", () => {
   const steps = [
     step("daemon-reload", []),
     step("pull web", [], true),
@@ -28,7 +28,7 @@ Deno.test("replacingSteps() pulls before what runs is removed, and starts what i
   deepEqual(replacingSteps(steps, [], []), steps);
 });
 
-Deno.test("replacingSteps() runs no script that sets up what is new beside what it replaces", () => {
+Deno.test("replacingSteps() runs the new instance's setup script only after the old instance has stopped", () => {
   const script: Step = { ...step("configure web", ["write script"], true), gate: "start" };
   const steps = [step("write script", []), script, step("start web", ["configure web"])];
   const found = replacingSteps(steps, [step("stop web", [])], ["web-0"]);

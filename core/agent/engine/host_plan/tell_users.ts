@@ -10,7 +10,7 @@ import {
   usersOfCopy,
 } from "../../services/items/copy_users.ts";
 
-/** Adds to each step that stops or restarts a replica which clients the step waits for. */
+/** Extends the description of each step that stops or restarts a replica with the clients that the step waits for. */
 export async function tellUsers(
   steps: readonly Step[],
   snapshot: Pick<ServiceSnapshot, "ref" | "clout" | "instances" | "consumers">,

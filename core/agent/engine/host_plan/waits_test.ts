@@ -7,7 +7,7 @@ function going(id: string, owned: readonly string[]): BuiltItem {
   return { item, needs: [], remoteUsers: [] } as unknown as BuiltItem;
 }
 
-Deno.test("waitsOf() stops what runs before its data goes, though the template has neither any more", () => {
+Deno.test("waitsOf() stops programs before removing data if both nodes were removed from the template", () => {
   const items = [
     going("data-0", ["directory:/data"]),
     going("db-0", ["unit:db-0.service"]),

@@ -33,7 +33,7 @@ async function withParent() {
   return { host, life, mesh, useCases, run, put, codeOf, services };
 }
 
-Deno.test("an instance has a child service, and lists, why, history, events and audit tell whose it is", async () => {
+Deno.test("an instance deploys a child service, and list, why, history, events and audit name the parent", async () => {
   const { host, life, mesh, useCases, run, put } = await withParent();
   const planned = await run(
     mesh.deployService(client, "tenant-eve", site("eve"), { dryRun: true }),
@@ -75,7 +75,7 @@ Deno.test("an instance has a child service, and lists, why, history, events and 
   await life.stop();
 });
 
-Deno.test("an instance has no child but of the templates that its policy names, and touches no other service", async () => {
+Deno.test("an instance can deploy only the templates that its policy allows, and cannot change unrelated services", async () => {
   const { life, mesh, useCases, run, put, codeOf, services } = await withParent();
   const asks = (service: string, request: ChildRequest, who = client) =>
     codeOf(mesh.deployService(who, service, request));
@@ -93,14 +93,14 @@ Deno.test("an instance has no child but of the templates that its policy names, 
   await put("tenant-eve", site("eve"));
   await put("below", site("below"), clientOf("tenant-eve"));
   assert.equal(await asks("lowest", site("x"), clientOf("below")), "MESH_NOT_ALLOWED");
-  // A parent changes the children of its children no more than other services.
+  // A parent cannot change its grandchildren.
   assert.equal(await asks("below", site("mine")), "MESH_CONFLICT");
   assert.equal(await codeOf(mesh.deleteService(client, "below")), "MESH_NOT_ALLOWED");
   assert.deepEqual(await services(), ["bank", "below", "hello", "tenant-eve"]);
   await life.stop();
 });
 
-Deno.test("a user changes a child, and the program that repeats itself takes nothing back", async () => {
+Deno.test("repeating a child request does not undo a user's change to the child", async () => {
   const { host, life, mesh, useCases, run, put, codeOf } = await withParent();
   await put("tenant-eve", site("eve"));
   await host.clock.advance(20_000);
@@ -119,7 +119,7 @@ Deno.test("a user changes a child, and the program that repeats itself takes not
   await host.clock.advance(20_000);
   await put("tenant-eve", site("adam"));
   assert.deepEqual(await inputs(), { greeting: "adam" });
-  // Another version of the template is what the name means now.
+  // The template's name resolves to the newly registered version.
   await host.clock.advance(20_000);
   await run(registerSite(life.agent, "second"));
   assert.equal((await put("tenant-eve", site("adam"))).generation, 5);
@@ -129,7 +129,7 @@ Deno.test("a user changes a child, and the program that repeats itself takes not
   await life.stop();
 });
 
-Deno.test("the same request tries again what was rolled back, after a wait", async () => {
+Deno.test("repeating a child request that was rolled back retries it after the rate limit", async () => {
   const { host, life, mesh, useCases, run, put, codeOf } = await withParent();
   await put("tenant-eve", site("eve"));
   await host.clock.advance(30_000);
@@ -149,7 +149,7 @@ Deno.test("the same request tries again what was rolled back, after a wait", asy
   await life.stop();
 });
 
-Deno.test("children go with their parent, and do not come back with it", async () => {
+Deno.test("children are deleted with their parent, and are not restored when the parent is redeployed", async () => {
   const { host, life, useCases, run, put, services } = await withParent();
   await put("tenant-eve", site("eve"));
   await put("below", site("below"), clientOf("tenant-eve"));
@@ -162,7 +162,7 @@ Deno.test("children go with their parent, and do not come back with it", async (
   await life.stop();
 });
 
-Deno.test("children go with a parent whose template has come to have none", async () => {
+Deno.test("children are deleted with their parent even if its current template allows no children", async () => {
   const { host, life, useCases, run, put, services } = await withParent();
   await put("tenant-eve", site("eve"));
   await host.clock.advance(20_000);

@@ -6,7 +6,7 @@ import { deployParent, site } from "../../../../tests/support/fixtures/tenants.t
 
 const eve = { namespace: "default", service: "tenant-eve" };
 
-/** Three hosts: the parent is on the first, its child on the second. Users ask the third. */
+/** Three hosts: the first runs the parent, the second runs the child, and the third receives user requests. */
 async function withFamily() {
   const cluster = await SimulatedCluster.started(3);
   const { clock } = cluster;
@@ -31,10 +31,10 @@ async function withFamily() {
   return { cluster, clock, services };
 }
 
-Deno.test("a child goes with its parent though the host that deletes them dies in between", async () => {
+Deno.test("a child is deleted with its parent even if the deleting host crashes midway", async () => {
   const { cluster, clock, services } = await withFamily();
   const charlie = cluster.of("charlie");
-  // What it would write of the child is lost.
+  // Make the writes that delete the child fail.
   const rule = { operations: ["link"], subject: /tenant-eve\/(service|clout)\.2/ } as const;
   charlie.life!.faults.add({ ...rule, fault: { fail: "EIO" } });
   await clock.run(cluster.agent("charlie").useCases.services.delete(helloRef, {}));
@@ -47,7 +47,7 @@ Deno.test("a child goes with its parent though the host that deletes them dies i
   await cluster.close();
 });
 
-Deno.test("a child whose host is down goes with its parent, and has nothing to do with the next of that name", async () => {
+Deno.test("a child whose host is down is deleted with its parent, and is not adopted by a new parent of the same name", async () => {
   const { cluster, clock, services } = await withFamily();
   const { useCases } = cluster.agent("charlie");
   await cluster.powerOff("bravo");
@@ -63,7 +63,7 @@ Deno.test("a child whose host is down goes with its parent, and has nothing to d
   await cluster.close();
 });
 
-Deno.test("a child is deleted whose parent was deleted by a host that knew nothing of children", async () => {
+Deno.test("a child is deleted if its parent was deleted by an agent without support for child services", async () => {
   const { cluster, clock, services } = await withFamily();
   for (const path of Object.keys(cluster.shared.texts())) {
     if (path.includes("/service/hello/")) cluster.shared.remove(path);

@@ -14,7 +14,7 @@ async function codeOf(cluster: SimulatedCluster, work: Promise<unknown>): Promis
   return await cluster.clock.run(work.then(() => "none", (error) => error.problem?.code));
 }
 
-Deno.test("an instance goes on from where it is placed: it sees other hosts, and survives the loss of its own", async () => {
+Deno.test("an instance sees instances on other hosts, and keeps using the mesh after a failover", async () => {
   const cluster = await SimulatedCluster.started(3);
   const { clock } = cluster;
   const asked = request({}, { policies: [apart] });

@@ -1,17 +1,16 @@
 import type { JsonObject, ServiceRef } from "../../../base/mod.ts";
 import type { ChildRequest, Proposal, View } from "../../../mesh/mod.ts";
 
-/** What an agent does for instances that run on its host. Each is known by the socket that it alone can open. */
+/** The operations of the mesh API. The caller is a local instance, identified by its private socket. */
 export interface MeshUseCases {
-  /** Returns what the instance may know; what was known last while the shared state does not answer. */
+  /** Returns the instance's view, or the last known view while shared storage is unreachable. */
   self(who: InstanceRef): Promise<View>;
-  /** Yields the view now, and whole again each time that it says something else; once a second at most. */
+  /** Yields the complete view immediately and after each change, at most once per second. */
   watch(who: InstanceRef, signal: AbortSignal): AsyncIterable<View>;
-  /** Takes what the instance tells of itself now, for views alone. Others see it within seconds. */
+  /** Publishes attributes of the instance. They appear in other instances' views within seconds. */
   report(who: InstanceRef, attributes: JsonObject): Promise<void>;
   /**
-   * Changes inputs of the instance's service. Once this returns, the change is kept whatever dies. Throws `ProposalRefused`, or
-   * the first error of the template or the plan.
+   * Durably changes inputs of the instance's service. Throws `ProposalRefused`, or the first template or plan error.
    */
   propose(
     who: InstanceRef,
@@ -19,16 +18,16 @@ export interface MeshUseCases {
     options?: ProposalOptions,
   ): Promise<ProposalAnswer>;
 
-  /** Returns the child services of the instance's service, by name. */
+  /** Returns the children of the instance's service, sorted by name. */
   services(who: InstanceRef): Promise<readonly ChildView[]>;
-  /** Deploys a child service, or changes one. What was answered is kept, as with `propose`. */
+  /** Durably creates or updates a child service. */
   deployService(
     who: InstanceRef,
     service: string,
     request: ChildRequest,
     options?: ProposalOptions,
   ): Promise<ProposalAnswer>;
-  /** Deletes a child service; none is no error. Its data is set aside. */
+  /** Deletes a child service, if it exists, and sets its data aside. */
   deleteService(
     who: InstanceRef,
     service: string,
@@ -37,33 +36,30 @@ export interface MeshUseCases {
   ): Promise<ProposalAnswer>;
 }
 
-/** How a change is asked for. */
 export interface ProposalOptions {
-  /** Only answers what would change. */
   readonly dryRun?: boolean;
 }
 
-/** A child service as programs of its parent see it. */
+/** A child service as shown to the instances of its parent. */
 export interface ChildView {
   readonly service: string;
   readonly template: string;
   readonly inputs: JsonObject;
-  /** The instance that has deployed it. */
+  /** The instance that deployed the child. */
   readonly by: string;
   readonly generation: number;
   readonly phase: string;
-  /** What keeps it from being ready. */
+  /** The reason why the child is not ready. */
   readonly why?: string;
 }
 
-/** Names an instance. */
 export interface InstanceRef extends ServiceRef {
   readonly instance: string;
 }
 
 export interface ProposalAnswer {
-  /** Of the service's graph, with the change in it. */
+  /** The generation of the service's graph that includes the change. */
   readonly generation: number;
-  /** What comes of it, a sentence for each instance: `web-2 is new on host "charlie"`. */
+  /** One sentence for each changed instance, such as `web-2 is new on host "charlie"`. */
   readonly changes: readonly string[];
 }

@@ -26,15 +26,13 @@ import type {
 import type { Reports } from "./reports.ts";
 import { Views } from "./views.ts";
 
-/** How many requests are read at the same time. */
 const readsMax = 16;
-/** When a proposal is worth another try that has met another one of its service. */
+/** The retry delay for a proposal that collides with another proposal of the same service. */
 const busyMs = 1_000;
 
-/** Writes down who has done what. */
 export type Audit = (entry: Omit<AuditEntry, "at" | "host">) => Promise<void>;
 
-/** Answers instances that run on this host. */
+/** Handles mesh API requests from local instances. */
 export class MeshDesk implements MeshUseCases {
   readonly #isolation: Isolation;
   readonly #audit: Audit;
@@ -43,7 +41,7 @@ export class MeshDesk implements MeshUseCases {
   readonly #children: ChildProposals;
   readonly #reports: Reports;
   readonly #views: Views;
-  /** Services whose proposals are being decided: one at a time for each. */
+  /** Services with a proposal in progress. Each service may have only one at a time. */
   readonly #busy = new Set<string>();
 
   constructor(
@@ -121,7 +119,7 @@ export class MeshDesk implements MeshUseCases {
     );
   }
 
-  /** Has a change made that an instance asks for, and writes down who has. */
+  /** Applies an instance's change, and records it in the audit log. */
   async #change(
     { instance, ...ref }: InstanceRef,
     { what, service }: { readonly what: string; readonly service: string },
@@ -147,7 +145,7 @@ export class MeshDesk implements MeshUseCases {
         changes: changes.filter(({ change }) => change !== "unchanged").map(sentenceOf),
       };
     } catch (error) {
-      // A program that asks too early asks again every few seconds.
+      // Do not audit other rejections, because rate-limited programs retry every few seconds.
       if (error instanceof ProblemError && error.problem.code === "MESH_NOT_ALLOWED") {
         await this.#audit({ ...entry, outcome: "refused", code: error.problem.code });
       }
@@ -191,7 +189,6 @@ function sentenceOf({ id, change, host, reasons }: InstanceChange): string {
   }
 }
 
-/** Returns the child services of a service, by name. */
 async function viewChildren(
   { store, summaries }: Pick<EngineContext, "store" | "summaries">,
   parent: ServiceRef,

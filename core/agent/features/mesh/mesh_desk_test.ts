@@ -44,7 +44,7 @@ async function refusal({ clock }: SimulatedHost, work: Promise<unknown>) {
   return { code, ...rest };
 }
 
-Deno.test("propose() changes the service of the instance, and history and events tell who did it and why", async () => {
+Deno.test("propose() changes the instance's service, and history and events record the author and reason", async () => {
   const { host, life } = await deployed();
   const { mesh, useCases } = life.agent;
   const answer = await settle(host, life, () => mesh.propose(client, greet("hello", "good night")));
@@ -65,7 +65,7 @@ Deno.test("propose() changes the service of the instance, and history and events
   await life.stop();
 });
 
-Deno.test("propose() only plans if that is asked, and writes nothing that changes nothing", async () => {
+Deno.test("propose() writes nothing in a dry run or if no value changes", async () => {
   const { host, life } = await deployed();
   const { mesh, useCases } = life.agent;
   const run = (proposal: Proposal, dryRun = false) =>
@@ -77,7 +77,7 @@ Deno.test("propose() only plans if that is asked, and writes nothing that change
   await life.stop();
 });
 
-Deno.test("propose() refuses an instance that may not, or that is to stop, or that comes too soon", async () => {
+Deno.test("propose() rejects an instance that is unauthorized, stopping or rate-limited", async () => {
   const { host, life } = await deployed();
   const { mesh, useCases } = life.agent;
   const refused = (instance: string, proposal: Proposal) =>
@@ -103,7 +103,7 @@ Deno.test("propose() refuses an instance that may not, or that is to stop, or th
   await life.stop();
 });
 
-Deno.test("propose() is made on the newest request, and comes through though others write at the same time", async () => {
+Deno.test("propose() applies to the newest request, and succeeds despite concurrent writes", async () => {
   const { host, life } = await deployed();
   const { mesh, useCases } = life.agent;
   const rule = { operations: ["link"], subject: /\/clout\.2\b/, times: 1 };
@@ -120,7 +120,7 @@ Deno.test("propose() is made on the newest request, and comes through though oth
   await life.stop();
 });
 
-Deno.test("propose() does not wait after a user's change", async () => {
+Deno.test("propose() is not rate-limited after a user's change", async () => {
   const { host, life } = await deployed();
   const { mesh, useCases } = life.agent;
   const asked = { ref: helloRef, inputs: { greeting: "good day" }, by: "admin:ada" };
@@ -132,7 +132,7 @@ Deno.test("propose() does not wait after a user's change", async () => {
   await life.stop();
 });
 
-Deno.test("two rivals change their service no more than 12 times in an hour, also if the agent restarts", async () => {
+Deno.test("two competing instances change their service at most 12 times an hour, even if the agent restarts", async () => {
   const host = await SimulatedHost.seeded();
   let life = await host.start();
   const both = request({}, { targets: ["client", "web"] });
@@ -158,7 +158,7 @@ Deno.test("two rivals change their service no more than 12 times in an hour, als
   await life.stop();
 });
 
-Deno.test("why() names who undoes whose changes of an input, until one of them has the last word", async () => {
+Deno.test("why() names the writers that undo each other's input changes, until the conflict ends", async () => {
   const { host, life } = await deployed();
   const { mesh, useCases } = life.agent;
   const lines = async () =>
@@ -183,7 +183,7 @@ Deno.test("why() names who undoes whose changes of an input, until one of them h
   await life.stop();
 });
 
-Deno.test("self() and watch() show an instance what its relationships lead to", async () => {
+Deno.test("self() and watch() show an instance the targets of its relationships", async () => {
   const { host, life } = await deployed();
   const { mesh } = life.agent;
   const { inputs, self, to } = await host.clock.run(mesh.self(client));
@@ -203,7 +203,7 @@ Deno.test("self() and watch() show an instance what its relationships lead to", 
   await life.stop();
 });
 
-Deno.test("report() shows others what an instance tells of itself, and goes through a restart of the agent", async () => {
+Deno.test("report() publishes an instance's attributes, and they survive an agent restart", async () => {
   const { host, life } = await deployed();
   const loadIn = async ({ agent: { mesh } }: AgentProcess) =>
     (await host.clock.run(mesh.self(client))).to.web[0].attributes.load;
@@ -232,7 +232,7 @@ Deno.test("report() shows others what an instance tells of itself, and goes thro
   await next.stop();
 });
 
-Deno.test("report() writes the same again for a service that was deleted and begun anew", async () => {
+Deno.test("report() writes unchanged attributes again after the service is deleted and redeployed", async () => {
   const { host, life } = await deployed();
   const { mesh, useCases } = life.agent;
   const report = async () => {
@@ -248,7 +248,7 @@ Deno.test("report() writes the same again for a service that was deleted and beg
   await life.stop();
 });
 
-Deno.test("report() replaces a file that is damaged, and views do without it", async () => {
+Deno.test("report() replaces a damaged report file, and views ignore the damaged file", async () => {
   const { host, life } = await deployed();
   const { mesh } = life.agent;
   const report = async (load: number) => {
@@ -267,7 +267,7 @@ Deno.test("report() replaces a file that is damaged, and views do without it", a
   await life.stop();
 });
 
-Deno.test("an instance that is to have a socket has one while it runs, and is told where", async () => {
+Deno.test("an instance that needs a mesh socket receives its path, and the socket is open while the instance runs", async () => {
   const host = await SimulatedHost.seeded();
   const doors = new Map<string, string>();
   Object.assign(host.options, {
@@ -288,7 +288,7 @@ Deno.test("an instance that is to have a socket has one while it runs, and is to
   await life.stop();
 });
 
-Deno.test("deploy() keeps what an instance has set, unless a user or the template says otherwise", async () => {
+Deno.test("deploy() keeps inputs that an instance has set, unless the user or the template overrides them", async () => {
   const { host, life } = await deployed();
   const { mesh, useCases } = life.agent;
   await settle(host, life, () => mesh.propose(client, greet("hello", "good night")));
@@ -316,7 +316,7 @@ Deno.test("deploy() keeps what an instance has set, unless a user or the templat
   await life.stop();
 });
 
-Deno.test("rollback() takes back what users have asked for, and keeps what an instance has set", async () => {
+Deno.test("rollback() undoes user requests, and keeps inputs that an instance has set", async () => {
   const { host, life } = await deployed();
   const { mesh, useCases } = life.agent;
   await settle(host, life, () => useCases.services.deploy(request({ size: "2" })));
@@ -330,7 +330,7 @@ Deno.test("rollback() takes back what users have asked for, and keeps what an in
   await life.stop();
 });
 
-Deno.test("rollback() says what stays where instances alone have changed anything", async () => {
+Deno.test("rollback() lists the inputs that it keeps if only instances have made changes", async () => {
   const { host, life } = await deployed();
   const { mesh, useCases } = life.agent;
   await settle(host, life, () => mesh.propose(client, greet("hello", "good night")));
@@ -340,7 +340,7 @@ Deno.test("rollback() says what stays where instances alone have changed anythin
   await life.stop();
 });
 
-Deno.test("propose() that was answered is never lost, wherever the agent dies", async () => {
+Deno.test("an acknowledged proposal survives an agent crash at any point", async () => {
   const { host, life } = await deployed();
   await life.stop();
   let value = "hello";
@@ -354,7 +354,7 @@ Deno.test("propose() that was answered is never lost, wherever the agent dies", 
     const after = await host.start();
     await host.clock.advance(15_000);
     const { mesh } = after.agent;
-    // Who got no answer asks again, and is told that it is done, or has it done now.
+    // A program that got no response retries, and the retry must succeed.
     const said = await host.clock.run(mesh.propose(client, greet(value, next)))
       .catch((error) => error);
     assert.ok(!(said instanceof ProblemError), `${effect}: ${said}`);

@@ -5,26 +5,26 @@ import type { BuiltItem } from "../../services/items/built_item.ts";
 import { meshDirectory, type MeshSocket } from "../../services/items/mesh_socket.ts";
 import type { InstanceRef, MeshUseCases } from "./mesh_api.ts";
 
-/** Where instances ask: whoever joins an agent to its host serves them there. */
+/** Serves the mesh API on Unix sockets. The code that starts the agent provides the implementation. */
 export interface InstanceDoors {
   /**
-   * Serves an instance at a Unix socket that `owner` alone can open, or the agent's own user; `all` for whoever gets to its directory,
-   * which is in one of the agent's own. Nothing happens where that is so already.
+   * Opens an instance's socket, unless it is open. Only `owner` (by default, the agent's user) can connect. With `all`,
+   * access is limited only by the agent's private parent directory.
    */
   open(path: string, who: InstanceRef, owner?: HostUser | "all"): Promise<void>;
-  /** Removes a socket, or a directory with all that are in it; none is no error. */
+  /** Removes a socket or a directory of sockets, if it exists. */
   close(path: string): Promise<void>;
 }
 
-/** Makes the doors of an agent; what answers there is ready once the first of them is opened. */
+/** Creates the socket server. `mesh` may be called once the first socket is opened. */
 export type MakeDoors = (mesh: () => MeshUseCases) => InstanceDoors;
 
-/** Opens a socket for each instance of this host that is to have one, before it is started. */
+/** Opens the mesh socket of each local instance that needs one, before the instance starts. */
 export class MeshSockets {
   readonly #processes: Pick<Processes, "run">;
   readonly #runtime: string;
   readonly #doors: InstanceDoors | undefined;
-  /** Where they are, by the names of their items. */
+  /** The paths of the open sockets, by item name. */
   readonly #open = new Map<string, string>();
 
   constructor(
@@ -37,7 +37,7 @@ export class MeshSockets {
     this.#doors = doors;
   }
 
-  /** Returns what keeps instances from having their sockets, by item. */
+  /** Opens or removes the items' sockets. Returns the problems by item. */
   async provide(
     items: readonly Pick<BuiltItem, "item" | "socket">[],
   ): Promise<ReadonlyMap<string, Problem>> {
@@ -45,7 +45,7 @@ export class MeshSockets {
     for (const { item, socket } of items) {
       try {
         if (item.want !== "absent" && socket) await this.#openFor(item, socket);
-        // Of what is gone a life before may have left one.
+        // A removed item may have a socket from before the agent restarted.
         else if (this.#open.has(item.name) || item.want === "absent") await this.remove(item.name);
       } catch (error) {
         if (!(error instanceof ProblemError)) throw error;
@@ -55,7 +55,7 @@ export class MeshSockets {
     return problems;
   }
 
-  /** Removes the socket of an item, and those of what runs in it; none is no error. */
+  /** Removes the sockets of an item and of the instances inside it, if they exist. */
   async remove(name: string): Promise<void> {
     const path = this.#open.get(name);
     this.#open.delete(name);

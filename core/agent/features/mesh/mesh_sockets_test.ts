@@ -16,7 +16,7 @@ function item(id: string, parts: Partial<Item> = {}): Item {
   } as Item;
 }
 
-/** One that runs on the host itself. */
+/** An instance that runs directly on the host. */
 function onHost(id: string, user?: string): Given {
   const properties = { ...(user !== undefined && { user }) };
   return { item: item(id, { properties }), socket: socketOnHost("/run", nameOf(id)) };
@@ -63,15 +63,15 @@ Deno.test("MeshSockets.provide() gives each socket to the user that its process 
       ["/run/mesh/khutulun.shop.b-0/socket", "b-0 1001 1002"],
     ]);
     assert.deepEqual([...problems].map(([id, { code }]) => [id, code]), [["c-0", "MESH_SOCKET"]]);
-    // Another version of the template wants none.
+    // A new version of the template needs no sockets.
     await sockets.provide([{ item: item("a-0") }, { item: item("b-0", { want: "absent" }) }]);
     assert.deepEqual([...open], []);
   }));
 
-Deno.test("MeshSockets.provide() opens those of a container and of what runs in it to all users there", () =>
+Deno.test("MeshSockets.provide() opens the sockets of a container and its inner instances to all container users", () =>
   withSockets(async (sockets, open) => {
     const name = nameOf("box-0");
-    // The user is one of the image's.
+    // The user exists only in the image.
     const box = { item: item("box-0", { properties: { user: "nobody-here" } }) };
     const job = { item: item("job-0"), socket: socketInContainer("/run", name, "job-0") };
     await sockets.provide([{ ...box, socket: socketInContainer("/run", name) }, job]);
@@ -82,7 +82,7 @@ Deno.test("MeshSockets.provide() opens those of a container and of what runs in 
     ]);
     await sockets.provide([{ item: item("job-0", { want: "absent" }) }]);
     assert.deepEqual([...open.keys()], [`${directory}/socket`]);
-    // It runs on the host from now on.
+    // The job moves from the container to the host.
     await sockets.provide([job]);
     await sockets.provide([onHost("job-0")]);
     assert.deepEqual([...open.keys()], [

@@ -12,35 +12,34 @@ import {
 } from "../../../mesh/mod.ts";
 import type { Clock, Random } from "../../../ports/mod.ts";
 
-/** Where names are looked up. Each may fail, or not come back, while the state does not answer. */
+/** The data behind DNS answers. Each call may fail or hang while shared storage is unreachable. */
 export interface NameSources {
-  /** Returns the copies of a service as it is now; nothing where there is none. */
+  /** Returns the replicas of a service, or `undefined` if the service does not exist. */
   copies(ref: ServiceRef): Promise<Pick<ServiceView, "to" | "all"> | undefined>;
-  /** Returns the address of the host that is called so; nothing where there is none. */
+  /** Returns the address of the named host, or `undefined` if the host does not exist. */
   address(host: string): Promise<string | undefined>;
   isNamespace(name: string): Promise<boolean>;
 }
 
-/** What was looked up last under a name, and when. */
+/** A cached lookup. */
 interface Looked {
   value?: { readonly is: unknown; readonly sinceMs: number };
-  /** When that was asked for (monotonic). */
+  /** The monotonic time at which the last read started. */
   atMs: number;
   reading?: Promise<void>;
 }
 
-/** How long what was looked up is told without another look: as long as askers may keep it. */
+/** How long a cached lookup is used without a new read. Equals the TTL of the answers. */
 const freshMs = 1_000;
-/** How long an answer waits for the state where there is one of the last seconds, and where there is none. */
+/**
+ * How long a query waits for shared storage if a recent value is cached (`renewMsMax`), and otherwise (`firstMsMax`).
+ */
 const renewMsMax = 100;
 const firstMsMax = 2_000;
 const recentMs = 10_000;
 const lookedMax = 1_024;
 
-/**
- * Answers questions of DNS from the state. Only what is asked for is read. While the state does not answer, what was known last is
- * told.
- */
+/** Answers DNS queries by reading shared storage on demand. Serves stale values while shared storage is unreachable. */
 export class NameDesk {
   readonly #clock: Clock;
   readonly #random: Random;
@@ -59,7 +58,7 @@ export class NameDesk {
     this.#zone = new Zone(cluster);
   }
 
-  /** Returns the reply to a message; nothing where it is no question. */
+  /** Returns the reply to a DNS message, or `undefined` if the message is not a query. */
   async answer(message: Uint8Array, over: "udp" | "tcp"): Promise<Uint8Array | undefined> {
     const query = readQuery(message);
     if (query === undefined) return undefined;
@@ -95,7 +94,7 @@ export class NameDesk {
     };
   }
 
-  /** Looks something up where that was not done just now; nothing where it was never found out. */
+  /** Looks up a value through the cache. Returns `undefined` if no read has ever succeeded. */
   async #recent<T>(key: string, look: () => Promise<T>): Promise<{ readonly is: T } | undefined> {
     const known: Looked = this.#looked.get(key) ?? { atMs: -Infinity };
     this.#looked.set(key, known);
@@ -112,7 +111,6 @@ export class NameDesk {
     return known.value as { readonly is: T } | undefined;
   }
 
-  /** Waits for something, but no longer than so. */
   async #within(work: Promise<void>, waitMs: number): Promise<void> {
     const ended = new AbortController();
     try {

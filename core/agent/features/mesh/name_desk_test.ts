@@ -4,7 +4,7 @@ import { copy } from "../../../mesh/_examples.ts";
 import { VirtualClock } from "../../../sim/mod.ts";
 import { NameDesk } from "./name_desk.ts";
 
-/** A desk over one service, whose state can be told what to do. */
+/** A DNS handler for one service, with fake storage that the test controls. */
 function deskOver() {
   const clock = new VirtualClock();
   const state = {
@@ -34,7 +34,7 @@ function deskOver() {
   return { clock, state, ask, desk };
 }
 
-Deno.test("NameDesk reads only what is asked for, once a second at most", async () => {
+Deno.test("DnsHandler reads only the queried names, at most once per second", async () => {
   const { clock, state, ask } = deskOver();
   assert.equal(await ask("alpha"), "10.0.0.9");
   assert.equal(await ask("beta"), 3);
@@ -51,7 +51,7 @@ Deno.test("NameDesk reads only what is asked for, once a second at most", async 
   assert.equal(state.looks, 2);
 });
 
-Deno.test("NameDesk tells what was known last while the state does not answer", async () => {
+Deno.test("DnsHandler serves stale answers while shared storage is unreachable", async () => {
   for (
     const trouble of [
       () => Promise.reject(new Error("no answer")),
@@ -68,14 +68,14 @@ Deno.test("NameDesk tells what was known last while the state does not answer", 
     assert.ok(waited - before <= 2_000);
     await ask("web.shop");
     assert.ok(clock.monotonicMs() - waited <= 100, "it is waited for once");
-    // Nobody can say that there is no such service.
+    // Without storage, an unknown name gets SERVFAIL instead of NXDOMAIN.
     assert.equal(await ask("web.bank"), 2);
     assert.equal(await ask("alpha"), 2);
     assert.ok(clock.monotonicMs() - waited <= 5_000);
   }
 });
 
-Deno.test("NameDesk waits for a slow state where what it knows is old", async () => {
+Deno.test("DnsHandler waits for slow storage if its cached value is old", async () => {
   const { clock, state, ask } = deskOver();
   await ask("web.shop");
   state.trouble = () => clock.sleep(500) as Promise<never>;
@@ -87,7 +87,7 @@ Deno.test("NameDesk waits for a slow state where what it knows is old", async ()
   assert.equal(await ask("web.shop"), "10.0.0.3");
 });
 
-Deno.test("NameDesk gives no reply to what is no question", async () => {
+Deno.test("DnsHandler does not reply to a message that is not a query", async () => {
   const { clock, desk } = deskOver();
   const reply = writeQuestion("alpha.home.khutulun.internal", { flags: 0x8000 });
   assert.equal(await clock.run(desk.answer(reply, "udp")), undefined);

@@ -5,7 +5,7 @@ import type { ServicesContext } from "../../services/services_context.ts";
 import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
 import type { NameSources } from "./name_desk.ts";
 
-/** Returns where names are looked up: in the state, as it is now. */
+/** Returns name sources that read from shared storage. */
 export function namesInState({ store, membership, snapshots }: ServicesContext): NameSources {
   return {
     async copies(ref) {
@@ -20,7 +20,7 @@ export function namesInState({ store, membership, snapshots }: ServicesContext):
   };
 }
 
-/** Returns why nodes of a service lack a name, in a sentence each. */
+/** Returns the reasons why nodes of a service have no DNS name, one sentence each. */
 export async function whyUnnamed(
   { snapshots }: Pick<ServicesContext, "snapshots">,
   state: ServiceState,

@@ -12,29 +12,30 @@ import { WorkQueue } from "../../runtime/controllers/work_queue.ts";
 import { instancesOf, type ServiceState } from "../../services/state/service_state.ts";
 import type { InstanceRef } from "./mesh_api.ts";
 
-/** How much an instance may tell of itself. */
 const namesMax = 32;
 const charactersMax = 4_096;
-/** How often a service's reports are written at most. */
 const writeEveryMs = 5_000;
 
 type Attributes = ReportedSpec["attributes"];
 
-/** What is told of one service and may not be in the state yet. */
+/** The reports of one service that may not have been written yet. */
 interface Entry {
   attributes: Attributes;
-  /** What is in the state. */
+  /** The attributes that are in shared storage. */
   written: Attributes;
 }
 
 /**
- * Keeps what instances of this host tell of themselves, such as their load, where all hosts read it. It is for views alone: no
- * variable follows it, so nothing restarts.
+ * Publishes attributes that local instances report, such as their load, to shared storage. They appear only in views,
+ * so they cause no restart.
  */
 export class Reports {
   readonly #context: EngineContext;
   readonly #queue: WorkQueue<ServiceRef>;
-  /** By service: those that are being written. What was written before is read again, as the service may be another one by now. */
+  /**
+   * The services with recent or pending writes. Older reports are read again, because the service may have been
+   * recreated.
+   */
   readonly #entries = new Map<string, Entry>();
 
   constructor(context: EngineContext) {
@@ -42,7 +43,7 @@ export class Reports {
     this.#queue = new WorkQueue(context.clock, formatServiceRef);
   }
 
-  /** Takes what an instance tells of itself now, in place of what it told before. It is written soon. */
+  /** Replaces an instance's reported attributes, and schedules a write. */
   async take({ instance, ...ref }: InstanceRef, attributes: JsonObject): Promise<void> {
     const names = Object.keys(attributes).length;
     const characters = JSON.stringify(attributes).length;
@@ -59,7 +60,7 @@ export class Reports {
     let entry = this.#entries.get(key);
     if (entry === undefined) {
       const written = await this.#read(ref);
-      entry = this.#entries.get(key) ?? { attributes: written, written }; // another may have come first
+      entry = this.#entries.get(key) ?? { attributes: written, written }; // a concurrent report may have added the entry
     }
     entry.attributes = { ...entry.attributes, [instance]: attributes };
     if (this.#entries.has(key)) return;
@@ -67,7 +68,7 @@ export class Reports {
     this.#queue.add(ref);
   }
 
-  /** Returns what the instances of a service have told of themselves, by instance, each as its own host has it. */
+  /** Returns the reported attributes by instance, each from the instance's current host. */
   async of({ ref, instances }: ServiceState): Promise<ReadonlyMap<string, JsonObject>> {
     const { host: self } = this.#context;
     const entry = this.#entries.get(formatServiceRef(ref));
@@ -125,7 +126,7 @@ export class Reports {
       Object.entries(entry.attributes).filter(([instance]) => here.has(instance)),
     );
     entry.attributes = attributes;
-    // Of a service that is gone by now nothing may be written.
+    // Do not write files for a service that has been deleted.
     if (graph) await store.reported(ref, host).write({ attributes });
     entry.written = attributes;
   }

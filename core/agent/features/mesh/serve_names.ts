@@ -7,21 +7,20 @@ import type {
   Transports,
 } from "../../../ports/mod.ts";
 
-/** Returns the reply to a message; nothing where it gets none. */
 export type AnswerMessage = (
   message: Uint8Array,
   over: "udp" | "tcp",
 ) => Promise<Uint8Array | undefined>;
 
-/** Datagrams beyond that are dropped: resolvers ask again. */
+/** Excess UDP queries are dropped, and resolvers retry. */
 const questionsPerSecondMax = 1_000;
 const connectionsMax = 32;
 const connectionMsMax = 5_000;
-/** Questions are far shorter; what claims to be longer is none. */
+/** Real queries are much shorter, so a longer message closes the connection. */
 const messageBytesMax = 4_096;
 const lengthBytes = 2;
 
-/** Answers DNS at one address, over UDP and TCP, until the transport that it returns is closed. */
+/** Serves DNS over UDP and TCP until the returned transport is closed. */
 export async function serveNames(
   { clock, transports }: { readonly clock: Clock; readonly transports: Transports },
   at: Endpoint,
@@ -33,7 +32,7 @@ export async function serveNames(
     packet(from, bytes) {
       if (!isAllowed()) return;
       answer(bytes, "udp").then((reply) => reply && transport.sendPacket(from, reply))
-        .catch(() => {}); // as good as lost: resolvers ask again
+        .catch(() => {}); // resolvers retry, as for a lost packet
     },
     connection(connection) {
       if (connections >= connectionsMax) return connection.close();
@@ -46,7 +45,7 @@ export async function serveNames(
   return transport;
 }
 
-/** Returns what tells, for one question after the other, whether there is time for it. */
+/** Returns a rate limiter that allows `questionsPerSecondMax` calls per second. */
 function limiter(clock: Clock): () => boolean {
   let [second, count] = [-1, 0];
   return () => {
@@ -56,7 +55,7 @@ function limiter(clock: Clock): () => boolean {
   };
 }
 
-/** Answers the questions of a connection in their order (RFC 1035, section 4.2.2), and closes it. */
+/** Answers the queries of a TCP connection in order (RFC 1035, section 4.2.2), then closes the connection. */
 async function converse(
   connection: Connection,
   clock: Clock,
@@ -74,14 +73,14 @@ async function converse(
       await connection.write(framed);
     }
   } catch {
-    // The other side has gone, or its time is over.
+    // The client has disconnected, or the connection has timed out.
   } finally {
     ended.abort();
     connection.close();
   }
 }
 
-/** Yields what comes over a connection, message by message; ends with the first that is too long. */
+/** Yields the length-prefixed messages of a connection. Stops at the first oversized message. */
 async function* messages(connection: Connection): AsyncGenerator<Uint8Array> {
   let left = new Uint8Array(0);
   for (;;) {

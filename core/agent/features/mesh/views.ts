@@ -16,15 +16,13 @@ import { readServiceState } from "../../services/state/service_state.ts";
 import type { InstanceRef } from "./mesh_api.ts";
 import type { Reports } from "./reports.ts";
 
-/** Of how many instances the last view is kept, for when the state does not answer. */
 const viewsMax = 1_000;
 
-/** How often at most a view is made again for who watches it … */
+/** The minimum interval between refreshes of a watched view. */
 const leastMs = 1_000;
-/** … and how often at least: not every host's news reach this one. */
+/** The maximum interval between refreshes, because notifications from other hosts can be lost. */
 const mostMs = 5_000;
 
-/** Makes the views of instances on this host. */
 export class Views {
   readonly #context: EngineContext;
   readonly #isolation: Isolation;
@@ -37,7 +35,6 @@ export class Views {
     this.#isolation = isolation;
   }
 
-  /** Returns what an instance may know. */
   async of(who: InstanceRef): Promise<View> {
     const key = `${formatServiceRef(who)}/${who.instance}`;
     try {
@@ -86,7 +83,7 @@ export class Views {
     const here = state.instances.filter(({ id, host }) =>
       id === instance && host === this.#context.host
     );
-    // One that has moved away and back has left a tombstone.
+    // An instance that has moved away and back also has a tombstone on this host.
     const found = here.find(({ want }) => want !== "absent") ?? here[0];
     if (!found) {
       fail("AGENT_SERVICE_UNKNOWN", {
@@ -104,7 +101,7 @@ export class Views {
   }
 }
 
-/** Whether the shared state has answered with an error of its own: a program is not to learn less by that than by silence. */
+/** Whether the error comes from shared storage. Such errors fall back to the cached view, like a timeout. */
 function isOfState(error: unknown): boolean {
   return error instanceof ProblemError && error.problem.code.startsWith("STATE_");
 }
