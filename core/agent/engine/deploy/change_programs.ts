@@ -10,7 +10,14 @@ export function toRestart(state: ServiceState, names: readonly string[]): Redraf
   const unknown = names.find((each) => !ids.includes(each));
   if (unknown !== undefined) refuseUnknown(state.ref, unknown, ids);
   const running = programsOf(state).filter(({ want }) => want === "running");
-  if (names.length === 0 && running.length === 0) refuseStopped(state.ref);
+  if (names.length === 0 && running.length === 0) {
+    const service = formatServiceRef(state.ref);
+    fail("AGENT_STOPPED", {
+      what: `Cannot restart service "${service}"`,
+      why: "All its instances are stopped",
+      fix: `Start them: khutulun service start ${service}`,
+    });
+  }
   const asked = names.length > 0 ? names : running.map(({ id }) => id);
   const stopped = there.filter((each) => asked.includes(each.id) && stoppedBy(each));
   return { restart: new Set(asked), stops: new Map(stopped.map(({ id }) => [id, undefined])) };
@@ -63,15 +70,6 @@ function choosePrograms(
     where: { subject: other },
     why: "It is not a program: it exists as long as an instance uses it",
     fix: `Name a program: ${ids.join(", ")}`,
-  });
-}
-
-function refuseStopped(ref: ServiceRef): never {
-  const service = formatServiceRef(ref);
-  fail("AGENT_STOPPED", {
-    what: `Cannot restart service "${service}"`,
-    why: "All its instances are stopped",
-    fix: `Start them: khutulun service start ${service}`,
   });
 }
 

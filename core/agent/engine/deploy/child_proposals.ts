@@ -16,7 +16,7 @@ import {
   rulesFor,
 } from "../../../mesh/mod.ts";
 import { readControls } from "../../../plan/mod.ts";
-import type { ChildRequestSpec, InputChange, ParentSpec } from "../../../store/mod.ts";
+import type { ChildRequestSpec, InputChange } from "../../../store/mod.ts";
 import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { ChangeAges } from "./change_ages.ts";
@@ -24,8 +24,8 @@ import { childrenOf, servicesAbove, whyWithParent } from "./child_services.ts";
 import { fromTo, isSameWish, withChange } from "./child_wish.ts";
 import type { Deployer } from "./deployer.ts";
 import { findTemplate, readTemplate } from "./find_template.ts";
-import { ProposalRefused } from "./proposal_refused.ts";
-import { templateOfProposer } from "./proposer.ts";
+import { ProposalRefused, templateOfProposer } from "./proposal_refused.ts";
+
 import type { DeployAnswer } from "./requests.ts";
 import { askedNow } from "./write_draft.ts";
 
@@ -35,9 +35,7 @@ interface Asked {
   readonly service: string;
 }
 
-interface Options {
-  readonly dryRun?: boolean;
-}
+type ParentProposer = Proposer & { readonly parent: Pick<Parent, "service" | "controls"> };
 
 /** Deploys and deletes child services at the request of instances of the parent service. */
 export class ChildProposals {
@@ -55,7 +53,7 @@ export class ChildProposals {
    * Deploys a child service. Repeating a request has no effect, even if a user has since changed the child. Throws
    * `ProposalRefused`.
    */
-  async deploy(asked: Asked, request: ChildRequest, { dryRun }: Options): Promise<DeployAnswer> {
+  async deploy(asked: Asked, request: ChildRequest, dryRun?: boolean): Promise<DeployAnswer> {
     const why = request.why && visibleLine(request.why);
     const by = nameOf(asked);
     const ref = refOf(asked);
@@ -71,20 +69,15 @@ export class ChildProposals {
   /** Deletes a child service. A missing child is not an error, because callers retry if a response is lost. */
   async delete(
     asked: Asked,
-    { why: reason }: { readonly why?: string },
-    { dryRun }: Options,
+    reason: string | undefined,
+    dryRun?: boolean,
   ): Promise<DeployAnswer> {
     const why = reason && visibleLine(reason);
     const by = nameOf(asked);
     const check = (state: ServiceState) => this.#checkDeletion(asked, why, state);
     try {
-      return await this.#deployer.delete(refOf(asked), {
-        by,
-        why,
-        isProposed: true,
-        dryRun,
-        check,
-      });
+      const deletion = { by, why, isProposed: true, dryRun, check };
+      return await this.#deployer.delete(refOf(asked), deletion);
     } catch (error) {
       const code = error instanceof ProblemError ? error.problem.code : undefined;
       if (code !== "AGENT_SERVICE_UNKNOWN") throw error;
@@ -116,7 +109,7 @@ export class ChildProposals {
     if (isSame && state.graph?.spec.serviceGeneration === state.asked?.generation) return undefined;
     const change = this.#change(proposer, known?.wish, wish);
     // A repeated request resumes an interrupted deploy, so it is not rate-limited.
-    if (!isSame) this.#checkAge(ref, change, { known, template, proposer });
+    if (!isSame) this.#checkRateLimit(state, change, template, proposer);
     const now = last && state.asked!.spec;
     const isSameTemplate = last?.template === template && last.digest === wish.digest;
     return {
@@ -149,37 +142,29 @@ export class ChildProposals {
     if (refusal) throw new ProposalRefused(refusal);
     if (state.asked?.spec.deleting) return;
     const change = this.#change(proposer, known?.wish, undefined);
-    this.#checkAge(state.ref, change, { known, template, proposer });
+    this.#checkRateLimit(state, change, template, proposer);
   }
 
-  async #proposer({ parent: ref, instance, ...asked }: Asked): Promise<
-    Proposer & { readonly parent: Pick<Parent, "service" | "controls"> }
-  > {
+  async #proposer(asked: Asked): Promise<ParentProposer> {
+    const { parent: ref, instance } = asked;
     const { host, membership, store } = this.#context;
     const state = await readServiceState(store, ref, membership, "newest");
     const template = templateOfProposer(state, instance, host);
     const controls = readControls(state.graph!.spec.clout);
-    const parent = { service: ref.service, controls };
-    return { by: nameOf({ ...asked, parent: ref, instance }), template, parent };
+    return { by: nameOf(asked), template, parent: { service: ref.service, controls } };
   }
 
-  #change(
-    { by }: Proposer,
-    from: ChildRequestSpec | undefined,
-    to: ChildRequestSpec | undefined,
-  ): InputChange {
+  #change({ by }: Proposer, from?: ChildRequestSpec, to?: ChildRequestSpec): InputChange {
     return { ...askedNow(this.#context, by), ...fromTo(from, to), isProposed: true };
   }
 
-  #checkAge(
-    ref: ServiceRef,
+  #checkRateLimit(
+    { ref, asked }: ServiceState,
     change: InputChange,
-    { known, template, proposer }: {
-      readonly known: ParentSpec | undefined;
-      readonly template: string;
-      readonly proposer: Proposer & { readonly parent: Pick<Parent, "controls"> };
-    },
+    template: string,
+    proposer: ParentProposer,
   ): void {
+    const known = asked?.spec.asked.parent;
     const before = this.#ages.of(ref, { wish: known?.changes ?? [] }).get("wish")!;
     const rules = rulesFor(template, proposer.template, proposer.parent.controls);
     const everyMs = Math.max(...rules.map((each) => each.everyMs));
@@ -195,13 +180,9 @@ export class ChildProposals {
     if (asked && !asked.spec.deleting) return;
     const why = whyWithParent(parent);
     await this.#deployer.delete(child, { why, confirm: true });
-    throw new ProposalRefused({
-      problem: problem("MESH_CONFLICT", {
-        what: `Cannot deploy child service "${child.service}"`,
-        why,
-        fix: `Deploy "${formatServiceRef(parent)}" again`,
-      }),
-    });
+    const what = `Cannot deploy child service "${child.service}"`;
+    const fix = `Deploy "${formatServiceRef(parent)}" again`;
+    throw new ProposalRefused({ problem: problem("MESH_CONFLICT", { what, why, fix }) });
   }
 }
 

@@ -15,10 +15,9 @@ import type { EngineContext } from "../engine_context.ts";
 const readsMax = 16;
 
 export async function childrenOf(
-  context: Pick<EngineContext, "store" | "summaries">,
+  { store, summaries }: Pick<EngineContext, "store" | "summaries">,
   { namespace, service }: ServiceRef,
 ): Promise<ServiceRef[]> {
-  const { store, summaries } = context;
   try {
     const all = await summaries.all(namespace);
     return all.filter(({ view }) => view.parent?.service === service).map(({ view }) => view.ref);
@@ -43,11 +42,8 @@ const deletionsMax = 8;
 export async function deleteChildren(
   context: Pick<EngineContext, "store" | "summaries">,
   parent: Pick<ServiceState, "ref" | "asked" | "graph">,
-  { forget, remove }: {
-    /** Hosts that will not return. */
-    readonly forget: readonly string[];
-    readonly remove: (child: ServiceRef, why: string) => Promise<unknown>;
-  },
+  remove: (child: ServiceRef, why: string) => Promise<unknown>,
+  forget: readonly string[],
 ): Promise<readonly ServiceRef[]> {
   if (!mayHaveChildren(parent)) return [];
   const { store } = context;
@@ -55,10 +51,8 @@ export async function deleteChildren(
   const children = await childrenOf(context, parent.ref);
   await mapConcurrently(children, deletionsMax, async (child) => {
     try {
-      const isGoing = await isBeingDeleted(
-        store,
-        await requireService(store, child, undefined, "newest"),
-      );
+      const state = await requireService(store, child, undefined, "newest");
+      const isGoing = await isBeingDeleted(store, state);
       if (!isGoing || forget.length > 0) await remove(child, whyWithParent(parent.ref));
     } catch (error) {
       const code = error instanceof ProblemError ? error.problem.code : undefined;
@@ -95,14 +89,18 @@ export async function servicesAbove(
 
 const namedMax = 5;
 
+export function formatServiceList(refs: readonly ServiceRef[]): string {
+  const named = refs.slice(0, namedMax).map((each) => `"${formatServiceRef(each)}"`).join(", ");
+  return refs.length > namedMax ? `${named} and ${refs.length - namedMax} more` : named;
+}
+
 /** Returns a warning that lists the child services that are deleted with their parent. */
 export function tellChildren(children: readonly ServiceRef[]): Problem[] {
   if (children.length === 0) return [];
-  const named = children.slice(0, namedMax).map((each) => `"${formatServiceRef(each)}"`);
-  const more = children.length > namedMax ? ` and ${children.length - namedMax} more` : "";
+
   return [problem("AGENT_CHILDREN_DELETED", {
     severity: "warning",
-    what: `Its child services are deleted too: ${named.join(", ")}${more}`,
+    what: `Its child services are deleted too: ${formatServiceList(children)}`,
   })];
 }
 

@@ -1,3 +1,4 @@
+import { parentOf } from "../../../base/mod.ts";
 import type { HostPlan } from "../../../plan/mod.ts";
 import { FileError, type Files } from "../../../ports/mod.ts";
 import { filesAt } from "../../runtime/context/files_at.ts";
@@ -16,10 +17,7 @@ const readableByAll = 0o004;
  * holds the template's environment variables. Such files contain no secrets.
  */
 export async function currentFiles(
-  { files, stateFiles, options: { state, paths } }: Pick<
-    EngineContext,
-    "files" | "stateFiles" | "options"
-  >,
+  { files, stateFiles, options: { state, paths } }: EngineContext,
   steps: HostPlan["steps"],
   owned: ReadonlyMap<string, readonly string[]>,
 ): Promise<Readonly<Record<string, string>>> {
@@ -43,7 +41,7 @@ export async function currentFiles(
 }
 
 function isIn(directory: string, path: string, ending: string): boolean {
-  return path.slice(0, path.lastIndexOf("/")) === directory && path.endsWith(ending);
+  return parentOf(path) === directory && path.endsWith(ending);
 }
 
 async function readShown(

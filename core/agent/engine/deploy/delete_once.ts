@@ -12,17 +12,16 @@ import { heldData } from "../../services/data/held_data.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { announce } from "./announce.ts";
-import { servicesAbove } from "./child_services.ts";
+import { formatServiceList, servicesAbove } from "./child_services.ts";
 import type { Drafter } from "./draft.ts";
 import { takeInventory } from "./inventory.ts";
 import { removals } from "./placing.ts";
-import { refuseStale, unchangedPlan, viewOf } from "./plan_view.ts";
+import { refuseStale, unchangedAnswer, viewOf } from "./plan_view.ts";
 import type { DeleteOptions, DeployAnswer } from "./requests.ts";
 import { askedNow, type RequestOrigin, writeRequest } from "./write_draft.ts";
 
 const readsMax = 16;
 
-const namedMax = 5;
 export interface Deletion extends DeleteOptions, RequestOrigin {
   /** Hosts keep the service's units and files. */
   readonly ejects?: boolean;
@@ -38,24 +37,17 @@ export async function deleteOnce(
   context: EngineContext,
   drafter: Drafter,
   state: ServiceState,
-  {
-    forget = [],
-    purge = false,
-    confirm = false,
-    dryRun = false,
-    plan: saved,
-    ejects = false,
-    check,
-    ...asking
-  }: Deletion,
+  deletion: Deletion,
 ): Promise<DeployAnswer> {
+  const { forget = [], plan: saved, purge, confirm, dryRun, ejects, by, why, isProposed } =
+    deletion;
   const { store } = context;
   const { ref } = state;
   const generation = state.graph?.generation ?? 0;
-  await check?.(state);
+  await deletion.check?.(state);
   if (state.graph === undefined || state.asked === undefined) {
-    if (saved) refuseStale(saved, unchangedPlan(state));
-    if (dryRun) return { generation, changed: false, plan: unchangedPlan(state), problems: [] };
+    const unchanged = unchangedAnswer(state, deletion);
+    if (dryRun) return unchanged;
     await store.removeService(ref, state.graph);
     return { generation, changed: true, problems: [] };
   }
@@ -77,22 +69,18 @@ export async function deleteOnce(
     ...(purge && { purges: true as const }),
     ...(isEjected && { ejected: true as const }),
   };
-  const service = {
-    ...planned,
-    instances: planned.instances.map((each) => ({ ...each, ...marks })),
-  };
-  if (state.asked.spec.deleting && sameJson(service.instances, state.instances)) {
-    const plan = unchangedPlan(state);
-    if (saved) refuseStale(saved, plan);
-    return { generation, changed: false, ...(dryRun && { plan }), problems: [] };
+  const instances = planned.instances.map((each) => ({ ...each, ...marks }));
+  const service = { ...planned, instances };
+  if (state.asked.spec.deleting && sameJson(instances, state.instances)) {
+    return unchangedAnswer(state, deletion);
   }
-  const hosts = isEjected ? [] : await drafter.removalPlans(state, service.instances);
+  const hosts = isEjected ? [] : await drafter.removalPlans(state, instances);
   const problems = [...service.problems, ...hosts.flatMap((each) => each.problems)];
   const { clout } = state.graph.spec;
   const plan = viewOf({ ref }, { service, hosts, problems, clout });
   if (saved) refuseStale(saved, plan);
   if (dryRun) return { generation, changed: false, plan, problems };
-  const { by, why, isProposed } = asking;
+
   const { parent, hadChildren } = state.asked.spec.asked;
   const asked = await writeRequest(context, state, {
     ...before,
@@ -106,15 +94,12 @@ export async function deleteOnce(
       ...(hadChildren && { hadChildren }),
     },
   });
-  const written = await store.graph(ref).write(
-    {
-      serviceGeneration: asked.generation,
-      clout,
-      instances: service.instances as unknown as JsonObject[],
-    },
-    generation,
-    { read: state.graph },
-  );
+  const graph = {
+    serviceGeneration: asked.generation,
+    clout,
+    instances: instances as unknown as JsonObject[],
+  };
+  const written = await store.graph(ref).write(graph, generation, { read: state.graph });
   const { changes } = plan.service;
   const cause = { action: "delete", ...(why !== undefined && { why }) } as const;
   await announce(context, state, { generation: written.generation, cause, changes, by });
@@ -143,13 +128,12 @@ async function refuseUsedElsewhere(
     const isUser = named.some(({ service }) => service === ref.service);
     return isUser && !(await servicesAbove({ store }, other)).includes(ref.service) ? [other] : [];
   });
-  const users = used.flat().map((each) => `"${formatServiceRef(each)}"`);
+  const users = used.flat();
   if (users.length === 0) return;
-  const more = users.length > namedMax ? ` and ${users.length - namedMax} more` : "";
   const name = formatServiceRef(ref);
   fail("AGENT_SERVICE_USED", {
     what: `Cannot delete service "${name}"`,
-    why: `Other services connect to it: ${users.slice(0, namedMax).join(", ")}${more}`,
+    why: `Other services connect to it: ${formatServiceList(users)}`,
     fix:
       `Delete those first; or, to delete it all the same: khutulun service delete ${name} --confirm`,
   });

@@ -23,9 +23,9 @@ import { announce } from "./announce.ts";
 import { toRestart, toStart, toStop } from "./change_programs.ts";
 import { childrenOf, deleteChildren, mayHaveChildren, tellChildren } from "./child_services.ts";
 import { deleteOnce, type Deletion } from "./delete_once.ts";
-import { besideIn, Drafter, type Drafting, type Redraft } from "./draft.ts";
+import { besideIn, type Draft, Drafter, type Drafting, type Redraft } from "./draft.ts";
 import { unlessConfirmed } from "./emptied_data.ts";
-import { refuseStale, unchangedPlan, viewOf, withProblems } from "./plan_view.ts";
+import { refuseStale, unchangedAnswer, viewOf, withProblems } from "./plan_view.ts";
 import type {
   Confirmation,
   DeployAnswer,
@@ -54,11 +54,7 @@ interface ChildDeploy extends Drafting, Required<Pick<RequestOrigin, "parent">> 
 }
 
 /** Errors that cause a retry. `STATE_MISSING` means that the service was removed between two writes. */
-const redone: ReadonlySet<string | undefined> = new Set([
-  "STATE_CONFLICT",
-  "STATE_MISSING",
-  "AGENT_CLAIM_HELD",
-]);
+const redone = new Set(["STATE_CONFLICT", "STATE_MISSING", "AGENT_CLAIM_HELD"]);
 
 /**
  * Turns a request into a new generation of a service's desired graph.
@@ -100,9 +96,9 @@ export class Deployer {
     const { plan: saved, by, confirm, ...asked } = request;
     const { turns } = asked;
     const wanted = saved ? { ...saved.request, ...(turns && { turns }) } : asked;
-    return this.#holding(
+    return this.#transact(
       request.ref,
-      () => this.#redoing(() => this.#deployOnce(wanted, { saved, by, confirm })),
+      () => this.#deployOnce(wanted, { plan: saved, by, confirm }),
     );
   }
 
@@ -120,12 +116,9 @@ export class Deployer {
     ref: ServiceRef,
     { instances = [], ...asking }: StopOptions & Asking,
   ): Promise<DeployAnswer> {
-    return this.change(
-      ref,
-      { action: "stop" },
-      (state) => toStop(state, instances, askedNow(this.#context, asking.by)),
-      asking,
-    );
+    const stop = (state: ServiceState) =>
+      toStop(state, instances, askedNow(this.#context, asking.by));
+    return this.change(ref, { action: "stop" }, stop, asking);
   }
 
   /** Starts the named stopped programs, or all stopped programs. */
@@ -187,14 +180,10 @@ export class Deployer {
    */
   async delete(ref: ServiceRef, options: Deletion): Promise<DeployAnswer> {
     let before: ServiceState | undefined;
-    const answer = await this.#holding(
-      ref,
-      () =>
-        this.#redoing(async () => {
-          before = await this.#newest(ref);
-          return await deleteOnce(this.#context, this.#drafter, before, options);
-        }),
-    );
+    const answer = await this.#transact(ref, async () => {
+      before = await this.#newest(ref);
+      return await deleteOnce(this.#context, this.#drafter, before, options);
+    });
     if (!before) return answer;
     if (options.dryRun) {
       const children = mayHaveChildren(before) ? await childrenOf(this.#context, ref) : [];
@@ -215,10 +204,9 @@ export class Deployer {
     parent: Pick<ServiceState, "ref" | "asked" | "graph">,
     forget: readonly string[] = [],
   ): Promise<readonly ServiceRef[]> {
-    return deleteChildren(this.#context, parent, {
-      forget,
-      remove: (child, why) => this.delete(child, { why, forget, confirm: true }),
-    });
+    const remove = (child: ServiceRef, why: string) =>
+      this.delete(child, { why, forget, confirm: true });
+    return deleteChildren(this.#context, parent, remove, forget);
   }
 
   /**
@@ -230,22 +218,17 @@ export class Deployer {
     options: ChangeOptions,
   ): Promise<DeployAnswer> {
     const { membership, store } = this.#context;
-    return this.#holding(ref, () =>
-      this.#redoing(async () => {
-        const state = await readServiceState(store, ref, membership, "newest");
-        const wanted = await decide(state);
-        if (wanted) return await this.#deployOnce(wanted.request, { ...options, ...wanted, state });
-        return { generation: state.graph?.generation ?? 0, changed: false, problems: [] };
-      }));
+    return this.#transact(ref, async () => {
+      const state = await readServiceState(store, ref, membership, "newest");
+      const wanted = await decide(state);
+      if (wanted) return await this.#deployOnce(wanted.request, { ...options, ...wanted, state });
+      return { generation: state.graph?.generation ?? 0, changed: false, problems: [] };
+    });
   }
 
   async #deployOnce(
     request: DeployRequest,
-    { saved, dryRun, confirm, state, source, ...asking }:
-      & { readonly saved?: SavedPlan; readonly dryRun?: boolean }
-      & Confirmation
-      & RequestOrigin
-      & Drafting,
+    { plan: saved, dryRun, confirm, state, source, ...asking }: ChangeOptions & Drafting,
   ): Promise<DeployAnswer> {
     const draft = await this.#drafter.draft(request, { state, source });
     const plan = viewOf(request, draft);
@@ -253,23 +236,28 @@ export class Deployer {
     const problems = unlessConfirmed(plan.problems, confirm || dryRun);
     if (hasErrors(problems)) return { generation, changed: false, plan, problems };
     if (saved) refuseStale(saved, plan);
-    if (isNothingNew(draft)) return { generation, changed: false, plan, problems: plan.problems };
-    if (dryRun) return { generation, changed: false, plan, problems: plan.problems };
+    if (isNothingNew(draft) || dryRun) return { generation, changed: false, plan, problems };
     // A deploy during a deletion creates a new service, so the old service's children must still be deleted.
     if (await isBeingDeleted(this.#context.store, draft.state)) {
       await this.deleteChildren(draft.state);
     }
-    const { changes } = plan.service;
-    const written = await writeDraft(this.#context, draft, { changes, ...asking });
+
     const { by, why, isProposed } = asking;
     const cause = { action: "deploy", ...(isProposed && { by, why }) } as const;
-    await announce(this.#context, draft.state, {
-      generation: written,
-      cause,
-      changes,
-      by: isProposed ? undefined : by,
-    });
-    return { generation: written, changed: true, plan, problems: plan.problems };
+    return await this.#commit(draft, plan, cause, asking);
+  }
+
+  async #commit(
+    draft: Draft,
+    plan: PlanView,
+    cause: GenerationCause,
+    origin: RequestOrigin,
+  ): Promise<DeployAnswer> {
+    const { changes } = plan.service;
+    const generation = await writeDraft(this.#context, draft, changes, origin);
+    const by = origin.isProposed ? undefined : origin.by; // the cause names the proposing instance
+    await announce(this.#context, draft.state, { generation, cause, changes, by });
+    return { generation, changed: true, plan, problems: plan.problems };
   }
 
   /** Writes a new generation of a service with the result of `change`, unless the result is `undefined`. */
@@ -279,7 +267,7 @@ export class Deployer {
     change: (state: ServiceState) => Decided | undefined | Promise<Decided | undefined>,
     { dryRun = false, plan: saved, confirm, isNothing, ...asking }: ChangeOptions = {},
   ): Promise<DeployAnswer> {
-    const once = async (): Promise<DeployAnswer> => {
+    return this.#transact(ref, async () => {
       const state = await this.#newest(ref);
       const generation = state.graph?.generation ?? 0;
       if (state.graph === undefined || state.asked === undefined || state.asked.spec.deleting) {
@@ -292,12 +280,9 @@ export class Deployer {
         });
       }
       const wanted = await change(state);
-      if (wanted === undefined) {
-        const plan = unchangedPlan(state);
-        if (saved) refuseStale(saved, plan);
-        return { generation, changed: false, ...(dryRun && { plan }), problems: [] };
-      }
-      const draft = await this.#drafter.redraft(state, wanted);
+      if (wanted === undefined) return unchangedAnswer(state, { plan: saved, dryRun });
+      const { parent, rollbackTo, ...redraft } = wanted;
+      const draft = await this.#drafter.redraft(state, redraft);
       const plan = viewOf({ ref }, draft);
       // Only a new request needs confirmation. A failover must not be refused because of a request that is already stored.
       const isConfirmed = confirm || dryRun || wanted.spec === undefined;
@@ -311,40 +296,31 @@ export class Deployer {
           (wanted.spec === undefined ||
             isCarriedOut(state, { ...wanted.spec, inputs: draft.inputs }));
       if (isSame || dryRun) return { generation, changed: false, plan, problems };
-      const { changes } = plan.service;
-      const origin = { parent: wanted.parent, rollbackTo: wanted.rollbackTo, ...asking };
-      const written = await writeDraft(this.#context, draft, { changes, ...origin });
-      const by = asking.isProposed ? undefined : asking.by; // the cause names the proposing instance
-      await announce(this.#context, state, { generation: written, cause, changes, by });
-      return { generation: written, changed: true, plan, problems };
-    };
-    return this.#holding(ref, () => this.#redoing(once));
+      return await this.#commit(draft, plan, cause, { parent, rollbackTo, ...asking });
+    });
   }
 
   #newest(ref: ServiceRef): Promise<ServiceState> {
     return requireService(this.#context.store, ref, this.#context.membership, "newest");
   }
 
-  async #holding<T>(ref: ServiceRef, work: () => Promise<T>): Promise<T> {
+  /** Runs a read-decide-write cycle, and repeats the cycle if it conflicts with a concurrent write. */
+  async #transact(ref: ServiceRef, decide: () => Promise<DeployAnswer>): Promise<DeployAnswer> {
     const key = formatServiceRef(ref);
     this.#underway.set(key, (this.#underway.get(key) ?? 0) + 1);
     try {
-      return await work();
+      for (let attempt = 1;; attempt++) {
+        try {
+          return await decide();
+        } catch (error) {
+          const isConflict = error instanceof ProblemError && redone.has(error.problem.code);
+          if (!isConflict || attempt >= attemptsMax) throw error;
+        }
+      }
     } finally {
       const left = this.#underway.get(key)! - 1;
       if (left === 0) this.#underway.delete(key);
       else this.#underway.set(key, left);
-    }
-  }
-
-  async #redoing(decide: () => Promise<DeployAnswer>): Promise<DeployAnswer> {
-    for (let attempt = 1;; attempt++) {
-      try {
-        return await decide();
-      } catch (error) {
-        const code = error instanceof ProblemError ? error.problem.code : undefined;
-        if (!redone.has(code) || attempt >= attemptsMax) throw error;
-      }
     }
   }
 }

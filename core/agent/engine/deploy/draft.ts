@@ -15,16 +15,9 @@ import {
   hostZone,
   type Instance,
   planService,
-  type RestoredData,
   type ServicePlan,
-  type ServicePlanInput,
 } from "../../../plan/mod.ts";
-import {
-  type GraphSpec,
-  packageDigest,
-  type PackageRef,
-  type ServiceSpec,
-} from "../../../store/mod.ts";
+import { packageDigest, type PackageRef, type ServiceSpec } from "../../../store/mod.ts";
 import { askPeer } from "../../runtime/members/ask_peer.ts";
 import type { HostPlanRequest } from "../../runtime/members/peers.ts";
 import { earlierData } from "../../services/data/earlier_data.ts";
@@ -38,16 +31,15 @@ import { changedSources } from "./changed_sources.ts";
 import { warnOfParent } from "./child_services.ts";
 import { type Compiled, compileRequest } from "./compile_request.ts";
 import { emptiedData } from "./emptied_data.ts";
-import { findTemplate, readTemplate, type TemplateSource } from "./find_template.ts";
+import { findTemplate, readTemplate, type TemplateSource, unstoredOf } from "./find_template.ts";
 import { takeInventory } from "./inventory.ts";
 import { compileKeeping } from "./kept_inputs.ts";
-import { askPlacing, type PlacingRequest } from "./placing.ts";
+import { askPlacing, type PlacingChange, type PlacingRequest } from "./placing.ts";
 import { planHere } from "./plan_here.ts";
 import type { DeployRequest } from "./requests.ts";
-import { unstoredOf } from "./unstored_files.ts";
 
 /** A planned deploy that has not been written yet. */
-export interface Draft {
+export interface Draft extends Compiled {
   readonly state: ServiceState;
   readonly template: PackageRef & { readonly entry: string };
   /** Template files that came with the request and must be stored first. */
@@ -56,14 +48,8 @@ export interface Draft {
   /** The rest of the request, other than the template and inputs. */
   readonly beside: Beside;
   readonly realisers: Realisers;
-  readonly clout: Clout | undefined;
-  /** The graph to compare with the deployed graph (see `Compiled`). */
-  readonly comparable: Clout | undefined;
-  /** The built-in profiles that the graph was compiled with. */
-  readonly profiles?: GraphSpec["profiles"];
   readonly service: ServicePlan;
   readonly hosts: readonly HostPlan[];
-  readonly problems: readonly Problem[];
 }
 
 type DraftParts = Omit<Draft, "clout" | "service" | "hosts" | "problems">;
@@ -78,20 +64,10 @@ export interface Prepared {
 export type Beside = Pick<ServiceSpec, "scale" | "update" | "rolledBack">;
 
 /** A change to a deployed service. `spec` replaces the service's request. */
-export interface Redraft {
+export interface Redraft extends Omit<PlacingChange, "scale" | "isAsBefore"> {
   readonly spec?: ServiceSpec;
   /** Inputs that instances have set keep their values, even if `spec` has other values. */
   readonly keepsSet?: boolean;
-  readonly restart?: ReadonlySet<string>;
-  /** Cancels pending restarts: the revisions that these instances keep. */
-  readonly revisions?: ReadonlyMap<string, number>;
-  readonly restores?: readonly RestoredData[];
-  readonly sentTo?: ServicePlanInput["sentTo"];
-  readonly moves?: ServicePlanInput["moves"];
-  readonly unbound?: ServicePlanInput["unbound"];
-  readonly stops?: ServicePlanInput["stops"];
-  /** Hosts that will not return. */
-  readonly forget?: readonly string[];
   readonly suppose?: PlacingRequest["suppose"];
 }
 
@@ -122,9 +98,8 @@ export class Drafter {
 
   /** Resolves and compiles the requested template. Does not place instances. */
   async prepare(request: DeployRequest, known: Drafting = {}): Promise<Prepared> {
-    const { catalog } = this.#context;
+    const { catalog, membership, snapshots, store } = this.#context;
     checkRef(request.ref);
-    const { membership, store } = this.#context;
     const state = known.state ??
       await readServiceState(store, request.ref, membership, "newest");
     if (request.update && state.graph === undefined) {
@@ -135,11 +110,11 @@ export class Drafter {
       });
     }
     const { namespace } = request.ref;
-    const [source, realisers] = await Promise.all([
+    const [{ ref: template, files, upload }, realisers] = await Promise.all([
       known.source ? this.#stored(known.source) : this.#source(request, state),
       catalog.current(namespace, state.asked?.spec.plugins),
     ]);
-    const { files, ref: { entry } } = source;
+    const { entry } = template;
     const given = inputsOf(request, state);
     const { inputs, ...compiled } = await compileKeeping(
       state.asked?.spec,
@@ -147,28 +122,14 @@ export class Drafter {
       (inputs) =>
         compileRequest(this.#context, namespace, { files, entry, inputs }, state.graph?.spec),
     );
-    const { comparable, profiles } = compiled;
+    const { clout, comparable, profiles } = compiled;
     const beside = besideOf(request, state);
-    const parts = {
-      state,
-      template: source.ref,
-      upload: source.upload,
-      inputs,
-      beside,
-      realisers,
-      comparable,
-      profiles,
-    };
-    const { clout } = compiled;
+    const parts = { state, template, upload, inputs, beside, realisers, comparable, profiles };
     const warnings = request.template && !known.source ? warnOfParent(state) : [];
     const problems = [...compiled.problems, ...warnings];
     if (clout === undefined) return { parts, problems };
-    const own = this.#context.snapshots.indexOf(source.ref, source.files);
-    const isAsBefore = asksForNothingElse(state, {
-      template: source.ref,
-      inputs,
-      plugins: realisers.pins,
-    });
+    const own = snapshots.indexOf(template, files);
+    const isAsBefore = asksForNothingElse(state, { template, inputs, plugins: realisers.pins });
     return { parts, problems, graph: await this.#graph(parts, clout, own, { isAsBefore }) };
   }
 
@@ -177,17 +138,23 @@ export class Drafter {
     return await this.#finish(await this.prepareAgain(state, change));
   }
 
-  async prepareAgain(state: ServiceState, change: Redraft = {}): Promise<Prepared> {
+  async prepareAgain(state: ServiceState, redraft: Redraft = {}): Promise<Prepared> {
     const { catalog, snapshots } = this.#context;
-    const spec = change.spec ?? state.asked!.spec;
+    const { spec = state.asked!.spec, keepsSet, suppose, ...change } = redraft;
     const { template, plugins } = spec;
     const realisers = await catalog.pinned(state.ref.namespace, plugins);
+    const deployed = state.graph?.spec;
+    const compile = async (inputs: JsonObject): Promise<Compiled> => {
+      const { files } = await this.#stored(template);
+      const request = { files, entry: template.entry, inputs };
+      return await compileRequest(this.#context, state.ref.namespace, request, deployed);
+    };
     const { clout, comparable, profiles, problems, inputs } = asksForNothingElse(state, spec)
-      ? { ...asItIs(state.graph!.spec), inputs: spec.inputs }
+      ? { ...deployed!, comparable: deployed!.clout, problems: [], inputs: spec.inputs }
       : await compileKeeping(
-        change.keepsSet ? state.asked!.spec : undefined,
+        keepsSet ? state.asked!.spec : undefined,
         { earlier: spec.inputs },
-        (inputs) => this.#compile(state, { template, inputs }),
+        compile,
       );
     const isAsBefore = asksForNothingElse(state, { template, inputs, plugins });
     const beside = besideIn(spec);
@@ -195,74 +162,42 @@ export class Drafter {
     if (clout === undefined) return { parts, problems };
     const own = await snapshots.artifactsOf(template);
     const graph = await this.#graph(parts, clout, own, { ...change, isAsBefore });
-    const { suppose } = change;
-    return { parts, problems, graph: { ...graph, ...(suppose && { suppose }) } };
-  }
 
-  async #compile(
-    { ref, graph }: ServiceState,
-    { template, inputs }: Pick<ServiceSpec, "template" | "inputs">,
-  ): Promise<Compiled> {
-    const files = await this.#context.store.packages.files(withoutEntry(template));
-    const request = { files, entry: template.entry, inputs };
-    return await compileRequest(this.#context, ref.namespace, request, graph?.spec);
+    return { parts, problems, graph: { ...graph, ...(suppose && { suppose }) } };
   }
 
   async #graph(
     { state, realisers, comparable, beside: { scale } }: DraftParts,
     clout: Clout,
     own: ArtifactIndex,
-    change: Redraft & { readonly isAsBefore: boolean },
+    change: PlacingChange,
   ): Promise<PlacingRequest> {
-    const { restart, revisions, restores, sentTo, moves, unbound, stops, forget, isAsBefore } =
-      change;
-    return {
-      state,
-      realisers,
-      comparable,
-      clout,
-      artifacts: await this.#context.snapshots.withSubstitutes(own, clout),
-      change: {
-        restart,
-        revisions,
-        restores,
-        sentTo,
-        moves,
-        unbound,
-        stops,
-        forget,
-        scale,
-        isAsBefore,
-      },
-    };
+    const artifacts = await this.#context.snapshots.withSubstitutes(own, clout);
+    return { state, realisers, comparable, clout, artifacts, change: { ...change, scale } };
   }
 
   /** Places the graph, and asks the hosts for their steps. */
   async #finish({ parts, problems: before, graph }: Prepared): Promise<Draft> {
-    if (graph === undefined) return nothingDrafted(parts, before);
+    const { clock, snapshots, store } = this.#context;
     const { state } = parts;
+    if (graph === undefined) {
+      return { ...parts, clout: undefined, service: emptyPlan(state), hosts: [], problems: before };
+    }
     const { clout } = graph;
     const service = await this.place(graph);
-    const missing = await missingSecrets(state.ref, clout, this.#context.store);
-    const earlier = state.graph === undefined
-      ? await earlierData(state.ref, this.#context.store)
-      : [];
-    const elsewhere = await this.#context.snapshots.elsewhere({ ref: state.ref, clout });
+    const missing = await missingSecrets(state.ref, clout, store);
+    const earlier = state.graph === undefined ? await earlierData(state.ref, store) : [];
+    const elsewhere = await snapshots.elsewhere({ ref: state.ref, clout });
     const sources = changedSources(state, clout, service.instances);
     const problems = [
       ...[...before, ...missing, ...elsewhere.problems],
       ...[...earlier, ...sources, ...service.problems],
       ...emptiedData(state, clout, service.instances),
-      ...clockChangeProblems(clout, this.#context.clock.nowMs(), hostZone()),
+      ...clockChangeProblems(clout, clock.nowMs(), hostZone()),
     ];
     const hosts = hasErrors(problems) ? [] : await this.askHosts(parts, graph, service.instances);
-    return {
-      ...parts,
-      clout,
-      service,
-      hosts,
-      problems: [...problems, ...withoutRepeats(hosts.flatMap((each) => each.problems))],
-    };
+    const hostProblems = withoutRepeats(hosts.flatMap((each) => each.problems));
+    return { ...parts, clout, service, hosts, problems: [...problems, ...hostProblems] };
   }
 
   async #stored(ref: TemplateSource["ref"]): Promise<TemplateSource> {
@@ -299,17 +234,15 @@ export class Drafter {
     }
     if (template === undefined) {
       const last = state.asked?.spec.template;
-      if (last !== undefined) return { ref: last, files: await packages.files(withoutEntry(last)) };
+      if (last !== undefined) return await this.#stored(last);
       fail("AGENT_TEMPLATE_MISSING", {
         what: `Cannot deploy service "${formatServiceRef(ref)}" without a template`,
         why: "It was not deployed before",
         fix: "Name a registered template, a folder or a file",
       });
     }
-    return await readTemplate(
-      packages,
-      await findTemplate(packages, ref.namespace, template.name),
-    );
+    const found = await findTemplate(packages, ref.namespace, template.name);
+    return await readTemplate(packages, found);
   }
 
   /** Assigns instances to hosts, without contacting other hosts. */
@@ -323,13 +256,10 @@ export class Drafter {
 
   /** Asks the hosts for the steps that remove a service, using the plugins that it was deployed with. */
   async removalPlans(state: ServiceState, instances: readonly Instance[]): Promise<HostPlan[]> {
-    const { snapshots } = this.#context;
     const { plugins, template } = state.asked!.spec;
     const request = { ref: state.ref, instances, plugins, template: withoutEntry(template) };
-    return await this.#ask(state.graph!.spec.clout, {
-      ...request,
-      artifacts: digestsOf(await snapshots.artifactsOf(template)),
-    });
+    const artifacts = digestsOf(await this.#context.snapshots.artifactsOf(template));
+    return await this.#ask(state.graph!.spec.clout, { ...request, artifacts });
   }
 
   async #ask(
@@ -337,14 +267,18 @@ export class Drafter {
     request: Omit<HostPlanRequest, "clout">,
     hosts: readonly string[] = [...new Set(request.instances.map(({ host }) => host))],
   ): Promise<HostPlan[]> {
-    const json = lazy(() => cloutToJson(clout));
+    let json: JsonObject | undefined;
     // `stopped` affects no step, and older agents reject unknown fields.
     const instances = request.instances.map(({ stopped: _, ...each }) => each);
     return await Promise.all(
       hosts.map((each) =>
         each === this.#context.host
           ? planHere(this.#context, request, clout)
-          : askPeer(this.#context, each, { ...request, instances, clout: json() })
+          : askPeer(this.#context, each, {
+            ...request,
+            instances,
+            clout: json ??= cloutToJson(clout),
+          })
       ),
     );
   }
@@ -365,17 +299,8 @@ function asksForNothingElse(
   return sameJson([template, inputs, plugins], [spec.template, spec.inputs, spec.plugins]);
 }
 
-function asItIs({ clout, profiles }: GraphSpec): Compiled {
-  return { clout, comparable: clout, profiles, problems: [] };
-}
-
 function digestsOf(artifacts: ArtifactIndex): Record<string, string> {
   return Object.fromEntries([...artifacts].map(([file, { digest }]) => [file, digest]));
-}
-
-function lazy<T>(make: () => T): () => T {
-  let made: T | undefined;
-  return () => made ??= make();
 }
 
 function checkRef(ref: ServiceRef): void {
@@ -405,10 +330,7 @@ function besideOf(request: DeployRequest, state: ServiceState): Beside {
   const update = request.turns ?? request.update;
   const kept = isLaidOver(request) ? state.asked?.spec.scale : undefined;
   const scale = { ...kept, ...request.scale };
-  return {
-    ...(Object.keys(scale).length > 0 && { scale }),
-    ...(update && { update }),
-  };
+  return { ...(Object.keys(scale).length > 0 && { scale }), ...(update && { update }) };
 }
 
 function withoutEntry({ namespace, kind, name, digest }: PackageRef): PackageRef {
@@ -419,21 +341,8 @@ export function besideIn({ scale, update, rolledBack }: ServiceSpec): Beside {
   return { ...(scale && { scale }), ...(update && { update }), ...(rolledBack && { rolledBack }) };
 }
 
-function nothingDrafted(
-  parts: DraftParts,
-  problems: readonly Problem[],
-): Draft {
-  return { ...parts, clout: undefined, service: emptyPlan(parts.state), hosts: [], problems };
-}
-
 /** Returns a plan that changes no instance. */
 export function emptyPlan(state: ServiceState): ServicePlan {
   const baseGeneration = state.graph?.generation ?? 0;
-  return {
-    ref: state.ref,
-    baseGeneration,
-    instances: state.instances,
-    changes: [],
-    problems: [],
-  };
+  return { ref: state.ref, baseGeneration, instances: state.instances, changes: [], problems: [] };
 }

@@ -3,7 +3,6 @@ import {
   formatServiceRef,
   type Json,
   type JsonObject,
-  ProblemError,
   sameJson,
   type ServiceRef,
 } from "../../../base/mod.ts";
@@ -11,9 +10,6 @@ import { isUserRequest, type ServiceSpec, type Store } from "../../../store/mod.
 import { requireService, type ServiceState } from "../../services/state/service_state.ts";
 import { setByInstances } from "./kept_inputs.ts";
 import type { GenerationView } from "./requests.ts";
-
-/** Errors that mean that a template or plugin of an earlier request was removed. */
-const goneCodes: ReadonlySet<string> = new Set(["STATE_PACKAGE_MISSING", "AGENT_PACKAGE_UNKNOWN"]);
 
 const digestShown = 12;
 
@@ -125,27 +121,6 @@ function without(spec: ServiceSpec, inputs: readonly string[]): ServiceSpec {
   return { ...spec, inputs: Object.fromEntries(others) };
 }
 
-/** Runs a rollback. Reports a removed template or plugin as `AGENT_GENERATION_INCOMPLETE`. */
-export async function withPartsOf<T>(
-  ref: ServiceRef,
-  generation: number,
-  work: () => Promise<T>,
-): Promise<T> {
-  try {
-    return await work();
-  } catch (error) {
-    if (!(error instanceof ProblemError) || !goneCodes.has(error.problem.code)) throw error;
-    const service = formatServiceRef(ref);
-    fail("AGENT_GENERATION_INCOMPLETE", {
-      what: `Cannot roll service "${service}" back to request ${generation}`,
-      why: "A package that it uses was removed meanwhile",
-      fix: `Register the package again as it was, or choose another request: ` +
-        `khutulun service history ${service}`,
-      cause: error.problem,
-    });
-  }
-}
-
 function currentGeneration({ graph, asked }: ServiceState): number {
   return graph?.spec.serviceGeneration ?? asked?.generation ?? 0;
 }
@@ -180,13 +155,12 @@ function differences(
   show: (value: Json) => string,
 ): string[] {
   const names = [...new Set([...Object.keys(before), ...Object.keys(after)])].sort();
-  return names.filter((name) => !sameJson(before[name] ?? null, after[name] ?? null)).map(
-    (name) => {
-      if (before[name] === undefined) return `${kind} ${name}: ${show(after[name])}`;
-      if (after[name] === undefined) return `${kind} ${name}: no longer`;
-      return `${kind} ${name}: ${show(before[name])} → ${show(after[name])}`;
-    },
-  );
+  const changed = names.filter((name) => !sameJson(before[name] ?? null, after[name] ?? null));
+  return changed.map((name) => {
+    if (before[name] === undefined) return `${kind} ${name}: ${show(after[name])}`;
+    if (after[name] === undefined) return `${kind} ${name}: no longer`;
+    return `${kind} ${name}: ${show(before[name])} → ${show(after[name])}`;
+  });
 }
 
 function short(digest: string): string {

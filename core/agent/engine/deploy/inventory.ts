@@ -33,21 +33,19 @@ const hostsAtOnceMax = 16;
  */
 export async function takeInventory(
   context: EngineContext,
-  { commands = [], unitCommands, requests, plugins = [], listeners = false }: InventoryOptions = {},
+  options: InventoryOptions = {},
 ): Promise<HostInventory[]> {
+  const { commands = [], unitCommands, requests } = options;
   const [ids, used, missing] = await Promise.all([
     context.store.hosts(),
     requests ? requestsOfOthers(context, requests) : new Map<string, Resources>(),
     findMissing(context.processes, commands, unitCommands),
   ]);
   const hosts = await mapConcurrently(ids, hostsAtOnceMax, async (id) => {
-    const known = await readHost(context, id, { plugins, hasListeners: listeners });
+    const known = await readHost(context, id, options);
     if (known === undefined) return [];
-    return [{
-      ...known,
-      ...(used.has(id) && { used: used.get(id) }),
-      ...(id === context.host && missing),
-    }];
+    const local = id === context.host && missing;
+    return [{ ...known, ...(used.has(id) && { used: used.get(id) }), ...local }];
   });
   return hosts.flat();
 }
@@ -56,10 +54,7 @@ export async function takeInventory(
 async function readHost(
   context: EngineContext,
   id: string,
-  { plugins, hasListeners }: {
-    readonly plugins: readonly PinnedPlugin[];
-    readonly hasListeners: boolean;
-  },
+  { plugins = [], listeners: hasListeners }: InventoryOptions,
 ): Promise<HostInventory | undefined> {
   const { cluster, membership, store } = context;
   const isHere = id === context.host;
@@ -70,12 +65,12 @@ async function readHost(
     isHere || !hasListeners ? undefined : store.listeners(id).read(),
   ]);
   if (spec === undefined) return undefined;
-  const held: HeldClaim[] = claims.map(({ kind, key, holder }) => ({
+  const held = claims.map(({ kind, key, holder: { namespace, service, instance } }): HeldClaim => ({
     kind,
     key,
-    namespace: holder.namespace,
-    service: holder.service,
-    instance: holder.instance,
+    namespace,
+    service,
+    instance,
   }));
   // A listener on a claimed port is assumed to be the claim's holder. The holder's plugin verifies this.
   const claimed = new Set(claims.map(({ kind, key }) => `${kind}/${key}`));

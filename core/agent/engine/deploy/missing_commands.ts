@@ -1,12 +1,16 @@
+import { parentOf } from "../../../base/mod.ts";
 import type { HostInventory } from "../../../plan/mod.ts";
 import type { Processes } from "../../../ports/mod.ts";
 
 /** Folders in which every systemd release searches for a unit's command. */
 const usualFolders = [
-  ...["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin"],
-  ...["/sbin", "/bin"],
+  "/usr/local/sbin",
+  "/usr/local/bin",
+  "/usr/sbin",
+  "/usr/bin",
+  "/sbin",
+  "/bin",
 ];
-
 const commandMsMax = 5_000;
 
 /**
@@ -26,11 +30,12 @@ export async function findMissing(
   for (const [index, command] of wanted.entries()) {
     const path = paths[index];
     if (path === undefined) missingCommands.push(command);
-    else if (ofUnits.has(command) && !usualFolders.includes(folderOf(path))) {
+    else if (ofUnits.has(command) && !usualFolders.includes(parentOf(path))) {
       folders ??= await foldersOfSystemd(processes);
       // If systemd does not report its search path, assume that it finds the command.
-      const isFound = folders.length === 0 || await isIn(folders, command, processes);
-      if (!isFound) strayCommands.set(command, path);
+      if (folders.length === 0) continue;
+      const found = await Promise.all(folders.map((each) => processes.which(`${each}/${command}`)));
+      if (found.every((each) => each === undefined)) strayCommands.set(command, path);
     }
   }
   return { missingCommands, strayCommands };
@@ -41,17 +46,4 @@ async function foldersOfSystemd(processes: Pick<Processes, "run">): Promise<stri
   const argv = ["systemd-path", "search-binaries-default"];
   const { exit, stdout } = await processes.run({ argv, timeoutMs: commandMsMax });
   return exit === 0 ? stdout.trim().split(":").filter(Boolean) : [];
-}
-
-async function isIn(
-  folders: readonly string[],
-  command: string,
-  processes: Pick<Processes, "which">,
-): Promise<boolean> {
-  const found = await Promise.all(folders.map((folder) => processes.which(`${folder}/${command}`)));
-  return found.some((path) => path !== undefined);
-}
-
-function folderOf(path: string): string {
-  return path.slice(0, path.lastIndexOf("/"));
 }

@@ -1,16 +1,24 @@
 import type { Problem } from "../../../base/mod.ts";
 import type { Clout } from "../../../clout/mod.ts";
-import { type HostInventory, requestsOf, type ServicePlanInput } from "../../../plan/mod.ts";
+import {
+  type HostInventory,
+  type Instance,
+  instanceId,
+  type PlacementNeeds,
+  requestsOf,
+  type ServicePlanInput,
+} from "../../../plan/mod.ts";
 import { heldData } from "../../services/data/held_data.ts";
+import { buildItems } from "../../services/items/items.ts";
 import type { ArtifactIndex } from "../../services/items/snapshots.ts";
 import type { Realisers } from "../../services/packages/realisers.ts";
 import { isRemoved, type ServiceState } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
-import { askNeeds } from "../host_plan/placement_needs.ts";
+
 import type { InventoryOptions } from "./inventory.ts";
 
 /** The input of placement, except for the hosts. */
-export type Placing = Omit<ServicePlanInput, "hosts">;
+type Placing = Omit<ServicePlanInput, "hosts">;
 
 /** The parts of a request that affect placement, other than the graph. */
 export type PlacingChange = Pick<
@@ -44,20 +52,11 @@ export interface PlacingRequest {
 /** Asks plugins for each node's claims. Returns the placement input, and the options for taking the host inventory. */
 export async function askPlacing(
   context: EngineContext,
-  { state, realisers, comparable, clout, artifacts, change }: PlacingRequest,
-): Promise<{
-  readonly placing: Placing;
-  readonly inventory: InventoryOptions;
-  readonly problems: readonly Problem[];
-}> {
+  request: PlacingRequest,
+): Promise<{ placing: Placing; inventory: InventoryOptions; problems: readonly Problem[] }> {
+  const { state, realisers, comparable, clout, change } = request;
   const { ref, graph } = state;
-  const { needs, unitCommands, problems } = await askNeeds(
-    context,
-    ref,
-    clout,
-    realisers,
-    artifacts,
-  );
+  const { needs, unitCommands, problems } = await askNeeds(context, request);
   const placing: Placing = {
     ref,
     baseGeneration: graph?.generation ?? 0,
@@ -95,5 +94,60 @@ function asksForResources({ vertexes }: Clout): boolean {
   return [...vertexes.values()].some((vertex) => {
     const { cpus, memoryBytes } = requestsOf(vertex);
     return cpus > 0 || memoryBytes > 0;
+  });
+}
+
+/**
+ * Asks plugins for each node's claims and required commands. Placement has not happened yet, so each node gets a local
+ * placeholder instance.
+ */
+async function askNeeds(
+  { snapshots, planner, host }: EngineContext,
+  { state: { ref }, clout, realisers, artifacts }: PlacingRequest,
+): Promise<{ needs: Map<string, PlacementNeeds>; unitCommands: Set<string>; problems: Problem[] }> {
+  const standIns = standInsOf(clout, realisers, host);
+  const snapshot = await snapshots.make({
+    ref,
+    clout,
+    instances: standIns,
+    attributes: new Map(),
+    owned: new Map(),
+    realisers,
+    artifacts,
+  });
+  const items = buildItems(snapshot, planner.host).filter(({ item }) => item.kind === "instance");
+  const { responses, problems } = await planner.ask("place", realisers, items);
+  const needs = new Map<string, PlacementNeeds>();
+  const unitCommands = new Set<string>();
+  for (const { id, vertex, plugin } of standIns) {
+    const response = responses.get(id);
+    if (response === undefined) continue;
+    needs.set(vertex, { claims: response.claims ?? [], commands: response.needsCommands ?? [] });
+    const usesSystemd = realisers.named(plugin)?.manifest.calls.includes("systemd");
+    if (planner.host.systemd === "none" || !usesSystemd) continue;
+    for (const command of response.needsCommands ?? []) unitCommands.add(command);
+  }
+  // Ignore the problems of items with unresolved values. The host plan reports them once the values are known.
+  const isWhole = new Map(items.map(({ item, waitsFor }) => [item.id, waitsFor === undefined]));
+  const found = [...problems].filter(([id]) => isWhole.get(id)).map(([, each]) => each);
+  return { needs, unitCommands, problems: [...new Set(found)] };
+}
+
+function standInsOf(clout: Clout, realisers: Realisers, host: string): Instance[] {
+  return [...clout.vertexes.values()].flatMap((vertex) => {
+    const plugin = realisers.forNode(vertex.types);
+    if (plugin === undefined || vertex.substitution) return [];
+    return [{
+      id: instanceId(vertex.name, vertex.index),
+      vertex: vertex.id,
+      index: vertex.index,
+      host,
+      epoch: 1,
+      want: "running",
+      revision: 1,
+      plugin: plugin.manifest.name,
+      pluginDigest: plugin.digest,
+      claims: [],
+    }];
   });
 }

@@ -61,12 +61,10 @@ async function plannedReplacements(
 
 async function snapshotOf(
   context: EngineContext,
-  { ref, instances, plugins, template, artifacts, jinja = {}, isFresh }: Omit<
-    HostPlanRequest,
-    "clout"
-  >,
+  request: Omit<HostPlanRequest, "clout">,
   clout: Clout,
 ): Promise<ServiceSnapshot> {
+  const { ref, instances, plugins, template, artifacts, jinja = {}, isFresh } = request;
   const { catalog, own, snapshots, store } = context;
   const state = await readServiceState(store, ref, context.membership);
   const snapshot = await snapshots.make({

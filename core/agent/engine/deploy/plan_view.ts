@@ -13,6 +13,7 @@ import { type Draft, emptyPlan } from "./draft.ts";
 import type {
   DeployAnswer,
   DeployRequest,
+  PlannedChange,
   PlanView,
   SavedPlan,
   ShownHostPlan,
@@ -56,13 +57,13 @@ function changesOf({ service, hosts, clout, state, beside }: Shown): readonly In
   });
 }
 
-export function unchangedPlan(state: ServiceState): PlanView {
-  return viewOf({ ref: state.ref }, {
-    service: emptyPlan(state),
-    hosts: [],
-    problems: [],
-    clout: undefined,
-  });
+/** Returns the answer to a request that changes nothing. Throws if a saved plan expects changes. */
+export function unchangedAnswer(state: ServiceState, request: PlannedChange): DeployAnswer {
+  const draft = { service: emptyPlan(state), hosts: [], problems: [], clout: undefined };
+  const plan = viewOf({ ref: state.ref }, draft);
+  if (request.plan) refuseStale(request.plan, plan);
+  const generation = state.graph?.generation ?? 0;
+  return { generation, changed: false, ...(request.dryRun && { plan }), problems: [] };
 }
 
 /** Adds problems to an answer and its plan, and removes the problems that match `isWrong`. */
@@ -76,11 +77,8 @@ export function withProblems(
   const problems = [...right(answer.problems), ...found];
   if (plan === undefined) return { ...answer, problems };
   const service = { ...plan.service, problems: right(plan.service.problems) };
-  return {
-    ...answer,
-    problems,
-    plan: { ...plan, service, problems: [...right(plan.problems), ...found] },
-  };
+  const planProblems = [...right(plan.problems), ...found];
+  return { ...answer, problems, plan: { ...plan, service, problems: planProblems } };
 }
 
 /** Throws if the same request now produces a plan that differs from the saved plan. */

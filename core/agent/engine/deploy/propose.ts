@@ -2,80 +2,60 @@ import { formatServiceRef, sameJson, type ServiceRef, visibleLine } from "../../
 import type { Clout } from "../../../clout/mod.ts";
 import { decide, type Proposal } from "../../../mesh/mod.ts";
 import { readControls } from "../../../plan/mod.ts";
-import type { ServiceSpec } from "../../../store/mod.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import { valueToJson } from "../../services/state/values.ts";
 import type { EngineContext } from "../engine_context.ts";
-import { ChangeAges } from "./change_ages.ts";
+import type { ChangeAges } from "./change_ages.ts";
 import type { Deployer } from "./deployer.ts";
+import type { Redraft } from "./draft.ts";
 import { inputChangesOf } from "./input_changes.ts";
-import { ProposalRefused } from "./proposal_refused.ts";
-import { templateOfProposer } from "./proposer.ts";
+import { ProposalRefused, templateOfProposer } from "./proposal_refused.ts";
+
 import type { DeployAnswer } from "./requests.ts";
 
-/** Applies input changes that instances propose for their own service. */
-export class Proposals {
-  readonly #context: EngineContext;
-  readonly #deployer: Deployer;
-  readonly #ages: ChangeAges;
-
-  constructor(context: EngineContext, deployer: Deployer) {
-    this.#context = context;
-    this.#deployer = deployer;
-    this.#ages = new ChangeAges(context.clock);
-  }
-
-  /**
-   * Validates the proposal against the newest request and applies it, retrying after a write conflict. Throws
-   * `ProposalRefused`.
-   */
-  async propose(
-    ref: ServiceRef,
-    instance: string,
-    proposal: Proposal,
-    { dryRun }: { readonly dryRun?: boolean } = {},
-  ): Promise<DeployAnswer> {
-    const by = `${formatServiceRef(ref)}/${instance}`;
-    const why = visibleLine(proposal.why);
-    const names = Object.keys(proposal.inputs);
-    const cause = { action: "propose", by, inputs: names, why } as const;
-    return await this.#deployer.change(ref, cause, async (state) => {
-      const change = await this.#decide(state, instance, { ...proposal, why }, by);
-      if (Object.keys(change).length === 0) return undefined;
-      const { template, inputs, plugins, scale, asked } = state.asked!.spec;
-      const spec = { template, inputs: { ...inputs, ...change }, plugins, asked };
-      return { spec: { ...spec, ...(scale && { scale }) } };
-    }, {
-      dryRun,
-      by,
-      why,
-      isProposed: true,
-      // Compare compiled values, because different texts such as "60 s" and "1 m" can be equal.
-      isNothing: (before, after) =>
-        names.every((name) => sameJson(inputOf(before, name), inputOf(after, name))),
-    });
-  }
-
-  async #decide(
-    state: ServiceState,
-    instance: string,
-    proposal: Proposal,
-    by: string,
-  ): Promise<ServiceSpec["inputs"]> {
+/**
+ * Applies the input changes that an instance proposes for its own service. The proposal is validated against the newest request,
+ * and again after a write conflict. Throws `ProposalRefused`.
+ */
+export async function propose(
+  { deployer, host, store }: EngineContext & { readonly deployer: Deployer },
+  ages: ChangeAges,
+  { instance, ...ref }: ServiceRef & { readonly instance: string },
+  proposal: Proposal,
+  dryRun?: boolean,
+): Promise<DeployAnswer> {
+  const by = `${formatServiceRef(ref)}/${instance}`;
+  const why = visibleLine(proposal.why);
+  const names = Object.keys(proposal.inputs);
+  const change = async (state: ServiceState): Promise<Redraft | undefined> => {
     const { generation, spec: { clout } } = state.graph!;
-    const template = templateOfProposer(state, instance, this.#context.host);
-    const changes = await inputChangesOf(this.#context.store, state);
-    const decision = decide(proposal, { by, template }, {
+    const proposer = { by, template: templateOfProposer(state, instance, host) };
+    const changes = await inputChangesOf(store, state);
+    const decision = decide({ ...proposal, why }, proposer, {
       generation,
       inputs: Object.fromEntries(
         [...clout.service.inputs.keys()].map((name) => [name, inputOf(clout, name)]),
       ),
       controls: readControls(clout),
-      changes: this.#ages.of(state.ref, changes),
+      changes: ages.of(state.ref, changes),
     });
     if ("problem" in decision) throw new ProposalRefused(decision);
-    return decision.change;
-  }
+    if (Object.keys(decision.change).length === 0) return undefined;
+    const { template, inputs, plugins, scale, asked } = state.asked!.spec;
+    const spec = { template, inputs: { ...inputs, ...decision.change }, plugins, asked };
+    return { spec: { ...spec, ...(scale && { scale }) } };
+  };
+  // Compare compiled values, because different texts such as "60 s" and "1 m" can be equal.
+  const isNothing = (before: Clout, after: Clout): boolean =>
+    names.every((name) => sameJson(inputOf(before, name), inputOf(after, name)));
+  const cause = { action: "propose", by, inputs: names, why } as const;
+  return await deployer.change(ref, cause, change, {
+    dryRun,
+    by,
+    why,
+    isProposed: true,
+    isNothing,
+  });
 }
 
 function inputOf({ service }: Clout, name: string) {

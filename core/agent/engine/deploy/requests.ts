@@ -182,23 +182,21 @@ export const planView = z.strictObject({
 }).meta({ id: "Plan" });
 export type PlanView = Infer<typeof planView>;
 
-export const deployAnswer = z.strictObject({
+const answerFields = {
   generation: z.number(),
   changed: z.boolean(),
   /** A restore is still reading the backup, and nothing has changed yet. */
   underway: z.literal(true).optional(),
   /** The earlier request that a rollback deploys. */
   request: z.number().optional(),
-  plan: planView.optional(),
-  problems,
-}).meta({ id: "DeployAnswer" });
+};
+
+export const deployAnswer = z.strictObject({ ...answerFields, plan: planView.optional(), problems })
+  .meta({ id: "DeployAnswer" });
 export type DeployAnswer = Infer<typeof deployAnswer>;
 
 export const ejectAnswer = z.strictObject({
-  generation: z.number(),
-  changed: z.boolean(),
-  underway: z.literal(true).optional(),
-  request: z.number().optional(),
+  ...answerFields,
   problems,
   left: z.array(z.strictObject({
     host: z.string(),

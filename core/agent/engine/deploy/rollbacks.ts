@@ -1,5 +1,11 @@
 /** Automatic and manual rollbacks. Each writes an earlier request of a service as a new generation. */
-import type { Problem, ServiceRef } from "../../../base/mod.ts";
+import {
+  fail,
+  formatServiceRef,
+  type Problem,
+  ProblemError,
+  type ServiceRef,
+} from "../../../base/mod.ts";
 import type { ServiceSpec } from "../../../store/mod.ts";
 import type { Asking } from "../../runtime/context/progress.ts";
 import { notRestarted, rollingBackProblem } from "../../services/state/rolled_back.ts";
@@ -7,10 +13,12 @@ import { requireService, type ServiceState } from "../../services/state/service_
 import type { EngineContext } from "../engine_context.ts";
 import { parentRolledBack } from "./child_wish.ts";
 import type { Deployer } from "./deployer.ts";
-import { earlierSpec, hasPersonAsked, withPartsOf } from "./history.ts";
+import { earlierSpec, hasPersonAsked } from "./history.ts";
 import { failStale } from "./plan_view.ts";
 import type { DeployAnswer, RollbackOptions } from "./requests.ts";
 import { askedNow } from "./write_draft.ts";
+
+const removedPackageCodes = new Set(["STATE_PACKAGE_MISSING", "AGENT_PACKAGE_UNKNOWN"]);
 
 type RollbackContext = Pick<EngineContext, "clock" | "options" | "recorder" | "store">;
 
@@ -26,14 +34,10 @@ export async function rollBackFailedUpdate(
   failed: { readonly item: string; readonly problem: Problem },
 ): Promise<Problem | undefined> {
   const { store } = context;
-  const why = failed.problem.why
-    ? `${failed.problem.what}: ${failed.problem.why}`
-    : failed.problem.what;
-  let rolledBack: NonNullable<ServiceSpec["rolledBack"]> = {
-    from: generation,
-    item: failed.item,
-    why,
-  };
+
+  const { item, problem: cause } = failed;
+  const why = cause.why ? `${cause.what}: ${cause.why}` : cause.what;
+  let rolledBack: NonNullable<ServiceSpec["rolledBack"]> = { from: generation, item, why };
   const { changed } = await deployer.change(ref, { action: "roll-back" }, async (state) => {
     const { asked, graph } = state;
     if (graph?.generation !== generation || !asked || asked.spec.deleting) return undefined;
@@ -43,11 +47,8 @@ export async function rollBackFailedUpdate(
       // If no user has made a request since then, a proposed input value caused the failure and must be rolled back
       // too.
       const keepsSet = await hasPersonAsked(store, ref, previous);
-      const parent = parentRolledBack(
-        asked.spec.asked.parent,
-        before?.spec.asked.parent,
-        askedNow(context),
-      );
+      const previousParent = before?.spec.asked.parent;
+      const parent = parentRolledBack(asked.spec.asked.parent, previousParent, askedNow(context));
       const spec = before && { ...before.spec, rolledBack };
       return spec && { spec, keepsSet, parent, rollbackTo: previous };
     }
@@ -57,7 +58,7 @@ export async function rollBackFailedUpdate(
     return { spec: { ...asked.spec, rolledBack }, revisions };
   }, { isRolledBack: true, confirm: true });
   if (!changed) return undefined;
-  const { problem: cause, item } = failed;
+
   const found = rollingBackProblem(ref, rolledBack, cause);
   const data = { generation, why: `${found.what}: ${cause.what}` };
   await context.recorder.record({ ref, item, type: "rolled-back", data });
@@ -82,10 +83,20 @@ export async function rollBackTo(
     keepsSet: true,
     rollbackTo: generation,
   });
-  const answer = await withPartsOf(
-    ref,
-    generation,
-    () => deployer.change(ref, { action: "roll-back", to: generation }, change, asking),
-  );
-  return { ...answer, request: generation };
+  try {
+    const cause = { action: "roll-back", to: generation } as const;
+    return { ...await deployer.change(ref, cause, change, asking), request: generation };
+  } catch (error) {
+    if (!(error instanceof ProblemError) || !removedPackageCodes.has(error.problem.code)) {
+      throw error;
+    }
+    const service = formatServiceRef(ref);
+    fail("AGENT_GENERATION_INCOMPLETE", {
+      what: `Cannot roll service "${service}" back to request ${generation}`,
+      why: "A package that it uses was removed meanwhile",
+      fix:
+        `Register the package again as it was, or choose another request: khutulun service history ${service}`,
+      cause: error.problem,
+    });
+  }
 }

@@ -1,4 +1,11 @@
-import { awaitedNames, formatServiceRef, visibleLine } from "../../../base/mod.ts";
+import {
+  awaitedNames,
+  formatServiceRef,
+  parentOf,
+  shellLine,
+  shellQuote as quote,
+  visibleLine,
+} from "../../../base/mod.ts";
 import {
   type Effect,
   type HostPlan,
@@ -8,7 +15,6 @@ import {
   type WriteEffect,
 } from "../../../plan/mod.ts";
 import { temporaryOf } from "../execute/effects.ts";
-import { quote } from "../execute/shell_quote.ts";
 
 /**
  * Renders host plans as a POSIX shell script with the agent's steps in order. Readiness waits become comments, because
@@ -29,9 +35,8 @@ function renderStep(plan: HostPlan, step: Step): string[] {
   const awaited = awaitedNames(waits.flatMap((wait) => wait.for));
   const lines = [comment(stepText(step))];
   if (awaited.length > 0) {
-    lines.push(
-      comment(`(once ${step.gate === "start" ? "ready" : "stopped"}: ${awaited.join(", ")})`),
-    );
+    const condition = step.gate === "start" ? "ready" : "stopped";
+    lines.push(comment(`(once ${condition}: ${awaited.join(", ")})`));
   }
   const commands = renderEffect(step.do);
   // Comment out the removal of a shared resource: only the administrator knows whether it is still in use.
@@ -46,11 +51,9 @@ function comment(text: string): string {
 
 function renderEffect(effect: Effect): string[] {
   if ("exec" in effect) {
-    const { argv, env, cwd, stdin, okExit } = effect.exec;
-    const assignments = Object.entries(env ?? {}).map(([name, value]) => `${name}=${value}`);
-    const words = assignments.length > 0 ? ["env", ...assignments, ...argv] : argv;
-    let command = words.map(quote).join(" ");
-    if (cwd !== undefined) command = `(cd ${quote(cwd)} && ${command})`;
+    const { argv, env = {}, cwd, stdin, okExit } = effect.exec;
+    const words = Object.keys(env).length > 0 ? withEnvironment(env, argv) : argv;
+    let command = inDirectory(cwd, shellLine(words));
     const others = (okExit ?? []).filter((code) => code !== 0);
     if (others.length === 1) command += ` || [ $? -eq ${others[0]} ]`;
     if (others.length > 1) command += ` || case $? in ${others.join("|")}) ;; *) exit 1 ;; esac`;
@@ -61,7 +64,7 @@ function renderEffect(effect: Effect): string[] {
     const { path, recursive, aside, brought = [] } = effect.remove;
     if (aside !== undefined) {
       return [
-        ...brought.length > 0 ? [["rm", "-f", ...brought].map(quote).join(" ")] : [],
+        ...brought.length > 0 ? [shellLine(["rm", "-f", ...brought])] : [],
         `rmdir ${quote(path)} 2>/dev/null || mv -T ${quote(path)} ${quote(aside)}`,
       ];
     }
@@ -69,31 +72,29 @@ function renderEffect(effect: Effect): string[] {
   }
   if ("spawn" in effect) {
     const { argv, env, cwd, logPath, pidPath } = effect.spawn;
-    const assignments = Object.entries(env).map(([name, value]) => `${name}=${value}`);
-    const command = ["setsid", "env", ...assignments, ...argv].map(quote).join(" ");
+    const command = shellLine(["setsid", ...withEnvironment(env, argv)]);
     const line = `${command} </dev/null >>${quote(logPath)} 2>&1 & echo $! >${quote(pidPath)}`;
-    const directories = [logPath, pidPath].map((path) => path.slice(0, path.lastIndexOf("/")));
-    return [
-      ["mkdir", "-p", ...new Set(directories)].map(quote).join(" "),
-      cwd === undefined ? line : `(cd ${quote(cwd)} && ${line})`,
-    ];
+    const directories = new Set([logPath, pidPath].map(parentOf));
+    return [shellLine(["mkdir", "-p", ...directories]), inDirectory(cwd, line)];
   }
   const { pidPath } = effect.end;
   return [`kill "$(cut -d' ' -f1 ${quote(pidPath)})" && rm -f ${quote(pidPath)}`];
 }
 
+function withEnvironment(env: Readonly<Record<string, string>>, argv: readonly string[]): string[] {
+  return ["env", ...Object.entries(env).map(([name, value]) => `${name}=${value}`), ...argv];
+}
+
+function inDirectory(cwd: string | undefined, command: string): string {
+  return cwd === undefined ? command : `(cd ${quote(cwd)} && ${command})`;
+}
+
 function renderWrite(effect: WriteEffect): string[] {
-  const [user, group] = (effect.owner ?? "").split(":");
-  const options = [
-    "-D",
-    "-m",
-    effect.mode,
-    ...(user ? ["-o", user] : []),
-    ...(group ? ["-g", group] : []),
-  ];
   if (effect.check !== undefined) return renderChecked(effect, effect.check);
+  const [user, group] = (effect.owner ?? "").split(":");
+  const owner = [...(user ? ["-o", user] : []), ...(group ? ["-g", group] : [])];
   const install = (source: string) =>
-    ["install", ...options, source, effect.path].map(quote).join(" ");
+    shellLine(["install", "-D", "-m", effect.mode, ...owner, source, effect.path]);
   if (effect.artifact !== undefined) return [install(effect.artifact.path)];
   if (effect.secret !== undefined) return renderSecret(effect.secret, install("/dev/stdin"));
   return withInput(install("/dev/stdin"), effect.text ?? "");
@@ -102,17 +103,14 @@ function renderWrite(effect: WriteEffect): string[] {
 /** Writes a temporary file first, so that a failed check stops the script before the file is replaced. */
 function renderChecked({ check: _, ...effect }: WriteEffect, check: readonly string[]): string[] {
   const path = temporaryOf(effect.path);
-  return [
-    ...renderWrite({ ...effect, path }),
-    check.map((word) => quote(word.replaceAll("%s", path))).join(" "),
-    ["mv", path, effect.path].map(quote).join(" "),
-  ];
+  const commands = [check.map((word) => word.replaceAll("%s", path)), ["mv", path, effect.path]];
+  return [...renderWrite({ ...effect, path }), ...commands.map(shellLine)];
 }
 
 /** The first line stops the script if the secret is missing, because `set -e` ignores failures before a pipe. */
 function renderSecret({ namespace, name, through }: SecretSource, install: string): string[] {
   const show = ["khutulun", "secret", "show", name, "--namespace", namespace, "--reveal"];
-  const commands = [show, ...through ? [through] : []].map((argv) => argv.map(quote).join(" "));
+  const commands = [show, ...through ? [through] : []].map(shellLine);
   return [`${commands[0]} >/dev/null`, [...commands, install].join(" | ")];
 }
 

@@ -2,9 +2,8 @@ import { type Problem, problem } from "../../../base/mod.ts";
 import { hasType } from "../../../clout/mod.ts";
 import type { Step } from "../../../plan/mod.ts";
 import { hasTrait, type Item } from "../../../plugin/mod.ts";
+import type { CommandResult } from "../../../ports/mod.ts";
 import type { EngineContext } from "../engine_context.ts";
-
-type Parts = Pick<EngineContext, "files" | "host" | "options" | "processes">;
 
 const typed = (name: string) => `org.khutulun:1.0::${name}`;
 
@@ -21,7 +20,7 @@ const unknownExit = 2;
  * service may create it.
  */
 export async function unmetStartNeeds(
-  parts: Parts,
+  { files, host, options, processes }: EngineContext,
   items: readonly Item[],
   steps: readonly Step[],
 ): Promise<Problem[]> {
@@ -32,65 +31,44 @@ export async function unmetStartNeeds(
   const programs = items.filter((each) => starting.has(each.id) && isOnHost(each));
   const made = items.filter((each) => hasType(each, typed("Directory")))
     .map(({ attributes, properties }) => attributes.path ?? properties.path);
-  const host = new StartNeeds(parts, [parts.options.paths.data, ...made]);
-  return (await Promise.all(programs.map((each) => host.unmetBy(each)))).flat();
+  const created = [options.paths.data, ...made];
+
+  const lookups = new Map<string, Promise<CommandResult>>();
+  const isUnknown = async (database: "passwd" | "group", name: unknown): Promise<boolean> => {
+    if (typeof name !== "string" || !/\D/.test(name)) return false; // numeric ids need no entry
+    const argv = ["getent", database, name];
+    const key = argv.join(" ");
+    if (!lookups.has(key)) lookups.set(key, processes.run({ argv, timeoutMs: commandMsMax }));
+    return (await lookups.get(key)!).exit === unknownExit;
+  };
+  const isMissing = async (directory: unknown): Promise<boolean> => {
+    if (typeof directory !== "string" || !directory.startsWith("/")) return false;
+    if (created.some((path) => `${directory}/`.startsWith(`${path}/`))) return false;
+    return await files.stat(directory).then((found) => found === undefined, () => false);
+  };
+  const check = async ({ id, properties }: Item): Promise<Problem[]> => {
+    const { group, settings, user, working_directory: path } = properties;
+    if (Object.keys(settings ?? {}).some((each) => making.test(each))) return [];
+    const unmet: [what: string, command: string][] = [];
+    if (await isUnknown("passwd", user)) unmet.push([`user "${user}"`, `useradd --system ${user}`]);
+    if (await isUnknown("group", group)) {
+      unmet.push([`group "${group}"`, `groupadd --system ${group}`]);
+    }
+    if (await isMissing(path)) unmet.push([`directory "${path}"`, `mkdir -p ${path}`]);
+    return unmet.map(([what, command]) =>
+      problem("AGENT_START_UNMET", {
+        severity: "warning",
+        what: `Instance "${id}" cannot start: there is no ${what}`,
+        where: { host, subject: id },
+        fix: `Correct the template, or run on host "${host}": ${command}`,
+      })
+    );
+  };
+  return (await Promise.all(programs.map(check))).flat();
 }
 
 /** Whether the item is a process that runs directly on the host, not inside another instance. */
 function isOnHost({ types, relations }: Item): boolean {
   return hasType({ types }, typed("Process")) &&
     !relations.some((each) => each.side === "source" && hasType(each, typed("Inside")));
-}
-
-class StartNeeds {
-  readonly #parts: Parts;
-  readonly #made: readonly unknown[];
-  readonly #unknown = new Map<string, Promise<boolean>>();
-
-  constructor(parts: Parts, made: readonly unknown[]) {
-    this.#parts = parts;
-    this.#made = made;
-  }
-
-  async unmetBy({ id, properties }: Item): Promise<Problem[]> {
-    const { group, settings, user, working_directory: directory } = properties;
-    if (Object.keys(settings ?? {}).some((each) => making.test(each))) return [];
-    const { host } = this.#parts;
-    const unmet = (what: string, command: string) =>
-      problem("AGENT_START_UNMET", {
-        severity: "warning",
-        what: `Instance "${id}" cannot start: there is no ${what}`,
-        where: { host, subject: id },
-        fix: `Correct the template, or run on host "${host}": ${command}`,
-      });
-    return [
-      ...await this.#isUnknown("passwd", user)
-        ? [unmet(`user "${user}"`, `useradd --system ${user}`)]
-        : [],
-      ...await this.#isUnknown("group", group)
-        ? [unmet(`group "${group}"`, `groupadd --system ${group}`)]
-        : [],
-      ...await this.#isMissing(directory)
-        ? [unmet(`directory "${directory}"`, `mkdir -p ${directory}`)]
-        : [],
-    ];
-  }
-
-  async #isUnknown(database: "passwd" | "group", name: unknown): Promise<boolean> {
-    if (typeof name !== "string" || !/\D/.test(name)) return false;
-    const argv = ["getent", database, name];
-    const key = argv.join(" ");
-    const known = this.#unknown.get(key) ??
-      this.#parts.processes.run({ argv, timeoutMs: commandMsMax })
-        .then(({ exit }) => exit === unknownExit);
-    this.#unknown.set(key, known);
-    return await known;
-  }
-
-  async #isMissing(directory: unknown): Promise<boolean> {
-    if (typeof directory !== "string" || !directory.startsWith("/")) return false;
-    if (this.#made.some((path) => `${directory}/`.startsWith(`${path}/`))) return false;
-    const { files } = this.#parts;
-    return await files.stat(directory).then((found) => found === undefined, () => false);
-  }
 }

@@ -29,7 +29,8 @@ import { isSameRequest } from "./same_request.ts";
 export async function writeDraft(
   context: EngineContext,
   draft: Draft,
-  { changes, ...asking }: { readonly changes: readonly InstanceChange[] } & RequestOrigin,
+  changes: readonly InstanceChange[],
+  asking: RequestOrigin,
 ): Promise<number> {
   const { store } = context;
   const { state, service } = draft;
@@ -47,18 +48,16 @@ export async function writeDraft(
   const asked = isSameRequest(state.asked?.spec, spec)
     ? state.asked!
     : await writeRequest(context, state, spec);
-  const taken = await takeClaims(context, state.ref, {
-    instances: service.instances,
-    before: state.instances,
-  });
+  const { instances } = service;
+  const taken = await takeClaims(context, state.ref, { instances, before: state.instances });
   try {
-    await recordRelocation(store, state, service.instances);
+    await recordRelocation(store, state, instances);
     if (state.graph) await checkData(context, state);
     const written = await store.graph(state.ref).write(
       {
         serviceGeneration: asked.generation,
         clout: draft.clout!,
-        instances: service.instances as unknown as JsonObject[],
+        instances: instances as unknown as JsonObject[],
         ...(draft.profiles && { profiles: draft.profiles }),
         ...(!draft.beside.rolledBack &&
           previousOf(state, asked.generation, { changes, isProposed: asking.isProposed })),

@@ -1,5 +1,12 @@
 import { createHash } from "node:crypto";
-import { assert, fail, ProblemError } from "../../../base/mod.ts";
+import {
+  assert,
+  fail,
+  parentOf,
+  type Problem,
+  type ProblemCode,
+  ProblemError,
+} from "../../../base/mod.ts";
 import type {
   ArtifactSource,
   EndEffect,
@@ -59,25 +66,22 @@ export async function runStep(step: Step, ports: EffectPorts, signal?: AbortSign
     else if ("spawn" in effect) await spawn(step, effect.spawn, ports);
     else await end(effect.end, ports);
   } catch (error) {
-    const where = { host: ports.host, subject: step.item };
     if (error instanceof FileError) {
-      fail("AGENT_STEP_FAILED", {
-        what: `Cannot ${step.why}`,
-        where,
-        why: error.message,
-        fix: fileErrorFix(error),
-      });
+      failStep(step, ports, { why: error.message, fix: fileErrorFix(error) });
     }
     if (!(error instanceof ProblemError) || error.problem.where !== undefined) throw error;
     const { what: why, fix } = error.problem;
-    fail("AGENT_STEP_FAILED", {
-      what: `Cannot ${step.why}`,
-      where,
-      why,
-      fix,
-      cause: error.problem,
-    });
+    failStep(step, ports, { why, fix, cause: error.problem });
   }
+}
+
+function failStep(
+  step: Step,
+  { host }: EffectPorts,
+  details: Pick<Problem, "why" | "fix" | "cause">,
+  code: ProblemCode = "AGENT_STEP_FAILED",
+): never {
+  fail(code, { what: `Cannot ${step.why}`, where: { host, subject: step.item }, ...details });
 }
 
 function at(path: string, ports: EffectPorts): EffectPorts {
@@ -99,11 +103,10 @@ async function exec(
   const hasFailed = result.exit !== undefined || /^not-/.test(result.failure ?? "");
   if (effect.whole && hasFailed) await ports.disown?.(step);
   refuseMissing(step, effect.argv, result, ports);
-  fail("AGENT_STEP_FAILED", {
-    what: `Cannot ${step.why}`,
-    where: { host: ports.host, subject: step.item },
+  failStep(step, ports, {
     why: describeFailure(effect.argv, result, step.timeoutMs),
-    fix: fixBySaid(result) ?? (result.exit === undefined ? undefined : step.fix) ??
+    fix: knownErrors.find(([pattern]) => pattern.test(result.stderr))?.[1] ??
+      (result.exit === undefined ? undefined : step.fix) ??
       `Run the command on host "${ports.host}" to see it fail; the agent tries again automatically`,
   });
 }
@@ -113,29 +116,20 @@ function refuseMissing(
   step: Step,
   [program]: readonly string[],
   { failure }: CommandResult,
-  { host }: EffectPorts,
+  ports: EffectPorts,
 ): void {
   if (failure !== "not-found" && failure !== "not-executable") return;
-  fail("AGENT_COMMAND_MISSING", {
-    what: `Cannot ${step.why}`,
-    where: { host, subject: step.item },
-    why: `The command "${program}" ${
-      failure === "not-found" ? "is not on the host" : "may not be executed"
-    }`,
-    fix: `Install it on host "${host}", then the agent tries again automatically`,
-  });
-}
-
-/** Returns the fix for a known error in a command's stderr. */
-function fixBySaid({ stderr }: CommandResult): string | undefined {
-  return fixesBySaid.find(([said]) => said.test(stderr))?.[1];
+  const reason = failure === "not-found" ? "is not on the host" : "may not be executed";
+  const why = `The command "${program}" ${reason}`;
+  const fix = `Install it on host "${ports.host}", then the agent tries again automatically`;
+  failStep(step, ports, { why, fix }, "AGENT_COMMAND_MISSING");
 }
 
 async function write(step: Step, effect: WriteEffect, ports: EffectPorts): Promise<void> {
   const { files } = ports;
   const { artifact, secret } = effect;
   const content = effect.text ?? (secret && await secretBytes(step, secret, ports));
-  assert(content !== undefined || artifact !== undefined, "a write says what it writes");
+  assert(content !== undefined || artifact !== undefined, "a write effect has a source");
   const mode = parseInt(effect.mode, 8);
   const directory = directoryOf(effect.path);
   const temporary = temporaryOf(effect.path);
@@ -165,9 +159,7 @@ async function checkFile(
   const result = await ports.processes.run({ argv, timeoutMs });
   if (result.exit === 0) return;
   refuseMissing(step, argv, result, ports);
-  fail("AGENT_STEP_FAILED", {
-    what: `Cannot ${step.why}`,
-    where: { host: ports.host, subject: step.item },
+  failStep(step, ports, {
     why: describeFailure(argv, result, timeoutMs),
     fix: step.fix ?? "Correct the file in the template, then deploy the service again",
   });
@@ -176,17 +168,16 @@ async function checkFile(
 async function secretBytes(
   step: Step,
   source: SecretSource,
-  { openSecret, processes, host }: EffectPorts,
+  ports: EffectPorts,
 ): Promise<string | Uint8Array> {
-  assert(openSecret !== undefined, "who carries out plans of services can open secrets");
+  const { openSecret, processes, host } = ports;
+  assert(openSecret !== undefined, "a plan with secrets needs the openSecret port");
   const value = await openSecret(source);
   if (source.through === undefined) return value;
   const { timeoutMs } = step;
   const result = await processes.run({ argv: source.through, stdin: value, timeoutMs });
   if (result.exit === 0 && result.stdout !== "") return result.stdout;
-  fail("AGENT_STEP_FAILED", {
-    what: `Cannot ${step.why}`,
-    where: { host, subject: step.item },
+  failStep(step, ports, {
     why: describeFailure(source.through, result, timeoutMs),
     fix:
       `Run "systemd-creds setup" on host "${host}" to see it fail; the agent tries again automatically`,
@@ -243,9 +234,7 @@ async function resolveOwner(
     const result = await ports.processes.run({ argv, timeoutMs: step.timeoutMs });
     const value = result.exit === 0 ? Number(result.stdout.split(":")[field]) : NaN;
     if (Number.isInteger(value)) return value;
-    fail("AGENT_STEP_FAILED", {
-      what: `Cannot ${step.why}`,
-      where: { host: ports.host, subject: step.item },
+    failStep(step, ports, {
       why: `The owner "${owner}" is unknown on the host`,
       fix: `Make the user or group on host "${ports.host}", or name another`,
     });
@@ -259,13 +248,14 @@ async function resolveOwner(
 
 async function remove(step: Step, effect: RemoveEffect, ports: EffectPorts): Promise<void> {
   const { files, setAside } = ports;
-  if (isAside(effect)) {
-    assert(setAside !== undefined, "who carries out plans of services can set directories aside");
+  const { aside } = effect;
+  if (aside !== undefined) {
+    assert(setAside !== undefined, "a plan that sets data aside needs the setAside port");
     for (const path of effect.brought ?? []) {
       await removeQuietly(files, temporaryOf(path));
       await removeQuietly(files, path);
     }
-    return await setAside(step, effect);
+    return await setAside(step, { ...effect, aside });
   }
   await removeQuietly(files, temporaryOf(effect.path));
   const info = await files.stat(effect.path);
@@ -274,10 +264,6 @@ async function remove(step: Step, effect: RemoveEffect, ports: EffectPorts): Pro
   else if (effect.recursive) await removeTree(files, effect.path, 0);
   else await files.removeDirectory(effect.path);
   await files.syncDirectory(directoryOf(effect.path));
-}
-
-function isAside(effect: RemoveEffect): effect is AsideEffect {
-  return effect.aside !== undefined;
 }
 
 async function removeTree(files: Files, path: string, depth: number): Promise<void> {
@@ -340,12 +326,13 @@ export function temporaryOf(path: string): string {
 }
 
 function directoryOf(path: string): string {
-  return path.slice(0, path.lastIndexOf("/")) || "/";
+  return parentOf(path) || "/";
 }
 
 const fullFix = "Free space on that file system; the agent tries again automatically";
 
-const fixesBySaid: readonly (readonly [said: RegExp, fix: string])[] = [
+/** Fixes for known errors in a command's stderr. */
+const knownErrors: readonly (readonly [pattern: RegExp, fix: string])[] = [
   [/no space left on device|disk quota exceeded/i, fullFix],
   // Rootless podman needs subordinate ids to unpack an image whose files have several owners.
   [

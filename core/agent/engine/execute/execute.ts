@@ -2,13 +2,6 @@ import type { HostPlan } from "../../../plan/mod.ts";
 import { Execution } from "./execution.ts";
 import type { ExecutionResult, Executor } from "./executor.ts";
 
-export interface ExecuteOptions {
-  /** The maximum number of steps or batches that run concurrently. */
-  readonly parallelMax?: number;
-}
-
-const parallelMaxDefault = 8;
-
 /**
  * Runs a host plan. Each step starts when its dependencies are done and its gate is open; independent steps run
  * concurrently.
@@ -22,7 +15,7 @@ export function execute(
   plan: HostPlan,
   executor: Executor,
   signal: AbortSignal,
-  { parallelMax = parallelMaxDefault }: ExecuteOptions = {},
+  { parallelMax = 8 }: { readonly parallelMax?: number } = {},
 ): Promise<ExecutionResult> {
-  return new Execution(plan, executor, { signal, parallelMax }).run();
+  return new Execution(plan, executor, signal, parallelMax).run();
 }

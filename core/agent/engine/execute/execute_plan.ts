@@ -29,20 +29,7 @@ export async function executePlan(
   hooks: StepHooks,
   signal: AbortSignal,
 ): Promise<ExecutionResult> {
-  const {
-    clock,
-    files,
-    hooks: features,
-    host,
-    lasting,
-    logger,
-    options,
-    own,
-    processes,
-    recent,
-    recorder,
-    stateFiles,
-  } = context;
+  const { clock, files, hooks: features, host, options, own, processes, stateFiles } = context;
   const asides: { readonly item: string; readonly aside: string }[] = [];
   const ports: EffectPorts = {
     files,
@@ -52,7 +39,7 @@ export async function executePlan(
     artifacts: stateFiles,
     runLasting: (step, command, stop) => {
       const asker = hooks.asker?.(step) ?? { isRemoval: true };
-      return lasting.run(step, command, { ...asker, ref }, stop);
+      return context.lasting.run(step, command, { ...asker, ref }, stop);
     },
     disown: ({ item, owns }) => own.ledger.removeResources(ref, [{ item, resources: owns }]),
     openSecret: (source) => features.first("openSecret", source)!,
@@ -68,8 +55,8 @@ export async function executePlan(
     if (step.gate === "start") await features.run("grantAccess", step.item, items);
     await hooks.before?.(step);
   };
-  recent.forget(ref);
-  logger.log("info", `Carries out ${plan.steps.length} steps`, { ...ref, host });
+  context.recent.forget(ref);
+  context.logger.log("info", `Carries out ${plan.steps.length} steps`, { ...ref, host });
   const result = await execute(plan, {
     gate,
     report,
@@ -99,7 +86,7 @@ export async function executePlan(
   }, signal);
   if (asides.length > 0) await features.run("afterSetAside");
   for (const { item, aside } of asides) {
-    await recorder.record({ ref, item, type: "set-aside", data: { path: aside } });
+    await context.recorder.record({ ref, item, type: "set-aside", data: { path: aside } });
   }
   return result;
 }

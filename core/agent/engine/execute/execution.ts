@@ -24,22 +24,19 @@ export class Execution {
   #running = 0;
   readonly #finished = Promise.withResolvers<void>();
 
-  constructor(
-    plan: HostPlan,
-    executor: Executor,
-    options: { readonly signal: AbortSignal; readonly parallelMax: number },
-  ) {
+  constructor(plan: HostPlan, executor: Executor, signal: AbortSignal, parallelMax: number) {
     this.#plan = plan;
     this.#executor = executor;
-    this.#signal = options.signal;
-    this.#parallelMax = options.parallelMax;
+    this.#signal = signal;
+    this.#parallelMax = parallelMax;
     this.#steps = trackSteps(plan);
-    this.#companies = executor.together && new StepCompanies(
-      this.#steps.values(),
-      executor.together.clock,
-      this.#signal,
-      () => this.#dispatch(),
-    );
+    this.#companies = executor.together &&
+      new StepCompanies(
+        this.#steps.values(),
+        executor.together.clock,
+        signal,
+        () => this.#dispatch(),
+      );
   }
 
   async run(): Promise<ExecutionResult> {
@@ -87,7 +84,13 @@ export class Execution {
 
   #dispatch(): void {
     if (this.#unowned.length > 0 && !this.#isOwning) void this.#own();
-    for (const hooks of this.#companies?.depart() ?? []) this.#enqueue(hooks);
+    for (const batch of this.#companies?.depart() ?? []) {
+      for (const part of splitIntoBatches(batch)) {
+        this.#queue.push(() =>
+          part.length === 1 ? this.#attempt(part[0]) : this.#attemptTogether(part)
+        );
+      }
+    }
     while (this.#running < this.#parallelMax && this.#queue.length > 0) {
       this.#running++;
       void this.#queue.shift()!().then(() => {
@@ -113,14 +116,6 @@ export class Execution {
     this.#dispatch();
   }
 
-  #enqueue(hooks: readonly TrackedStep[]): void {
-    for (const part of splitIntoBatches(hooks)) {
-      this.#queue.push(() =>
-        part.length === 1 ? this.#attempt(part[0]) : this.#attemptTogether(part)
-      );
-    }
-  }
-
   async #attempt(tracked: TrackedStep): Promise<void> {
     const { step } = tracked;
     if (!this.#begin(tracked)) return;
@@ -128,12 +123,13 @@ export class Execution {
       await this.#executor.run(step, this.#signal);
       this.#end(tracked, { kind: "done" });
     } catch (error) {
-      this.#end(tracked, isUnderWay(error) ? skippedFor(error.problem) : failed(step, error));
+      if (isUnderWay(error)) this.#end(tracked, { kind: "skipped", problem: error.problem });
+      else this.#end(tracked, failed(step, error));
     }
   }
 
-  async #attemptTogether(hooks: readonly TrackedStep[]): Promise<void> {
-    const begun = hooks.filter((each) => this.#begin(each));
+  async #attemptTogether(batch: readonly TrackedStep[]): Promise<void> {
+    const begun = batch.filter((each) => this.#begin(each));
     if (begun.length === 0) return;
     try {
       await this.#executor.together!.run(begun.map(({ step }) => step), this.#signal);
@@ -180,10 +176,6 @@ export class Execution {
 /** Whether the error means that the step's command is still running in the background. */
 export function isUnderWay(error: unknown): error is ProblemError {
   return error instanceof ProblemError && error.problem.code === "AGENT_STEP_LASTS";
-}
-
-function skippedFor(problem: Problem): StepOutcome {
-  return { kind: "skipped", problem };
 }
 
 function failed(step: Step, error: unknown): StepOutcome {

@@ -4,7 +4,7 @@ import type { TrackedStep } from "./tracked_steps.ts";
 /** How long a batch waits for steps whose dependencies are still running. */
 const lingerMs = 100;
 
-interface StepHooks {
+interface Batch {
   readonly steps: TrackedStep[];
   readonly departed: AbortController;
   isLingering: boolean;
@@ -17,7 +17,7 @@ export class StepCompanies {
   readonly #clock: Pick<Clock, "sleep">;
   readonly #signal: AbortSignal;
   readonly #byCommand: ReadonlyMap<string | undefined, readonly TrackedStep[]>;
-  readonly #companies = new Map<string, StepHooks>();
+  readonly #companies = new Map<string, Batch>();
   readonly #onDue: () => void;
 
   constructor(
@@ -33,8 +33,8 @@ export class StepCompanies {
   }
 
   add(command: string, step: TrackedStep): void {
-    const hooks = this.#companies.get(command);
-    if (hooks) hooks.steps.push(step);
+    const batch = this.#companies.get(command);
+    if (batch) batch.steps.push(step);
     else {
       const departed = new AbortController();
       this.#companies.set(command, { steps: [step], departed, isLingering: false, isDue: false });
@@ -44,14 +44,14 @@ export class StepCompanies {
   /** Removes and returns the batches that are ready to run. */
   depart(): TrackedStep[][] {
     const departing: TrackedStep[][] = [];
-    for (const [command, hooks] of this.#companies) {
-      if (!hooks.isDue && this.#expectsOthers(command)) {
-        this.#linger(hooks);
+    for (const [command, batch] of this.#companies) {
+      if (!batch.isDue && this.#expectsOthers(command)) {
+        this.#linger(batch);
         continue;
       }
       this.#companies.delete(command);
-      hooks.departed.abort();
-      departing.push(hooks.steps);
+      batch.departed.abort();
+      departing.push(batch.steps);
     }
     return departing;
   }
@@ -64,13 +64,13 @@ export class StepCompanies {
       );
   }
 
-  #linger(hooks: StepHooks): void {
-    if (hooks.isLingering) return;
-    hooks.isLingering = true;
-    const signal = AbortSignal.any([this.#signal, hooks.departed.signal]);
+  #linger(batch: Batch): void {
+    if (batch.isLingering) return;
+    batch.isLingering = true;
+    const signal = AbortSignal.any([this.#signal, batch.departed.signal]);
     void this.#clock.sleep(lingerMs, signal).catch(() => {}).then(() => {
-      hooks.isDue = true;
-      if (!hooks.departed.signal.aborted) this.#onDue();
+      batch.isDue = true;
+      if (!batch.departed.signal.aborted) this.#onDue();
     });
   }
 }

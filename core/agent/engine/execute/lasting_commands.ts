@@ -51,6 +51,14 @@ export interface LastingAsker {
   };
 }
 
+interface Services {
+  readonly clock: Clock;
+  readonly background: BackgroundCommands;
+  readonly bus: Bus;
+  readonly recorder: Pick<Recorder, "record">;
+  readonly recent: Pick<RecentAnswers, "forget">;
+}
+
 interface Run {
   readonly step: Step;
   readonly startedMs: number;
@@ -85,26 +93,14 @@ interface Asker extends LastingAsker {
  */
 export class LastingCommands {
   readonly #clock: Clock;
-  readonly #background: BackgroundCommands;
-  readonly #bus: Bus;
-  readonly #recorder: Pick<Recorder, "record">;
-  readonly #recent: Pick<RecentAnswers, "forget">;
+  readonly #services: Services;
   readonly #runs = new Set<Run>();
   readonly #detach = new AbortController();
   #reattached?: Promise<void>;
 
-  constructor(parts: {
-    readonly clock: Clock;
-    readonly background: BackgroundCommands;
-    readonly bus: Bus;
-    readonly recorder: Pick<Recorder, "record">;
-    readonly recent: Pick<RecentAnswers, "forget">;
-  }) {
-    this.#clock = parts.clock;
-    this.#background = parts.background;
-    this.#bus = parts.bus;
-    this.#recorder = parts.recorder;
-    this.#recent = parts.recent;
+  constructor(services: Services) {
+    this.#clock = services.clock;
+    this.#services = services;
   }
 
   /**
@@ -179,7 +175,7 @@ export class LastingCommands {
 
   /** Follows the commands that an earlier agent has started, each on behalf of the service that asked first. */
   #reattach(): Promise<void> {
-    return this.#reattached ??= this.#background.list().then((commands) => {
+    return this.#reattached ??= this.#services.background.list().then((commands) => {
       for (const command of commands) {
         const { step, ref, isRemoval }: CommandNote = JSON.parse(command.note);
         const asker = { ref, isRemoval, items: new Set(itemsOf(step)), isWaiting: false };
@@ -207,11 +203,8 @@ export class LastingCommands {
   #start(step: Step, command: Command, { ref, isRemoval }: LastingAsker): Run {
     const note = JSON.stringify({ step, ref, isRemoval } satisfies CommandNote);
     const description = `${step.why} (${formatServiceRef(ref)})`;
-    return this.#follow(
-      step,
-      this.#background.start({ ...command, description, note, graceMs }),
-      0,
-    );
+    const started = this.#services.background.start({ ...command, description, note, graceMs });
+    return this.#follow(step, started, 0);
   }
 
   #follow(step: Step, started: Promise<BackgroundCommand>, ageMs: number): Run {
@@ -230,12 +223,7 @@ export class LastingCommands {
     const onLine = (line: string) => this.#hear(run, line);
     started
       .then((command) => command.wait({ onLine, stop: stop.signal, detach: this.#detach.signal }))
-      .catch((error): CommandResult => ({
-        exit: -1,
-        stdout: "",
-        stderr: String(error),
-        truncated: false,
-      }))
+      .catch((error) => ({ exit: -1, stdout: "", stderr: String(error), truncated: false }))
       .then((result) => {
         if (result === undefined) return over.resolve();
         run.ending = { result, atMs: this.#clock.monotonicMs() };
@@ -243,8 +231,8 @@ export class LastingCommands {
         over.resolve();
         for (const { isWaiting, ref } of run.askers.values()) {
           if (isWaiting) continue;
-          this.#recent.forget(ref);
-          this.#bus.publish({ kind: "ended", ref });
+          this.#services.recent.forget(ref);
+          this.#services.bus.publish({ kind: "ended", ref });
         }
       });
     return run;
@@ -274,7 +262,7 @@ export class LastingCommands {
       if (generation === undefined) continue;
       const at = timeText(this.#clock.nowMs());
       const progress = { at, kind: "step", item, message, done: 0, total: 1 } as const;
-      this.#bus.publish({ kind: "progress", ref, generation, progress });
+      this.#services.bus.publish({ kind: "progress", ref, generation, progress });
     }
   }
 
@@ -291,7 +279,7 @@ export class LastingCommands {
       const { item, why } = run.step;
       const at = timeText(this.#clock.nowMs());
       const told = { at, kind: "step", item, message: `${why}: ${said}`, ...far } as const;
-      this.#bus.publish({ kind: "progress", ref, generation, progress: told });
+      this.#services.bus.publish({ kind: "progress", ref, generation, progress: told });
     }
   }
 
@@ -301,9 +289,9 @@ export class LastingCommands {
     const due = eventsAfterMs.filter((each) => each <= forMs).length;
     if (due <= run.events) return;
     run.events = due;
-    const { item, why } = run.step;
-    const data = { step: why, minutes: Math.floor(forMs / minuteMs), ...saidIn(run) };
-    await this.#recorder.record({ ref, item, type: "underway", data });
+    const { step: { item, why }, said } = run;
+    const data = { step: why, minutes: Math.floor(forMs / minuteMs), ...(said && { said }) };
+    await this.#services.recorder.record({ ref, item, type: "underway", data });
   }
 
   #describe(run: Run): Problem {
@@ -326,8 +314,4 @@ export class LastingCommands {
 
 function itemsOf({ item, besides = [] }: Step): string[] {
   return [item, ...besides];
-}
-
-function saidIn({ said }: Run): { readonly said?: string } {
-  return said === undefined ? {} : { said };
 }

@@ -9,7 +9,7 @@ export interface TrackedStep {
   readonly command?: string;
   /** The step's dependencies (`before`) and dependents (`after`). */
   readonly before: readonly TrackedStep[];
-  readonly after: readonly TrackedStep[];
+  readonly after: TrackedStep[];
   /** `held`: waits for other steps. `gated`: waits for its gate. `ready`: queued or running. `over`: has ended. */
   stage: "held" | "gated" | "ready" | "over";
   /** The number of dependencies that have not ended. */
@@ -27,9 +27,9 @@ export function trackSteps({ steps, waits }: HostPlan): ReadonlyMap<string, Trac
     awaited.set(key, [...awaited.get(key) ?? [], ...wait.for]);
   }
   const byItem = Map.groupBy(steps, ({ item }) => item);
-  const tracked = new Map<string, TrackedStep & { before: TrackedStep[]; after: TrackedStep[] }>();
+  const tracked = new Map<string, TrackedStep>();
   for (const step of steps) {
-    assert(!tracked.has(step.key), `the key "${step.key}" is that of one step`);
+    assert(!tracked.has(step.key), `the key "${step.key}" is unique`);
     const awaits = step.gate ? awaited.get(`${step.gate} ${step.item}`) ?? [] : [];
     const gated = awaits.flatMap((item) => byItem.get(item) ?? []).filter((each) =>
       each !== step && (step.gate === "start" || each.gate === "stop")
@@ -37,17 +37,17 @@ export function trackSteps({ steps, waits }: HostPlan): ReadonlyMap<string, Trac
     // The steps are in execution order, so dependencies on later steps are ignored.
     const keys = new Set([...step.needs, ...gated.map(({ key }) => key)]);
     const before = [...keys].flatMap((key) => tracked.get(key) ?? []);
-    const command = batchKey(step);
-    const each: TrackedStep & { before: TrackedStep[]; after: TrackedStep[] } = {
+
+    const each: TrackedStep = {
       step,
       awaits,
-      ...(command !== undefined && { command }),
+      command: batchKey(step),
       before,
       after: [],
       stage: "held",
       unfinished: before.length,
     };
-    for (const one of before) (one.after as TrackedStep[]).push(each);
+    for (const one of before) one.after.push(each);
     tracked.set(step.key, each);
   }
   return tracked;

@@ -23,28 +23,22 @@ export function enterInstances(
   planner: Planner,
   realisers: Pick<Realisers, "pins">,
 ): CheckPorts["enter"] {
+  const enter: CheckPorts["enter"] = async (built, argv) => {
+    const options = { argv: [...argv], check: true };
+    const { responses, problems } = await planner.ask("interact", realisers, [built], options);
+    const found = problems.get(built.item.id);
+    // Plugins need not support `interact` for every instance, or at all.
+    const isUnsupported = found?.code === "PLUGIN_PANIC" || found?.code === "PLUGIN_REFUSED";
+    if (found && !isUnsupported) throw new ProblemError(found);
+    return responses.get(built.item.id)?.command ?? { argv };
+  };
   const known = new WeakMap<BuiltItem, ReturnType<CheckPorts["enter"]>>();
   return (built, argv) => {
     const before = known.get(built);
     if (before) return before;
-    const entered = enter(planner, realisers, built, argv);
+    const entered = enter(built, argv);
     known.set(built, entered);
     entered.catch(() => known.delete(built));
     return entered;
   };
-}
-
-async function enter(
-  planner: Planner,
-  realisers: Pick<Realisers, "pins">,
-  built: BuiltItem,
-  argv: readonly string[],
-): ReturnType<CheckPorts["enter"]> {
-  const options = { argv: [...argv], check: true };
-  const { responses, problems } = await planner.ask("interact", realisers, [built], options);
-  const found = problems.get(built.item.id);
-  // Plugins need not support `interact` for every instance, or at all.
-  const isUnable = found?.code === "PLUGIN_PANIC" || found?.code === "PLUGIN_REFUSED";
-  if (found && !isUnable) throw new ProblemError(found);
-  return responses.get(built.item.id)?.command ?? { argv };
 }

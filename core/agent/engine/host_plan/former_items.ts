@@ -32,9 +32,7 @@ export function replacedItems(
   built: readonly BuiltItem[],
   ledger: Ledger,
 ): string[] {
-  const former = new Map(
-    madeIn(made).map((each) => [each.item.id, each]),
-  );
+  const former = new Map(madeIn(made).map((each) => [each.item.id, each]));
   return built.filter((each) =>
     isReplaced(former.get(each.item.id), each) &&
     ledger.get(each.item.id)?.some((owned) => /^(unit|process|pod|network):/.test(owned))
@@ -70,13 +68,9 @@ export async function planRemoval(
   for (const { item, plugin, needs } of madeIn({ items })) {
     const owned = ledger.get(item.id) ?? [];
     if (!ids.includes(item.id) || owned.length === 0) continue;
+    const isMoved = moved.has(item.id) && { isMoved: true as const };
     going.push({
-      item: {
-        ...item,
-        want: "absent",
-        owned: owned as Item["owned"],
-        ...(moved.has(item.id) && { isMoved: true }),
-      },
+      item: { ...item, want: "absent", owned: owned as Item["owned"], ...isMoved },
       plugin: await catalog.find(ref.namespace, plugin.name, plugin.digest),
       needs,
       // Remote users have already been configured without this item.

@@ -1,7 +1,9 @@
 import {
   type JsonObject,
+  lowerFirst,
   type Problem,
   problem,
+  ProblemError,
   sameJson,
   toProblem,
   type WaitReason,
@@ -21,7 +23,6 @@ import type { Invoker } from "../../services/packages/invoker.ts";
 import type { PinnedPlugin, Realisers } from "../../services/packages/realisers.ts";
 import { HookChain } from "../hook_chain.ts";
 import type { PlanHooks, PlannedRemovals } from "../hooks.ts";
-import { awaitingPlugin } from "./awaiting_plugin.ts";
 import { enterInstances } from "./enter_instances.ts";
 import type { Answers, RecentAnswers } from "./recent_answers.ts";
 import {
@@ -43,6 +44,7 @@ const foreseeRoundsMax = 16;
  * rest.
  */
 const singlesMax = 256;
+const cached = { keeps: true, takes: true };
 
 /**
  * Builds the plan for one host by asking each item's plugin for its steps. It has no side effects, so the same code
@@ -103,7 +105,7 @@ export class HostPlanner {
         return isNews;
       });
       if (news.length === 0) break;
-      const answers = await this.#askAnew("place", snapshot, news, { keeps: true, takes: true });
+      const answers = await this.#askAnew("place", snapshot, news, cached);
       for (const [id, response] of answers.responses) responses.set(id, response);
       for (const [id, each] of answers.problems) problems.set(id, each);
       const attributes = withNews(snapshot.attributes, answers.responses);
@@ -117,11 +119,7 @@ export class HostPlanner {
   async #foreseeFarEnds(snapshot: ServiceSnapshot): Promise<ServiceSnapshot> {
     const attributes = new Map(snapshot.attributes);
     for (const { host, items } of farEnds(snapshot, this.#host)) {
-      const answers = await this.#askAnew("place", snapshot, items, {
-        keeps: true,
-        takes: true,
-        host,
-      });
+      const answers = await this.#askAnew("place", snapshot, items, { ...cached, host });
       for (const [id, response] of answers.responses) attributes.set(id, response.attributes ?? {});
     }
     return { ...snapshot, attributes };
@@ -142,11 +140,7 @@ export class HostPlanner {
       /** Whether an item is known to have never started. */
       readonly isUnstarted?: (item: string) => boolean;
     } = {},
-  ): Promise<{
-    plan: HostPlan;
-    items: readonly BuiltItem[];
-    answers: Answers;
-  }> {
+  ): Promise<{ plan: HostPlan; items: readonly BuiltItem[]; answers: Answers }> {
     const built = this.items(snapshot);
     const { items: rendered, texts } = await this.#renderedFiles?.render(built, snapshot) ??
       { items: built, texts: new Map() };
@@ -243,11 +237,7 @@ export class HostPlanner {
     verb: Verb,
     { ref, realisers: { pins } }: Pick<ServiceSnapshot, "ref" | "realisers">,
     items: readonly BuiltItem[],
-    { keeps, takes, host = this.#host }: {
-      readonly keeps?: boolean;
-      readonly takes?: boolean;
-      readonly host?: HostFacts;
-    },
+    { keeps, takes, host = this.#host }: { keeps?: boolean; takes?: boolean; host?: HostFacts },
   ): Promise<Answers> {
     const recent = this.#recent;
     const ask = () => this.#askAll({ verb, pins, host }, items);
@@ -277,13 +267,12 @@ export class HostPlanner {
     items: readonly BuiltItem[],
   ): Promise<Answers> {
     if (items.length > 0) await this.hooks.run("beforePluginCall");
-    const groups = new Map<PinnedPlugin, Item[]>();
-    for (const { plugin, item } of items) {
-      groups.set(plugin, [...groups.get(plugin) ?? [], item]);
-    }
+    const groups = Map.groupBy(items, ({ plugin }) => plugin);
     const seen = items[0]?.seen;
     const all = await Promise.all(
-      [...groups].map(([plugin, group]) => this.#askOne(plugin, { ...question, seen }, group)),
+      [...groups].map(([plugin, group]) =>
+        this.#askOne(plugin, { ...question, seen }, group.map(({ item }) => item))
+      ),
     );
     return joinAnswers(...all);
   }
@@ -314,11 +303,8 @@ export class HostPlanner {
       }
       const found = toProblem(error, `ask plugin "${plugin.manifest.name}" to ${verb}`);
       const where = found.where ?? { host: host.id, subject: items[0]?.id };
-      return {
-        responses: new Map(),
-        steps: [],
-        problems: new Map(items.map(({ id }) => [id, { ...found, where }])),
-      };
+      const problems = new Map(items.map(({ id }) => [id, { ...found, where }]));
+      return { responses: new Map(), steps: [], problems };
     }
   }
 }
@@ -433,4 +419,24 @@ function joinAnswers(...all: readonly Answers[]): Answers {
     steps: all.flatMap((each) => [...each.steps]),
     problems: new Map(all.flatMap((each) => [...each.problems])),
   };
+}
+
+/** The retry interval for a plugin server that is unavailable. */
+const againMs = 3_000;
+
+/**
+ * Returns `pending` responses that keep the items' resources if a plugin server is unavailable. Returns `undefined` for
+ * other errors.
+ */
+function awaitingPlugin(
+  plugin: string,
+  items: readonly Item[],
+  error: unknown,
+): ReadonlyMap<string, ItemResponse> | undefined {
+  if (!(error instanceof ProblemError) || error.problem.code !== "PLUGIN_AWAY") return undefined;
+  const { why = "", fix } = error.problem;
+  return new Map(items.map(({ id, owned }) => [id, {
+    ...{ id, phase: "pending", owned, fix, again: { afterMs: againMs } },
+    why: `It waits for plugin "${plugin}": ${lowerFirst(why)}`,
+  }]));
 }

@@ -79,7 +79,7 @@ export class RenderedFiles {
 
   #know(snapshot: ServiceSnapshot): KnownService {
     const { state, steadiness } = snapshot;
-    assert(state !== undefined, "whoever plans has read the state");
+    assert(state !== undefined, "a snapshot for planning includes the service's state");
     // Templates cannot see the time at which the state was read.
     return { ...knownService(snapshot, state, { asOf: "", host: this.#host }), steadiness };
   }
@@ -225,10 +225,7 @@ export function withTexts(steps: readonly Step[], texts: RenderedTexts): readonl
     const { digest, ...rendered } = texts.get(write.path) ?? {};
     if (digest !== artifact.digest) return step;
     const name = write.path.slice(write.path.lastIndexOf("/") + 1);
-    return {
-      ...step,
-      why: `render "${name}" of ${step.item}`,
-      do: { write: { ...write, ...rendered } },
-    };
+    const why = `render "${name}" of ${step.item}`;
+    return { ...step, why, do: { write: { ...write, ...rendered } } };
   });
 }

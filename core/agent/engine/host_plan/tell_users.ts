@@ -32,9 +32,7 @@ export async function tellUsers(
     );
     if (users.length === 0) return step;
     const use = users.length === 1 ? "uses" : "use";
-    return {
-      ...step,
-      why: `${step.why} once ${awaitedNames(users).join(", ")} no longer ${use} it`,
-    };
+    const why = `${step.why} once ${awaitedNames(users).join(", ")} no longer ${use} it`;
+    return { ...step, why };
   });
 }

@@ -1,9 +1,12 @@
-import { formatEndpoint, toProblem } from "../../../base/mod.ts";
+import { formatEndpoint, ProblemError, toProblem } from "../../../base/mod.ts";
+import { nameService } from "../../../mesh/mod.ts";
 import type { Endpoint } from "../../../ports/mod.ts";
 import type { Kernel } from "../../engine/mod.ts";
 import { type Controller, onStart } from "../../runtime/controllers/controller.ts";
-import { NameDesk } from "./name_desk.ts";
-import { namesInState } from "./name_sources.ts";
+import { findHost } from "../../runtime/members/find_host.ts";
+import type { ServicesContext } from "../../services/services_context.ts";
+import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
+import { NameDesk, type NameSources } from "./name_desk.ts";
 import { serveNames } from "./serve_names.ts";
 
 /** The retry interval while another program uses the port. */
@@ -37,4 +40,32 @@ export function namesController(kernel: Kernel, at: Endpoint): Controller {
     },
     stop: async () => await server?.close(),
   };
+}
+
+/** Returns name sources that read from shared storage. */
+function namesInState({ store, membership, snapshots }: ServicesContext): NameSources {
+  return {
+    async copies(ref) {
+      const state = await readServiceState(store, ref, membership);
+      return state.graph && await snapshots.copiesOf(state);
+    },
+    async address(name) {
+      const host = await findHost(store, name).catch(unlessUnknown);
+      return host === undefined ? undefined : (await store.host(host).read())?.address;
+    },
+    isNamespace: async (name) => (await store.services(name)).length > 0,
+  };
+}
+
+/** Returns the reasons why nodes of a service have no DNS name, one sentence each. */
+export async function whyUnnamed(
+  { snapshots }: Pick<ServicesContext, "snapshots">,
+  state: ServiceState,
+): Promise<string[]> {
+  return [...new Set(nameService(await snapshots.copiesOf(state)).unnamed.values())];
+}
+
+function unlessUnknown(error: unknown): undefined {
+  const isUnknown = error instanceof ProblemError && error.problem.code === "AGENT_NO_SUCH_HOST";
+  if (!isUnknown) throw error;
 }

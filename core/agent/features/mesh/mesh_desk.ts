@@ -1,30 +1,22 @@
 import {
   formatServiceRef,
-  type JsonObject,
   mapConcurrently,
   problem,
   ProblemError,
   type ServiceRef,
 } from "../../../base/mod.ts";
-import type { ChildRequest, Proposal, View } from "../../../mesh/mod.ts";
 import type { InstanceChange } from "../../../plan/mod.ts";
 import type { AuditEntry } from "../../../store/mod.ts";
+import { ChangeAges } from "../../engine/deploy/change_ages.ts";
 import { ChildProposals } from "../../engine/deploy/child_proposals.ts";
-import type { Deployer } from "../../engine/deploy/deployer.ts";
 import { ProposalRefused } from "../../engine/deploy/proposal_refused.ts";
-import { Proposals } from "../../engine/deploy/propose.ts";
+import { propose } from "../../engine/deploy/propose.ts";
 import type { DeployAnswer } from "../../engine/deploy/requests.ts";
 import type { EngineContext } from "../../engine/engine_context.ts";
-import type { Isolation } from "../../runtime/fencing/isolation.ts";
-import type {
-  ChildView,
-  InstanceRef,
-  MeshUseCases,
-  ProposalAnswer,
-  ProposalOptions,
-} from "./mesh_api.ts";
+import type { ChildView, InstanceRef, MeshUseCases, ProposalAnswer } from "./mesh_api.ts";
 import type { Reports } from "./reports.ts";
 import { Views } from "./views.ts";
+import type { Kernel } from "../../engine/mod.ts";
 
 const readsMax = 16;
 /** The retry delay for a proposal that collides with another proposal of the same service. */
@@ -33,143 +25,66 @@ const busyMs = 1_000;
 export type Audit = (entry: Omit<AuditEntry, "at" | "host">) => Promise<void>;
 
 /** Handles mesh API requests from local instances. */
-export class MeshDesk implements MeshUseCases {
-  readonly #isolation: Isolation;
-  readonly #audit: Audit;
-  readonly #context: EngineContext;
-  readonly #proposals: Proposals;
-  readonly #children: ChildProposals;
-  readonly #reports: Reports;
-  readonly #views: Views;
+export function createMeshHandler(kernel: Kernel, reports: Reports, audit: Audit): MeshUseCases {
+  const { clock, deployer, isolation } = kernel;
+  const inputAges = new ChangeAges(clock);
+  const children = new ChildProposals(kernel, deployer);
+  const views = new Views(kernel, reports);
   /** Services with a proposal in progress. Each service may have only one at a time. */
-  readonly #busy = new Set<string>();
+  const busy = new Set<string>();
 
-  constructor(
-    context: EngineContext,
-    { deployer, isolation, audit, reports }: {
-      readonly deployer: Deployer;
-      readonly isolation: Isolation;
-      readonly audit: Audit;
-      readonly reports: Reports;
-    },
-  ) {
-    this.#audit = audit;
-    this.#isolation = isolation;
-    this.#context = context;
-    this.#proposals = new Proposals(context, deployer);
-    this.#children = new ChildProposals(context, deployer);
-    this.#reports = reports;
-    this.#views = new Views(context, isolation, this.#reports);
-  }
-
-  self(who: InstanceRef): Promise<View> {
-    return this.#views.of(who);
-  }
-
-  watch(who: InstanceRef, signal: AbortSignal): AsyncIterable<View> {
-    return this.#views.watch(who, signal);
-  }
-
-  report(who: InstanceRef, attributes: JsonObject): Promise<void> {
-    return this.#isolation.guard(() => this.#reports.take(who, attributes));
-  }
-
-  propose(
-    who: InstanceRef,
-    proposal: Proposal,
-    { dryRun = false }: ProposalOptions = {},
-  ): Promise<ProposalAnswer> {
-    const { instance, ...ref } = who;
-    return this.#change(
-      who,
-      { what: "propose", service: who.service },
-      () => this.#proposals.propose(ref, instance, proposal, { dryRun }),
-    );
-  }
-
-  services({ instance: _, ...ref }: InstanceRef): Promise<readonly ChildView[]> {
-    return this.#isolation.guard(() => viewChildren(this.#context, ref));
-  }
-
-  deployService(
-    who: InstanceRef,
-    service: string,
-    request: ChildRequest,
-    options: ProposalOptions = {},
-  ): Promise<ProposalAnswer> {
-    const asked = askedBy(who, service);
-    return this.#change(
-      who,
-      { what: "deploy", service },
-      () => this.#children.deploy(asked, request, options),
-    );
-  }
-
-  deleteService(
-    who: InstanceRef,
-    service: string,
-    reason: { readonly why?: string } = {},
-    options: ProposalOptions = {},
-  ): Promise<ProposalAnswer> {
-    const asked = askedBy(who, service);
-    return this.#change(
-      who,
-      { what: "delete", service },
-      () => this.#children.delete(asked, reason, options),
-    );
+  async function exclusively<T>(service: string, work: () => Promise<T>): Promise<T> {
+    if (busy.has(service)) {
+      const what = `Cannot change service "${service}" yet: another proposal is being carried out`;
+      const found = problem("MESH_TOO_SOON", { what, fix: "Try again in a second" });
+      throw new ProposalRefused({ problem: found, retryAfterMs: busyMs });
+    }
+    busy.add(service);
+    try {
+      return await isolation.guard(work);
+    } finally {
+      busy.delete(service);
+    }
   }
 
   /** Applies an instance's change, and records it in the audit log. */
-  async #change(
+  async function apply(
     { instance, ...ref }: InstanceRef,
-    { what, service }: { readonly what: string; readonly service: string },
+    what: string,
+    service: string,
     change: () => Promise<DeployAnswer>,
   ): Promise<ProposalAnswer> {
-    const entry = {
-      who: `instance:${formatServiceRef(ref)}/${instance}`,
-      from: "socket",
-      what,
-      subject: `service/${ref.namespace}/${service}`,
-    };
+    const name = formatServiceRef(ref);
+    const subject = `service/${ref.namespace}/${service}`;
+    const entry = { who: `instance:${name}/${instance}`, from: "socket", what, subject };
     try {
-      const { generation, changed, plan, problems } = await this.#alone(
-        formatServiceRef(ref),
-        () => this.#isolation.guard(change),
-      );
+      const { generation, changed, plan, problems } = await exclusively(name, change);
       const error = problems.find(({ severity }) => severity === "error");
       if (error) throw new ProblemError(error);
-      if (changed) await this.#audit({ ...entry, outcome: "done" });
-      const changes = plan?.service.changes ?? [];
-      return {
-        generation,
-        changes: changes.filter(({ change }) => change !== "unchanged").map(sentenceOf),
-      };
+      if (changed) await audit({ ...entry, outcome: "done" });
+      const changes = plan?.service.changes.filter(({ change }) => change !== "unchanged") ?? [];
+      return { generation, changes: changes.map(sentenceOf) };
     } catch (error) {
       // Do not audit other rejections, because rate-limited programs retry every few seconds.
       if (error instanceof ProblemError && error.problem.code === "MESH_NOT_ALLOWED") {
-        await this.#audit({ ...entry, outcome: "refused", code: error.problem.code });
+        await audit({ ...entry, outcome: "refused", code: error.problem.code });
       }
       throw error;
     }
   }
 
-  async #alone<T>(service: string, work: () => Promise<T>): Promise<T> {
-    if (this.#busy.has(service)) {
-      throw new ProposalRefused({
-        problem: problem("MESH_TOO_SOON", {
-          what: `Cannot change service "${service}" yet: another proposal is being carried out`,
-          fix: "Try again in a second",
-        }),
-        retryAfterMs: busyMs,
-      });
-    }
-    this.#busy.add(service);
-    try {
-      return await work();
-    } finally {
-      this.#busy.delete(service);
-    }
-  }
+  return {
+    self: (who) => views.of(who),
+    watch: (who, signal) => views.watch(who, signal),
+    report: (who, attributes) => isolation.guard(() => reports.take(who, attributes)),
+    propose: (who, proposal, { dryRun } = {}) =>
+      apply(who, "propose", who.service, () => propose(kernel, inputAges, who, proposal, dryRun)),
+    services: (who) => isolation.guard(() => viewChildren(kernel, who)),
+    deployService: (who, service, request, { dryRun } = {}) =>
+      apply(who, "deploy", service, () => children.deploy(askedBy(who, service), request, dryRun)),
+    deleteService: (who, service, { why } = {}, { dryRun } = {}) =>
+      apply(who, "delete", service, () => children.delete(askedBy(who, service), why, dryRun)),
+  };
 }
 
 function askedBy({ instance, ...parent }: InstanceRef, service: string) {

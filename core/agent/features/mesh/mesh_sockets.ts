@@ -1,4 +1,4 @@
-import { type Problem, problem, ProblemError } from "../../../base/mod.ts";
+import { fail, type Problem, ProblemError } from "../../../base/mod.ts";
 import type { Processes } from "../../../ports/mod.ts";
 import { findUser, type HostUser } from "../../runtime/context/find_user.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
@@ -78,11 +78,11 @@ export class MeshSockets {
     if (typeof user !== "string") return undefined;
     const found = await findUser(this.#processes, user);
     if (found) return found;
-    throw new ProblemError(problem("MESH_SOCKET", {
+    fail("MESH_SOCKET", {
       what: `Cannot give ${id} its socket`,
       where: { subject: id },
       why: `User "${user}" does not exist on this host`,
       fix: "Create the user (useradd), or run the process as another",
-    }));
+    });
   }
 }

@@ -2,19 +2,19 @@
 
 import type { Feature } from "../../engine/feature.ts";
 import type { Kernel } from "../../engine/mod.ts";
-import { namesController } from "./keep_names.ts";
-import { type Audit, MeshDesk } from "./mesh_desk.ts";
+import { namesController, whyUnnamed } from "./keep_names.ts";
+import { type Audit, createMeshHandler } from "./mesh_desk.ts";
 import { type MakeDoors, MeshSockets } from "./mesh_sockets.ts";
-import { whyUnnamed } from "./name_sources.ts";
+
 import { Reports } from "./reports.ts";
 
 export function meshFeature(
   kernel: Kernel,
   { doors, audit }: { readonly doors?: MakeDoors; readonly audit: Audit },
 ) {
-  const { deployer, isolation, options: { listen, paths }, processes } = kernel;
+  const { options: { listen, paths }, processes } = kernel;
   const reports = new Reports(kernel);
-  const mesh = new MeshDesk(kernel, { deployer, isolation, audit, reports });
+  const mesh = createMeshHandler(kernel, reports, audit);
   const sockets = new MeshSockets(processes, paths.runtime, doors?.(() => mesh));
   return {
     mesh,

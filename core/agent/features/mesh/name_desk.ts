@@ -1,4 +1,4 @@
-import { formatServiceRef, LruCache, type ServiceRef } from "../../../base/mod.ts";
+import { formatServiceRef, LruCache, type ServiceRef, waitAtMost } from "../../../base/mod.ts";
 import {
   type KnownNames,
   type NamedService,
@@ -107,17 +107,8 @@ export class NameDesk {
     }
     const isRecent = known.value !== undefined && now - known.value.sinceMs <= recentMs;
     const waitMs = known.atMs + (isRecent ? renewMsMax : firstMsMax) - now;
-    if (known.reading && waitMs > 0) await this.#within(known.reading, waitMs);
+    if (known.reading && waitMs > 0) await waitAtMost(this.#clock, waitMs, known.reading);
     return known.value as { readonly is: T } | undefined;
-  }
-
-  async #within(work: Promise<void>, waitMs: number): Promise<void> {
-    const ended = new AbortController();
-    try {
-      await Promise.race([work, this.#clock.sleep(waitMs, ended.signal).catch(() => {})]);
-    } finally {
-      ended.abort();
-    }
   }
 }
 

@@ -7,14 +7,13 @@ import {
   stableJson,
 } from "../../../base/mod.ts";
 import { type View, viewFrom } from "../../../mesh/mod.ts";
-import type { EngineContext } from "../../engine/engine_context.ts";
 import { timeText } from "../../runtime/context/agent_context.ts";
-import type { Isolation } from "../../runtime/fencing/isolation.ts";
 import { currentSnapshot } from "../../services/items/current_snapshot.ts";
 import { knownService } from "../../services/items/known_service.ts";
 import { readServiceState } from "../../services/state/service_state.ts";
 import type { InstanceRef } from "./mesh_api.ts";
 import type { Reports } from "./reports.ts";
+import type { Kernel } from "../../engine/mod.ts";
 
 const viewsMax = 1_000;
 
@@ -24,25 +23,23 @@ const leastMs = 1_000;
 const mostMs = 5_000;
 
 export class Views {
-  readonly #context: EngineContext;
-  readonly #isolation: Isolation;
+  readonly #context: Kernel;
   readonly #reports: Reports;
   readonly #last = new LruCache<View>({ entriesMax: viewsMax });
 
-  constructor(context: EngineContext, isolation: Isolation, reports: Reports) {
+  constructor(context: Kernel, reports: Reports) {
     this.#context = context;
     this.#reports = reports;
-    this.#isolation = isolation;
   }
 
   async of(who: InstanceRef): Promise<View> {
     const key = `${formatServiceRef(who)}/${who.instance}`;
     try {
-      const view = await this.#isolation.guard(() => this.#make(who));
+      const view = await this.#context.isolation.guard(() => this.#make(who));
       this.#last.set(key, view);
       return view;
     } catch (error) {
-      const isStateAway = this.#isolation.problem !== undefined || isOfState(error);
+      const isStateAway = this.#context.isolation.problem !== undefined || isOfState(error);
       const last = isStateAway ? this.#last.get(key) : undefined;
       if (last) return last;
       throw error;
@@ -57,10 +54,8 @@ export class Views {
     while (!signal.aborted) {
       const news = new AbortController();
       const stop = bus.listen((each) => {
-        if (
-          each.kind === "unit" || each.kind === "reconcile-all" ||
-          ("ref" in each && isAbout(each.ref))
-        ) news.abort();
+        const isGlobal = each.kind === "unit" || each.kind === "reconcile-all";
+        if (isGlobal || ("ref" in each && isAbout(each.ref))) news.abort();
       });
       try {
         const view = await this.of(who);
