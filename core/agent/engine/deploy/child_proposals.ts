@@ -25,7 +25,6 @@ import { fromTo, isSameWish, withChange } from "./child_wish.ts";
 import type { Deployer } from "./deployer.ts";
 import { findTemplate, readTemplate } from "./find_template.ts";
 import { ProposalRefused, templateOfProposer } from "./proposal_refused.ts";
-
 import type { DeployAnswer } from "./requests.ts";
 import { askedNow } from "./write_draft.ts";
 
@@ -67,11 +66,7 @@ export class ChildProposals {
   }
 
   /** Deletes a child service. A missing child is not an error, because callers retry if a response is lost. */
-  async delete(
-    asked: Asked,
-    reason: string | undefined,
-    dryRun?: boolean,
-  ): Promise<DeployAnswer> {
+  async delete(asked: Asked, reason?: string, dryRun?: boolean): Promise<DeployAnswer> {
     const why = reason && visibleLine(reason);
     const by = nameOf(asked);
     const check = (state: ServiceState) => this.#checkDeletion(asked, why, state);

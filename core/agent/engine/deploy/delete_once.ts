@@ -11,14 +11,14 @@ import { skipDamaged, type Store } from "../../../store/mod.ts";
 import { heldData } from "../../services/data/held_data.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
-import { announce } from "./announce.ts";
+
 import { formatServiceList, servicesAbove } from "./child_services.ts";
 import type { Drafter } from "./draft.ts";
 import { takeInventory } from "./inventory.ts";
 import { removals } from "./placing.ts";
 import { refuseStale, unchangedAnswer, viewOf } from "./plan_view.ts";
 import type { DeleteOptions, DeployAnswer } from "./requests.ts";
-import { askedNow, type RequestOrigin, writeRequest } from "./write_draft.ts";
+import { askedNow, type RequestOrigin, writeRequest, announce } from "./write_draft.ts";
 
 const readsMax = 16;
 

@@ -1,3 +1,8 @@
+/**
+ * The deploy pipeline, which turns requests into new generations of a service's desired graph. `Deployer` is the entry
+ * point. `Drafter` plans a request as a `Draft`, which `writeDraft` stores. `requests.ts` has the API schemas.
+ */
+
 import {
   fail,
   formatServiceRef,
@@ -19,24 +24,16 @@ import {
   type ServiceState,
 } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
-import { announce } from "./announce.ts";
+
 import { toRestart, toStart, toStop } from "./change_programs.ts";
 import { childrenOf, deleteChildren, mayHaveChildren, tellChildren } from "./child_services.ts";
 import { deleteOnce, type Deletion } from "./delete_once.ts";
 import { besideIn, type Draft, Drafter, type Drafting, type Redraft } from "./draft.ts";
 import { unlessConfirmed } from "./emptied_data.ts";
 import { refuseStale, unchangedAnswer, viewOf, withProblems } from "./plan_view.ts";
-import type {
-  Confirmation,
-  DeployAnswer,
-  DeployRequest,
-  PlannedChange,
-  PlanView,
-  SavedPlan,
-  StopOptions,
-} from "./requests.ts";
+import type { Confirmation, DeployAnswer, DeployRequest, PlannedChange, PlanView, StopOptions } from "./requests.ts";
 import { isCarriedOut, isNothingNew, isSamePlacement } from "./same_request.ts";
-import { askedNow, type RequestOrigin, writeDraft } from "./write_draft.ts";
+import { askedNow, type RequestOrigin, writeDraft, announce } from "./write_draft.ts";
 
 /** The maximum number of attempts if concurrent writes conflict. */
 const attemptsMax = 5;
@@ -91,15 +88,12 @@ export class Deployer {
   }
 
   deploy(
-    request: DeployRequest & { readonly plan?: SavedPlan } & Confirmation & Asking,
+    request: DeployRequest & Pick<PlannedChange, "plan"> & Confirmation & Asking,
   ): Promise<DeployAnswer> {
-    const { plan: saved, by, confirm, ...asked } = request;
-    const { turns } = asked;
-    const wanted = saved ? { ...saved.request, ...(turns && { turns }) } : asked;
-    return this.#transact(
-      request.ref,
-      () => this.#deployOnce(wanted, { plan: saved, by, confirm }),
-    );
+    const { plan, by, confirm, ...asked } = request;
+const { turns } = asked;
+const wanted = plan ? { ...plan.request, ...(turns && { turns }) } : asked;
+return this.#transact(request.ref, () => this.#deployOnce(wanted, { plan, by, confirm }));
   }
 
   /** Restarts instances by incrementing their revisions. A stopped instance is started only if it is named. */
@@ -149,10 +143,7 @@ export class Deployer {
     return await this.change(ref, { action: "place-again" }, () => ({ forget }));
   }
 
-  /**
-   * Fails over the instances of hosts that are down or have left. An instance that fits on no other host stays
-   * assigned.
-   */
+  /** Fails over the instances of hosts that are down or have left. Instances that fit nowhere else stay assigned. */
   async takeOver(ref: ServiceRef, hosts: readonly string[]): Promise<DeployAnswer> {
     const { host: self, membership } = this.#context;
     const { asked } = await this.#newest(ref);
@@ -175,9 +166,7 @@ export class Deployer {
     return graph ? (await this.#drafter.place(graph)).problems.filter(isPlacementFailure) : [];
   }
 
-  /**
-   * Deletes a service and its children. If deleting a child fails, the hosts of the service retry (see `ParentWatch`).
-   */
+  /** Deletes a service and its children. If deleting a child fails, the service's hosts retry (`ParentWatch`). */
   async delete(ref: ServiceRef, options: Deletion): Promise<DeployAnswer> {
     let before: ServiceState | undefined;
     const answer = await this.#transact(ref, async () => {
@@ -209,9 +198,7 @@ export class Deployer {
     return deleteChildren(this.#context, parent, remove, forget);
   }
 
-  /**
-   * Deploys the request that `decide` returns for the service's current state, if any. The service need not exist yet.
-   */
+  /** Deploys the request that `decide` returns, if any. The service need not exist yet. */
   deployChild(
     ref: ServiceRef,
     decide: (state: ServiceState) => Promise<ChildDeploy | undefined>,

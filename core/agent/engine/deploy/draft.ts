@@ -115,15 +115,15 @@ export class Drafter {
       catalog.current(namespace, state.asked?.spec.plugins),
     ]);
     const { entry } = template;
-    const given = inputsOf(request, state);
-    const { inputs, ...compiled } = await compileKeeping(
-      state.asked?.spec,
-      { given },
-      (inputs) =>
-        compileRequest(this.#context, namespace, { files, entry, inputs }, state.graph?.spec),
-    );
+    // An update, or a request without a template, inherits earlier inputs and instance counts, but not update settings.
+const inherited = !request.template || request.update ? state.asked?.spec : undefined;
+const given = { ...inherited?.inputs, ...request.inputs };
+const scale = { ...inherited?.scale, ...request.scale };
+const update = request.turns ?? request.update;
+const compile = (inputs: JsonObject) => compileRequest(this.#context, namespace, { files, entry, inputs }, state.graph?.spec);
+const { inputs, ...compiled } = await compileKeeping(state.asked?.spec, { given }, compile);
     const { clout, comparable, profiles } = compiled;
-    const beside = besideOf(request, state);
+    const beside = { ...(Object.keys(scale).length > 0 && { scale }), ...(update && { update }) };
     const parts = { state, template, upload, inputs, beside, realisers, comparable, profiles };
     const warnings = request.template && !known.source ? warnOfParent(state) : [];
     const problems = [...compiled.problems, ...warnings];
@@ -149,21 +149,17 @@ export class Drafter {
       const request = { files, entry: template.entry, inputs };
       return await compileRequest(this.#context, state.ref.namespace, request, deployed);
     };
-    const { clout, comparable, profiles, problems, inputs } = asksForNothingElse(state, spec)
-      ? { ...deployed!, comparable: deployed!.clout, problems: [], inputs: spec.inputs }
-      : await compileKeeping(
-        keepsSet ? state.asked!.spec : undefined,
-        { earlier: spec.inputs },
-        compile,
-      );
+    const keptFrom = keepsSet ? state.asked!.spec : undefined;
+const { clout, comparable, profiles, problems, inputs } = asksForNothingElse(state, spec)
+? { ...deployed!, comparable: deployed!.clout, problems: [], inputs: spec.inputs }
+: await compileKeeping(keptFrom, { earlier: spec.inputs }, compile);
     const isAsBefore = asksForNothingElse(state, { template, inputs, plugins });
     const beside = besideIn(spec);
     const parts = { state, template, inputs, beside, realisers, comparable, profiles };
     if (clout === undefined) return { parts, problems };
     const own = await snapshots.artifactsOf(template);
     const graph = await this.#graph(parts, clout, own, { ...change, isAsBefore });
-
-    return { parts, problems, graph: { ...graph, ...(suppose && { suppose }) } };
+return { parts, problems, graph: { ...graph, ...(suppose && { suppose }) } };
   }
 
   async #graph(
@@ -270,17 +266,11 @@ export class Drafter {
     let json: JsonObject | undefined;
     // `stopped` affects no step, and older agents reject unknown fields.
     const instances = request.instances.map(({ stopped: _, ...each }) => each);
-    return await Promise.all(
-      hosts.map((each) =>
-        each === this.#context.host
-          ? planHere(this.#context, request, clout)
-          : askPeer(this.#context, each, {
-            ...request,
-            instances,
-            clout: json ??= cloutToJson(clout),
-          })
-      ),
-    );
+    return await Promise.all(hosts.map((host) => {
+if (host === this.#context.host) return planHere(this.#context, request, clout);
+json ??= cloutToJson(clout);
+return askPeer(this.#context, host, { ...request, instances, clout: json });
+}));
   }
 }
 
@@ -313,24 +303,6 @@ function checkRef(ref: ServiceRef): void {
         `Use lower-case letters, digits and "-", at most 63, with a letter or digit at both ends`,
     });
   }
-}
-
-/** The request's inputs replace all earlier inputs, unless it is an update or has no template: then they are merged. */
-function inputsOf(request: DeployRequest, state: ServiceState): JsonObject {
-  const earlier = isLaidOver(request) ? state.asked?.spec.inputs : undefined;
-  return { ...earlier, ...request.inputs };
-}
-
-function isLaidOver({ template, update }: DeployRequest): boolean {
-  return template === undefined || update !== undefined;
-}
-
-/** Instance counts are inherited like inputs. Update settings apply only to this request. */
-function besideOf(request: DeployRequest, state: ServiceState): Beside {
-  const update = request.turns ?? request.update;
-  const kept = isLaidOver(request) ? state.asked?.spec.scale : undefined;
-  const scale = { ...kept, ...request.scale };
-  return { ...(Object.keys(scale).length > 0 && { scale }), ...(update && { update }) };
 }
 
 function withoutEntry({ namespace, kind, name, digest }: PackageRef): PackageRef {

@@ -1,6 +1,10 @@
-import { type JsonObject, type Problem, problem, stableJson } from "../../../base/mod.ts";
+import { type JsonObject, type Problem, problem, stableJson, sameJson } from "../../../base/mod.ts";
+import type { Clout } from "../../../clout/mod.ts";
+import { abbreviateValue } from "../../../mesh/mod.ts";
 import { readControls } from "../../../plan/mod.ts";
-import type { ServiceSpec } from "../../../store/mod.ts";
+import type { ServiceSpec, AskedSpec, InputChange, Store } from "../../../store/mod.ts";
+import type { ServiceState } from "../../services/state/service_state.ts";
+import { valueToJson } from "../../services/state/values.ts";
 import type { Compiled } from "./compile_request.ts";
 
 const shownCharactersMax = 60;
@@ -12,9 +16,7 @@ interface AskedInputs {
   readonly earlier?: JsonObject;
 }
 
-interface CompiledWith extends Compiled {
-  readonly inputs: JsonObject;
-}
+
 
 /**
  * Compiles a template, and keeps the input values that instances have set, so that a deploy does not undo an
@@ -25,7 +27,7 @@ export async function compileKeeping(
   before: ServiceSpec | undefined,
   { given = {}, earlier = {} }: AskedInputs,
   compile: (inputs: JsonObject) => Promise<Compiled>,
-): Promise<CompiledWith> {
+): Promise<Compiled & { readonly inputs: JsonObject }> {
   const compiledWith = async (inputs: JsonObject) => ({ ...await compile(inputs), inputs });
   const set = setByInstances(before).filter((name) => !Object.hasOwn(given, name));
   const others = { ...earlier, ...given };
@@ -41,10 +43,8 @@ export async function compileKeeping(
   const allowed = all.clout ? readControls(all.clout).flatMap(({ inputs }) => inputs) : [];
   const kept = set.filter((name) => allowed.includes(name));
   const compiled = kept.length === set.length ? all : await keeping(kept);
-  return {
-    ...compiled,
-    problems: [...compiled.problems, ...kept.map((name) => staysAsSet(name, before))],
-  };
+  const warnings = kept.map((name) => staysAsSet(name, before));
+return { ...compiled, problems: [...compiled.problems, ...warnings] };
 }
 
 /** Returns the names of the inputs whose last change was proposed by an instance. */
@@ -65,4 +65,46 @@ function staysAsSet(name: string, { inputs, asked }: ServiceSpec): Problem {
     why: `${asked.inputs![name].at(-1)!.by} has set it`,
     fix: `To set it yourself: --input ${name}=VALUE`,
   });
+}
+
+
+/** The length of an input's change history: enough to detect two writers that undo each other's changes. */
+const changesMax = 8;
+
+type InputChanges = NonNullable<AskedSpec["inputs"]>;
+
+/** Returns the input change history of the deployed graph. Ignores a newer request that has no graph yet. */
+export async function inputChangesOf(
+  store: Pick<Store, "asked">,
+  { ref, asked, graph }: Pick<ServiceState, "ref" | "asked" | "graph">,
+): Promise<InputChanges> {
+  if (!asked || !graph) return {};
+  const { serviceGeneration } = graph.spec;
+  const request = asked.generation === serviceGeneration
+    ? asked
+    : await store.asked(ref).at(serviceGeneration);
+  return request?.spec.asked.inputs ?? {};
+}
+
+/**
+ * Returns the change history for a new graph, for the inputs that instances may change. A change that the newest
+ * request has recorded keeps its author. Long values are abbreviated, because they are only compared.
+ */
+export function withNewChanges(
+  { known, asked }: { readonly known: InputChanges; readonly asked: InputChanges },
+  { before, after }: { readonly before: Clout; readonly after: Clout },
+  change: Omit<InputChange, "from" | "to">,
+): InputChanges {
+  const names = new Set(readControls(after).flatMap(({ inputs }) => inputs));
+  const all = [...names].map((name): [string, readonly InputChange[]] => {
+    const [from, to] = [before, after].map(({ service }) =>
+      abbreviateValue(valueToJson(service.inputs.get(name) ?? null))
+    );
+    const earlier = known[name] ?? [];
+    if (sameJson(from, to)) return [name, earlier];
+    const there = asked[name] ?? [];
+    const isThere = there.length > 0 && sameJson(there.at(-1)!.to, to);
+    return [name, isThere ? there : [...earlier, { ...change, from, to }].slice(-changesMax)];
+  });
+  return Object.fromEntries(all.filter(([, changes]) => changes.length > 0));
 }

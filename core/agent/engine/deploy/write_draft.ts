@@ -8,6 +8,7 @@ import {
 import type { InstanceChange } from "../../../plan/mod.ts";
 import type { AskedSpec, ParentSpec, ServiceSpec, StateDocument } from "../../../store/mod.ts";
 import { timeText } from "../../runtime/context/agent_context.ts";
+import type { GenerationCause } from "../../runtime/context/happenings.ts";
 import { type Asking, knownAsker } from "../../runtime/context/progress.ts";
 import { freeTakenClaims } from "../../services/claims/free_claims.ts";
 import { takeClaims } from "../../services/claims/take_claims.ts";
@@ -19,7 +20,7 @@ import { readServiceState, type ServiceState } from "../../services/state/servic
 import type { EngineContext } from "../engine_context.ts";
 import { mayHaveChildren } from "./child_services.ts";
 import type { Draft } from "./draft.ts";
-import { inputChangesOf, withNewChanges } from "./input_changes.ts";
+import { inputChangesOf, withNewChanges } from "./kept_inputs.ts";
 import { isSameRequest } from "./same_request.ts";
 
 /**
@@ -168,4 +169,42 @@ export function askedNow(
   by?: string,
 ): Pick<AskedSpec, "at" | "by"> {
   return { at: timeText(clock.nowMs()), by: knownAsker(by) ?? options.hostName };
+}
+
+
+/** Limits the `changed` events that one generation records for instances. */
+const toldMax = 100;
+
+
+
+/** Notifies all hosts of a service's new generation, and records events for its changes. */
+export async function announce(
+{ bus, membership, recorder }: EngineContext,
+{ ref, instances: before }: ServiceState,
+{ generation, cause, changes, by }: Asking & { generation: number; cause: GenerationCause; changes: readonly InstanceChange[] },
+): Promise<void> {
+  bus.publish({ kind: "graph", ref });
+  membership.hint({ ref, generation });
+  const changed = changes.filter(({ change }) => change !== "unchanged").length;
+  const askedBy = knownAsker(by);
+  const asked = { generation, ...(askedBy !== undefined && { askedBy }) };
+  const data = { ...cause, ...asked, changes: changed, instances: changes.length };
+  const recorded = [recorder.record({ ref, by, type: typeOf(cause), data })];
+  const moves = changes.filter(({ change }) => change === "move");
+  const updates = changes.filter(({ change }) => change === "update");
+  for (const { id, host: to, reasons: [why] } of moves) {
+    const from = before.find((each) => each.id === id && each.want !== "absent")?.host;
+    const data = { ...asked, ...(from !== undefined && { from }), to, why };
+    recorded.push(recorder.record({ ref, item: id, by, type: "moved", data }));
+  }
+  for (const { id, reasons: [why] } of updates.slice(0, toldMax)) {
+    recorded.push(recorder.record({ ref, item: id, by, type: "changed", data: { ...asked, why } }));
+  }
+  await Promise.all(recorded);
+}
+
+function typeOf({ action }: GenerationCause) {
+  if (action === "deploy") return "deployed";
+  if (action === "delete") return "deleting";
+  return action === "fail-over" ? "failed-over" : "changed";
 }

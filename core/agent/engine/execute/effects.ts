@@ -142,27 +142,20 @@ async function write(step: Step, effect: WriteEffect, ports: EffectPorts): Promi
     const { uid, gid } = await resolveOwner(step, effect.owner, ports);
     await files.setOwner(temporary, uid, gid);
   }
-  if (effect.check !== undefined) await checkFile(step, effect.check, temporary, ports);
+  const check = effect.check?.map((word) => word.replaceAll("%s", temporary));
+if (check) await checkFile(step, check, ports);
   await files.rename(temporary, effect.path);
   await files.syncDirectory(directory);
 }
 
 /** Runs the check command on a new file. A rejected file is left in place for inspection. */
-async function checkFile(
-  step: Step,
-  check: readonly string[],
-  path: string,
-  ports: EffectPorts,
-): Promise<void> {
-  const argv = check.map((word) => word.replaceAll("%s", path));
-  const { timeoutMs } = step;
-  const result = await ports.processes.run({ argv, timeoutMs });
-  if (result.exit === 0) return;
-  refuseMissing(step, argv, result, ports);
-  failStep(step, ports, {
-    why: describeFailure(argv, result, timeoutMs),
-    fix: step.fix ?? "Correct the file in the template, then deploy the service again",
-  });
+async function checkFile(step: Step, argv: readonly string[], ports: EffectPorts): Promise<void> {
+const { timeoutMs } = step;
+const result = await ports.processes.run({ argv, timeoutMs });
+if (result.exit === 0) return;
+refuseMissing(step, argv, result, ports);
+const fix = step.fix ?? "Correct the file in the template, then deploy the service again";
+failStep(step, ports, { why: describeFailure(argv, result, timeoutMs), fix });
 }
 
 async function secretBytes(

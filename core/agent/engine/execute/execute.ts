@@ -1,3 +1,8 @@
+/**
+ * Plan execution. `execute` schedules the steps of a `HostPlan`, `runStep` performs one effect, and `executePlan`
+ * connects both to the agent's ledger and hooks. `BackgroundCommandTracker` follows long commands.
+ */
+
 import type { HostPlan } from "../../../plan/mod.ts";
 import { Execution } from "./execution.ts";
 import type { ExecutionResult, Executor } from "./executor.ts";

@@ -1,8 +1,8 @@
 import { type Problem, problem, ProblemError, toProblem } from "../../../base/mod.ts";
 import { type HostPlan, splitIntoBatches, type Step } from "../../../plan/mod.ts";
 import type { ExecutionResult, Executor, StepOutcome } from "./executor.ts";
-import { StepCompanies } from "./joined_steps.ts";
-import { type TrackedStep, trackSteps } from "./tracked_steps.ts";
+
+import { type TrackedStep, trackSteps, StepCompanies } from "./tracked_steps.ts";
 
 /**
  * One run of a plan. Each step waits in turn for its dependencies, its gate, the ledger write, its batch and a free

@@ -1,3 +1,8 @@
+/**
+ * Host planning. `HostPlanner` renders a service's files, asks plugins for each item's steps, and orders the steps
+ * into a `HostPlan`. `PluginResponseCache` avoids repeated plugin calls.
+ */
+
 import {
   type JsonObject,
   lowerFirst,
@@ -39,11 +44,11 @@ import { tellUsers } from "./tell_users.ts";
 /** Limits the rounds of attribute propagation, in case the items form a cycle. */
 const foreseeRoundsMax = 16;
 
-/**
- * A failed plugin call with up to this many items is retried item by item, so that one bad item does not block the
- * rest.
- */
+/** A failed call with up to this many items is retried item by item, so that a bad item blocks no other item. */
 const singlesMax = 256;
+/** The retry interval for a plugin server that is unavailable. */
+const againMs = 3_000;
+/** Cache options that store new responses and reuse stored responses. */
 const cached = { keeps: true, takes: true };
 
 /**
@@ -52,7 +57,6 @@ const cached = { keeps: true, takes: true };
  */
 export class HostPlanner {
   readonly #invoker: Invoker;
-  readonly #host: HostFacts;
   readonly #recent: RecentAnswers | undefined;
   readonly hooks: HookChain<PlanHooks>;
   readonly #renderedFiles: RenderedFiles | undefined;
@@ -61,26 +65,22 @@ export class HostPlanner {
 
   constructor(
     invoker: Invoker,
-    host: HostFacts,
-    { recent, renderedFiles, hooks = new HookChain() }: {
+    readonly host: HostFacts, { recent, renderedFiles, hooks = new HookChain() }: {
       readonly recent?: RecentAnswers;
       readonly renderedFiles?: RenderedFiles;
       readonly hooks?: HookChain<PlanHooks>;
     } = {},
   ) {
     this.#invoker = invoker;
-    this.#host = host;
     this.#recent = recent;
     this.#renderedFiles = renderedFiles;
     this.hooks = hooks;
   }
 
-  get host(): HostFacts {
-    return this.#host;
-  }
+  
 
   items(snapshot: ServiceSnapshot): readonly BuiltItem[] {
-    const built = this.#built.get(snapshot) ?? buildItems(snapshot, this.#host);
+    const built = this.#built.get(snapshot) ?? buildItems(snapshot, this.host);
     this.#built.set(snapshot, built);
     return this.hooks.all.reduce(
       (items, hooks) => hooks.describeItems?.(items, snapshot.clout) ?? items,
@@ -118,7 +118,7 @@ export class HostPlanner {
   /** Adds the predicted attributes of the remote instances that local items are related to. */
   async #foreseeFarEnds(snapshot: ServiceSnapshot): Promise<ServiceSnapshot> {
     const attributes = new Map(snapshot.attributes);
-    for (const { host, items } of farEnds(snapshot, this.#host)) {
+    for (const { host, items } of farEnds(snapshot, this.host)) {
       const answers = await this.#askAnew("place", snapshot, items, { ...cached, host });
       for (const [id, response] of answers.responses) attributes.set(id, response.attributes ?? {});
     }
@@ -164,7 +164,7 @@ export class HostPlanner {
     const going = askable.filter(({ item }) => item.want === "absent");
     const staying = askable.filter(({ item }) => item.want !== "absent");
     const moved = movedAway(going.map(({ item }) => item.id), snapshot.instances);
-    const here = snapshot.instances.filter(({ host }) => host === this.#host.id);
+    const here = snapshot.instances.filter(({ host }) => host === this.host.id);
     const resting = new Set(here.filter(({ rests }) => rests).map(({ id }) => id));
     const released = releasedOf(items, new Set([...moved, ...resting]));
     const all = joinAnswers(
@@ -195,7 +195,7 @@ export class HostPlanner {
     }
     const { steps, stays } = await this.keepData({
       ref: snapshot.ref,
-      steps: await tellUsers(withTexts(answers.steps, texts), snapshot, this.#host),
+      steps: await tellUsers(withTexts(answers.steps, texts), snapshot, this.host),
       items: items.map(({ item }) => item),
       moved,
       purged: new Set(here.filter(({ purges }) => purges).map(({ id }) => id)),
@@ -208,22 +208,9 @@ export class HostPlanner {
     for (const hooks of this.hooks.all) {
       wrapped = await hooks.wrapSteps?.(wrapped, start) ?? wrapped;
     }
-    const plan = arrangeHostPlan(
-      {
-        host: this.#host.id,
-        ref: snapshot.ref,
-        steps: wrapped,
-        ...(stays.length > 0 && { stays }),
-        waits: waitsOf(items),
-        later,
-        problems: [
-          ...items.flatMap((each) => obstacleProblem(each, this.#host.id)),
-          ...new Set(answers.problems.values()),
-        ],
-      },
-      released,
-      replaced,
-    );
+    const obstacles = items.flatMap((each) => obstacleProblem(each, this.host.id));
+const problems = [...obstacles, ...new Set(answers.problems.values())];
+const plan = arrangeHostPlan({ host: this.host.id, ref: snapshot.ref, steps: wrapped, ...(stays.length > 0 && { stays }), waits: waitsOf(items), later, problems }, released, replaced);
     return { plan, items, answers: { ...answers, responses: asGone(answers.responses, resting) } };
   }
 
@@ -237,7 +224,7 @@ export class HostPlanner {
     verb: Verb,
     { ref, realisers: { pins } }: Pick<ServiceSnapshot, "ref" | "realisers">,
     items: readonly BuiltItem[],
-    { keeps, takes, host = this.#host }: { keeps?: boolean; takes?: boolean; host?: HostFacts },
+    { keeps, takes, host = this.host }: { keeps?: boolean; takes?: boolean; host?: HostFacts },
   ): Promise<Answers> {
     const recent = this.#recent;
     const ask = () => this.#askAll({ verb, pins, host }, items);
@@ -259,13 +246,10 @@ export class HostPlanner {
     items: readonly BuiltItem[],
     options?: JsonObject,
   ): Promise<Answers> {
-    return this.#askAll({ verb, pins, options, host: this.#host }, items);
+    return this.#askAll({ verb, pins, options, host: this.host }, items);
   }
 
-  async #askAll(
-    question: Omit<Question, "seen">,
-    items: readonly BuiltItem[],
-  ): Promise<Answers> {
+  async #askAll(question: Question, items: readonly BuiltItem[]): Promise<Answers> {
     if (items.length > 0) await this.hooks.run("beforePluginCall");
     const groups = Map.groupBy(items, ({ plugin }) => plugin);
     const seen = items[0]?.seen;
@@ -277,11 +261,7 @@ export class HostPlanner {
     return joinAnswers(...all);
   }
 
-  async #askOne(
-    plugin: PinnedPlugin,
-    question: Question,
-    items: readonly Item[],
-  ): Promise<Answers> {
+  async #askOne(plugin: PinnedPlugin, question: Question, items: Item[]): Promise<Answers> {
     const { verb, pins, options, seen, host } = question;
     try {
       const { response, steps } = await this.#invoker.call(
@@ -292,10 +272,15 @@ export class HostPlanner {
       const responses = new Map(response.items.map((each) => [each.id, each]));
       return { responses, steps, problems: new Map() };
     } catch (error) {
-      const waiting = verb === "interact" || verb === "logs" || verb === "place"
-        ? undefined
-        : awaitingPlugin(plugin.manifest.name, items, error);
-      if (waiting) return { responses: waiting, steps: [], problems: new Map() };
+      const canWait = verb !== "interact" && verb !== "logs" && verb !== "place";
+if (canWait && error instanceof ProblemError && error.problem.code === "PLUGIN_AWAY") {
+// The plugin server is unavailable, for example during its restart. The items keep their resources.
+const { why: cause = "", fix } = error.problem;
+const why = `It waits for plugin "${plugin.manifest.name}": ${lowerFirst(cause)}`;
+const pending = { phase: "pending", fix, again: { afterMs: againMs }, why } as const;
+const responses = new Map(items.map(({ id, owned }) => [id, { id, owned, ...pending }]));
+return { responses, steps: [], problems: new Map() };
+}
       if (items.length > 1 && items.length <= singlesMax) {
         const all: Answers[] = [];
         for (const item of items) all.push(await this.#askOne(plugin, question, [item]));
@@ -421,22 +406,4 @@ function joinAnswers(...all: readonly Answers[]): Answers {
   };
 }
 
-/** The retry interval for a plugin server that is unavailable. */
-const againMs = 3_000;
 
-/**
- * Returns `pending` responses that keep the items' resources if a plugin server is unavailable. Returns `undefined` for
- * other errors.
- */
-function awaitingPlugin(
-  plugin: string,
-  items: readonly Item[],
-  error: unknown,
-): ReadonlyMap<string, ItemResponse> | undefined {
-  if (!(error instanceof ProblemError) || error.problem.code !== "PLUGIN_AWAY") return undefined;
-  const { why = "", fix } = error.problem;
-  return new Map(items.map(({ id, owned }) => [id, {
-    ...{ id, phase: "pending", owned, fix, again: { afterMs: againMs } },
-    why: `It waits for plugin "${plugin}": ${lowerFirst(why)}`,
-  }]));
-}

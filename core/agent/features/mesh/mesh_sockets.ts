@@ -27,11 +27,7 @@ export class MeshSockets {
   /** The paths of the open sockets, by item name. */
   readonly #open = new Map<string, string>();
 
-  constructor(
-    processes: Pick<Processes, "run">,
-    runtime: string,
-    doors: InstanceDoors | undefined,
-  ) {
+  constructor(processes: Pick<Processes, "run">, runtime: string, doors?: InstanceDoors) {
     this.#processes = processes;
     this.#runtime = runtime;
     this.#doors = doors;

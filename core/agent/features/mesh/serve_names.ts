@@ -37,8 +37,7 @@ export async function serveNames(
     connection(connection) {
       if (connections >= connectionsMax) return connection.close();
       connections++;
-      void converse(connection, clock, (message) => answer(message, "tcp"))
-        .finally(() => connections--);
+      void converse(connection, clock, answer).finally(() => connections--);
     },
   };
   const transport = await transports.listen(at, listener);
@@ -59,13 +58,13 @@ function limiter(clock: Clock): () => boolean {
 async function converse(
   connection: Connection,
   clock: Clock,
-  answer: (message: Uint8Array) => Promise<Uint8Array | undefined>,
+  answer: AnswerMessage,
 ): Promise<void> {
   const ended = new AbortController();
   clock.sleep(connectionMsMax, ended.signal).then(() => connection.close(), () => {});
   try {
     for await (const message of messages(connection)) {
-      const reply = await answer(message);
+      const reply = await answer(message, "tcp");
       if (reply === undefined) return;
       const framed = new Uint8Array(lengthBytes + reply.length);
       new DataView(framed.buffer).setUint16(0, reply.length);
