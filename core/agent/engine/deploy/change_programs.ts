@@ -68,7 +68,7 @@ function choosePrograms(
   fail("AGENT_NOT_SUPPORTED", {
     what: `Cannot ${verb} ${other}`,
     where: { subject: other },
-    why: "It is not a program: it exists as long as an instance uses it",
+    why: "It is not a program, and exists only as long as an instance uses it",
     fix: `Name a program: ${ids.join(", ")}`,
   });
 }

@@ -41,7 +41,7 @@ export function changedSources(
       what: `Cannot change the source of ${each.id} while ${users.join(", ")} uses it`,
       where: { host: each.host, subject: each.id },
       why:
-        `What the service has written is on "${from}": it would continue with what is on ${next}`,
+        `The service's data is on "${from}", but the service would start using the contents of ${next}`,
       fix: [
         `Stop it: khutulun service stop ${service}`,
         to === undefined

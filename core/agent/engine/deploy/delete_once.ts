@@ -18,7 +18,7 @@ import { takeInventory } from "./inventory.ts";
 import { removals } from "./placing.ts";
 import { refuseStale, unchangedAnswer, viewOf } from "./plan_view.ts";
 import type { DeleteOptions, DeployAnswer } from "./requests.ts";
-import { askedNow, type RequestOrigin, writeRequest, announce } from "./write_draft.ts";
+import { announce, askedNow, type RequestOrigin, writeRequest } from "./write_draft.ts";
 
 const readsMax = 16;
 
@@ -135,6 +135,6 @@ async function refuseUsedElsewhere(
     what: `Cannot delete service "${name}"`,
     why: `Other services connect to it: ${formatServiceList(users)}`,
     fix:
-      `Delete those first; or, to delete it all the same: khutulun service delete ${name} --confirm`,
+      `Delete those services first, or force the deletion: khutulun service delete ${name} --confirm`,
   });
 }

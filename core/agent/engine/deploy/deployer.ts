@@ -31,9 +31,16 @@ import { deleteOnce, type Deletion } from "./delete_once.ts";
 import { besideIn, type Draft, Drafter, type Drafting, type Redraft } from "./draft.ts";
 import { unlessConfirmed } from "./emptied_data.ts";
 import { refuseStale, unchangedAnswer, viewOf, withProblems } from "./plan_view.ts";
-import type { Confirmation, DeployAnswer, DeployRequest, PlannedChange, PlanView, StopOptions } from "./requests.ts";
+import type {
+  Confirmation,
+  DeployAnswer,
+  DeployRequest,
+  PlannedChange,
+  PlanView,
+  StopOptions,
+} from "./requests.ts";
 import { isCarriedOut, isNothingNew, isSamePlacement } from "./same_request.ts";
-import { askedNow, type RequestOrigin, writeDraft, announce } from "./write_draft.ts";
+import { announce, askedNow, type RequestOrigin, writeDraft } from "./write_draft.ts";
 
 /** The maximum number of attempts if concurrent writes conflict. */
 const attemptsMax = 5;
@@ -91,9 +98,9 @@ export class Deployer {
     request: DeployRequest & Pick<PlannedChange, "plan"> & Confirmation & Asking,
   ): Promise<DeployAnswer> {
     const { plan, by, confirm, ...asked } = request;
-const { turns } = asked;
-const wanted = plan ? { ...plan.request, ...(turns && { turns }) } : asked;
-return this.#transact(request.ref, () => this.#deployOnce(wanted, { plan, by, confirm }));
+    const { turns } = asked;
+    const wanted = plan ? { ...plan.request, ...(turns && { turns }) } : asked;
+    return this.#transact(request.ref, () => this.#deployOnce(wanted, { plan, by, confirm }));
   }
 
   /** Restarts instances by incrementing their revisions. A stopped instance is started only if it is named. */

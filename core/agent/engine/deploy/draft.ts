@@ -116,12 +116,13 @@ export class Drafter {
     ]);
     const { entry } = template;
     // An update, or a request without a template, inherits earlier inputs and instance counts, but not update settings.
-const inherited = !request.template || request.update ? state.asked?.spec : undefined;
-const given = { ...inherited?.inputs, ...request.inputs };
-const scale = { ...inherited?.scale, ...request.scale };
-const update = request.turns ?? request.update;
-const compile = (inputs: JsonObject) => compileRequest(this.#context, namespace, { files, entry, inputs }, state.graph?.spec);
-const { inputs, ...compiled } = await compileKeeping(state.asked?.spec, { given }, compile);
+    const inherited = !request.template || request.update ? state.asked?.spec : undefined;
+    const given = { ...inherited?.inputs, ...request.inputs };
+    const scale = { ...inherited?.scale, ...request.scale };
+    const update = request.turns ?? request.update;
+    const compile = (inputs: JsonObject) =>
+      compileRequest(this.#context, namespace, { files, entry, inputs }, state.graph?.spec);
+    const { inputs, ...compiled } = await compileKeeping(state.asked?.spec, { given }, compile);
     const { clout, comparable, profiles } = compiled;
     const beside = { ...(Object.keys(scale).length > 0 && { scale }), ...(update && { update }) };
     const parts = { state, template, upload, inputs, beside, realisers, comparable, profiles };
@@ -150,16 +151,16 @@ const { inputs, ...compiled } = await compileKeeping(state.asked?.spec, { given 
       return await compileRequest(this.#context, state.ref.namespace, request, deployed);
     };
     const keptFrom = keepsSet ? state.asked!.spec : undefined;
-const { clout, comparable, profiles, problems, inputs } = asksForNothingElse(state, spec)
-? { ...deployed!, comparable: deployed!.clout, problems: [], inputs: spec.inputs }
-: await compileKeeping(keptFrom, { earlier: spec.inputs }, compile);
+    const { clout, comparable, profiles, problems, inputs } = asksForNothingElse(state, spec)
+      ? { ...deployed!, comparable: deployed!.clout, problems: [], inputs: spec.inputs }
+      : await compileKeeping(keptFrom, { earlier: spec.inputs }, compile);
     const isAsBefore = asksForNothingElse(state, { template, inputs, plugins });
     const beside = besideIn(spec);
     const parts = { state, template, inputs, beside, realisers, comparable, profiles };
     if (clout === undefined) return { parts, problems };
     const own = await snapshots.artifactsOf(template);
     const graph = await this.#graph(parts, clout, own, { ...change, isAsBefore });
-return { parts, problems, graph: { ...graph, ...(suppose && { suppose }) } };
+    return { parts, problems, graph: { ...graph, ...(suppose && { suppose }) } };
   }
 
   async #graph(
@@ -267,10 +268,10 @@ return { parts, problems, graph: { ...graph, ...(suppose && { suppose }) } };
     // `stopped` affects no step, and older agents reject unknown fields.
     const instances = request.instances.map(({ stopped: _, ...each }) => each);
     return await Promise.all(hosts.map((host) => {
-if (host === this.#context.host) return planHere(this.#context, request, clout);
-json ??= cloutToJson(clout);
-return askPeer(this.#context, host, { ...request, instances, clout: json });
-}));
+      if (host === this.#context.host) return planHere(this.#context, request, clout);
+      json ??= cloutToJson(clout);
+      return askPeer(this.#context, host, { ...request, instances, clout: json });
+    }));
   }
 }
 

@@ -45,7 +45,7 @@ async function refuse(context: EngineContext, state: ServiceState): Promise<void
   if (isOfServices) {
     fail("AGENT_EJECT", {
       what,
-      why: "It is a child service, or has child services, which only Khutulun keeps together",
+      why: "It is a child service, or has child services, and parent and child services need Khutulun to manage them",
       fix: "Remove the Control policy from the template, and deploy it",
     });
   }
@@ -70,7 +70,7 @@ async function refuse(context: EngineContext, state: ServiceState): Promise<void
       fail("AGENT_EJECT", {
         what,
         where: { host: spec.name },
-        why: `Programs run under the agent on host "${spec.name}", and end with it`,
+        why: `Programs run as children of the agent on host "${spec.name}", and end with it`,
         fix: "Move them to a host with systemd first",
       });
     }

@@ -113,7 +113,7 @@ async function undoneRequests(
 function whyNoOther(set: readonly string[], hasUndone: boolean): string | undefined {
   if (hasUndone) return "Requests that were rolled back are skipped, unless you name one with --to";
   if (set.length === 0) return undefined;
-  return `Inputs that its instances have set stay: ${set.map((each) => `"${each}"`).join(", ")}`;
+  return `A rollback keeps the inputs that instances have set: ${set.map((each) => `"${each}"`).join(", ")}`;
 }
 
 function without(spec: ServiceSpec, inputs: readonly string[]): ServiceSpec {
@@ -158,7 +158,7 @@ function differences(
   const changed = names.filter((name) => !sameJson(before[name] ?? null, after[name] ?? null));
   return changed.map((name) => {
     if (before[name] === undefined) return `${kind} ${name}: ${show(after[name])}`;
-    if (after[name] === undefined) return `${kind} ${name}: no longer`;
+    if (after[name] === undefined) return `${kind} ${name}: removed`;
     return `${kind} ${name}: ${show(before[name])} → ${show(after[name])}`;
   });
 }

@@ -159,7 +159,7 @@ Deno.test("rollback() restores the plugin versions of the earlier request", asyn
   await deployHello(host, life, { greeting: "good evening" });
   assert.match((await history(host, life))[1].changes.join(), /plugin extra: [0-9a-f]{12}$/);
   await rollBack(host, life);
-  assert.match((await history(host, life))[2].changes.join(), /plugin extra: no longer$/);
+  assert.match((await history(host, life))[2].changes.join(), /plugin extra: removed$/);
   await life.stop();
 });
 

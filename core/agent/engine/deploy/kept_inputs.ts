@@ -1,8 +1,8 @@
-import { type JsonObject, type Problem, problem, stableJson, sameJson } from "../../../base/mod.ts";
+import { type JsonObject, type Problem, problem, sameJson, stableJson } from "../../../base/mod.ts";
 import type { Clout } from "../../../clout/mod.ts";
 import { abbreviateValue } from "../../../mesh/mod.ts";
 import { readControls } from "../../../plan/mod.ts";
-import type { ServiceSpec, AskedSpec, InputChange, Store } from "../../../store/mod.ts";
+import type { AskedSpec, InputChange, ServiceSpec, Store } from "../../../store/mod.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import { valueToJson } from "../../services/state/values.ts";
 import type { Compiled } from "./compile_request.ts";
@@ -15,8 +15,6 @@ interface AskedInputs {
   /** Inputs of an earlier request that is being restored. Values that instances have set override them. */
   readonly earlier?: JsonObject;
 }
-
-
 
 /**
  * Compiles a template, and keeps the input values that instances have set, so that a deploy does not undo an
@@ -44,7 +42,7 @@ export async function compileKeeping(
   const kept = set.filter((name) => allowed.includes(name));
   const compiled = kept.length === set.length ? all : await keeping(kept);
   const warnings = kept.map((name) => staysAsSet(name, before));
-return { ...compiled, problems: [...compiled.problems, ...warnings] };
+  return { ...compiled, problems: [...compiled.problems, ...warnings] };
 }
 
 /** Returns the names of the inputs whose last change was proposed by an instance. */
@@ -63,10 +61,9 @@ function staysAsSet(name: string, { inputs, asked }: ServiceSpec): Problem {
     severity: "warning",
     what: `Input "${name}" stays ${shown}`,
     why: `${asked.inputs![name].at(-1)!.by} has set it`,
-    fix: `To set it yourself: --input ${name}=VALUE`,
+    fix: `To override the value: --input ${name}=VALUE`,
   });
 }
-
 
 /** The length of an input's change history: enough to detect two writers that undo each other's changes. */
 const changesMax = 8;

@@ -92,7 +92,7 @@ export function failStale(saved: SavedPlan, generation: number): never {
     what: `Cannot carry out the plan of service "${formatServiceRef(saved.ref)}"`,
     why: saved.baseGeneration !== generation
       ? `It was made from generation ${saved.baseGeneration}, and the service is at ${generation}`
-      : "The same request now gives other instances, claims or steps",
-    fix: "Make a new plan, check it, and carry out that one",
+      : "The same request now produces different instances, claims or steps",
+    fix: "Create a new plan, review it, and apply the new plan",
   });
 }

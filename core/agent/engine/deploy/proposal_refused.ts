@@ -24,9 +24,9 @@ export function templateOfProposer(
   if (graph && found) return graph.spec.clout.vertexes.get(found.vertex)!.name;
   throw new ProposalRefused({
     problem: problem("MESH_NOT_ALLOWED", {
-      what: `Cannot take a proposal of ${instance}`,
-      why: "It is to stop on this host",
-      fix: "Leave the change to the copy that takes its place",
+      what: `Cannot accept a proposal from ${instance}`,
+      why: "The instance is being stopped on this host",
+      fix: "Send the proposal from the instance that replaces this instance",
     }),
   });
 }

@@ -93,9 +93,9 @@ export async function rollBackTo(
     const service = formatServiceRef(ref);
     fail("AGENT_GENERATION_INCOMPLETE", {
       what: `Cannot roll service "${service}" back to request ${generation}`,
-      why: "A package that it uses was removed meanwhile",
+      why: "A template or plugin that the request uses has been removed",
       fix:
-        `Register the package again as it was, or choose another request: khutulun service history ${service}`,
+        `Register the same version of the package again, or choose another request: khutulun service history ${service}`,
       cause: error.problem,
     });
   }

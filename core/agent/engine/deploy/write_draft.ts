@@ -117,7 +117,7 @@ async function checkData(
   const known = new Set(placesOf(before));
   if (placesOf(after).every((each) => known.has(each))) return;
   fail("STATE_CONFLICT", {
-    what: `Cannot deploy service "${formatServiceRef(ref)}": it has begun to write data meanwhile`,
+    what: `Cannot deploy service "${formatServiceRef(ref)}": an instance began to write data during the deploy`,
     fix: "Deploy it again",
   });
 }
@@ -171,17 +171,18 @@ export function askedNow(
   return { at: timeText(clock.nowMs()), by: knownAsker(by) ?? options.hostName };
 }
 
-
 /** Limits the `changed` events that one generation records for instances. */
 const toldMax = 100;
 
-
-
 /** Notifies all hosts of a service's new generation, and records events for its changes. */
 export async function announce(
-{ bus, membership, recorder }: EngineContext,
-{ ref, instances: before }: ServiceState,
-{ generation, cause, changes, by }: Asking & { generation: number; cause: GenerationCause; changes: readonly InstanceChange[] },
+  { bus, membership, recorder }: EngineContext,
+  { ref, instances: before }: ServiceState,
+  { generation, cause, changes, by }: Asking & {
+    generation: number;
+    cause: GenerationCause;
+    changes: readonly InstanceChange[];
+  },
 ): Promise<void> {
   bus.publish({ kind: "graph", ref });
   membership.hint({ ref, generation });

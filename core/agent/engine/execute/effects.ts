@@ -107,7 +107,7 @@ async function exec(
     why: describeFailure(effect.argv, result, step.timeoutMs),
     fix: knownErrors.find(([pattern]) => pattern.test(result.stderr))?.[1] ??
       (result.exit === undefined ? undefined : step.fix) ??
-      `Run the command on host "${ports.host}" to see it fail; the agent tries again automatically`,
+      `Run the command on host "${ports.host}" to see the error; the agent tries again automatically`,
   });
 }
 
@@ -143,19 +143,19 @@ async function write(step: Step, effect: WriteEffect, ports: EffectPorts): Promi
     await files.setOwner(temporary, uid, gid);
   }
   const check = effect.check?.map((word) => word.replaceAll("%s", temporary));
-if (check) await checkFile(step, check, ports);
+  if (check) await checkFile(step, check, ports);
   await files.rename(temporary, effect.path);
   await files.syncDirectory(directory);
 }
 
 /** Runs the check command on a new file. A rejected file is left in place for inspection. */
 async function checkFile(step: Step, argv: readonly string[], ports: EffectPorts): Promise<void> {
-const { timeoutMs } = step;
-const result = await ports.processes.run({ argv, timeoutMs });
-if (result.exit === 0) return;
-refuseMissing(step, argv, result, ports);
-const fix = step.fix ?? "Correct the file in the template, then deploy the service again";
-failStep(step, ports, { why: describeFailure(argv, result, timeoutMs), fix });
+  const { timeoutMs } = step;
+  const result = await ports.processes.run({ argv, timeoutMs });
+  if (result.exit === 0) return;
+  refuseMissing(step, argv, result, ports);
+  const fix = step.fix ?? "Correct the file in the template, then deploy the service again";
+  failStep(step, ports, { why: describeFailure(argv, result, timeoutMs), fix });
 }
 
 async function secretBytes(
@@ -173,7 +173,7 @@ async function secretBytes(
   failStep(step, ports, {
     why: describeFailure(source.through, result, timeoutMs),
     fix:
-      `Run "systemd-creds setup" on host "${host}" to see it fail; the agent tries again automatically`,
+      `Run "systemd-creds setup" on host "${host}" to see the error; the agent tries again automatically`,
   });
 }
 
@@ -229,7 +229,7 @@ async function resolveOwner(
     if (Number.isInteger(value)) return value;
     failStep(step, ports, {
       why: `The owner "${owner}" is unknown on the host`,
-      fix: `Make the user or group on host "${ports.host}", or name another`,
+      fix: `Create the user or group on host "${ports.host}", or name another`,
     });
   };
   const uid = await number(["getent", "passwd", user], 2);

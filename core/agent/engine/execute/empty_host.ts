@@ -42,5 +42,5 @@ function absent(operation: string, path: string): Promise<never> {
 }
 
 function refused(operation: string, path: string): Promise<never> {
-  return Promise.reject(new FileError("EROFS", operation, path, "this host is only imagined"));
+  return Promise.reject(new FileError("EROFS", operation, path, "the host is simulated for planning"));
 }

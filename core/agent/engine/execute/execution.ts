@@ -2,7 +2,7 @@ import { type Problem, problem, ProblemError, toProblem } from "../../../base/mo
 import { type HostPlan, splitIntoBatches, type Step } from "../../../plan/mod.ts";
 import type { ExecutionResult, Executor, StepOutcome } from "./executor.ts";
 
-import { type TrackedStep, trackSteps, StepCompanies } from "./tracked_steps.ts";
+import { StepCompanies, type TrackedStep, trackSteps } from "./tracked_steps.ts";
 
 /**
  * One run of a plan. Each step waits in turn for its dependencies, its gate, the ledger write, its batch and a free
@@ -201,6 +201,6 @@ export function abortedProblem(plan: Pick<HostPlan, "host">, step: Step): Proble
     severity: "warning",
     what: `Did not ${step.why}`,
     where: { host: plan.host, subject: step.item },
-    why: "The agent stops, or the service has a newer generation",
+    why: "The agent is shutting down, or the service has a newer generation",
   });
 }

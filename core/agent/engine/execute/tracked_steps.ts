@@ -54,7 +54,6 @@ export function trackSteps({ steps, waits }: HostPlan): ReadonlyMap<string, Trac
   return tracked;
 }
 
-
 /** How long a batch waits for steps whose dependencies are still running. */
 const lingerMs = 100;
 

@@ -6,7 +6,12 @@ import type { Realisers } from "../../services/packages/realisers.ts";
 import type { Answers } from "./recent_answers.ts";
 
 interface Planner {
-ask(verb: Verb, realisers: Pick<Realisers, "pins">, items: readonly BuiltItem[], options?: JsonObject): Promise<Answers>;
+  ask(
+    verb: Verb,
+    realisers: Pick<Realisers, "pins">,
+    items: readonly BuiltItem[],
+    options?: JsonObject,
+  ): Promise<Answers>;
 }
 
 /**

@@ -65,7 +65,8 @@ export class HostPlanner {
 
   constructor(
     invoker: Invoker,
-    readonly host: HostFacts, { recent, renderedFiles, hooks = new HookChain() }: {
+    readonly host: HostFacts,
+    { recent, renderedFiles, hooks = new HookChain() }: {
       readonly recent?: RecentAnswers;
       readonly renderedFiles?: RenderedFiles;
       readonly hooks?: HookChain<PlanHooks>;
@@ -76,8 +77,6 @@ export class HostPlanner {
     this.#renderedFiles = renderedFiles;
     this.hooks = hooks;
   }
-
-  
 
   items(snapshot: ServiceSnapshot): readonly BuiltItem[] {
     const built = this.#built.get(snapshot) ?? buildItems(snapshot, this.host);
@@ -189,7 +188,7 @@ export class HostPlanner {
     for (const [item, why] of waiting) if (!held.has(item)) later.push({ item, ...why });
     for (const [id, response] of answers.responses) {
       if (response.again !== undefined) {
-        const why = response.why ?? "its plugin looks again after these steps";
+        const why = response.why ?? "its plugin plans more steps after these steps have run";
         later.push({ item: id, code: "WAIT_PLUGIN", why });
       }
     }
@@ -209,8 +208,20 @@ export class HostPlanner {
       wrapped = await hooks.wrapSteps?.(wrapped, start) ?? wrapped;
     }
     const obstacles = items.flatMap((each) => obstacleProblem(each, this.host.id));
-const problems = [...obstacles, ...new Set(answers.problems.values())];
-const plan = arrangeHostPlan({ host: this.host.id, ref: snapshot.ref, steps: wrapped, ...(stays.length > 0 && { stays }), waits: waitsOf(items), later, problems }, released, replaced);
+    const problems = [...obstacles, ...new Set(answers.problems.values())];
+    const plan = arrangeHostPlan(
+      {
+        host: this.host.id,
+        ref: snapshot.ref,
+        steps: wrapped,
+        ...(stays.length > 0 && { stays }),
+        waits: waitsOf(items),
+        later,
+        problems,
+      },
+      released,
+      replaced,
+    );
     return { plan, items, answers: { ...answers, responses: asGone(answers.responses, resting) } };
   }
 
@@ -273,14 +284,14 @@ const plan = arrangeHostPlan({ host: this.host.id, ref: snapshot.ref, steps: wra
       return { responses, steps, problems: new Map() };
     } catch (error) {
       const canWait = verb !== "interact" && verb !== "logs" && verb !== "place";
-if (canWait && error instanceof ProblemError && error.problem.code === "PLUGIN_AWAY") {
-// The plugin server is unavailable, for example during its restart. The items keep their resources.
-const { why: cause = "", fix } = error.problem;
-const why = `It waits for plugin "${plugin.manifest.name}": ${lowerFirst(cause)}`;
-const pending = { phase: "pending", fix, again: { afterMs: againMs }, why } as const;
-const responses = new Map(items.map(({ id, owned }) => [id, { id, owned, ...pending }]));
-return { responses, steps: [], problems: new Map() };
-}
+      if (canWait && error instanceof ProblemError && error.problem.code === "PLUGIN_AWAY") {
+        // The plugin server is unavailable, for example during its restart. The items keep their resources.
+        const { why: cause = "", fix } = error.problem;
+        const why = `It waits for plugin "${plugin.manifest.name}": ${lowerFirst(cause)}`;
+        const pending = { phase: "pending", fix, again: { afterMs: againMs }, why } as const;
+        const responses = new Map(items.map(({ id, owned }) => [id, { id, owned, ...pending }]));
+        return { responses, steps: [], problems: new Map() };
+      }
       if (items.length > 1 && items.length <= singlesMax) {
         const all: Answers[] = [];
         for (const item of items) all.push(await this.#askOne(plugin, question, [item]));
@@ -405,5 +416,3 @@ function joinAnswers(...all: readonly Answers[]): Answers {
     problems: new Map(all.flatMap((each) => [...each.problems])),
   };
 }
-
-

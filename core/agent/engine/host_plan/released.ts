@@ -89,5 +89,5 @@ export function inUse(
   const user = items.size > 0 ? [...users].find((id) => !isPlannedOrDown(id)) : undefined;
   return user === undefined
     ? undefined
-    : { code: "WAIT_USED", why: `${user} may use it, and still runs as before` };
+    : { code: "WAIT_USED", why: `${user} may use it, and has not been updated yet` };
 }

@@ -336,7 +336,7 @@ Deno.test("rollback() lists the inputs that it keeps if only instances have made
   await settle(host, life, () => mesh.propose(client, greet("hello", "good night")));
   const answer = useCases.services.rollback(helloRef, {}).catch(({ problem }) => problem);
   const { why } = await host.clock.run(answer);
-  assert.equal(why, 'Inputs that its instances have set stay: "greeting"');
+  assert.equal(why, 'A rollback keeps the inputs that instances have set: "greeting"');
   await life.stop();
 });
 

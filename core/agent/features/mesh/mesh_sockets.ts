@@ -78,7 +78,7 @@ export class MeshSockets {
       what: `Cannot give ${id} its socket`,
       where: { subject: id },
       why: `User "${user}" does not exist on this host`,
-      fix: "Create the user (useradd), or run the process as another",
+      fix: "Create the user (useradd), or run the process as another user",
     });
   }
 }

@@ -49,11 +49,11 @@ export class Reports {
     const characters = JSON.stringify(attributes).length;
     if (names > namesMax || characters > charactersMax) {
       fail("MESH_TOO_MUCH", {
-        what: `Cannot keep the attributes of ${instance}`,
+        what: `Cannot store the attributes of ${instance}`,
         why: names > namesMax
-          ? `They are ${names}, and ${namesMax} are allowed`
-          : `They have ${characters} characters, and ${charactersMax} are allowed`,
-        fix: "Report less: what others decide on",
+          ? `There are ${names} attributes, and the limit is ${namesMax}`
+          : `The attributes have ${characters} characters, and the limit is ${charactersMax}`,
+        fix: "Report only the attributes that other instances need",
       });
     }
     const key = formatServiceRef(ref);

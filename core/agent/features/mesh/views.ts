@@ -82,7 +82,7 @@ export class Views {
     const found = here.find(({ want }) => want !== "absent") ?? here[0];
     if (!found) {
       fail("AGENT_SERVICE_UNKNOWN", {
-        what: `Cannot show what ${instance} may know`,
+        what: `Cannot build the mesh view of ${instance}`,
         why: `Service "${formatServiceRef(ref)}" has no such instance on this host any more`,
       });
     }
