@@ -12,7 +12,7 @@ const servicesMax = 1_000;
  */
 export class ChangeAges {
   readonly #clock: Pick<Clock, "nowMs" | "monotonicMs">;
-  readonly #looks = new LruCache<Look>({ entriesMax: servicesMax });
+  readonly #lastChecks = new LruCache<LastCheck>({ entriesMax: servicesMax });
 
   constructor(clock: Pick<Clock, "nowMs" | "monotonicMs">) {
     this.#clock = clock;
@@ -25,7 +25,7 @@ export class ChangeAges {
   ): ReadonlyMap<string, readonly (InputChange & { readonly ageMs: number })[]> {
     const key = formatServiceRef(ref);
     const nowMs = this.#clock.monotonicMs();
-    const before = this.#looks.get(key);
+    const before = this.#lastChecks.get(key);
     const agoMs = before ? nowMs - before.atMs : Infinity;
     const since = new Map<string, number>();
     const aged = new Map(
@@ -39,7 +39,7 @@ export class ChangeAges {
         }),
       ]),
     );
-    this.#looks.set(key, { atMs: nowMs, since });
+    this.#lastChecks.set(key, { atMs: nowMs, since });
     return aged;
   }
 
@@ -50,7 +50,7 @@ export class ChangeAges {
 }
 
 /** The time of the last check of a service, and the start time of each change, by the monotonic clock. */
-interface Look {
+interface LastCheck {
   readonly atMs: number;
   readonly since: ReadonlyMap<string, number>;
 }

@@ -4,7 +4,7 @@ import type { ServiceState } from "../../services/state/service_state.ts";
 import type { Redraft } from "./draft.ts";
 
 /** Restarts the named instances, or else all running programs. A named instance that is stopped is started. */
-export function toRestart(state: ServiceState, names: readonly string[]): Redraft {
+export function restartChange(state: ServiceState, names: readonly string[]): Redraft {
   const there = state.instances.filter(({ want }) => want !== "absent");
   const ids = there.map(({ id }) => id);
   const unknown = names.find((each) => !ids.includes(each));
@@ -24,7 +24,7 @@ export function toRestart(state: ServiceState, names: readonly string[]): Redraf
 }
 
 /** Stops the selected programs. Returns `undefined` if none is running. */
-export function toStop(
+export function stopChange(
   state: ServiceState,
   names: readonly string[],
   stopped: Stopped,
@@ -37,7 +37,7 @@ export function toStop(
 }
 
 /** Starts the selected programs. Returns `undefined` if none is stopped. */
-export function toStart(state: ServiceState, names: readonly string[]): Redraft | undefined {
+export function startChange(state: ServiceState, names: readonly string[]): Redraft | undefined {
   const stopped = choosePrograms(state, names, "start").filter((each) => stoppedBy(each));
   if (stopped.length === 0) return undefined;
   return { stops: new Map(stopped.map(({ id }) => [id, undefined])) };

@@ -20,15 +20,15 @@ import type { ChildRequestSpec, InputChange } from "../../../store/mod.ts";
 import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { ChangeAges } from "./change_ages.ts";
-import { childrenOf, servicesAbove, whyWithParent } from "./child_services.ts";
-import { fromTo, isSameWish, withChange } from "./child_wish.ts";
+import { ancestorsOf, childrenOf, whyWithParent } from "./child_services.ts";
+import { appendChange, changeValues, isSameChildRequest } from "./child_requests.ts";
 import type { Deployer } from "./deployer.ts";
 import { findTemplate, readTemplate } from "./find_template.ts";
 import { ProposalRefused, templateOfProposer } from "./proposal_refused.ts";
 import type { DeployAnswer } from "./requests.ts";
 import { askedNow } from "./write_draft.ts";
 
-interface Asked {
+interface ChildTarget {
   readonly parent: ServiceRef;
   readonly instance: string;
   readonly service: string;
@@ -52,13 +52,13 @@ export class ChildProposals {
    * Deploys a child service. Repeating a request has no effect, even if a user has since changed the child. Throws
    * `ProposalRefused`.
    */
-  async deploy(asked: Asked, request: ChildRequest, dryRun?: boolean): Promise<DeployAnswer> {
+  async deploy(asked: ChildTarget, request: ChildRequest, dryRun?: boolean): Promise<DeployAnswer> {
     const why = request.why && visibleLine(request.why);
     const by = nameOf(asked);
     const ref = refOf(asked);
     const answer = await this.#deployer.deployChild(
       ref,
-      (state) => this.#wanted(asked, { ...request, why }, state),
+      (state) => this.#decideDeploy(asked, { ...request, why }, state),
       { by, why, isProposed: true, dryRun },
     );
     if (answer.changed) await this.#checkParent(asked.parent, ref);
@@ -66,7 +66,7 @@ export class ChildProposals {
   }
 
   /** Deletes a child service. A missing child is not an error, because callers retry if a response is lost. */
-  async delete(asked: Asked, reason?: string, dryRun?: boolean): Promise<DeployAnswer> {
+  async delete(asked: ChildTarget, reason?: string, dryRun?: boolean): Promise<DeployAnswer> {
     const why = reason && visibleLine(reason);
     const by = nameOf(asked);
     const check = (state: ServiceState) => this.#checkDeletion(asked, why, state);
@@ -82,7 +82,7 @@ export class ChildProposals {
   }
 
   /** Returns the deploy to run, or `undefined` if the request equals the last request and was completed. */
-  async #wanted(asked: Asked, request: ChildRequest, state: ServiceState) {
+  async #decideDeploy(asked: ChildTarget, request: ChildRequest, state: ServiceState) {
     const { ref } = state;
     const proposer = await this.#proposer(asked);
     const isThere = state.asked !== undefined && !state.asked.spec.deleting;
@@ -90,7 +90,7 @@ export class ChildProposals {
     const namesake = state.asked && { parent: known?.service };
     const parent: Parent = {
       ...proposer.parent,
-      depth: namesake ? 0 : (await servicesAbove(this.#context, asked.parent)).length,
+      depth: namesake ? 0 : (await ancestorsOf(this.#context, asked.parent)).length,
       children: namesake ? 0 : (await childrenOf(this.#context, asked.parent)).length,
     };
     const refusal = refuseChild(asked.service, request, proposer, { parent, namesake });
@@ -100,7 +100,7 @@ export class ChildProposals {
     const { template, inputs } = request;
     const wish: ChildRequestSpec = { template, digest: found.digest, inputs };
     const last = isThere ? known!.wish : undefined;
-    const isSame = last !== undefined && isSameWish(last, wish);
+    const isSame = last !== undefined && isSameChildRequest(last, wish);
     if (isSame && state.graph?.spec.serviceGeneration === state.asked?.generation) return undefined;
     const change = this.#change(proposer, known?.wish, wish);
     // A repeated request resumes an interrupted deploy, so it is not rate-limited.
@@ -121,12 +121,16 @@ export class ChildProposals {
         service: asked.parent.service,
         by: last ? known!.by : proposer.by,
         wish,
-        changes: isSame ? known!.changes : withChange(known, change),
+        changes: isSame ? known!.changes : appendChange(known, change),
       },
     };
   }
 
-  async #checkDeletion(asked: Asked, why: string | undefined, state: ServiceState): Promise<void> {
+  async #checkDeletion(
+    asked: ChildTarget,
+    why: string | undefined,
+    state: ServiceState,
+  ): Promise<void> {
     const proposer = await this.#proposer(asked);
     const known = state.asked?.spec.asked.parent;
     const template = known?.wish.template ?? "";
@@ -140,7 +144,7 @@ export class ChildProposals {
     this.#checkRateLimit(state, change, template, proposer);
   }
 
-  async #proposer(asked: Asked): Promise<ParentProposer> {
+  async #proposer(asked: ChildTarget): Promise<ParentProposer> {
     const { parent: ref, instance } = asked;
     const { host, membership, store } = this.#context;
     const state = await readServiceState(store, ref, membership, "newest");
@@ -150,7 +154,7 @@ export class ChildProposals {
   }
 
   #change({ by }: Proposer, from?: ChildRequestSpec, to?: ChildRequestSpec): InputChange {
-    return { ...askedNow(this.#context, by), ...fromTo(from, to), isProposed: true };
+    return { ...askedNow(this.#context, by), ...changeValues(from, to), isProposed: true };
   }
 
   #checkRateLimit(
@@ -181,10 +185,10 @@ export class ChildProposals {
   }
 }
 
-function refOf({ parent, service }: Asked): ServiceRef {
+function refOf({ parent, service }: ChildTarget): ServiceRef {
   return { namespace: parent.namespace, service };
 }
 
-function nameOf({ parent, instance }: Asked): string {
+function nameOf({ parent, instance }: ChildTarget): string {
   return `${formatServiceRef(parent)}/${instance}`;
 }

@@ -72,7 +72,7 @@ export function mayHaveChildren({ asked, graph }: Pick<ServiceState, "asked" | "
 }
 
 /** Returns the names of a service's ancestors, starting with its parent. */
-export async function servicesAbove(
+export async function ancestorsOf(
   { store }: { readonly store: Pick<Store, "asked"> },
   ref: ServiceRef,
 ): Promise<string[]> {
@@ -95,7 +95,7 @@ export function formatServiceList(refs: readonly ServiceRef[]): string {
 }
 
 /** Returns a warning that lists the child services that are deleted with their parent. */
-export function tellChildren(children: readonly ServiceRef[]): Problem[] {
+export function childDeletionWarnings(children: readonly ServiceRef[]): Problem[] {
   if (children.length === 0) return [];
 
   return [problem("AGENT_CHILDREN_DELETED", {
@@ -105,7 +105,9 @@ export function tellChildren(children: readonly ServiceRef[]): Problem[] {
 }
 
 /** Returns a warning if a user deploys a template under the name of an existing child service. */
-export function warnOfParent({ ref, asked }: Pick<ServiceState, "ref" | "asked">): Problem[] {
+export function childServiceWarnings(
+  { ref, asked }: Pick<ServiceState, "ref" | "asked">,
+): Problem[] {
   const parent = asked?.spec.deleting ? undefined : asked?.spec.asked.parent;
   if (parent === undefined) return [];
   return [problem("AGENT_CHILD_SERVICE", {

@@ -12,13 +12,13 @@ import { heldData } from "../../services/data/held_data.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
 
-import { formatServiceList, servicesAbove } from "./child_services.ts";
+import { ancestorsOf, formatServiceList } from "./child_services.ts";
 import type { Drafter } from "./draft.ts";
 import { takeInventory } from "./inventory.ts";
 import { removals } from "./placing.ts";
-import { refuseStale, unchangedAnswer, viewOf } from "./plan_view.ts";
+import { refuseStale, toPlanView, unchangedAnswer } from "./plan_view.ts";
 import type { DeleteOptions, DeployAnswer } from "./requests.ts";
-import { announce, askedNow, type RequestOrigin, writeRequest } from "./write_draft.ts";
+import { announceGeneration, askedNow, type RequestOrigin, writeRequest } from "./write_draft.ts";
 
 const readsMax = 16;
 
@@ -77,7 +77,7 @@ export async function deleteOnce(
   const hosts = isEjected ? [] : await drafter.removalPlans(state, instances);
   const problems = [...service.problems, ...hosts.flatMap((each) => each.problems)];
   const { clout } = state.graph.spec;
-  const plan = viewOf({ ref }, { service, hosts, problems, clout });
+  const plan = toPlanView({ ref }, { service, hosts, problems, clout });
   if (saved) refuseStale(saved, plan);
   if (dryRun) return { generation, changed: false, plan, problems };
 
@@ -102,7 +102,7 @@ export async function deleteOnce(
   const written = await store.graph(ref).write(graph, generation, { read: state.graph });
   const { changes } = plan.service;
   const cause = { action: "delete", ...(why !== undefined && { why }) } as const;
-  await announce(context, state, { generation: written.generation, cause, changes, by });
+  await announceGeneration(context, state, { generation: written.generation, cause, changes, by });
   return { generation: written.generation, changed: true, plan, problems };
 }
 
@@ -126,7 +126,7 @@ async function refuseUsedElsewhere(
     const clout = (await store.graph(other).listed().catch(skipDamaged))?.spec.clout;
     const named = clout ? [...externalNodesIn(clout).values()] : [];
     const isUser = named.some(({ service }) => service === ref.service);
-    return isUser && !(await servicesAbove({ store }, other)).includes(ref.service) ? [other] : [];
+    return isUser && !(await ancestorsOf({ store }, other)).includes(ref.service) ? [other] : [];
   });
   const users = used.flat();
   if (users.length === 0) return;

@@ -25,12 +25,17 @@ import {
 } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
 
-import { toRestart, toStart, toStop } from "./change_programs.ts";
-import { childrenOf, deleteChildren, mayHaveChildren, tellChildren } from "./child_services.ts";
+import { restartChange, startChange, stopChange } from "./change_programs.ts";
+import {
+  childDeletionWarnings,
+  childrenOf,
+  deleteChildren,
+  mayHaveChildren,
+} from "./child_services.ts";
 import { deleteOnce, type Deletion } from "./delete_once.ts";
-import { besideIn, type Draft, Drafter, type Drafting, type Redraft } from "./draft.ts";
+import { type Draft, type DraftBasis, Drafter, type Redraft, settingsOf } from "./draft.ts";
 import { unlessConfirmed } from "./emptied_data.ts";
-import { refuseStale, unchangedAnswer, viewOf, withProblems } from "./plan_view.ts";
+import { refuseStale, toPlanView, unchangedAnswer, withProblems } from "./plan_view.ts";
 import type {
   Confirmation,
   DeployAnswer,
@@ -39,8 +44,8 @@ import type {
   PlanView,
   StopOptions,
 } from "./requests.ts";
-import { isCarriedOut, isNothingNew, isSamePlacement } from "./same_request.ts";
-import { announce, askedNow, type RequestOrigin, writeDraft } from "./write_draft.ts";
+import { isDeployed, isSamePlacement, isUpToDate } from "./same_request.ts";
+import { announceGeneration, askedNow, type RequestOrigin, writeDraft } from "./write_draft.ts";
 
 /** The maximum number of attempts if concurrent writes conflict. */
 const attemptsMax = 5;
@@ -51,14 +56,14 @@ interface ChangeOptions extends RequestOrigin, PlannedChange, Confirmation {
 }
 
 /** A change to a service, with the fields that it sets in the request record. */
-type Decided = Redraft & Pick<RequestOrigin, "parent" | "rollbackTo">;
+type DecidedChange = Redraft & Pick<RequestOrigin, "parent" | "rollbackTo">;
 
-interface ChildDeploy extends Drafting, Required<Pick<RequestOrigin, "parent">> {
+interface ChildDeploy extends DraftBasis, Required<Pick<RequestOrigin, "parent">> {
   readonly request: DeployRequest;
 }
 
 /** Errors that cause a retry. `STATE_MISSING` means that the service was removed between two writes. */
-const redone = new Set(["STATE_CONFLICT", "STATE_MISSING", "AGENT_CLAIM_HELD"]);
+const conflictCodes = new Set(["STATE_CONFLICT", "STATE_MISSING", "AGENT_CLAIM_HELD"]);
 
 /**
  * Turns a request into a new generation of a service's desired graph.
@@ -72,7 +77,7 @@ export class Deployer {
   readonly #context: EngineContext;
   readonly #drafter: Drafter;
   /** Counts the deploys in progress by service. The claims of these services may be ahead of their graphs. */
-  readonly #underway = new Map<string, number>();
+  readonly #inProgress = new Map<string, number>();
 
   constructor(context: EngineContext) {
     this.#context = context;
@@ -80,18 +85,18 @@ export class Deployer {
   }
 
   isUnderway(ref: ServiceRef): boolean {
-    return this.#underway.has(formatServiceRef(ref));
+    return this.#inProgress.has(formatServiceRef(ref));
   }
 
   async plan(request: DeployRequest): Promise<PlanView> {
     const draft = await this.#drafter.draft(request);
-    return { ...viewOf(request, draft), ...(isNothingNew(draft) && { isUpToDate: true }) };
+    return { ...toPlanView(request, draft), ...(isUpToDate(draft) && { isUpToDate: true }) };
   }
 
   /** Plans as if the hosts had no resources of the service yet. The service keeps its claims. */
   async planFresh(request: DeployRequest): Promise<PlanView> {
     const drafter = new Drafter(this.#context, { isFresh: true });
-    return viewOf(request, await drafter.draft(request));
+    return toPlanView(request, await drafter.draft(request));
   }
 
   deploy(
@@ -109,7 +114,12 @@ export class Deployer {
     instances: readonly string[],
     asking: PlannedChange & Asking = {},
   ): Promise<DeployAnswer> {
-    return this.change(ref, { action: "restart" }, (state) => toRestart(state, instances), asking);
+    return this.change(
+      ref,
+      { action: "restart" },
+      (state) => restartChange(state, instances),
+      asking,
+    );
   }
 
   /** Stops the named programs, or all programs. They keep their placement until a user starts them. */
@@ -118,7 +128,7 @@ export class Deployer {
     { instances = [], ...asking }: StopOptions & Asking,
   ): Promise<DeployAnswer> {
     const stop = (state: ServiceState) =>
-      toStop(state, instances, askedNow(this.#context, asking.by));
+      stopChange(state, instances, askedNow(this.#context, asking.by));
     return this.change(ref, { action: "stop" }, stop, asking);
   }
 
@@ -127,7 +137,7 @@ export class Deployer {
     ref: ServiceRef,
     { instances = [], ...asking }: StopOptions & Asking,
   ): Promise<DeployAnswer> {
-    return this.change(ref, { action: "start" }, (state) => toStart(state, instances), asking);
+    return this.change(ref, { action: "start" }, (state) => startChange(state, instances), asking);
   }
 
   /** Restores data that was set aside. */
@@ -183,11 +193,11 @@ export class Deployer {
     if (!before) return answer;
     if (options.dryRun) {
       const children = mayHaveChildren(before) ? await childrenOf(this.#context, ref) : [];
-      return withProblems(answer, tellChildren(children));
+      return withProblems(answer, childDeletionWarnings(children));
     }
     try {
       const children = await this.deleteChildren(before, options.forget);
-      return { ...answer, problems: [...answer.problems, ...tellChildren(children)] };
+      return { ...answer, problems: [...answer.problems, ...childDeletionWarnings(children)] };
     } catch (error) {
       // The service's hosts delete the children before they finish the deletion.
       const { what, why } = toProblem(error, "delete a child service");
@@ -222,15 +232,15 @@ export class Deployer {
 
   async #deployOnce(
     request: DeployRequest,
-    { plan: saved, dryRun, confirm, state, source, ...asking }: ChangeOptions & Drafting,
+    { plan: saved, dryRun, confirm, state, source, ...asking }: ChangeOptions & DraftBasis,
   ): Promise<DeployAnswer> {
     const draft = await this.#drafter.draft(request, { state, source });
-    const plan = viewOf(request, draft);
+    const plan = toPlanView(request, draft);
     const generation = draft.state.graph?.generation ?? 0;
     const problems = unlessConfirmed(plan.problems, confirm || dryRun);
     if (hasErrors(problems)) return { generation, changed: false, plan, problems };
     if (saved) refuseStale(saved, plan);
-    if (isNothingNew(draft) || dryRun) return { generation, changed: false, plan, problems };
+    if (isUpToDate(draft) || dryRun) return { generation, changed: false, plan, problems };
     // A deploy during a deletion creates a new service, so the old service's children must still be deleted.
     if (await isBeingDeleted(this.#context.store, draft.state)) {
       await this.deleteChildren(draft.state);
@@ -250,7 +260,7 @@ export class Deployer {
     const { changes } = plan.service;
     const generation = await writeDraft(this.#context, draft, changes, origin);
     const by = origin.isProposed ? undefined : origin.by; // the cause names the proposing instance
-    await announce(this.#context, draft.state, { generation, cause, changes, by });
+    await announceGeneration(this.#context, draft.state, { generation, cause, changes, by });
     return { generation, changed: true, plan, problems: plan.problems };
   }
 
@@ -258,7 +268,7 @@ export class Deployer {
   change(
     ref: ServiceRef,
     cause: GenerationCause,
-    change: (state: ServiceState) => Decided | undefined | Promise<Decided | undefined>,
+    change: (state: ServiceState) => DecidedChange | undefined | Promise<DecidedChange | undefined>,
     { dryRun = false, plan: saved, confirm, isNothing, ...asking }: ChangeOptions = {},
   ): Promise<DeployAnswer> {
     return this.#transact(ref, async () => {
@@ -276,8 +286,8 @@ export class Deployer {
       const wanted = await change(state);
       if (wanted === undefined) return unchangedAnswer(state, { plan: saved, dryRun });
       const { parent, rollbackTo, ...redraft } = wanted;
-      const draft = await this.#drafter.redraft(state, redraft);
-      const plan = viewOf({ ref }, draft);
+      const draft = await this.#drafter.draftChange(state, redraft);
+      const plan = toPlanView({ ref }, draft);
       // Only a new request needs confirmation. A failover must not be refused because of a request that is already stored.
       const isConfirmed = confirm || dryRun || wanted.spec === undefined;
       const problems = unlessConfirmed(plan.problems, isConfirmed);
@@ -286,9 +296,9 @@ export class Deployer {
       const isSame = isNothing
         ? isNothing(state.graph.spec.clout, draft.clout!)
         : isSamePlacement(draft.service.instances, state.instances) &&
-          sameJson(draft.beside, besideIn(state.asked.spec)) &&
+          sameJson(draft.settings, settingsOf(state.asked.spec)) &&
           (wanted.spec === undefined ||
-            isCarriedOut(state, { ...wanted.spec, inputs: draft.inputs }));
+            isDeployed(state, { ...wanted.spec, inputs: draft.inputs }));
       if (isSame || dryRun) return { generation, changed: false, plan, problems };
       return await this.#commit(draft, plan, cause, { parent, rollbackTo, ...asking });
     });
@@ -301,20 +311,20 @@ export class Deployer {
   /** Runs a read-decide-write cycle, and repeats the cycle if it conflicts with a concurrent write. */
   async #transact(ref: ServiceRef, decide: () => Promise<DeployAnswer>): Promise<DeployAnswer> {
     const key = formatServiceRef(ref);
-    this.#underway.set(key, (this.#underway.get(key) ?? 0) + 1);
+    this.#inProgress.set(key, (this.#inProgress.get(key) ?? 0) + 1);
     try {
       for (let attempt = 1;; attempt++) {
         try {
           return await decide();
         } catch (error) {
-          const isConflict = error instanceof ProblemError && redone.has(error.problem.code);
+          const isConflict = error instanceof ProblemError && conflictCodes.has(error.problem.code);
           if (!isConflict || attempt >= attemptsMax) throw error;
         }
       }
     } finally {
-      const left = this.#underway.get(key)! - 1;
-      if (left === 0) this.#underway.delete(key);
-      else this.#underway.set(key, left);
+      const left = this.#inProgress.get(key)! - 1;
+      if (left === 0) this.#inProgress.delete(key);
+      else this.#inProgress.set(key, left);
     }
   }
 }

@@ -28,13 +28,18 @@ import { missingSecrets } from "../../services/state/secrets_read.ts";
 import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { changedSources } from "./changed_sources.ts";
-import { warnOfParent } from "./child_services.ts";
+import { childServiceWarnings } from "./child_services.ts";
 import { type Compiled, compileRequest } from "./compile_request.ts";
 import { emptiedData } from "./emptied_data.ts";
-import { findTemplate, readTemplate, type TemplateSource, unstoredOf } from "./find_template.ts";
+import {
+  findTemplate,
+  inlineUploadedFiles,
+  readTemplate,
+  type TemplateSource,
+} from "./find_template.ts";
 import { takeInventory } from "./inventory.ts";
-import { compileKeeping } from "./kept_inputs.ts";
-import { askPlacing, type PlacingChange, type PlacingRequest } from "./placing.ts";
+import { compileWithProposedInputs } from "./proposed_inputs.ts";
+import { askPlacing, type PlacementChange, type PlacementRequest } from "./placing.ts";
 import { planHere } from "./plan_here.ts";
 import type { DeployRequest } from "./requests.ts";
 
@@ -46,7 +51,7 @@ export interface Draft extends Compiled {
   readonly upload?: PackageFiles;
   readonly inputs: JsonObject;
   /** The rest of the request, other than the template and inputs. */
-  readonly beside: Beside;
+  readonly settings: RequestSettings;
   readonly realisers: Realisers;
   readonly service: ServicePlan;
   readonly hosts: readonly HostPlan[];
@@ -57,21 +62,21 @@ type DraftParts = Omit<Draft, "clout" | "service" | "hosts" | "problems">;
 /** A draft before placement. `graph` is absent if the template has errors. */
 export interface Prepared {
   readonly parts: DraftParts;
-  readonly graph?: PlacingRequest;
+  readonly graph?: PlacementRequest;
   readonly problems: readonly Problem[];
 }
 
-export type Beside = Pick<ServiceSpec, "scale" | "update" | "rolledBack">;
+export type RequestSettings = Pick<ServiceSpec, "scale" | "update" | "rolledBack">;
 
 /** A change to a deployed service. `spec` replaces the service's request. */
-export interface Redraft extends Omit<PlacingChange, "scale" | "isAsBefore"> {
+export interface Redraft extends Omit<PlacementChange, "scale" | "isAsBefore"> {
   readonly spec?: ServiceSpec;
   /** Inputs that instances have set keep their values, even if `spec` has other values. */
   readonly keepsSet?: boolean;
-  readonly suppose?: PlacingRequest["suppose"];
+  readonly suppose?: PlacementRequest["suppose"];
 }
 
-export interface Drafting {
+export interface DraftBasis {
   readonly state?: ServiceState;
   /** The stored package to use, instead of resolving the request's template. */
   readonly source?: TemplateSource["ref"];
@@ -92,12 +97,12 @@ export class Drafter {
     this.#isFresh = options.isFresh ?? false;
   }
 
-  async draft(request: DeployRequest, known: Drafting = {}): Promise<Draft> {
+  async draft(request: DeployRequest, known: DraftBasis = {}): Promise<Draft> {
     return await this.#finish(await this.prepare(request, known));
   }
 
   /** Resolves and compiles the requested template. Does not place instances. */
-  async prepare(request: DeployRequest, known: Drafting = {}): Promise<Prepared> {
+  async prepare(request: DeployRequest, known: DraftBasis = {}): Promise<Prepared> {
     const { catalog, membership, snapshots, store } = this.#context;
     checkRef(request.ref);
     const state = known.state ??
@@ -122,20 +127,24 @@ export class Drafter {
     const update = request.turns ?? request.update;
     const compile = (inputs: JsonObject) =>
       compileRequest(this.#context, namespace, { files, entry, inputs }, state.graph?.spec);
-    const { inputs, ...compiled } = await compileKeeping(state.asked?.spec, { given }, compile);
+    const { inputs, ...compiled } = await compileWithProposedInputs(
+      state.asked?.spec,
+      { given },
+      compile,
+    );
     const { clout, comparable, profiles } = compiled;
-    const beside = { ...(Object.keys(scale).length > 0 && { scale }), ...(update && { update }) };
-    const parts = { state, template, upload, inputs, beside, realisers, comparable, profiles };
-    const warnings = request.template && !known.source ? warnOfParent(state) : [];
+    const settings = { ...(Object.keys(scale).length > 0 && { scale }), ...(update && { update }) };
+    const parts = { state, template, upload, inputs, settings, realisers, comparable, profiles };
+    const warnings = request.template && !known.source ? childServiceWarnings(state) : [];
     const problems = [...compiled.problems, ...warnings];
     if (clout === undefined) return { parts, problems };
     const own = snapshots.indexOf(template, files);
-    const isAsBefore = asksForNothingElse(state, { template, inputs, plugins: realisers.pins });
+    const isAsBefore = hasSameSources(state, { template, inputs, plugins: realisers.pins });
     return { parts, problems, graph: await this.#graph(parts, clout, own, { isAsBefore }) };
   }
 
   /** Plans a change to a deployed service. Compiles only if the change has a different template, inputs or plugins. */
-  async redraft(state: ServiceState, change: Redraft = {}): Promise<Draft> {
+  async draftChange(state: ServiceState, change: Redraft = {}): Promise<Draft> {
     return await this.#finish(await this.prepareAgain(state, change));
   }
 
@@ -151,12 +160,12 @@ export class Drafter {
       return await compileRequest(this.#context, state.ref.namespace, request, deployed);
     };
     const keptFrom = keepsSet ? state.asked!.spec : undefined;
-    const { clout, comparable, profiles, problems, inputs } = asksForNothingElse(state, spec)
+    const { clout, comparable, profiles, problems, inputs } = hasSameSources(state, spec)
       ? { ...deployed!, comparable: deployed!.clout, problems: [], inputs: spec.inputs }
-      : await compileKeeping(keptFrom, { earlier: spec.inputs }, compile);
-    const isAsBefore = asksForNothingElse(state, { template, inputs, plugins });
-    const beside = besideIn(spec);
-    const parts = { state, template, inputs, beside, realisers, comparable, profiles };
+      : await compileWithProposedInputs(keptFrom, { earlier: spec.inputs }, compile);
+    const isAsBefore = hasSameSources(state, { template, inputs, plugins });
+    const settings = settingsOf(spec);
+    const parts = { state, template, inputs, settings, realisers, comparable, profiles };
     if (clout === undefined) return { parts, problems };
     const own = await snapshots.artifactsOf(template);
     const graph = await this.#graph(parts, clout, own, { ...change, isAsBefore });
@@ -164,11 +173,11 @@ export class Drafter {
   }
 
   async #graph(
-    { state, realisers, comparable, beside: { scale } }: DraftParts,
+    { state, realisers, comparable, settings: { scale } }: DraftParts,
     clout: Clout,
     own: ArtifactIndex,
-    change: PlacingChange,
-  ): Promise<PlacingRequest> {
+    change: PlacementChange,
+  ): Promise<PlacementRequest> {
     const artifacts = await this.#context.snapshots.withSubstitutes(own, clout);
     return { state, realisers, comparable, clout, artifacts, change: { ...change, scale } };
   }
@@ -193,7 +202,7 @@ export class Drafter {
       ...clockChangeProblems(clout, clock.nowMs(), hostZone()),
     ];
     const hosts = hasErrors(problems) ? [] : await this.askHosts(parts, graph, service.instances);
-    const hostProblems = withoutRepeats(hosts.flatMap((each) => each.problems));
+    const hostProblems = uniqueProblems(hosts.flatMap((each) => each.problems));
     return { ...parts, clout, service, hosts, problems: [...problems, ...hostProblems] };
   }
 
@@ -203,7 +212,7 @@ export class Drafter {
 
   async askHosts(
     { template, upload }: DraftParts,
-    { state, realisers, clout, artifacts }: PlacingRequest,
+    { state, realisers, clout, artifacts }: PlacementRequest,
     instances: readonly Instance[],
     hosts?: readonly string[],
   ): Promise<HostPlan[]> {
@@ -213,7 +222,7 @@ export class Drafter {
       plugins: realisers.pins,
       template: withoutEntry(template),
       artifacts: digestsOf(artifacts),
-      ...(upload && unstoredOf(clout, upload)),
+      ...(upload && inlineUploadedFiles(clout, upload)),
       isFresh: this.#isFresh,
     };
     return await this.#ask(clout, request, hosts);
@@ -243,7 +252,7 @@ export class Drafter {
   }
 
   /** Assigns instances to hosts, without contacting other hosts. */
-  async place(graph: PlacingRequest): Promise<ServicePlan> {
+  async place(graph: PlacementRequest): Promise<ServicePlan> {
     const { placing, inventory, problems } = await askPlacing(this.#context, graph);
     const known = await takeInventory(this.#context, inventory);
     const hosts = graph.suppose?.(known, inventory.requests !== undefined) ?? known;
@@ -276,12 +285,12 @@ export class Drafter {
 }
 
 /** Removes duplicates, because several hosts may report the same problem for a node. */
-function withoutRepeats(problems: readonly Problem[]): readonly Problem[] {
+function uniqueProblems(problems: readonly Problem[]): readonly Problem[] {
   return [...new Map(problems.map((each) => [JSON.stringify(each), each])).values()];
 }
 
 /** Whether the deployed graph was compiled from the same template, inputs and plugins. Instance counts may differ. */
-function asksForNothingElse(
+function hasSameSources(
   { asked, graph }: ServiceState,
   { template, inputs, plugins }: Pick<ServiceSpec, "template" | "inputs" | "plugins">,
 ): boolean {
@@ -310,7 +319,7 @@ function withoutEntry({ namespace, kind, name, digest }: PackageRef): PackageRef
   return { namespace, kind, name, digest };
 }
 
-export function besideIn({ scale, update, rolledBack }: ServiceSpec): Beside {
+export function settingsOf({ scale, update, rolledBack }: ServiceSpec): RequestSettings {
   return { ...(scale && { scale }), ...(update && { update }), ...(rolledBack && { rolledBack }) };
 }
 

@@ -17,21 +17,21 @@ export async function ejectService(
   { dryRun = false, confirm, by }: EjectOptions & Asking,
 ): Promise<EjectAnswer> {
   const state = await requireService(context.store, ref, context.membership, "newest");
-  const left = await leftOf(context, state);
+  const left = await remainingResources(context, state);
   const answer = await deployer.delete(ref, {
     ejects: true,
     dryRun,
     why: "it was ejected: its hosts keep what it has there",
     ...(confirm !== undefined && { confirm }),
     ...(by !== undefined && { by }),
-    check: (now) => refuse(context, now),
+    check: (now) => checkEjectable(context, now),
   });
   const { plan: _, ...rest } = answer;
   return { ...rest, left };
 }
 
 /** Throws if the service cannot keep running without Khutulun, or if a host's agent is too old to eject it. */
-async function refuse(context: EngineContext, state: ServiceState): Promise<void> {
+async function checkEjectable(context: EngineContext, state: ServiceState): Promise<void> {
   const { asked, graph, instances, ref } = state;
   const name = formatServiceRef(ref);
   const what = `Cannot eject service "${name}"`;
@@ -45,7 +45,8 @@ async function refuse(context: EngineContext, state: ServiceState): Promise<void
   if (isOfServices) {
     fail("AGENT_EJECT", {
       what,
-      why: "It is a child service, or has child services, and parent and child services need Khutulun to manage them",
+      why:
+        "It is a child service, or has child services, and parent and child services need Khutulun to manage them",
       fix: "Remove the Control policy from the template, and deploy it",
     });
   }
@@ -86,7 +87,7 @@ async function refuse(context: EngineContext, state: ServiceState): Promise<void
 }
 
 /** Returns the units, paths and ports that stay on each host, for the administrator to manage. */
-async function leftOf(
+async function remainingResources(
   { store }: Pick<EngineContext, "store">,
   { away, graph, instances, observed, ref }: ServiceState,
 ): Promise<readonly LeftView[]> {

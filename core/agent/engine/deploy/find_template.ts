@@ -43,7 +43,10 @@ export async function readTemplate(
 /**
  * Returns the text of the uploaded files that hosts need for planning, because the upload is not in shared storage yet.
  */
-export function unstoredOf(clout: Clout, files: PackageFiles): { jinja?: Record<string, string> } {
+export function inlineUploadedFiles(
+  clout: Clout,
+  files: PackageFiles,
+): { jinja?: Record<string, string> } {
   const jinja = { ...moduleFilesIn(clout, files), ...jinjaIn(clout, files) };
   return Object.keys(jinja).length > 0 ? { jinja } : {};
 }

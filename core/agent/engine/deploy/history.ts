@@ -8,7 +8,7 @@ import {
 } from "../../../base/mod.ts";
 import { isUserRequest, type ServiceSpec, type Store } from "../../../store/mod.ts";
 import { requireService, type ServiceState } from "../../services/state/service_state.ts";
-import { setByInstances } from "./kept_inputs.ts";
+import { proposedInputNames } from "./proposed_inputs.ts";
 import type { GenerationView } from "./requests.ts";
 
 const digestShown = 12;
@@ -40,7 +40,7 @@ export async function readHistory(store: Store, ref: ServiceRef): Promise<Genera
 }
 
 /** Whether a user has made a request after the given generation. */
-export async function hasPersonAsked(
+export async function hasUserRequestAfter(
   store: Store,
   ref: ServiceRef,
   generation: number,
@@ -66,7 +66,7 @@ export async function earlierSpec(
   const generations = await generationsOf(store, state.ref);
   const current = currentGeneration(state);
   const now = (await store.asked(state.ref).at(current))?.spec ?? state.asked!.spec;
-  const set = setByInstances(now);
+  const set = proposedInputNames(now);
   const candidates = to === undefined
     ? generations.filter((each) => each < current).reverse()
     : generations.filter((each) => each === to);
@@ -113,7 +113,9 @@ async function undoneRequests(
 function whyNoOther(set: readonly string[], hasUndone: boolean): string | undefined {
   if (hasUndone) return "Requests that were rolled back are skipped, unless you name one with --to";
   if (set.length === 0) return undefined;
-  return `A rollback keeps the inputs that instances have set: ${set.map((each) => `"${each}"`).join(", ")}`;
+  return `A rollback keeps the inputs that instances have set: ${
+    set.map((each) => `"${each}"`).join(", ")
+  }`;
 }
 
 function without(spec: ServiceSpec, inputs: readonly string[]): ServiceSpec {

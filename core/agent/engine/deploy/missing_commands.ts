@@ -3,7 +3,7 @@ import type { HostInventory } from "../../../plan/mod.ts";
 import type { Processes } from "../../../ports/mod.ts";
 
 /** Folders in which every systemd release searches for a unit's command. */
-const usualFolders = [
+const defaultSearchPath = [
   "/usr/local/sbin",
   "/usr/local/bin",
   "/usr/sbin",
@@ -30,8 +30,8 @@ export async function findMissing(
   for (const [index, command] of wanted.entries()) {
     const path = paths[index];
     if (path === undefined) missingCommands.push(command);
-    else if (ofUnits.has(command) && !usualFolders.includes(parentOf(path))) {
-      folders ??= await foldersOfSystemd(processes);
+    else if (ofUnits.has(command) && !defaultSearchPath.includes(parentOf(path))) {
+      folders ??= await systemdSearchPath(processes);
       // If systemd does not report its search path, assume that it finds the command.
       if (folders.length === 0) continue;
       const found = await Promise.all(folders.map((each) => processes.which(`${each}/${command}`)));
@@ -42,7 +42,7 @@ export async function findMissing(
 }
 
 /** Returns systemd's search path, which some distributions extend. */
-async function foldersOfSystemd(processes: Pick<Processes, "run">): Promise<string[]> {
+async function systemdSearchPath(processes: Pick<Processes, "run">): Promise<string[]> {
   const argv = ["systemd-path", "search-binaries-default"];
   const { exit, stdout } = await processes.run({ argv, timeoutMs: commandMsMax });
   return exit === 0 ? stdout.trim().split(":").filter(Boolean) : [];

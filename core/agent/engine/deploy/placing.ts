@@ -18,10 +18,10 @@ import type { EngineContext } from "../engine_context.ts";
 import type { InventoryOptions } from "./inventory.ts";
 
 /** The input of placement, except for the hosts. */
-type Placing = Omit<ServicePlanInput, "hosts">;
+type PlacementInput = Omit<ServicePlanInput, "hosts">;
 
 /** The parts of a request that affect placement, other than the graph. */
-export type PlacingChange = Pick<
+export type PlacementChange = Pick<
   ServicePlanInput,
   | "restart"
   | "revisions"
@@ -35,13 +35,13 @@ export type PlacingChange = Pick<
   | "isAsBefore"
 >;
 
-export interface PlacingRequest {
+export interface PlacementRequest {
   readonly state: ServiceState;
   readonly realisers: Realisers;
   readonly comparable: Clout | undefined;
   readonly clout: Clout;
   readonly artifacts: ArtifactIndex;
-  readonly change: PlacingChange;
+  readonly change: PlacementChange;
   /** For what-if plans: returns a hypothetical inventory to use instead of the real hosts. */
   readonly suppose?: (
     hosts: readonly HostInventory[],
@@ -52,12 +52,12 @@ export interface PlacingRequest {
 /** Asks plugins for each node's claims. Returns the placement input, and the options for taking the host inventory. */
 export async function askPlacing(
   context: EngineContext,
-  request: PlacingRequest,
-): Promise<{ placing: Placing; inventory: InventoryOptions; problems: readonly Problem[] }> {
+  request: PlacementRequest,
+): Promise<{ placing: PlacementInput; inventory: InventoryOptions; problems: readonly Problem[] }> {
   const { state, realisers, comparable, clout, change } = request;
   const { ref, graph } = state;
-  const { needs, unitCommands, problems } = await askNeeds(context, request);
-  const placing: Placing = {
+  const { needs, unitCommands, problems } = await collectPlacementNeeds(context, request);
+  const placing: PlacementInput = {
     ref,
     baseGeneration: graph?.generation ?? 0,
     clout,
@@ -101,11 +101,11 @@ function asksForResources({ vertexes }: Clout): boolean {
  * Asks plugins for each node's claims and required commands. Placement has not happened yet, so each node gets a local
  * placeholder instance.
  */
-async function askNeeds(
+async function collectPlacementNeeds(
   { snapshots, planner, host }: EngineContext,
-  { state: { ref }, clout, realisers, artifacts }: PlacingRequest,
+  { state: { ref }, clout, realisers, artifacts }: PlacementRequest,
 ): Promise<{ needs: Map<string, PlacementNeeds>; unitCommands: Set<string>; problems: Problem[] }> {
-  const standIns = standInsOf(clout, realisers, host);
+  const standIns = placeholderInstances(clout, realisers, host);
   const snapshot = await snapshots.make({
     ref,
     clout,
@@ -133,7 +133,7 @@ async function askNeeds(
   return { needs, unitCommands, problems: [...new Set(found)] };
 }
 
-function standInsOf(clout: Clout, realisers: Realisers, host: string): Instance[] {
+function placeholderInstances(clout: Clout, realisers: Realisers, host: string): Instance[] {
   return [...clout.vertexes.values()].flatMap((vertex) => {
     const plugin = realisers.forNode(vertex.types);
     if (plugin === undefined || vertex.substitution) return [];

@@ -55,7 +55,8 @@ async function plannedReplacements(
   if (made === undefined || ids.length === 0) return { ids: [], steps: [], later: [] };
   const staying = built.map(({ item }) => item).filter(({ id }) => !ids.includes(id));
   const { plan } = await planRemoval(context, ref, ids, { made, instances: [], staying });
-  const why = "its new plugin plans the next steps after the instance of the previous node type is removed";
+  const why =
+    "its new plugin plans the next steps after the instance of the previous node type is removed";
   return { ids, steps: plan.steps, later: ids.map((item) => ({ item, code: "WAIT_PLUGIN", why })) };
 }
 

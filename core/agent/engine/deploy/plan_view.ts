@@ -21,10 +21,10 @@ import type {
 
 type Shown =
   & Pick<Draft, "service" | "hosts" | "problems" | "clout">
-  & Partial<Pick<Draft, "state" | "beside">>;
+  & Partial<Pick<Draft, "state" | "settings">>;
 
 /** Converts a draft to the plan that clients see, including the `SavedPlan` for applying it later. */
-export function viewOf(request: DeployRequest, draft: Shown): PlanView {
+export function toPlanView(request: DeployRequest, draft: Shown): PlanView {
   const { service, hosts, problems } = draft;
   const { ref } = request;
   const digest = planDigest({ service, hosts });
@@ -42,7 +42,9 @@ function withFiles({ files = {}, ...host }: HostPlan): ShownHostPlan {
   return { ...host, steps };
 }
 
-function changesOf({ service, hosts, clout, state, beside }: Shown): readonly InstanceChange[] {
+function changesOf(
+  { service, hosts, clout, state, settings }: Shown,
+): readonly InstanceChange[] {
   const changes = withImpliedChanges(service, hosts, clout);
   if (clout === undefined || state === undefined) return changes;
   const serving = state.instances.filter((each) =>
@@ -50,7 +52,7 @@ function changesOf({ service, hosts, clout, state, beside }: Shown): readonly In
   );
   return markDowntime({
     clout,
-    rules: readUpdateRules(clout, beside?.update),
+    rules: readUpdateRules(clout, settings?.update),
     serving,
     ...withCertificateChanges({ ...service, changes }, { before: state.graph?.spec.clout, clout }),
     hosts,
@@ -60,7 +62,7 @@ function changesOf({ service, hosts, clout, state, beside }: Shown): readonly In
 /** Returns the answer to a request that changes nothing. Throws if a saved plan expects changes. */
 export function unchangedAnswer(state: ServiceState, request: PlannedChange): DeployAnswer {
   const draft = { service: emptyPlan(state), hosts: [], problems: [], clout: undefined };
-  const plan = viewOf({ ref: state.ref }, draft);
+  const plan = toPlanView({ ref: state.ref }, draft);
   if (request.plan) refuseStale(request.plan, plan);
   const generation = state.graph?.generation ?? 0;
   return { generation, changed: false, ...(request.dryRun && { plan }), problems: [] };

@@ -8,7 +8,7 @@ import type { EngineContext } from "../engine_context.ts";
 import type { ChangeAges } from "./change_ages.ts";
 import type { Deployer } from "./deployer.ts";
 import type { Redraft } from "./draft.ts";
-import { inputChangesOf } from "./kept_inputs.ts";
+import { inputChangesOf } from "./proposed_inputs.ts";
 import { ProposalRefused, templateOfProposer } from "./proposal_refused.ts";
 
 import type { DeployAnswer } from "./requests.ts";

@@ -11,9 +11,9 @@ import type { Asking } from "../../runtime/context/progress.ts";
 import { notRestarted, rollingBackProblem } from "../../services/state/rolled_back.ts";
 import { requireService, type ServiceState } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
-import { parentRolledBack } from "./child_wish.ts";
+import { parentRolledBack } from "./child_requests.ts";
 import type { Deployer } from "./deployer.ts";
-import { earlierSpec, hasPersonAsked } from "./history.ts";
+import { earlierSpec, hasUserRequestAfter } from "./history.ts";
 import { failStale } from "./plan_view.ts";
 import type { DeployAnswer, RollbackOptions } from "./requests.ts";
 import { askedNow } from "./write_draft.ts";
@@ -46,7 +46,7 @@ export async function rollBackFailedUpdate(
       const before = await store.asked(ref).at(previous);
       // If no user has made a request since then, a proposed input value caused the failure and must be rolled back
       // too.
-      const keepsSet = await hasPersonAsked(store, ref, previous);
+      const keepsSet = await hasUserRequestAfter(store, ref, previous);
       const previousParent = before?.spec.asked.parent;
       const parent = parentRolledBack(asked.spec.asked.parent, previousParent, askedNow(context));
       const spec = before && { ...before.spec, rolledBack };

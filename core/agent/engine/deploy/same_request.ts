@@ -8,28 +8,28 @@ import type { Draft } from "./draft.ts";
 /** Whether two requests are equal, ignoring author and time. */
 export function isSameRequest(before: ServiceSpec | undefined, now: ServiceSpec): boolean {
   if (before === undefined || before.deleting) return false;
-  return sameJson(wishOf(before), wishOf(now));
+  return sameJson(comparableRequest(before), comparableRequest(now));
 }
 
 /** Whether the deployed graph was built from this request. A request can be stored without its graph. */
-export function isCarriedOut({ asked, graph }: ServiceState, wish: ServiceSpec): boolean {
+export function isDeployed({ asked, graph }: ServiceState, wish: ServiceSpec): boolean {
   return graph?.spec.serviceGeneration === asked?.generation && isSameRequest(asked?.spec, wish);
 }
 
 /** Drops the author, the time and empty update settings. */
-function wishOf({ asked: _, update = {}, ...spec }: ServiceSpec): JsonObject {
+function comparableRequest({ asked: _, update = {}, ...spec }: ServiceSpec): JsonObject {
   return { ...spec, ...(Object.keys(update).length > 0 && { update }) } as unknown as JsonObject;
 }
 
 /** Whether writing the draft would change nothing. */
-export function isNothingNew({ state, service, comparable, ...draft }: Draft): boolean {
+export function isUpToDate({ state, service, comparable, ...draft }: Draft): boolean {
   const { graph, asked } = state;
   if (graph === undefined || asked === undefined || comparable === undefined) return false;
   const spec = {
     template: draft.template,
     inputs: draft.inputs,
     plugins: draft.realisers.pins,
-    ...draft.beside,
+    ...draft.settings,
     // Update settings are irrelevant once the service is ready.
     ...(settlementOf(state).phase === "ready" && { update: asked.spec.update }),
     asked: asked.spec.asked,

@@ -8,7 +8,8 @@ import type { EngineContext } from "../engine_context.ts";
 const typed = (name: string) => `org.khutulun:1.0::${name}`;
 
 /** systemd settings with which a unit creates its own user or directory, or sees a different file system. */
-const making = /^(DynamicUser|\w*Directory|\w*Image|Bind\w*|TemporaryFileSystem)$/;
+const selfProvisioningSettings =
+  /^(DynamicUser|\w*Directory|\w*Image|Bind\w*|TemporaryFileSystem)$/;
 
 const commandMsMax = 5_000;
 
@@ -48,7 +49,7 @@ export async function unmetStartNeeds(
   };
   const check = async ({ id, properties }: Item): Promise<Problem[]> => {
     const { group, settings, user, working_directory: path } = properties;
-    if (Object.keys(settings ?? {}).some((each) => making.test(each))) return [];
+    if (Object.keys(settings ?? {}).some((each) => selfProvisioningSettings.test(each))) return [];
     const unmet: [what: string, command: string][] = [];
     if (await isUnknown("passwd", user)) unmet.push([`user "${user}"`, `useradd --system ${user}`]);
     if (await isUnknown("group", group)) {

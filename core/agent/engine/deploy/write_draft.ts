@@ -20,7 +20,7 @@ import { readServiceState, type ServiceState } from "../../services/state/servic
 import type { EngineContext } from "../engine_context.ts";
 import { mayHaveChildren } from "./child_services.ts";
 import type { Draft } from "./draft.ts";
-import { inputChangesOf, withNewChanges } from "./kept_inputs.ts";
+import { inputChangesOf, withNewChanges } from "./proposed_inputs.ts";
 import { isSameRequest } from "./same_request.ts";
 
 /**
@@ -43,8 +43,8 @@ export async function writeDraft(
     template: draft.template,
     inputs: draft.inputs,
     plugins: draft.realisers.pins,
-    ...draft.beside,
-    asked: await askedFor(context, draft, asking),
+    ...draft.settings,
+    asked: await buildRequestMetadata(context, draft, asking),
   };
   const asked = isSameRequest(state.asked?.spec, spec)
     ? state.asked!
@@ -53,20 +53,20 @@ export async function writeDraft(
   const taken = await takeClaims(context, state.ref, { instances, before: state.instances });
   try {
     await recordRelocation(store, state, instances);
-    if (state.graph) await checkData(context, state);
+    if (state.graph) await checkNoNewData(context, state);
     const written = await store.graph(state.ref).write(
       {
         serviceGeneration: asked.generation,
         clout: draft.clout!,
         instances: instances as unknown as JsonObject[],
         ...(draft.profiles && { profiles: draft.profiles }),
-        ...(!draft.beside.rolledBack &&
+        ...(!draft.settings.rolledBack &&
           previousOf(state, asked.generation, { changes, isProposed: asking.isProposed })),
       },
       service.baseGeneration,
       { isPart: true, read: state.graph },
     );
-    if (service.baseGeneration === 0) await checkStillAsked(context, state.ref, asked);
+    if (service.baseGeneration === 0) await checkRequestIsCurrent(context, state.ref, asked);
     return written.generation;
   } catch (error) {
     await freeTakenClaims(context, state.ref, taken);
@@ -88,7 +88,7 @@ export function writeRequest(
  * Fails if the service was deleted and redeployed while its first graph was being written, so that the graph belongs to
  * the deleted service.
  */
-async function checkStillAsked(
+async function checkRequestIsCurrent(
   { store }: EngineContext,
   ref: ServiceRef,
   asked: StateDocument<ServiceSpec>,
@@ -105,7 +105,7 @@ async function checkStillAsked(
  * Fails if a host has recorded a new data directory since the state was read, because placement must keep the instance
  * with its data.
  */
-async function checkData(
+async function checkNoNewData(
   { membership, store }: EngineContext,
   before: ServiceState,
 ): Promise<void> {
@@ -117,7 +117,9 @@ async function checkData(
   const known = new Set(placesOf(before));
   if (placesOf(after).every((each) => known.has(each))) return;
   fail("STATE_CONFLICT", {
-    what: `Cannot deploy service "${formatServiceRef(ref)}": an instance began to write data during the deploy`,
+    what: `Cannot deploy service "${
+      formatServiceRef(ref)
+    }": an instance began to write data during the deploy`,
     fix: "Deploy it again",
   });
 }
@@ -134,7 +136,7 @@ export interface RequestOrigin extends Asking {
 }
 
 /** Builds the metadata of a request: author, time, parent and input change history. */
-async function askedFor(
+async function buildRequestMetadata(
   context: EngineContext,
   { state, clout }: Draft,
   { by, why, isProposed, isRolledBack, rollbackTo, parent: given }: RequestOrigin,
@@ -172,10 +174,10 @@ export function askedNow(
 }
 
 /** Limits the `changed` events that one generation records for instances. */
-const toldMax = 100;
+const changeEventsMax = 100;
 
 /** Notifies all hosts of a service's new generation, and records events for its changes. */
-export async function announce(
+export async function announceGeneration(
   { bus, membership, recorder }: EngineContext,
   { ref, instances: before }: ServiceState,
   { generation, cause, changes, by }: Asking & {
@@ -198,7 +200,7 @@ export async function announce(
     const data = { ...asked, ...(from !== undefined && { from }), to, why };
     recorded.push(recorder.record({ ref, item: id, by, type: "moved", data }));
   }
-  for (const { id, reasons: [why] } of updates.slice(0, toldMax)) {
+  for (const { id, reasons: [why] } of updates.slice(0, changeEventsMax)) {
     recorded.push(recorder.record({ ref, item: id, by, type: "changed", data: { ...asked, why } }));
   }
   await Promise.all(recorded);

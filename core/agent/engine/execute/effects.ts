@@ -134,7 +134,7 @@ async function write(step: Step, effect: WriteEffect, ports: EffectPorts): Promi
   const directory = directoryOf(effect.path);
   const temporary = temporaryOf(effect.path);
   await files.makeDirectory(directory, { parents: true, ...(secret && { mode: 0o700 }) });
-  await removeQuietly(files, temporary);
+  await removeIfExists(files, temporary);
   if (content !== undefined) await files.writeNew(temporary, content, { mode });
   else await copyArtifact(step, artifact!, temporary, ports);
   await files.setMode(temporary, mode);
@@ -184,12 +184,14 @@ async function copyArtifact(
   target: string,
   { artifacts, files, host }: EffectPorts,
 ): Promise<void> {
-  const digest = await copyPieces(artifacts, artifact.path, files, target).catch(async (error) => {
-    await removeQuietly(files, target).catch(() => {}); // a partial copy would keep a full disk full
-    throw error;
-  });
+  const digest = await copyInChunks(artifacts, artifact.path, files, target).catch(
+    async (error) => {
+      await removeIfExists(files, target).catch(() => {}); // a partial copy would keep a full disk full
+      throw error;
+    },
+  );
   if (digest === artifact.digest) return;
-  await removeQuietly(files, target);
+  await removeIfExists(files, target);
   fail("AGENT_ARTIFACT_CHANGED", {
     what: `Cannot ${step.why}`,
     where: { host, subject: step.item },
@@ -199,7 +201,7 @@ async function copyArtifact(
 }
 
 /** Copies a file in chunks, because it may not fit in memory. Returns the digest of the bytes read. */
-async function copyPieces(
+async function copyInChunks(
   source: Pick<Files, "readPart">,
   path: string,
   files: Files,
@@ -245,12 +247,12 @@ async function remove(step: Step, effect: RemoveEffect, ports: EffectPorts): Pro
   if (aside !== undefined) {
     assert(setAside !== undefined, "a plan that sets data aside needs the setAside port");
     for (const path of effect.brought ?? []) {
-      await removeQuietly(files, temporaryOf(path));
-      await removeQuietly(files, path);
+      await removeIfExists(files, temporaryOf(path));
+      await removeIfExists(files, path);
     }
     return await setAside(step, { ...effect, aside });
   }
-  await removeQuietly(files, temporaryOf(effect.path));
+  await removeIfExists(files, temporaryOf(effect.path));
   const info = await files.stat(effect.path);
   if (info === undefined) return;
   if (info.kind !== "directory") await files.remove(effect.path);
@@ -267,7 +269,7 @@ async function removeTree(files: Files, path: string, depth: number): Promise<vo
     const each = `${path}/${name}`;
     const info = await files.stat(each);
     if (info?.kind === "directory") await removeTree(files, each, depth + 1);
-    else await removeQuietly(files, each);
+    else await removeIfExists(files, each);
   }
   await files.removeDirectory(path);
 }
@@ -289,7 +291,7 @@ async function spawn(step: Step, effect: SpawnEffect, ports: EffectPorts): Promi
   }
   await ports.files.makeDirectory(directoryOf(effect.pidPath), { parents: true });
   await ports.files.makeDirectory(directoryOf(effect.logPath), { parents: true });
-  await removeQuietly(ports.files, effect.pidPath);
+  await removeIfExists(ports.files, effect.pidPath);
   const { argv, env, cwd, logPath, pidPath, revision } = effect;
   const record = { path: pidPath, note: revision };
   await ports.processes.spawnDetached({ argv, env, cwd, logPath, record });
@@ -298,10 +300,10 @@ async function spawn(step: Step, effect: SpawnEffect, ports: EffectPorts): Promi
 async function end(effect: EndEffect, ports: EffectPorts): Promise<void> {
   const identity = await readPidFile(ports.files, effect.pidPath);
   if (identity !== undefined) await ports.processes.end(identity, effect.graceMs);
-  await removeQuietly(ports.files, effect.pidPath);
+  await removeIfExists(ports.files, effect.pidPath);
 }
 
-async function removeQuietly(files: Files, path: string): Promise<void> {
+async function removeIfExists(files: Files, path: string): Promise<void> {
   try {
     await files.remove(path);
   } catch (error) {

@@ -42,5 +42,7 @@ function absent(operation: string, path: string): Promise<never> {
 }
 
 function refused(operation: string, path: string): Promise<never> {
-  return Promise.reject(new FileError("EROFS", operation, path, "the host is simulated for planning"));
+  return Promise.reject(
+    new FileError("EROFS", operation, path, "the host is simulated for planning"),
+  );
 }

@@ -6,7 +6,7 @@ import type { EngineContext } from "../engine_context.ts";
 import { type EffectPorts, runStep } from "./effects.ts";
 import { execute } from "./execute.ts";
 import type { ExecutionResult, Executor } from "./executor.ts";
-import type { LastingAsker } from "./lasting_commands.ts";
+import type { CommandRequester } from "./lasting_commands.ts";
 
 export interface StepHooks extends Pick<Executor, "gate" | "report"> {
   /** The service's local items. Needed to grant workloads access to their files. */
@@ -14,7 +14,7 @@ export interface StepHooks extends Pick<Executor, "gate" | "report"> {
   readonly before?: (step: Step) => Promise<void>;
   readonly after?: (step: Step) => void;
   /** Identifies the requester of a background command. By default, the command counts as a removal. */
-  readonly asker?: (step: Step) => Omit<LastingAsker, "ref">;
+  readonly asker?: (step: Step) => Omit<CommandRequester, "ref">;
   /** Whether this host has the newest data of an item. The default is false. */
   readonly isNewest?: (item: string) => boolean;
   /** Returns a more detailed error to throw for a failed step, or `undefined` to ignore the failure. */

@@ -2,7 +2,7 @@ import { type Problem, problem, ProblemError, toProblem } from "../../../base/mo
 import { type HostPlan, splitIntoBatches, type Step } from "../../../plan/mod.ts";
 import type { ExecutionResult, Executor, StepOutcome } from "./executor.ts";
 
-import { StepCompanies, type TrackedStep, trackSteps } from "./tracked_steps.ts";
+import { StepBatcher, type TrackedStep, trackSteps } from "./tracked_steps.ts";
 
 /**
  * One run of a plan. Each step waits in turn for its dependencies, its gate, the ledger write, its batch and a free
@@ -15,7 +15,7 @@ export class Execution {
   readonly #parallelMax: number;
   readonly #steps: ReadonlyMap<string, TrackedStep>;
   readonly #outcomes = new Map<string, StepOutcome>();
-  readonly #companies: StepCompanies | undefined;
+  readonly #batcher: StepBatcher | undefined;
   /** Steps that wait only for the ledger write. */
   #unowned: TrackedStep[] = [];
   #isOwning = false;
@@ -30,8 +30,8 @@ export class Execution {
     this.#signal = signal;
     this.#parallelMax = parallelMax;
     this.#steps = trackSteps(plan);
-    this.#companies = executor.together &&
-      new StepCompanies(
+    this.#batcher = executor.together &&
+      new StepBatcher(
         this.#steps.values(),
         executor.together.clock,
         signal,
@@ -75,8 +75,8 @@ export class Execution {
   }
 
   #admit(tracked: TrackedStep): void {
-    if (this.#companies && tracked.command !== undefined) {
-      this.#companies.add(tracked.command, tracked);
+    if (this.#batcher && tracked.command !== undefined) {
+      this.#batcher.add(tracked.command, tracked);
     } else {
       this.#queue.push(() => this.#attempt(tracked));
     }
@@ -84,7 +84,7 @@ export class Execution {
 
   #dispatch(): void {
     if (this.#unowned.length > 0 && !this.#isOwning) void this.#own();
-    for (const batch of this.#companies?.depart() ?? []) {
+    for (const batch of this.#batcher?.takeReady() ?? []) {
       for (const part of splitIntoBatches(batch)) {
         this.#queue.push(() =>
           part.length === 1 ? this.#attempt(part[0]) : this.#attemptTogether(part)

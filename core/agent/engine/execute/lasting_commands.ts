@@ -22,13 +22,13 @@ import type { Recorder } from "../../runtime/context/recorder.ts";
 import type { RecentAnswers } from "../host_plan/recent_answers.ts";
 
 /** How long after a command's start a reconcile pass waits for it, before the pass continues without the result. */
-const patienceMs = 3_000;
+const foregroundWaitMs = 3_000;
 
 /** The time between SIGTERM and SIGKILL, in which a command can save its progress. */
 const graceMs = 60_000;
 
 /** The minimum interval between progress reports with a command's output. */
-const tellEveryMs = 5_000;
+const progressIntervalMs = 5_000;
 
 /** An event is recorded when a command has run for each of the durations in `eventsAfterMs`. */
 const minuteMs = 60_000;
@@ -37,9 +37,9 @@ const eventsAfterMs = [1, 5, 15, 30, 60].map((minutes) => minutes * minuteMs);
 /** Throttles changes of a command's status text, because each change causes a status write that wakes other hosts. */
 const describeEveryMs = 10_000;
 
-const saidLengthMax = 200;
+const lineLengthMax = 200;
 
-export interface LastingAsker {
+export interface CommandRequester {
   readonly ref: ServiceRef;
   /** The command removes the step's items, so their removal must not cancel it. */
   readonly isRemoval: boolean;
@@ -66,20 +66,20 @@ interface Run {
   /** Resolves when the command has ended, or the agent has detached from it. */
   readonly over: Promise<void>;
   /** The requesters by service. A requester is removed when it has received the result. */
-  readonly askers: Map<string, Asker>;
+  readonly requesters: Map<string, Requester>;
   ending?: { readonly result: CommandResult; readonly atMs: number };
   said?: string;
-  toldMs: number;
+  reportedMs: number;
   events: number;
   described?: { readonly text: string; readonly atMs: number };
 }
 
 /** Stored with a command as JSON. Other versions of the agent read it after an upgrade. */
-interface CommandNote extends Pick<LastingAsker, "ref" | "isRemoval"> {
+interface CommandNote extends Pick<CommandRequester, "ref" | "isRemoval"> {
   readonly step: Step;
 }
 
-interface Asker extends LastingAsker {
+interface Requester extends CommandRequester {
   readonly items: Set<string>;
   /** A reconcile pass is currently waiting for the command. */
   isWaiting: boolean;
@@ -111,17 +111,17 @@ export class LastingCommands {
   async run(
     step: Step,
     command: Command,
-    asker: LastingAsker,
+    asker: CommandRequester,
     signal: AbortSignal,
   ): Promise<CommandResult> {
     await this.#reattach();
     const key = formatServiceRef(asker.ref);
     const run = this.#find(step, key) ?? this.#start(step, command, asker);
     if (!sameJson(run.step.do, step.do)) throw new ProblemError(this.#describe(run));
-    const items = new Set([...run.askers.get(key)?.items ?? [], ...itemsOf(step)]);
-    const self: Asker = { ...asker, items, isWaiting: true };
-    run.askers.set(key, self);
-    await this.#waitFor(run, run.startedMs + patienceMs - this.#clock.monotonicMs(), signal);
+    const items = new Set([...run.requesters.get(key)?.items ?? [], ...itemsOf(step)]);
+    const self: Requester = { ...asker, items, isWaiting: true };
+    run.requesters.set(key, self);
+    await this.#waitFor(run, run.startedMs + foregroundWaitMs - this.#clock.monotonicMs(), signal);
     self.isWaiting = false;
     if (run.ending !== undefined && !signal.aborted) {
       this.#leave(run, key);
@@ -130,7 +130,7 @@ export class LastingCommands {
       if (result.failure !== "aborted") return result;
       return await this.run(step, command, asker, signal);
     }
-    await this.#tellEvent(run, self);
+    await this.#recordEvent(run, self);
     throw new ProblemError(this.#describe(run));
   }
 
@@ -147,12 +147,12 @@ export class LastingCommands {
     const key = formatServiceRef(ref);
     const ended: Promise<void>[] = [];
     for (const run of this.#runs) {
-      const asker = run.askers.get(key);
+      const asker = run.requesters.get(key);
       if (asker === undefined || asker.isRemoval) continue;
       for (const item of asker.items) if (isGoing(item)) asker.items.delete(item);
       if (asker.items.size > 0) continue;
       this.#leave(run, key);
-      if (run.askers.size > 0) continue;
+      if (run.requesters.size > 0) continue;
       run.stop.abort();
       ended.push(this.#awaitStop(run, ref, generation));
     }
@@ -179,7 +179,7 @@ export class LastingCommands {
       for (const command of commands) {
         const { step, ref, isRemoval }: CommandNote = JSON.parse(command.note);
         const asker = { ref, isRemoval, items: new Set(itemsOf(step)), isWaiting: false };
-        this.#follow(step, Promise.resolve(command), command.ageMs).askers
+        this.#follow(step, Promise.resolve(command), command.ageMs).requesters
           .set(formatServiceRef(ref), asker);
       }
     }, (error) => {
@@ -194,13 +194,13 @@ export class LastingCommands {
    */
   #find(step: Step, asker: string): Run | undefined {
     const runs = [...this.#runs].filter((run) =>
-      run.step.key === step.key && (run.ending === undefined || run.askers.has(asker))
+      run.step.key === step.key && (run.ending === undefined || run.requesters.has(asker))
     );
     return runs.find((run) => sameJson(run.step.do, step.do)) ??
-      runs.find((run) => run.ending === undefined && run.askers.has(asker));
+      runs.find((run) => run.ending === undefined && run.requesters.has(asker));
   }
 
-  #start(step: Step, command: Command, { ref, isRemoval }: LastingAsker): Run {
+  #start(step: Step, command: Command, { ref, isRemoval }: CommandRequester): Run {
     const note = JSON.stringify({ step, ref, isRemoval } satisfies CommandNote);
     const description = `${step.why} (${formatServiceRef(ref)})`;
     const started = this.#services.background.start({ ...command, description, note, graceMs });
@@ -215,21 +215,21 @@ export class LastingCommands {
       startedMs: this.#clock.monotonicMs() - ageMs,
       stop,
       over: over.promise,
-      askers: new Map(),
-      toldMs: -Infinity,
+      requesters: new Map(),
+      reportedMs: -Infinity,
       events: eventsAfterMs.filter((each) => each <= ageMs).length,
     };
     this.#runs.add(run);
-    const onLine = (line: string) => this.#hear(run, line);
+    const onLine = (line: string) => this.#onOutput(run, line);
     started
       .then((command) => command.wait({ onLine, stop: stop.signal, detach: this.#detach.signal }))
       .catch((error) => ({ exit: -1, stdout: "", stderr: String(error), truncated: false }))
       .then((result) => {
         if (result === undefined) return over.resolve();
         run.ending = { result, atMs: this.#clock.monotonicMs() };
-        if (run.askers.size === 0) this.#runs.delete(run);
+        if (run.requesters.size === 0) this.#runs.delete(run);
         over.resolve();
-        for (const { isWaiting, ref } of run.askers.values()) {
+        for (const { isWaiting, ref } of run.requesters.values()) {
           if (isWaiting) continue;
           this.#services.recent.forget(ref);
           this.#services.bus.publish({ kind: "ended", ref });
@@ -239,8 +239,8 @@ export class LastingCommands {
   }
 
   #leave(run: Run, asker: string): void {
-    run.askers.delete(asker);
-    if (run.askers.size === 0 && run.ending !== undefined) this.#runs.delete(run);
+    run.requesters.delete(asker);
+    if (run.requesters.size === 0 && run.ending !== undefined) this.#runs.delete(run);
   }
 
   async #waitFor(run: Run, durationMs: number, signal: AbortSignal): Promise<void> {
@@ -257,7 +257,7 @@ export class LastingCommands {
     const message = `wait up to ${formatDurationMs(graceMs)} for this step to end: ${why}`;
     const { signal } = this.#detach;
     for (;;) {
-      await this.#waitFor(run, patienceMs, signal);
+      await this.#waitFor(run, foregroundWaitMs, signal);
       if (run.ending !== undefined || signal.aborted) return;
       if (generation === undefined) continue;
       const at = timeText(this.#clock.nowMs());
@@ -266,14 +266,14 @@ export class LastingCommands {
     }
   }
 
-  #hear(run: Run, line: string): void {
-    const said = visibleLine(line.trim()).slice(0, saidLengthMax);
+  #onOutput(run: Run, line: string): void {
+    const said = visibleLine(line.trim()).slice(0, lineLengthMax);
     if (said === "" || said === run.said) return;
     run.said = said;
     const nowMs = this.#clock.monotonicMs();
-    if (nowMs - run.toldMs < tellEveryMs) return;
-    run.toldMs = nowMs;
-    for (const { progress, ref } of run.askers.values()) {
+    if (nowMs - run.reportedMs < progressIntervalMs) return;
+    run.reportedMs = nowMs;
+    for (const { progress, ref } of run.requesters.values()) {
       if (progress === undefined) continue;
       const { generation, ...far } = progress;
       const { item, why } = run.step;
@@ -284,7 +284,7 @@ export class LastingCommands {
   }
 
   /** Records an event if the command has reached the next duration in `eventsAfterMs`. */
-  async #tellEvent(run: Run, { ref }: Asker): Promise<void> {
+  async #recordEvent(run: Run, { ref }: Requester): Promise<void> {
     const forMs = this.#clock.monotonicMs() - run.startedMs;
     const due = eventsAfterMs.filter((each) => each <= forMs).length;
     if (due <= run.events) return;

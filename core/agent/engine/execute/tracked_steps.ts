@@ -59,18 +59,18 @@ const lingerMs = 100;
 
 interface Batch {
   readonly steps: TrackedStep[];
-  readonly departed: AbortController;
+  readonly dispatched: AbortController;
   isLingering: boolean;
   /** The batch has waited for `lingerMs`. */
   isDue: boolean;
 }
 
 /** Batches steps that can run as one command. A batch waits briefly for steps that are almost ready. */
-export class StepCompanies {
+export class StepBatcher {
   readonly #clock: Pick<Clock, "sleep">;
   readonly #signal: AbortSignal;
   readonly #byCommand: ReadonlyMap<string | undefined, readonly TrackedStep[]>;
-  readonly #companies = new Map<string, Batch>();
+  readonly #batches = new Map<string, Batch>();
   readonly #onDue: () => void;
 
   constructor(
@@ -86,24 +86,29 @@ export class StepCompanies {
   }
 
   add(command: string, step: TrackedStep): void {
-    const batch = this.#companies.get(command);
+    const batch = this.#batches.get(command);
     if (batch) batch.steps.push(step);
     else {
       const departed = new AbortController();
-      this.#companies.set(command, { steps: [step], departed, isLingering: false, isDue: false });
+      this.#batches.set(command, {
+        steps: [step],
+        dispatched: departed,
+        isLingering: false,
+        isDue: false,
+      });
     }
   }
 
   /** Removes and returns the batches that are ready to run. */
-  depart(): TrackedStep[][] {
+  takeReady(): TrackedStep[][] {
     const departing: TrackedStep[][] = [];
-    for (const [command, batch] of this.#companies) {
+    for (const [command, batch] of this.#batches) {
       if (!batch.isDue && this.#expectsOthers(command)) {
         this.#linger(batch);
         continue;
       }
-      this.#companies.delete(command);
-      batch.departed.abort();
+      this.#batches.delete(command);
+      batch.dispatched.abort();
       departing.push(batch.steps);
     }
     return departing;
@@ -120,10 +125,10 @@ export class StepCompanies {
   #linger(batch: Batch): void {
     if (batch.isLingering) return;
     batch.isLingering = true;
-    const signal = AbortSignal.any([this.#signal, batch.departed.signal]);
+    const signal = AbortSignal.any([this.#signal, batch.dispatched.signal]);
     void this.#clock.sleep(lingerMs, signal).catch(() => {}).then(() => {
       batch.isDue = true;
-      if (!batch.departed.signal.aborted) this.#onDue();
+      if (!batch.dispatched.signal.aborted) this.#onDue();
     });
   }
 }

@@ -39,15 +39,15 @@ import {
   withoutNode,
 } from "./released.ts";
 import { type RenderedFiles, withTexts } from "./rendered_files.ts";
-import { tellUsers } from "./tell_users.ts";
+import { describeDrainWaits } from "./drain_descriptions.ts";
 
 /** Limits the rounds of attribute propagation, in case the items form a cycle. */
-const foreseeRoundsMax = 16;
+const predictionRoundsMax = 16;
 
 /** A failed call with up to this many items is retried item by item, so that a bad item blocks no other item. */
 const singlesMax = 256;
 /** The retry interval for a plugin server that is unavailable. */
-const againMs = 3_000;
+const pluginRetryMs = 3_000;
 /** Cache options that store new responses and reuse stored responses. */
 const cached = { keeps: true, takes: true };
 
@@ -92,11 +92,11 @@ export class HostPlanner {
    * until they are stable.
    */
   async foresee(before: ServiceSnapshot): Promise<{ snapshot: ServiceSnapshot; answers: Answers }> {
-    let snapshot = await this.#foreseeFarEnds(before);
+    let snapshot = await this.#predictRemoteAttributes(before);
     const asked = new Map<string, Item>();
     const responses = new Map<string, ItemResponse>();
     const problems = new Map<string, Problem>();
-    for (let round = 0; round < foreseeRoundsMax; round++) {
+    for (let round = 0; round < predictionRoundsMax; round++) {
       const items = this.items(snapshot).filter(({ item }) => item.want !== "absent");
       const news = items.filter(({ item }) => {
         const isNews = !sameJson(asked.get(item.id), item);
@@ -104,10 +104,10 @@ export class HostPlanner {
         return isNews;
       });
       if (news.length === 0) break;
-      const answers = await this.#askAnew("place", snapshot, news, cached);
+      const answers = await this.#askCached("place", snapshot, news, cached);
       for (const [id, response] of answers.responses) responses.set(id, response);
       for (const [id, each] of answers.problems) problems.set(id, each);
-      const attributes = withNews(snapshot.attributes, answers.responses);
+      const attributes = mergeAttributes(snapshot.attributes, answers.responses);
       if (attributes === undefined) break;
       snapshot = { ...snapshot, attributes };
     }
@@ -115,10 +115,10 @@ export class HostPlanner {
   }
 
   /** Adds the predicted attributes of the remote instances that local items are related to. */
-  async #foreseeFarEnds(snapshot: ServiceSnapshot): Promise<ServiceSnapshot> {
+  async #predictRemoteAttributes(snapshot: ServiceSnapshot): Promise<ServiceSnapshot> {
     const attributes = new Map(snapshot.attributes);
     for (const { host, items } of farEnds(snapshot, this.host)) {
-      const answers = await this.#askAnew("place", snapshot, items, { ...cached, host });
+      const answers = await this.#askCached("place", snapshot, items, { ...cached, host });
       for (const [id, response] of answers.responses) attributes.set(id, response.attributes ?? {});
     }
     return { ...snapshot, attributes };
@@ -166,10 +166,10 @@ export class HostPlanner {
     const here = snapshot.instances.filter(({ host }) => host === this.host.id);
     const resting = new Set(here.filter(({ rests }) => rests).map(({ id }) => id));
     const released = releasedOf(items, new Set([...moved, ...resting]));
-    const all = joinAnswers(
+    const all = mergeResponses(
       ...await Promise.all([
-        this.#askAnew("remove", snapshot, going, use),
-        this.#askAnew("reconcile", snapshot, staying, use),
+        this.#askCached("remove", snapshot, going, use),
+        this.#askCached("reconcile", snapshot, staying, use),
       ]),
     );
     const planned = new Set(
@@ -194,7 +194,7 @@ export class HostPlanner {
     }
     const { steps, stays } = await this.keepData({
       ref: snapshot.ref,
-      steps: await tellUsers(withTexts(answers.steps, texts), snapshot, this.host),
+      steps: await describeDrainWaits(withTexts(answers.steps, texts), snapshot, this.host),
       items: items.map(({ item }) => item),
       moved,
       purged: new Set(here.filter(({ purges }) => purges).map(({ id }) => id)),
@@ -231,7 +231,7 @@ export class HostPlanner {
   }
 
   /** Calls the plugins through the response cache. */
-  async #askAnew(
+  async #askCached(
     verb: Verb,
     { ref, realisers: { pins } }: Pick<ServiceSnapshot, "ref" | "realisers">,
     items: readonly BuiltItem[],
@@ -260,7 +260,7 @@ export class HostPlanner {
     return this.#askAll({ verb, pins, options, host: this.host }, items);
   }
 
-  async #askAll(question: Question, items: readonly BuiltItem[]): Promise<Answers> {
+  async #askAll(question: PluginQuery, items: readonly BuiltItem[]): Promise<Answers> {
     if (items.length > 0) await this.hooks.run("beforePluginCall");
     const groups = Map.groupBy(items, ({ plugin }) => plugin);
     const seen = items[0]?.seen;
@@ -269,10 +269,10 @@ export class HostPlanner {
         this.#askOne(plugin, { ...question, seen }, group.map(({ item }) => item))
       ),
     );
-    return joinAnswers(...all);
+    return mergeResponses(...all);
   }
 
-  async #askOne(plugin: PinnedPlugin, question: Question, items: Item[]): Promise<Answers> {
+  async #askOne(plugin: PinnedPlugin, question: PluginQuery, items: Item[]): Promise<Answers> {
     const { verb, pins, options, seen, host } = question;
     try {
       const { response, steps } = await this.#invoker.call(
@@ -288,14 +288,14 @@ export class HostPlanner {
         // The plugin server is unavailable, for example during its restart. The items keep their resources.
         const { why: cause = "", fix } = error.problem;
         const why = `It waits for plugin "${plugin.manifest.name}": ${lowerFirst(cause)}`;
-        const pending = { phase: "pending", fix, again: { afterMs: againMs }, why } as const;
+        const pending = { phase: "pending", fix, again: { afterMs: pluginRetryMs }, why } as const;
         const responses = new Map(items.map(({ id, owned }) => [id, { id, owned, ...pending }]));
         return { responses, steps: [], problems: new Map() };
       }
       if (items.length > 1 && items.length <= singlesMax) {
         const all: Answers[] = [];
         for (const item of items) all.push(await this.#askOne(plugin, question, [item]));
-        return joinAnswers(...all);
+        return mergeResponses(...all);
       }
       const found = toProblem(error, `ask plugin "${plugin.manifest.name}" to ${verb}`);
       const where = found.where ?? { host: host.id, subject: items[0]?.id };
@@ -306,7 +306,7 @@ export class HostPlanner {
 }
 
 /** Merges the responses' attributes into the known attributes. Returns `undefined` if nothing changes. */
-function withNews(
+function mergeAttributes(
   known: ServiceSnapshot["attributes"],
   responses: Answers["responses"],
 ): ServiceSnapshot["attributes"] | undefined {
@@ -318,7 +318,7 @@ function withNews(
   return news.length > 0 ? new Map([...known, ...news]) : undefined;
 }
 
-interface Question {
+interface PluginQuery {
   readonly verb: Verb;
   readonly pins: Readonly<Record<string, string>>;
   readonly host: HostFacts;
@@ -409,7 +409,7 @@ function withoutItems(answers: Answers, items: ReadonlyMap<string, unknown>): An
   };
 }
 
-function joinAnswers(...all: readonly Answers[]): Answers {
+function mergeResponses(...all: readonly Answers[]): Answers {
   return {
     responses: new Map(all.flatMap((each) => [...each.responses])),
     steps: all.flatMap((each) => [...each.steps]),

@@ -4,11 +4,11 @@ import type { ItemResponse } from "../../../plugin/mod.ts";
 import type { Clock } from "../../../ports/mod.ts";
 
 /** Cached responses expire quickly, because the host may change. */
-const recentMs = 2_000;
+const ttlMs = 2_000;
 
 const servicesMax = 16;
 
-interface Kept {
+interface CacheEntry {
   readonly question: unknown;
   readonly answers: Answers;
   readonly isOnce: boolean;
@@ -23,7 +23,7 @@ interface Kept {
  */
 export class RecentAnswers {
   readonly #clock: Pick<Clock, "monotonicMs">;
-  readonly #services = new Map<string, readonly Kept[]>();
+  readonly #services = new Map<string, readonly CacheEntry[]>();
 
   constructor(clock: Pick<Clock, "monotonicMs">) {
     this.#clock = clock;
@@ -58,9 +58,9 @@ export class RecentAnswers {
     return found?.answers;
   }
 
-  #fresh(key: string): readonly Kept[] {
+  #fresh(key: string): readonly CacheEntry[] {
     const nowMs = this.#clock.monotonicMs();
-    return (this.#services.get(key) ?? []).filter(({ atMs }) => nowMs - atMs <= recentMs);
+    return (this.#services.get(key) ?? []).filter(({ atMs }) => nowMs - atMs <= ttlMs);
   }
 
   /** Invalidates the entries of a service, or all entries if `ref` is absent. */

@@ -28,7 +28,7 @@ interface RenderedText {
 }
 
 /** An entry's weight is its length in characters. */
-const madeBounds = { entriesMax: 1_000, weightMax: 4 * 1_024 * 1_024 };
+const cacheLimits = { entriesMax: 1_000, weightMax: 4 * 1_024 * 1_024 };
 
 interface RenderedProperties {
   readonly mode?: string;
@@ -50,7 +50,7 @@ export class RenderedFiles {
   readonly #ports: RenderPorts;
   readonly #host: HostFacts;
   /** Caches rendered text, because most reconcile passes have the same values. */
-  readonly #made = new LruCache<string>(madeBounds);
+  readonly #cache = new LruCache<string>(cacheLimits);
 
   constructor(ports: RenderPorts, host: HostFacts) {
     this.#ports = ports;
@@ -129,12 +129,12 @@ export class RenderedFiles {
   ): Promise<string> {
     // The path contains the package's digest, so it identifies the template's content.
     const key = `${path} ${sha256(stableJson(values))}`;
-    const known = this.#made.get(key);
+    const known = this.#cache.get(key);
     if (known !== undefined) return known;
     const name = path.slice(path.lastIndexOf("/") + 1);
     const text = unstored?.get(path) ?? await this.#ports.stateFiles.readText(path);
     const made = await this.#ports.renderer.render({ name, text }, values);
-    this.#made.set(key, made, made.length);
+    this.#cache.set(key, made, made.length);
     return made;
   }
 }

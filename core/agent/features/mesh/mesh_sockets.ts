@@ -23,14 +23,14 @@ export type MakeDoors = (mesh: () => MeshUseCases) => InstanceDoors;
 export class MeshSockets {
   readonly #processes: Pick<Processes, "run">;
   readonly #runtime: string;
-  readonly #doors: InstanceDoors | undefined;
+  readonly #server: InstanceDoors | undefined;
   /** The paths of the open sockets, by item name. */
   readonly #open = new Map<string, string>();
 
   constructor(processes: Pick<Processes, "run">, runtime: string, doors?: InstanceDoors) {
     this.#processes = processes;
     this.#runtime = runtime;
-    this.#doors = doors;
+    this.#server = doors;
   }
 
   /** Opens or removes the items' sockets. Returns the problems by item. */
@@ -55,8 +55,8 @@ export class MeshSockets {
   async remove(name: string): Promise<void> {
     const path = this.#open.get(name);
     this.#open.delete(name);
-    if (path !== undefined) await this.#doors?.close(path);
-    await this.#doors?.close(meshDirectory(this.#runtime, name));
+    if (path !== undefined) await this.#server?.close(path);
+    await this.#server?.close(meshDirectory(this.#runtime, name));
   }
 
   async #openFor(
@@ -65,8 +65,8 @@ export class MeshSockets {
   ): Promise<void> {
     const who = { namespace, service, instance: id };
     const last = this.#open.get(name);
-    if (last !== undefined && last !== path) await this.#doors?.close(last);
-    await this.#doors?.open(path, who, directory ? "all" : await this.#ownerOf(id, user));
+    if (last !== undefined && last !== path) await this.#server?.close(last);
+    await this.#server?.open(path, who, directory ? "all" : await this.#ownerOf(id, user));
     this.#open.set(name, path);
   }
 

@@ -2,7 +2,7 @@
 
 import type { Feature } from "../../engine/feature.ts";
 import type { Kernel } from "../../engine/mod.ts";
-import { namesController, whyUnnamed } from "./keep_names.ts";
+import { dnsController, whyUnnamed } from "./dns_controller.ts";
 import { type Audit, createMeshHandler } from "./mesh_desk.ts";
 import { type MakeDoors, MeshSockets } from "./mesh_sockets.ts";
 
@@ -20,7 +20,7 @@ export function meshFeature(
     mesh,
     controllers: [
       reports.controller(),
-      ...listen.names ? [namesController(kernel, listen.names)] : [],
+      ...listen.names ? [dnsController(kernel, listen.names)] : [],
     ],
     hooks: {
       provideFiles: async (items) => ({ problems: await sockets.provide(items) }),

@@ -22,7 +22,7 @@ export interface NameSources {
 }
 
 /** A cached lookup. */
-interface Looked {
+interface CacheEntry {
   value?: { readonly is: unknown; readonly sinceMs: number };
   /** The monotonic time at which the last read started. */
   atMs: number;
@@ -37,7 +37,7 @@ const freshMs = 1_000;
 const renewMsMax = 100;
 const firstMsMax = 2_000;
 const recentMs = 10_000;
-const lookedMax = 1_024;
+const cacheEntriesMax = 1_024;
 
 /** Answers DNS queries by reading shared storage on demand. Serves stale values while shared storage is unreachable. */
 export class NameDesk {
@@ -45,7 +45,7 @@ export class NameDesk {
   readonly #random: Random;
   readonly #sources: NameSources;
   readonly #zone: Zone;
-  readonly #looked = new LruCache<Looked>({ entriesMax: lookedMax });
+  readonly #cache = new LruCache<CacheEntry>({ entriesMax: cacheEntriesMax });
 
   constructor(
     { clock, random }: { readonly clock: Clock; readonly random: Random },
@@ -70,16 +70,16 @@ export class NameDesk {
   async #lookUp({ services, alone }: NameSubject): Promise<KnownNames | undefined> {
     const sources = this.#sources;
     const named = services.map((ref) =>
-      this.#recent(`service ${formatServiceRef(ref)}`, async () => {
+      this.#cached(`service ${formatServiceRef(ref)}`, async () => {
         const found = await sources.copies(ref);
         return found && nameService(found);
       })
     );
     const [host, namespace, ...found] = await Promise.all([
-      alone === undefined ? none : this.#recent(`host ${alone}`, () => sources.address(alone)),
+      alone === undefined ? none : this.#cached(`host ${alone}`, () => sources.address(alone)),
       alone === undefined
         ? none
-        : this.#recent(`namespace ${alone}`, () => sources.isNamespace(alone)),
+        : this.#cached(`namespace ${alone}`, () => sources.isNamespace(alone)),
       ...named,
     ]);
     if ([host, namespace, ...found].includes(undefined)) return undefined;
@@ -95,9 +95,9 @@ export class NameDesk {
   }
 
   /** Looks up a value through the cache. Returns `undefined` if no read has ever succeeded. */
-  async #recent<T>(key: string, look: () => Promise<T>): Promise<{ readonly is: T } | undefined> {
-    const known: Looked = this.#looked.get(key) ?? { atMs: -Infinity };
-    this.#looked.set(key, known);
+  async #cached<T>(key: string, look: () => Promise<T>): Promise<{ readonly is: T } | undefined> {
+    const known: CacheEntry = this.#cache.get(key) ?? { atMs: -Infinity };
+    this.#cache.set(key, known);
     const now = this.#clock.monotonicMs();
     if (now - known.atMs >= freshMs && known.reading === undefined) {
       known.atMs = now;

@@ -5,7 +5,7 @@ import { VirtualClock } from "../../../sim/mod.ts";
 import { NameDesk } from "./name_desk.ts";
 
 /** A DNS handler for one service, with fake storage that the test controls. */
-function deskOver() {
+function createHandler() {
   const clock = new VirtualClock();
   const state = {
     address: "10.0.0.1",
@@ -35,7 +35,7 @@ function deskOver() {
 }
 
 Deno.test("DnsHandler reads only the queried names, at most once per second", async () => {
-  const { clock, state, ask } = deskOver();
+  const { clock, state, ask } = createHandler();
   assert.equal(await ask("alpha"), "10.0.0.9");
   assert.equal(await ask("beta"), 3);
   assert.equal(state.looks, 0);
@@ -58,7 +58,7 @@ Deno.test("DnsHandler serves stale answers while shared storage is unreachable",
       () => new Promise<never>(() => {}),
     ]
   ) {
-    const { clock, state, ask } = deskOver();
+    const { clock, state, ask } = createHandler();
     assert.equal(await ask("web.shop"), "10.0.0.1");
     state.trouble = trouble;
     await clock.run(clock.sleep(60_000));
@@ -76,7 +76,7 @@ Deno.test("DnsHandler serves stale answers while shared storage is unreachable",
 });
 
 Deno.test("DnsHandler waits for slow storage if its cached value is old", async () => {
-  const { clock, state, ask } = deskOver();
+  const { clock, state, ask } = createHandler();
   await ask("web.shop");
   state.trouble = () => clock.sleep(500) as Promise<never>;
   await clock.run(clock.sleep(2_000));
@@ -88,7 +88,7 @@ Deno.test("DnsHandler waits for slow storage if its cached value is old", async 
 });
 
 Deno.test("DnsHandler does not reply to a message that is not a query", async () => {
-  const { clock, desk } = deskOver();
+  const { clock, desk } = createHandler();
   const reply = writeQuestion("alpha.home.khutulun.internal", { flags: 0x8000 });
   assert.equal(await clock.run(desk.answer(reply, "udp")), undefined);
 });

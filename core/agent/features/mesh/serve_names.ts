@@ -37,7 +37,7 @@ export async function serveNames(
     connection(connection) {
       if (connections >= connectionsMax) return connection.close();
       connections++;
-      void converse(connection, clock, answer).finally(() => connections--);
+      void serveConnection(connection, clock, answer).finally(() => connections--);
     },
   };
   const transport = await transports.listen(at, listener);
@@ -55,7 +55,7 @@ function limiter(clock: Clock): () => boolean {
 }
 
 /** Answers the queries of a TCP connection in order (RFC 1035, section 4.2.2), then closes the connection. */
-async function converse(
+async function serveConnection(
   connection: Connection,
   clock: Clock,
   answer: AnswerMessage,

@@ -18,9 +18,9 @@ import type { Kernel } from "../../engine/mod.ts";
 const viewsMax = 1_000;
 
 /** The minimum interval between refreshes of a watched view. */
-const leastMs = 1_000;
+const refreshMsMin = 1_000;
 /** The maximum interval between refreshes, because notifications from other hosts can be lost. */
-const mostMs = 5_000;
+const refreshMsMax = 5_000;
 
 export class Views {
   readonly #context: Kernel;
@@ -39,7 +39,7 @@ export class Views {
       this.#last.set(key, view);
       return view;
     } catch (error) {
-      const isStateAway = this.#context.isolation.problem !== undefined || isOfState(error);
+      const isStateAway = this.#context.isolation.problem !== undefined || isStorageError(error);
       const last = isStateAway ? this.#last.get(key) : undefined;
       if (last) return last;
       throw error;
@@ -63,8 +63,8 @@ export class Views {
         if (text !== told) yield view;
         told = text;
         const soon = AbortSignal.any([signal, news.signal]);
-        await clock.sleep(leastMs, signal).catch(() => {});
-        await clock.sleep(mostMs - leastMs, soon).catch(() => {});
+        await clock.sleep(refreshMsMin, signal).catch(() => {});
+        await clock.sleep(refreshMsMax - refreshMsMin, soon).catch(() => {});
       } finally {
         stop();
       }
@@ -97,6 +97,6 @@ export class Views {
 }
 
 /** Whether the error comes from shared storage. Such errors fall back to the cached view, like a timeout. */
-function isOfState(error: unknown): boolean {
+function isStorageError(error: unknown): boolean {
   return error instanceof ProblemError && error.problem.code.startsWith("STATE_");
 }

@@ -5,14 +5,14 @@ import type { ChildRequestSpec, InputChange, ParentSpec } from "../../../store/m
 /** The length of a child's change history: enough to detect two programs that undo each other's changes. */
 const changesMax = 8;
 
-export function isSameWish(one: ChildRequestSpec, other: ChildRequestSpec): boolean {
+export function isSameChildRequest(one: ChildRequestSpec, other: ChildRequestSpec): boolean {
   return sameJson(asJson(one), asJson(other));
 }
 
 /**
  * Returns the `from` and `to` values of a change record. An `undefined` request means that the child does not exist.
  */
-export function fromTo(
+export function changeValues(
   from: ChildRequestSpec | undefined,
   to: ChildRequestSpec | undefined,
 ): Pick<InputChange, "from" | "to"> {
@@ -20,7 +20,7 @@ export function fromTo(
   return { from: short(from), to: short(to) };
 }
 
-export function withChange(known: ParentSpec | undefined, change: InputChange): InputChange[] {
+export function appendChange(known: ParentSpec | undefined, change: InputChange): InputChange[] {
   return [...known?.changes ?? [], change].slice(-changesMax);
 }
 
@@ -33,9 +33,13 @@ export function parentRolledBack(
   before: ParentSpec | undefined,
   now: Pick<InputChange, "at" | "by">,
 ): ParentSpec | undefined {
-  if (!known || !before || isSameWish(known.wish, before.wish)) return undefined;
-  const change: InputChange = { ...now, ...fromTo(known.wish, before.wish), isRolledBack: true };
-  return { ...known, wish: before.wish, changes: withChange(known, change) };
+  if (!known || !before || isSameChildRequest(known.wish, before.wish)) return undefined;
+  const change: InputChange = {
+    ...now,
+    ...changeValues(known.wish, before.wish),
+    isRolledBack: true,
+  };
+  return { ...known, wish: before.wish, changes: appendChange(known, change) };
 }
 
 function asJson({ template, digest, inputs }: ChildRequestSpec): JsonObject {

@@ -13,9 +13,9 @@ import { serveNames } from "./serve_names.ts";
 const retryMs = 60_000;
 
 /** Opens the DNS server. The agent works without the server if the port is in use. */
-export function namesController(kernel: Kernel, at: Endpoint): Controller {
+export function dnsController(kernel: Kernel, at: Endpoint): Controller {
   const { cluster, logger, ports } = kernel;
-  const desk = new NameDesk(ports, cluster.name, namesInState(kernel));
+  const desk = new NameDesk(ports, cluster.name, storageNameSources(kernel));
   let server: Awaited<ReturnType<typeof serveNames>> | undefined;
   let hasWarned = false;
   return {
@@ -43,7 +43,7 @@ export function namesController(kernel: Kernel, at: Endpoint): Controller {
 }
 
 /** Returns name sources that read from shared storage. */
-function namesInState({ store, membership, snapshots }: ServicesContext): NameSources {
+function storageNameSources({ store, membership, snapshots }: ServicesContext): NameSources {
   return {
     async copies(ref) {
       const state = await readServiceState(store, ref, membership);

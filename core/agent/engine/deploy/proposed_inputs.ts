@@ -9,7 +9,7 @@ import type { Compiled } from "./compile_request.ts";
 
 const shownCharactersMax = 60;
 
-interface AskedInputs {
+interface RequestedInputs {
   /** Inputs in the current request. They override values that instances have set. */
   readonly given?: JsonObject;
   /** Inputs of an earlier request that is being restored. Values that instances have set override them. */
@@ -21,13 +21,13 @@ interface AskedInputs {
  * autoscaler's changes. A value is dropped if the user overrides it, if instances may not change the input, or if the
  * template rejects the value.
  */
-export async function compileKeeping(
+export async function compileWithProposedInputs(
   before: ServiceSpec | undefined,
-  { given = {}, earlier = {} }: AskedInputs,
+  { given = {}, earlier = {} }: RequestedInputs,
   compile: (inputs: JsonObject) => Promise<Compiled>,
 ): Promise<Compiled & { readonly inputs: JsonObject }> {
   const compiledWith = async (inputs: JsonObject) => ({ ...await compile(inputs), inputs });
-  const set = setByInstances(before).filter((name) => !Object.hasOwn(given, name));
+  const set = proposedInputNames(before).filter((name) => !Object.hasOwn(given, name));
   const others = { ...earlier, ...given };
   if (before === undefined || before.deleting || set.length === 0) {
     return await compiledWith(others);
@@ -41,18 +41,18 @@ export async function compileKeeping(
   const allowed = all.clout ? readControls(all.clout).flatMap(({ inputs }) => inputs) : [];
   const kept = set.filter((name) => allowed.includes(name));
   const compiled = kept.length === set.length ? all : await keeping(kept);
-  const warnings = kept.map((name) => staysAsSet(name, before));
+  const warnings = kept.map((name) => keptInputWarning(name, before));
   return { ...compiled, problems: [...compiled.problems, ...warnings] };
 }
 
 /** Returns the names of the inputs whose last change was proposed by an instance. */
-export function setByInstances(before: ServiceSpec | undefined): string[] {
+export function proposedInputNames(before: ServiceSpec | undefined): string[] {
   return Object.entries(before?.asked.inputs ?? {})
     .filter(([name, changes]) => changes.at(-1)?.isProposed && Object.hasOwn(before!.inputs, name))
     .map(([name]) => name);
 }
 
-function staysAsSet(name: string, { inputs, asked }: ServiceSpec): Problem {
+function keptInputWarning(name: string, { inputs, asked }: ServiceSpec): Problem {
   const value = stableJson(inputs[name]);
   const shown = value.length <= shownCharactersMax
     ? value

@@ -11,7 +11,7 @@ import {
 } from "../../services/items/copy_users.ts";
 
 /** Extends the description of each step that stops or restarts a replica with the clients that the step waits for. */
-export async function tellUsers(
+export async function describeDrainWaits(
   steps: readonly Step[],
   snapshot: Pick<ServiceSnapshot, "ref" | "clout" | "instances" | "consumers">,
   host: HostFacts,
