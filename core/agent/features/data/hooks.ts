@@ -15,7 +15,7 @@ export function directoryHooks(
   const { copies, host, options } = context;
   const ends = new DirectoryEnds({ ...context, dataDirectory: options.paths.data });
   return {
-    // A disk can return at any moment, and no plugin may read the stale records on it.
+    // A disk can return at any moment, and plugins must not read stale script records on that disk.
     beforePluginCall: () => staleFolders.cleanUp(),
     protectData: (planned) => ends.protect(planned),
     previewSteps: (snapshot) => plannedRenames(context, snapshot, host),

@@ -1,4 +1,4 @@
-/** Records failed backups and repository warnings: in the series' record, and as causes, which become alerts. */
+/** Records failed backups and repository warnings, both in the series' record and as causes of alerts. */
 import { formatServiceRef, type ProblemParts, toProblem } from "../../../../base/mod.ts";
 import { noteFailure } from "../../../services/overview/failures.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
@@ -25,8 +25,8 @@ export async function recordFailure(
 }
 
 /**
- * Records the warning of a backup that succeeded, or clears the previous warning. Returns the warning's text. Damage is a cause at once.
- * A failed deletion is a cause only if it repeats, because the next backup retries the deletion.
+ * Records the warning of a successful backup, or clears the previous warning. Returns the warning's text. Damage raises
+ * an alert at once. A failed deletion raises an alert only if it repeats, because the next backup retries it.
  */
 export async function recordWarning(
   context: AgentContext,
@@ -46,7 +46,7 @@ export async function recordWarning(
   return warning;
 }
 
-/** Clears the causes that a deleted service with the same name has left. */
+/** Clears the alert causes that a deleted service with the same name has left. */
 export async function clearCauses(context: AgentContext, series: Series): Promise<void> {
   await noteFailure(context, wholeKeyOf(series), undefined);
   await noteFailure(context, warningKeyOf(series), undefined);

@@ -13,12 +13,11 @@ import { openRepository } from "./open_repository.ts";
 import type { Repository } from "./repository.ts";
 import { type Series, storedName } from "./series.ts";
 
-/** An agent's parts, with those that backups need. */
 export interface BackupContext extends DataContext {
   readonly exports: Pick<DataExports, "whileStopped">;
   readonly queue: BackupQueue;
   readonly openSecret: (ref: SecretRef) => Promise<Uint8Array>;
-  /** Returns the command that runs another one inside an instance of this host. */
+  /** Wraps a command, so that the command runs inside an instance on this host. */
   readonly inside: (
     state: ServiceState,
     instance: string,
@@ -43,7 +42,7 @@ export function storedNameOf({ cluster }: BackupContext, series: Series): string
   return storedName(cluster.name, series);
 }
 
-/** Returns the instance in which the commands of a policy run; nothing where no program uses the directories. */
+/** Returns the instance in which a policy's commands run, or `undefined` if no instance uses the directories. */
 export function userOf(
   { graph, instances }: ServiceState,
   group: readonly Series[],
@@ -56,7 +55,7 @@ export function userOf(
     users[0];
 }
 
-/** Returns the words of a policy's command, as they are for an instance. */
+/** Evaluates the arguments of a policy's command for an instance. */
 export async function wordsOf(
   context: BackupContext,
   state: ServiceState,

@@ -23,12 +23,12 @@ import { type Series, seriesOf } from "./series.ts";
 
 const purposes = { make: "backup", trial: "trial", fetch: "restore" } as const;
 
-/** A series, and the host that is to do something with it. */
+/** A series, and the host that runs the task for the series. */
 interface Placed extends Series {
   readonly host: string;
 }
 
-/** Has hosts make, try and restore backups, as users ask. */
+/** Handles API requests to make, test and restore backups, by sending tasks to the hosts. */
 export class BackupDesk {
   readonly #context: DataContext;
   readonly #deployer: Pick<Deployer, "change">;
@@ -61,7 +61,7 @@ export class BackupDesk {
           restored(state, { item: id, host }, keyOf(id))
         ),
       }), { dryRun, by: options.by });
-    // A trial plan tells whether the hosts take it, before anything is read.
+    // A dry run checks the placement before any backup is read.
     const planned = await change(() => emptyKey("trial"), true);
     if (hasErrors(planned.problems)) return { results: [], change: planned };
     const fetched = await this.#ask("fetch", all, options);
@@ -143,7 +143,7 @@ export class BackupDesk {
   }
 }
 
-/** Of several policies for one directory the first is read from. */
+/** If several policies back up a directory, restores read from the first policy's repository. */
 function firstOfEach(all: readonly Placed[]): Placed[] {
   return all.filter((each) => all.find((one) => one.directory.id === each.directory.id) === each);
 }

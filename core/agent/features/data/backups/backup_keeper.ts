@@ -26,28 +26,30 @@ import {
 
 const minuteMs = 60_000;
 
-/** A clock that was set is noticed after so long. */
+/** Bounds the time until a change of the wall clock is noticed. */
 const lookEveryMs = 15 * minuteMs;
 
-/** After a failure a backup is tried again after these times, and then when it is due next: each attempt may stop programs. */
+/**
+ * The delays between retries of a failed backup. There are only two retries, because each attempt may stop instances.
+ */
 const retriesMs = [5 * minuteMs, 30 * minuteMs];
 
-/** How soon it is looked again at a service that changes, or whose state does not answer. */
+/** The delay while the service is changing or shared storage is unreachable. */
 const busyMs = 15_000;
 
-/** A service that never comes to rest is backed up all the same. */
+/** A due backup waits at most this long for a change of the service to finish. */
 const patienceMs = 10 * minuteMs;
 
-/** Makes the backups of directories on this host when they are due, one at a time, and does what other hosts ask for. */
+/** Runs the scheduled backups of this host's directories, and the backup tasks that other hosts request. */
 export class BackupKeeper {
   readonly #context: BackupContext;
   readonly #tasks: LongTasks<readonly BackupResult[]>;
   readonly #queue: WorkQueue<ServiceRef>;
   /** The services that may have directories to back up on this host, with the last generation that was seen. */
   readonly #services = new Map<string, { ref: ServiceRef; generation: number }>();
-  /** By series: how many attempts have failed, and when (monotonic) the next one is. */
+  /** By series: the number of failed attempts, and the monotonic time of the next attempt. */
   readonly #failed = new Map<string, { readonly count: number; readonly nextMs: number }>();
-  /** By service: the run of `after` for the backups that the previous agent process left unfinished. */
+  /** By service: the run of the `after` command for backups that an agent restart has interrupted. */
   readonly #recoveries = new Map<string, Promise<void>>();
   /** A host makes one backup at a time, whether scheduled or requested. */
   readonly #mutex = new Mutex();
@@ -90,7 +92,7 @@ export class BackupKeeper {
     };
   }
 
-  /** Returns nothing while the task is running. A backup is finished even if the command that asked for it has ended. */
+  /** Returns `undefined` while the task is running. A backup continues even if the client has disconnected. */
   answer(task: BackupTask): Promise<readonly BackupResult[] | undefined> {
     return this.#tasks.ask(task.id, {
       run: (over) =>
@@ -132,7 +134,9 @@ export class BackupKeeper {
     }
   }
 
-  /** Runs the service's due backups. Returns the delay until the next check, or `undefined` if this host has no directory to back up. */
+  /**
+   * Runs due backups. Returns the delay until the next check, or `undefined` if this host has no directory to back up.
+   */
   async #runDue(ref: ServiceRef): Promise<number | undefined> {
     const { host, membership, store } = this.#context;
     const state = await readServiceState(store, ref, membership, "newest");
@@ -168,7 +172,7 @@ export class BackupKeeper {
     return 0;
   }
 
-  /** Begins records that are missing, and ends a backup that was cut short. Returns since when backups are owed. */
+  /** Creates missing records and discards an interrupted backup. Returns the time from which the schedule counts. */
   async #cleanUp(state: ServiceState, group: readonly Series[]): Promise<string> {
     const { clock, store } = this.#context;
     await this.#recover(state);
@@ -193,8 +197,8 @@ export class BackupKeeper {
   }
 
   /**
-   * Runs `after` for interrupted backups without waiting for other backups, because `before` may have locked a database. Runs once for
-   * each service, before this agent's first backup of the service. If that fails, `#cleanUp` retries.
+   * Runs the `after` command of interrupted backups without queueing, because `before` may have locked a database. Runs
+   * once for each service, before this agent's first backup of the service. After a failure, `#cleanUp` retries.
    */
   #recover(state: ServiceState): Promise<void> {
     const run = async () => {

@@ -109,7 +109,7 @@ Deno.test("a scheduled backup goes ahead after the host with the claim has lost 
   ok(borg.archives.size > 0);
 });
 
-Deno.test("faults of the repository stop no program, and are reported", async (test) => {
+Deno.test("repository faults are reported without stopping any instance", async (test) => {
   await using setup = await deployReplicas(1, { schedule: "yearly" });
   const { cluster, clock, borg, useCases, backUp, causes } = setup;
   const pid = () =>
@@ -148,7 +148,7 @@ Deno.test("faults of the repository stop no program, and are reported", async (t
     await clock.run(backUp({ newRepository: true }));
   });
 
-  await test.step("a deletion that fails twice; the backups of others are never deleted", async () => {
+  await test.step("a deletion that fails twice; backups of other clusters are never deleted", async () => {
     const [series] = /^.*\./.exec([...borg.archives.keys()][0])!;
     borg.archives.set(`${series}20200101T000000Z`, "cluster=other");
     borg.archives.set(`${series}20200102T000000Z`, "");

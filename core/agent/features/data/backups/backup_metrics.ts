@@ -12,7 +12,7 @@ export interface BackupAge {
 
 const directoriesMax = 1_000;
 
-/** Returns the metrics of the directories on this host. `hasDetails` adds a sample for each directory and policy. */
+/** Returns the backup age metrics of this host. `hasDetails` adds a sample for each directory and policy. */
 export function backupMetrics(ages: readonly BackupAge[], hasDetails: boolean): MetricFamily[] {
   const oldestFirst = ages.toSorted((a, b) => b.ageMs - a.ageMs);
   const max = gauge({

@@ -27,7 +27,7 @@ const idBytes = 8;
 
 export type ClaimRequest = Omit<BackupClaimSpec, "id" | "host" | "waitsFor">;
 
-/** Publishes the cause of a wait that occurs while the claim is held. `undefined` ends the wait. */
+/** Publishes why the holder of a claim is waiting. `undefined` ends the wait. */
 export type ReportWait = (waitsFor: string | undefined) => Promise<void>;
 
 type QueueContext = Pick<AgentContext, "clock" | "host" | "store"> & {
@@ -90,7 +90,7 @@ export class BackupQueue {
     try {
       return blockerOf(await this.#sync(), claim) === undefined;
     } catch (error) {
-      // Many hosts enqueue in the same second.
+      // Conflicts are normal, because many hosts enqueue in the same second.
       if (isConflict(error)) return false;
       throw error;
     }
@@ -146,7 +146,7 @@ function blockerOf(
 ): BackupClaimSpec | undefined {
   if (claim.skipsQueue) return undefined;
   return claims.slice(0, claims.findIndex(({ id }) => id === claim.id)).find((earlier) => {
-    // A holder that is itself waiting does not use the repository.
+    // A claim's holder that is itself waiting does not use the repository.
     if (claim.purpose === "restore" && earlier.waitsFor !== undefined) return false;
     if (earlier.repository === claim.repository) {
       return earlier.purpose === "backup" || claim.purpose === "backup";
@@ -167,9 +167,9 @@ export async function readClaims(store: Store): Promise<readonly BackupClaimSpec
 export type Waiter = Pick<BackupClaimSpec, "host" | "ref" | "policy" | "purpose">;
 
 /**
- * Returns the cause of a wait, as the object of "waits for". Returns `undefined` if the work is not waiting.
+ * Returns the text that follows "waits for" in a message, or `undefined` if the work is not waiting.
  *
- * @param isRequested The work was requested. Without a claim, a backup is then waiting for the host's current backup.
+ * @param isRequested A user requested the work. A requested backup without a claim waits for the host's current backup.
  */
 export function describeWait(
   claims: readonly BackupClaimSpec[],

@@ -48,7 +48,7 @@ async function createQueues() {
   return { start, holding, liveness, [Symbol.dispose]: () => stop.abort() };
 }
 
-Deno.test("hosts get a repository in the order of their claims, and each wait has a cause", async () => {
+Deno.test("hosts use a repository in the order of their claims, and each wait has a cause", async () => {
   using queues = await createQueues();
   const { start, holding } = queues;
   const [a, b, c, d] = [await start("a"), await start("b"), await start("c"), await start("d")];

@@ -11,7 +11,7 @@ import {
   withoutLogin,
 } from "./repository.ts";
 
-/** Short, because programs may be stopped. Longer waits happen before the backup, in `prepareRepository`. */
+/** The lock timeout is short, because instances may be stopped. Longer waits happen before the backup starts. */
 const lockWait = "--lock-wait=5";
 
 /** Backups as archives of borg 1, named `SERIES.BACKUP`. The archive's comment has the cluster id. */
@@ -27,7 +27,7 @@ export class BorgRepository implements Repository {
   async open({ isRestore = false } = {}): Promise<boolean> {
     await this.#checkVersion();
     const result = await this.#attempt("list", ["--last=1"]);
-    // borg never removes the lock of another host, and that host may be the reason for the restore.
+    // borg never removes another host's lock, and that host's failure may be the reason for the restore.
     this.#bypassesLock = isRestore && isLocked(result);
     if (result.exit === 0 || isLocked(result)) return true;
     if (/does not exist|is not a valid repository/.test(result.stderr)) return false;
@@ -95,7 +95,7 @@ export class BorgRepository implements Repository {
     );
   }
 
-  /** borg's message does not name the holder. The roster does, but only a local roster can be read. */
+  /** Reads the lock's holder from borg's roster file, which is possible only for a local repository. */
   async #readLock(): Promise<RepositoryLock> {
     const { to } = this.#commands;
     const roster = to.startsWith("/")

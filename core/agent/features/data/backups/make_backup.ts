@@ -35,14 +35,14 @@ export interface MakeOptions extends Omit<PrepareOptions, "signal"> {
 
 const commandMsMax = 6 * 60 * 60 * 1_000;
 
-/** One backup of directories of this host that belong together: all of them get it, or none. The caller holds the claim. */
+/** One backup of a group of local directories: all directories are saved, or none. The caller holds the queue claim. */
 export class BackupRun {
   readonly #context: BackupContext;
   readonly #state: ServiceState;
   readonly #group: readonly Series[];
   readonly #signal: AbortSignal;
 
-  /** The signal is given when the agent ends: the next one cleans up. */
+  /** The signal is aborted at shutdown. The agent cleans up the interrupted backup after it restarts. */
   constructor(
     context: BackupContext,
     state: ServiceState,
@@ -55,7 +55,7 @@ export class BackupRun {
     this.#signal = signal;
   }
 
-  /** Makes the backup, and records how that went. A directory that nothing has written to yet gets none. */
+  /** Makes the backup and records the result. Skips directories that have never had files. */
   async make(options: MakeOptions): Promise<BackupResult[]> {
     try {
       const results = await this.#make(options);
@@ -67,7 +67,7 @@ export class BackupRun {
     }
   }
 
-  /** Runs `after` for a backup that failed or was interrupted. This needs no claim. */
+  /** Runs the `after` command of a failed or interrupted backup. This needs no queue claim. */
   async runAfter(backup: string): Promise<void> {
     await this.#after(backup).catch((error) => this.#warn(error));
   }
@@ -91,7 +91,7 @@ export class BackupRun {
     const { clock, host, recorder } = this.#context;
     const [beganMs, since] = [clock.monotonicMs(), timeText(clock.nowMs())];
     const { after, to: address } = this.#group[0].rule;
-    // All that can be found wrong beforehand stops no program.
+    // Run all checks first, so that a backup that cannot succeed stops no instance.
     const paths = await this.#paths();
     const signal = this.#signal;
     const prepared = await prepareRepository(this.#context, this.#group, { ...options, signal });
@@ -130,7 +130,7 @@ export class BackupRun {
     return [...results.values()].map((each) => ({ ...each, ...(warning && { warning }) }));
   }
 
-  /** Returns the series that were saved, which are those with files. */
+  /** Adds the directories to the repository. Returns the saved series, which excludes empty directories. */
   async #read(
     repository: Repository,
     backup: string,
@@ -168,7 +168,7 @@ export class BackupRun {
     }
   }
 
-  /** A program that is stopped writes nothing, and needs no command. */
+  /** Runs a policy's command. Skips the command if a user has stopped the instance, which then writes no data. */
   async #runCommand(name: "before" | "after", signal?: AbortSignal): Promise<void> {
     const { rule } = this.#group[0];
     const user = userOf(this.#state, this.#group);
@@ -234,7 +234,7 @@ export class BackupRun {
         );
       if (`${to}/`.startsWith(`${path}/`)) refuse(`"${to}" is inside it`, "Choose another place");
       const hadFiles = marks.some((mark) => mark.directory.id === id && mark.hadFiles);
-      // Backups of nothing would push out the good ones.
+      // Backups of an empty directory would displace the good backups under the retention rules.
       if (hadFiles && (await files.list(path).catch(() => [])).length === 0) {
         refuse(
           `"${path}" had files, and has none now`,
@@ -246,7 +246,7 @@ export class BackupRun {
     return paths;
   }
 
-  /** Names are seconds. */
+  /** Backup names are timestamps in seconds, so this waits until the current second's name is free. */
   async #newName({ listed }: PreparedRepository): Promise<string> {
     const { clock } = this.#context;
     const taken = new Set([...listed.values()].flat().map(({ backup }) => backup));

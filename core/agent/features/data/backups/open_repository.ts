@@ -8,7 +8,7 @@ import { TarRepository } from "./tar_repository.ts";
 
 export interface RepositoryParts {
   readonly processes: Pick<Processes, "run" | "which">;
-  /** A directory of this host for what the tools remember. */
+  /** A local directory for the caches of restic and borg. */
   readonly caches: string;
   readonly openSecret: (name: string) => Promise<Uint8Array>;
   readonly signal: AbortSignal;
@@ -20,7 +20,7 @@ const repositories = {
   tar: TarRepository,
 } as const;
 
-/** Returns where a policy has its backups. Nothing is created. */
+/** Returns the driver for a policy's repository. Does not create the repository. */
 export async function openRepository(
   rule: BackupRule,
   parts: RepositoryParts,
@@ -43,9 +43,9 @@ async function toolOf(
 ): Promise<BackupTool> {
   if (!to.startsWith("/")) return tool!;
   const { exit, stdout } = await commands.attempt(["ls", "-A", "--", `${to}/`]);
-  // After `ls`, which triggers an automount.
+  // Check the mount after `ls`, because `ls` triggers an automount.
   await checkMounted(commands);
-  // To make it would fill the host's own disk where a mount is missing.
+  // Do not create the folder: if a mount is missing, backups would fill the host's own disk.
   if (exit !== 0) {
     commands.refuse("This host has no such folder", "Mount or create it on each host");
   }
@@ -85,7 +85,7 @@ async function environmentOf(
   { to, password, environment, secretValues }: BackupRule,
   { caches, openSecret }: RepositoryParts,
 ): Promise<Record<string, string>> {
-  // As the tools read a password from a file: without the end of its line.
+  // Strip the trailing newline, as the tools do when they read a password file.
   const valueOf = async (name: string) =>
     new TextDecoder().decode(await openSecret(name)).replace(/\r?\n$/, "");
   const env: Record<string, string> = {

@@ -44,7 +44,7 @@ export async function prepareRepository(
   return { repository, listed };
 }
 
-/** Waits for a lock that the queue does not cover: the lock of an administrator's command, another cluster or a dead host. */
+/** Waits for a repository lock that the queue does not cover: of an administrator, another cluster or a dead host. */
 async function waitForLock(
   { clock }: BackupContext,
   repository: Repository,
@@ -63,14 +63,14 @@ async function waitForLock(
   await reportWait(undefined);
 }
 
-/** Only this host's series count, because each host can have its own disk at the same path. */
+/** Returns this host's series in a repository. Other hosts can have their own disk at the same path. */
 async function localSeriesAt({ host, own, store }: BackupContext, to: string): Promise<Series[]> {
   const states = await readServiceStates(store, await own.marked());
   return states.flatMap(seriesOf)
     .filter(({ rule, directory }) => rule.to === to && directory.host === host);
 }
 
-/** An unmounted disk leaves an empty folder. A backup into that folder would succeed, on the wrong disk. */
+/** Fails if recorded backups are missing. An unmounted disk leaves an empty folder, which is on the wrong disk. */
 async function refuseIfRecorded(
   { store }: BackupContext,
   missing: Series,

@@ -60,7 +60,7 @@ export function makeQueuedBackup(
   });
 }
 
-/** Whether the host has yet to apply the newest generation, which may put other data in place. */
+/** Whether the host has yet to apply a generation, move or hold, any of which may replace the data. */
 export function isChanging({ graph, observed, instances }: ServiceState, host: string): boolean {
   return (observed.get(host)?.acted ?? 0) < graph!.generation ||
     instances.some((each) =>

@@ -22,21 +22,21 @@ import { backupNamed, changeSeries, madeAt, readRecord, type Series } from "./se
 
 const checkMsMax = 6 * 60 * 60 * 1_000;
 
-/** A trial leaves the running service a tenth of its data to grow by. */
+/** A trial restore needs 10 % spare space, so that the running service's data can still grow. */
 const roomFactor = 1.1;
 
-/** How many backups are named where one is not found. */
+/** The number of backups that an error message suggests. */
 const namedMax = 10;
 
 export interface Reading {
-  /** A name, or `latest`. */
+  /** A backup's name, or `latest`. */
   readonly backup: string;
-  /** It is checked, and deleted. */
+  /** A trial restore checks the extracted data and then deletes it. */
   readonly isTrial: boolean;
   readonly signal: AbortSignal;
 }
 
-/** Restores a backup on this host, beside the place of its directory. Nothing that a service uses is touched. */
+/** Extracts a backup on this host, next to the directory's path. Does not change the data that the service uses. */
 export async function readBackup(
   context: BackupContext,
   state: ServiceState,
@@ -104,7 +104,7 @@ async function choose(
 ): Promise<StoredBackup> {
   const { ref, rule, directory } = series;
   const own = ownBackups(all, cluster.id, (await readRecord(store, series))?.kept ?? []);
-  // Clocks of hosts differ a little: only a backup from tomorrow was made by a wrong clock.
+  // Allow for clock skew: only a backup dated more than a day ahead counts as made by a wrong clock.
   const tomorrow = backupNamed(clock.nowMs() + 24 * 60 * 60 * 1_000);
   const found = wanted === "latest"
     ? latestOf(all, own, tomorrow)

@@ -3,9 +3,9 @@ import type { BackupTool } from "../../../../plan/mod.ts";
 import type { CommandResult, Processes } from "../../../../ports/mod.ts";
 import { isBackupName } from "./series.ts";
 
-/** A backup where it is kept. */
+/** Identifies a backup in a repository. */
 export interface StoredBackup {
-  /** See `storedName`. */
+  /** Groups the backups of one directory. */
   readonly series: string;
   readonly backup: string;
   /** The id of the cluster that made the backup. Earlier releases stored none. */
@@ -13,7 +13,7 @@ export interface StoredBackup {
 }
 
 export interface RepositoryLock {
-  /** `PID 812 on h2`. */
+  /** The process that holds the lock, such as `PID 812 on h2`. */
   readonly holder: string;
   /** The command line that removes the lock. */
   readonly unlock: string;
@@ -24,7 +24,7 @@ export interface Advice {
   readonly fix: string;
 }
 
-/** Where backups are, by one tool. A backup is listed only when it is whole. */
+/** The driver of a backup tool for one repository. Incomplete backups are never listed. */
 export interface Repository {
   readonly tool: BackupTool;
   /** Returns whether the repository exists, and fails if it cannot be read. For a restore, later reads ignore locks. */
@@ -36,9 +36,9 @@ export interface Repository {
   findDamage?(): Promise<Advice | undefined>;
   /** Returns the backups of all clusters, oldest first. */
   list(series: string): Promise<StoredBackup[]>;
-  /** @param isLive Programs write meanwhile: files may change or go. */
+  /** @param isLive Programs keep writing during the backup, so files may change or disappear. */
   add(stored: StoredBackup, path: string, isLive: boolean): Promise<void>;
-  /** Fills an empty directory, and gives it the owner and mode that it had. */
+  /** Extracts a backup into an empty directory, and restores the directory's owner and mode. */
   extract(stored: StoredBackup, path: string): Promise<void>;
   /** Deletes the backups that match in series, name and cluster, then frees their space once. Ignores missing backups. */
   remove(backups: readonly StoredBackup[]): Promise<void>;
@@ -53,13 +53,15 @@ const whyCharactersMax = 500;
 export interface RunOptions {
   readonly cwd?: string;
   readonly stdin?: string | Uint8Array;
-  /** It reads or writes all data. */
+  /** The command reads or writes all data, and gets the long timeout. */
   readonly isLong?: boolean;
-  /** An exit code that only says that files have changed or gone meanwhile. */
+  /** The exit code with which the tool reports only that files changed or disappeared during the backup. */
   readonly changedExit?: number;
 }
 
-/** Runs the commands for one repository. Even folders are read by commands: a mount that hangs must not hold up the agent. */
+/**
+ * Runs the commands for one repository. Commands also read its folders, so that a hung mount cannot block the agent.
+ */
 export class RepositoryCommands {
   constructor(
     readonly to: string,
@@ -84,12 +86,11 @@ export class RepositoryCommands {
     return result;
   }
 
-  /** Returns what a command prints; fails where it does. */
+  /** Returns a command's output, and throws if the command fails. */
   async run(argv: readonly string[], options: RunOptions = {}): Promise<string> {
     return this.outputOf(argv[0], await this.attempt(argv, options), options);
   }
 
-  /** Returns the output of a command that succeeded, and fails otherwise. */
   outputOf(program: string, result: CommandResult, options: RunOptions = {}): string {
     const isChanged = result.exit !== undefined && result.exit === options.changedExit &&
       !/permission denied|input\/output error/i.test(result.stderr);
@@ -120,12 +121,12 @@ export function describeLock({ holder, unlock }: RepositoryLock): Advice {
   };
 }
 
-/** Returns an address as people may see it. */
+/** Removes the password from a repository's address, for use in messages. */
 export function withoutLogin(to: string): string {
   return to.replace(/(:\/\/[^/:@]+):[^/@]+@/, "$1@");
 }
 
-/** Says how a command has failed, with its last words. */
+/** Describes the failure of a command, including the last lines of its output. */
 export function whyFailed(name: string, { exit, failure, stdout, stderr }: CommandResult): string {
   if (failure === "not-found") return `${name} is not installed`;
   if (exit === undefined) {

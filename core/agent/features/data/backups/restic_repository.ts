@@ -30,7 +30,7 @@ interface Snapshot {
 export class ResticRepository implements Repository {
   readonly tool = "restic";
   readonly #commands: RepositoryCommands;
-  /** The option that selects the good key, if a stray key is listed first. */
+  /** The restic option that selects the good key, if a stray key is listed first. */
   #keyHint: readonly string[] = [];
 
   constructor(commands: RepositoryCommands) {
@@ -150,7 +150,7 @@ export class ResticRepository implements Repository {
   }
 }
 
-/** Before 0.17, restic asks the same question if the storage is unreachable or denies access. */
+/** Whether the repository is missing. restic before 0.17 prints the same text for network and permission errors. */
 function isAbsent({ exit, stderr }: CommandResult): boolean {
   return exit === 10 || stderr.includes("Is there a repository at the following location?") &&
       !/permission denied|access denied|dial tcp|\(40[13]\)/i.test(stderr);

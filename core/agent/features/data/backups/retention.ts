@@ -35,7 +35,7 @@ export function surplusOf(all: readonly string[], made: string, rule: Retention)
   return byAge.filter((each) => !kept.has(each));
 }
 
-/** Returns the backups that this cluster made. Earlier releases stored no cluster id, so the state's record identifies their backups. */
+/** Returns this cluster's backups. Backups of earlier releases have no cluster id, and are identified by `recorded`. */
 export function ownBackups(
   all: readonly StoredBackup[],
   clusterId: string,

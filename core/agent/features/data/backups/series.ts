@@ -21,7 +21,7 @@ export interface Series {
   readonly directory: Instance;
 }
 
-/** Returns all that the policies of a service back up, in the order of the policies. */
+/** Returns all series of a service, in the order of its policies. */
 export function seriesOf({ ref, graph, instances }: ServiceState): Series[] {
   return (graph ? readBackups(graph.spec.clout) : []).flatMap((rule) =>
     instances.filter(({ id, want }) =>
@@ -51,7 +51,7 @@ export function refuseChanged(ref: ServiceRef): never {
   });
 }
 
-/** Returns series that are backed up at one moment: those of one policy and host whose directories have a user in common. */
+/** Groups the series that are backed up together: series of one policy and host whose directories share an instance. */
 export function groupsOf({ graph, instances }: ServiceState, all: readonly Series[]): Series[][] {
   let groups: { readonly series: Series[]; readonly users: readonly string[] }[] = [];
   for (const each of all) {
@@ -67,22 +67,22 @@ export function groupsOf({ graph, instances }: ServiceState, all: readonly Serie
   return groups.map(({ series }) => series);
 }
 
-/** Names a series among those of its service. */
+/** Returns the key of a series within its service. */
 export function keyOf({ rule, directory }: Series): string {
   return `${rule.policy}/${directory.id}`;
 }
 
-/** Names a series among all. */
+/** Returns the key of a series within the cluster. */
 export function wholeKeyOf(series: Series): string {
   return `backup ${formatServiceRef(series.ref)} ${keyOf(series)}`;
 }
 
-/** Names a series where its backups are. A new cluster of the same name finds them there. */
+/** Returns the name of a series in its repository. A new cluster with the same name finds the backups by this name. */
 export function storedName(cluster: string, { ref, directory }: Series): string {
   return [cluster, ref.namespace, ref.service, directory.id].join(".").replaceAll(/[^\w.-]/g, "_");
 }
 
-/** Returns the name of a backup that is made at a time. */
+/** Returns the name of a backup that starts at the given time, such as `20270310T013000Z`. */
 export function backupNamed(nowMs: number): string {
   return timeText(nowMs).replaceAll(/[-:]|\.\d+/g, "");
 }
@@ -93,12 +93,12 @@ export function isBackupName(text: string): boolean {
   return backupName.test(text);
 }
 
-/** Returns when a backup was made, RFC 3339. */
+/** Returns the time of a backup in RFC 3339 format. */
 export function madeAt(backup: string): string {
   return backup.replace(backupName, "$1-$2-$3T$4:$5:$6Z");
 }
 
-/** Returns when the next backup is due, which may have passed. What is in the future by a clock that was wrong counts as now. */
+/** Returns when the next backup is due, possibly in the past. A `since` in the future (a wrong clock) counts as now. */
 export function dueMs(
   { schedule }: Pick<BackupRule, "schedule">,
   since: string,
@@ -112,7 +112,7 @@ export async function readRecord(store: Store, series: Series): Promise<SeriesSp
   return (await store.maintenance.backups(series.ref).newest())?.spec.series[keyOf(series)];
 }
 
-/** Changes what the state has of some series of one service. */
+/** Updates the records of some series of one service in shared storage. */
 export async function changeSeries(
   { store, clock }: Pick<AgentContext, "store" | "clock">,
   all: readonly Series[],

@@ -2,7 +2,7 @@ import { equal } from "node:assert/strict";
 import type { BackupRule } from "../../../../plan/mod.ts";
 import { backupNamed, dueMs, madeAt } from "./series.ts";
 
-Deno.test("dueMs() owes what was missed, and waits no year for a clock that was wrong", () => {
+Deno.test("a missed backup is due immediately, and a record from a wrong clock does not delay the next backup", () => {
   const rule = { schedule: "*-*-* 01:30 UTC" } as BackupRule;
   const nowMs = Date.parse("2026-03-10T12:00:00Z");
   const due = (since: string) => madeAt(backupNamed(dueMs(rule, since, nowMs)!));

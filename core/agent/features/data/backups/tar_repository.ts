@@ -15,7 +15,7 @@ export class TarRepository implements Repository {
     this.#commands = commands;
   }
 
-  /** An empty folder is no repository yet. */
+  /** An empty folder does not count as a repository. */
   async open(): Promise<boolean> {
     const names = await this.#commands.run(["ls", "-A", "--", `${this.#commands.to}/`]);
     return names.split("\n").some((name) => name !== "" && name !== "lost+found");

@@ -8,7 +8,7 @@ import type { BackupView } from "./views.ts";
 import { withoutLogin } from "./repository.ts";
 import { dueMs, keyOf, madeAt, seriesOf } from "./series.ts";
 
-/** How many directories `why` tells of. */
+/** The maximum number of lines of each kind that `why` shows. */
 const linesMax = 5;
 
 export async function viewBackups(
@@ -68,7 +68,7 @@ export async function backupAges(
   return ages;
 }
 
-/** Returns what `why` says of the backups of a service: how old the last ones are, and those that were restored. */
+/** Returns the lines of `why` about a service's backups: their ages, failures and past restores. */
 export async function backupNotes(
   context: AgentContext,
   state: ServiceState,
@@ -108,7 +108,7 @@ export async function backupNotes(
   };
 }
 
-/** Returns what `doctor` says of the data on this host; nothing where there is none. */
+/** Returns the findings of `doctor` about backups. There are no findings if this host has no data. */
 export async function examineBackups(context: AgentContext) {
   const { host, own, store } = context;
   const found = {

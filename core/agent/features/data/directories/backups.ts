@@ -8,8 +8,8 @@ import { pathOf } from "./copy_of.ts";
 import type { DataContext } from "./data_context.ts";
 
 /**
- * Makes directories out of backups on this host. Each is among what the host has set aside, from where it is restored as any other;
- * until it is whole it counts as one that is to be deleted.
+ * Imports a folder or tar file on this host as a set-aside directory, which the normal restore then puts in place. An
+ * incomplete import is marked for deletion.
  */
 export class Backups {
   readonly #context: DataContext;
@@ -20,7 +20,7 @@ export class Backups {
     this.#tasks = new LongTasks(context.clock);
   }
 
-  /** Begins to take a backup, or tells how far it is: it is asked again and again, with the same `id`. */
+  /** Starts an import or returns its result. The caller polls with the same `id`. */
   async take(request: BackupRequest): Promise<BackupAnswer> {
     return await this.#tasks.ask(request.id, {
       run: (signal) => this.#bring(request, signal),
@@ -88,7 +88,7 @@ export class Backups {
     await trees.flush(aside);
   }
 
-  /** Refuses a folder in a backup in the place of what is in it: a program would find nothing, and begin anew. */
+  /** Refuses a backup that wraps the data in an extra folder, because the program would not find its files. */
   async #checkNames(
     path: string,
     aside: string,
@@ -128,7 +128,7 @@ function refuseBackup(
   });
 }
 
-/** Takes a backup on another host, or here, and waits for the end. */
+/** Sends an import request to a host, and reports if that host's agent is too old for imports. */
 export async function takeBackup(
   ask: (request: BackupRequest) => Promise<BackupAnswer>,
   request: BackupRequest,

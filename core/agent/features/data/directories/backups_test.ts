@@ -1,4 +1,4 @@
-/** Data that is exported and restored from backups, on a cluster of three hosts in virtual time. */
+/** Tests exports and restores from archives, on a simulated cluster of three hosts. */
 import { deepEqual, equal, match, ok } from "node:assert/strict";
 import {
   deployAndFollow,
@@ -61,7 +61,7 @@ async function serving() {
   };
 }
 
-Deno.test("data.export() stops what writes while it reads, from any host, and restores as it was", async () => {
+Deno.test("an export from any host stops the writing instances, and its archive restores the same data", async () => {
   const { cluster, clock, home, other, disk, write, page, useCases, told, read, restore } =
     await serving();
   write("one ");
@@ -90,7 +90,7 @@ Deno.test("data.export() stops what writes while it reads, from any host, and re
   await cluster.close();
 });
 
-Deno.test("what is stopped for an export starts again, whoever ends in the middle", async () => {
+Deno.test("instances that were stopped for an export restart, whichever agent is killed during the export", async () => {
   const { cluster, clock, home, helper, write, read } = await serving();
   write("one ");
   const over = new AbortController();
@@ -114,7 +114,7 @@ Deno.test("what is stopped for an export starts again, whoever ends in the middl
   await cluster.close();
 });
 
-Deno.test("data.export() leaves a stopped service stopped, and stops nothing with isRunning", async () => {
+Deno.test("an export leaves a stopped service stopped, and stops no instance with isRunning", async () => {
   const { cluster, clock, home, write, useCases, read } = await serving();
   write("one ");
   const all = (isRunning: boolean) => clock.run(Array.fromAsync(read(never, isRunning)));
@@ -130,7 +130,7 @@ Deno.test("data.export() leaves a stopped service stopped, and stops nothing wit
   await cluster.close();
 });
 
-Deno.test("a backup that is broken, elsewhere or of something else changes nothing", async () => {
+Deno.test("a restore from a broken, missing or unrelated archive leaves the data unchanged", async () => {
   const { cluster, clock, home, other, disk, write, page, useCases, refused } = await serving();
   write("one ");
   const before = (await clock.run(useCases.services.list()))[0].generation;

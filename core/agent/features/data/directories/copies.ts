@@ -25,14 +25,12 @@ import { isDiskMissing, isUnreadable, readMounts } from "./read_mounts.ts";
 import { isFull, Records } from "./records.ts";
 import { type KeptCopy, measureCopies, tellCopies } from "./tell_copies.ts";
 
-/** How long `tell()` waits for the sizes of new copies; larger ones are measured later. */
+/** How long `publish()` waits for the sizes of new copies. The controller measures larger copies later. */
 const quickMeasureMs = 2_000;
 const measureMsMax = 60 * 60 * 1_000;
-/** How soon a failed task is tried again: the state may be unavailable. */
 const againMs = 30_000;
 const purgeMsMax = 6 * 60 * 60 * 1_000;
 
-/** A copy that was added: its name, and when. */
 export type Brought = Pick<AsideSpec, "copy" | "at">;
 
 export interface CopiesParts {
@@ -47,21 +45,22 @@ export interface CopiesParts {
 }
 
 /**
- * The data that this host has set aside: kept on its own disk, told to the other hosts in the state, deleted when a user asks for
- * that or when it is old. Whatever happens to the records, only this class deletes the directories.
+ * Manages set-aside data: directories that were renamed on this host instead of deleted. Each such directory is a
+ * "copy". The store publishes its copies to shared storage, and deletes a copy on request or when the copy expires. No
+ * other class deletes these directories.
  */
 export class Copies {
   readonly #parts: CopiesParts;
   readonly #records: Records;
-  /** Copies whose place changes right now. */
+  /** The ids of copies that are being renamed. */
   readonly #underway = new Set<string>();
-  /** Copies that are being made. */
+  /** The ids of copies that are being filled. */
   readonly #bringing = new Set<string>();
-  /** Whether a copy is on a disk that is not mounted. No event says when a disk is back, so the agent looks every 30 seconds. */
+  /** Whether a copy's disk is not mounted. No event reports a new mount, so the controller then polls. */
   #isDiskAway = false;
   readonly #queue: WorkQueue;
   #areNamesKept = false;
-  /** When (monotonic) the hour began that is counted next. */
+  /** The monotonic start time of the hour that is counted next. */
   #hourBeganMs: number;
   readonly #publishMutex = new Mutex();
   readonly #returnMutex = new Mutex();
@@ -74,11 +73,9 @@ export class Copies {
   }
 
   /**
-   * Renames a directory out of its place and keeps its files: nothing is copied, and a process that still has a file open writes
-   * to the same file. Returns false if the directory was empty: it is removed then.
+   * Sets a directory aside by renaming it. An empty directory is removed instead, and the result is then false.
    *
-   * The record is written first: a crash in between leaves a record of a directory that is still in place, which the next try
-   * replaces.
+   * The record is written first. A crash before the rename leaves a record that the next attempt replaces.
    */
   async setAside(
     { namespace, service }: ServiceRef,
@@ -118,8 +115,8 @@ export class Copies {
   }
 
   /**
-   * Notes a directory that no instance uses any more, on a disk that is not mounted. Should the disk come back, the directory is set
-   * aside before anything can take it for its own.
+   * Records an unused directory on an unmounted disk. When the disk returns, the directory is set aside before any
+   * instance can use it.
    */
   async awaitDisk(
     { namespace, service }: ServiceRef,
@@ -130,7 +127,7 @@ export class Copies {
     const known = (await this.#records.all()).find((each) => each.copy === copy);
     if (known !== undefined) {
       if (known.isAwaited || known.mount !== mount) return;
-      // It was being set aside when the power failed: the rename may not have lasted.
+      // A power loss interrupted setting the directory aside, so the rename may have been lost.
       await this.#records.change(copy, { isAwaited: true, inode });
       return await this.tell();
     }
@@ -150,7 +147,9 @@ export class Copies {
     await this.tell();
   }
 
-  /** Sets aside noted directories whose disk is mounted again. Call it before a directory is made or a program started there. */
+  /**
+   * Sets aside pending directories whose disk has returned. Call before creating a directory or starting an instance.
+   */
   takeReturned(): Promise<void> {
     return this.#returnMutex.run(async () => {
       await this.#keepNames();
@@ -159,7 +158,7 @@ export class Copies {
       const mounts = await readMounts(this.#parts.files);
       for (const each of awaited) {
         if (await isDiskMissing(this.#parts.files, mounts, each)) continue;
-        // A directory that cannot be renamed keeps no other service waiting.
+        // One failed rename must not block other services.
         await this.#takeReturned(each).catch((error) => {
           this.#warn(error, `set aside "${each.path}", whose disk is back`);
         });
@@ -168,8 +167,8 @@ export class Copies {
   }
 
   /**
-   * Syncs the names that an earlier run of the agent has changed: it may have been killed before it could. A power loss would bring a
-   * directory back to its place, where the ledger no longer knows it.
+   * Syncs the renames of the previous agent process, which may have been killed before its own sync. Otherwise a power
+   * loss could return a directory to its old path, which the ledger has already released.
    */
   async #keepNames(): Promise<void> {
     if (this.#areNamesKept) return;
@@ -177,7 +176,7 @@ export class Copies {
     this.#areNamesKept = true;
     for (const parent of parents) {
       await this.#parts.files.syncDirectory(parent).catch((error) => {
-        if (error instanceof FileError && error.code === "ENOENT") return; // its disk is not mounted
+        if (error instanceof FileError && error.code === "ENOENT") return; // The disk is not mounted.
         this.#areNamesKept = false;
         this.#warn(error, `sync "${parent}"`);
       });
@@ -187,11 +186,11 @@ export class Copies {
   async #takeReturned(record: AsideSpec): Promise<void> {
     const { clock, files, recorder } = this.#parts;
     const { copy, path, aside, item, inode, namespace, service } = record;
-    // An agent that was killed here has renamed it already.
+    // If the target exists, the agent was killed after the rename.
     if (await files.stat(aside) === undefined) {
       const there = await files.stat(path);
       const isIt = there !== undefined && (inode === undefined || there.inode === inode);
-      // Another disk may be mounted there now.
+      // A different disk may be mounted at the same mount point.
       if (!isIt || await removeEmpty(files, path)) return await this.#records.remove(copy);
       await this.#moving(copy, path, aside, async () => {
         await files.rename(path, aside);
@@ -208,8 +207,8 @@ export class Copies {
   }
 
   /**
-   * Adds a directory that `fill` makes, beside the path that it is for. Until that is done its record says that it is to be deleted:
-   * an interrupted copy leaves nothing, and neither does a trial.
+   * Creates a copy next to `path`, and calls `fill` to write its files. The copy is marked for deletion until `fill`
+   * succeeds, so an interrupted call leaves no data behind. A trial copy stays marked.
    */
   async bring(
     { namespace, service }: ServiceRef,
@@ -241,7 +240,7 @@ export class Copies {
     return { copy, at };
   }
 
-  /** Renames a copy back to where it is used, and forgets it. Its place has to be free. */
+  /** Renames a copy to `path`, which must not exist, and removes the copy's record. */
   async putBack({ copy, aside }: AsideSpec, path: string): Promise<void> {
     const { files } = this.#parts;
     await this.#moving(copy, aside, path, async () => {
@@ -253,8 +252,8 @@ export class Copies {
   }
 
   /**
-   * Returns the copies that exist, also on a disk that is not mounted now. Copies that an administrator has deleted are forgotten,
-   * and so are records whose rename never happened.
+   * Returns the copies, including copies on unmounted disks. Removes the records of directories that an administrator
+   * has deleted, and records whose rename never happened.
    */
   async list(): Promise<KeptCopy[]> {
     const { files } = this.#parts;
@@ -262,7 +261,7 @@ export class Copies {
     const known: KeptCopy[] = [];
     let mounts: readonly Mount[] | undefined;
     for (const each of await this.#records.all()) {
-      // A noted directory that could not be set aside, though its disk is back, is tried again.
+      // A pending directory that could not be renamed stays listed, so that the rename is retried.
       let isAway = each.isAwaited === true || await isUnreadable(files, each.aside);
       const isThere = !isAway && await files.stat(each.aside) !== undefined;
       if (!isThere && !isAway && each.mount !== undefined) {
@@ -272,7 +271,7 @@ export class Copies {
       const isMoving = this.#underway.has(each.copy) || this.#bringing.has(each.copy);
       if (isThere) {
         mounts ??= await readMounts(files);
-        // An administrator may have moved it to another disk since it was set aside.
+        // An administrator may have moved the copy to another disk.
         const mount = mountOf(mounts, await files.realPath(parentOf(each.aside)))?.at;
         if (mount !== each.mount) await this.#records.change(each.copy, { mount });
       }
@@ -283,13 +282,13 @@ export class Copies {
     return known;
   }
 
-  /** Returns where a copy is, for a host that asks for it. */
+  /** Returns the path of a copy that another host wants to read. */
   async find(copy: string): Promise<{ readonly path: string } | undefined> {
     const found = (await this.list()).find((each) => each.copy === copy && !each.purging);
     return found && { path: found.aside };
   }
 
-  /** Measures new copies, and tells the other hosts. The controller retries after a failure. */
+  /** Measures new copies and publishes the list to shared storage. The controller retries after a failure. */
   async tell(): Promise<void> {
     try {
       await this.#measureAndTell({ timeoutMs: quickMeasureMs });
@@ -299,7 +298,7 @@ export class Copies {
     this.#queue.add();
   }
 
-  /** Marks copies for deletion by the controller. Returns those that exist. */
+  /** Marks copies for deletion by the controller. Returns the ids of the copies that exist. */
   async purge(copies: readonly string[]): Promise<string[]> {
     const found = (await this.list()).filter(({ copy }) => copies.includes(copy));
     for (const { copy } of found) await this.#records.change(copy, { purging: true });
@@ -307,7 +306,7 @@ export class Copies {
     return found.map(({ copy }) => copy);
   }
 
-  /** Measures, ages and deletes copies. */
+  /** Measures, expires and deletes copies. */
   controller(): Controller {
     const { clock } = this.#parts;
     return {
@@ -330,13 +329,13 @@ export class Copies {
     };
   }
 
-  /** Returns for how long the agent has run. Data that is set aside late in an hour is not an hour old when that is counted. */
+  /** Returns the agent's running time in hours, with the current hour's fraction, so that no copy expires early. */
   async #hours(): Promise<number> {
     const part = (this.#parts.clock.monotonicMs() - this.#hourBeganMs) / hourMs;
     return await this.#records.hours() + Math.min(1, Math.ceil(part * 100) / 100);
   }
 
-  /** Counts an hour, and marks copies that are old enough for deletion. */
+  /** Counts an hour, and marks expired copies for deletion. */
   async #age(): Promise<void> {
     const copies = await this.list();
     if (copies.length === 0) return;
@@ -351,7 +350,7 @@ export class Copies {
     const { files, processes, recorder } = this.#parts;
     for (const each of await this.list()) {
       const { copy, aside, item, service, namespace, purging, unmounted } = each;
-      // A copy on a disk that is not mounted is deleted when the disk is back.
+      // A copy on an unmounted disk is deleted when the disk returns.
       if (!purging || unmounted || signal.aborted || this.#bringing.has(copy)) continue;
       if (!await files.stat(aside)) continue;
       const argv = ["rm", "-rf", "--one-file-system", "--", aside];
@@ -375,11 +374,11 @@ export class Copies {
     const copies = await this.list();
     this.#isDiskAway = copies.some(({ unmounted }) => unmounted !== undefined);
     await measureCopies(this.#records, copies, processes, options);
-    // One at a time: the last one to write has looked last.
+    // List the copies inside the lock, so that the last write has the newest list.
     await this.#publishMutex.run(async () =>
       tellCopies(
         (await this.list()).filter(({ copy, purging, unmounted }) =>
-          // A copy that is to be deleted is not listed while its disk is missing. It is deleted when the disk is back.
+          // A purged copy on an unmounted disk is not published.
           !this.#bringing.has(copy) && !(purging && unmounted !== undefined)
         ),
         await this.#records.hours(),
@@ -389,7 +388,9 @@ export class Copies {
     );
   }
 
-  /** Renames a copy's directory. Copies below it move with it; `list()` does not take them for deleted meanwhile. */
+  /**
+   * Runs the rename of a copy, and updates the records of nested copies. Meanwhile `list()` keeps all these records.
+   */
   async #moving(
     copy: string,
     from: string,
@@ -419,7 +420,7 @@ function parentOf(path: string): string {
   return path.slice(0, path.lastIndexOf("/")) || "/";
 }
 
-/** Removes an empty directory. Returns false if it has files, or is no directory. */
+/** Removes an empty directory. Returns false if the path has files or is not a directory. */
 async function removeEmpty(files: Files, path: string): Promise<boolean> {
   try {
     await files.removeDirectory(path);

@@ -21,7 +21,7 @@ import { Copies } from "./copies.ts";
 const ref = { namespace: "default", service: "shop" };
 const hourMs = 3_600_000;
 
-/** @param commands Models of commands that the host has otherwise. */
+/** @param commands Additional fake commands. */
 function host(commands: Readonly<Record<string, FakeCommand>> = {}) {
   const clock = new VirtualClock({ startMs: Date.parse("2026-12-18T05:00:00Z") });
   const machine = new FakeMachine({ clock, systemd: "none" });
@@ -105,7 +105,7 @@ function host(commands: Readonly<Record<string, FakeCommand>> = {}) {
   };
 }
 
-Deno.test("Copies tells what is set aside, with its size and the day until which it is kept", async () => {
+Deno.test("set-aside data is published with its size and expiry date", async () => {
   const { clock, files, life, aside, write, told, writes } = host();
   await write("/srv/db/log", "rows");
   await clock.run(aside(life(), "/srv/db", "c1"));
@@ -125,7 +125,7 @@ Deno.test("Copies tells what is set aside, with its size and the day until which
   equal(writes(), before, "nothing is written where nothing is new");
 });
 
-Deno.test("Copies tells soon what it could not tell while the state was away", async () => {
+Deno.test("publishing set-aside data is retried after shared storage was unreachable", async () => {
   const { clock, life, aside, write, told, setStateAway } = host();
   const copies = life();
   const over = new AbortController();
@@ -141,21 +141,21 @@ Deno.test("Copies tells soon what it could not tell while the state was away", a
   await clock.run(running);
 });
 
-Deno.test("Copies keeps nothing of an empty directory, and forgets what was not set aside after all", async () => {
+Deno.test("an empty directory is removed instead of set aside, and a record without a rename is dropped", async () => {
   const { clock, files, life, own, aside, write, told } = host();
   await files.makeDirectory("/srv/db", { parents: true });
   await clock.run(aside(life(), "/srv/db", "c1"));
   equal(await files.stat("/srv/db"), undefined);
   deepEqual(told()?.aside ?? [], []);
   await write("/srv/db/log");
-  // The agent ends between the record and the rename.
+  // The agent is killed between writing the record and renaming the directory.
   const record = { copy: "c2", ...ref, item: "data-0", path: "/srv/db", aside: "/srv/db.aside-c2" };
   await clock.run(own.aside.write({ ...record, at: "2026-12-18T05:00:00.000Z", hours: 0 }));
   deepEqual(await clock.run(life().list()), []);
   deepEqual(await clock.run(own.aside.list()), []);
 });
 
-Deno.test("Copies counts only hours in which the agent runs, whatever the clock says", async () => {
+Deno.test("set-aside data expires by the agent's running hours, regardless of the wall clock", async () => {
   const { clock, files, life, aside, write, events } = host();
   const copies = life();
   await write("/srv/db/log");
@@ -163,7 +163,7 @@ Deno.test("Copies counts only hours in which the agent runs, whatever the clock 
   const stop = new AbortController();
   const running = runController(clock, copies.controller(), stop.signal);
   await clock.advance(100 * hourMs);
-  clock.stepWall(400 * 24 * hourMs); // somebody sets the clock a year ahead
+  clock.stepWall(400 * 24 * hourMs); // The wall clock jumps a year ahead.
   await clock.advance(600 * hourMs);
   equal((await files.stat("/srv/db.aside-c1"))?.kind, "directory");
   await clock.advance(25 * hourMs);
@@ -173,7 +173,7 @@ Deno.test("Copies counts only hours in which the agent runs, whatever the clock 
   await clock.run(running);
 });
 
-Deno.test("Copies tells ages by hours in which the agent ran, and never too much of them", async () => {
+Deno.test("the published age of set-aside data counts the agent's running hours, and is never too high", async () => {
   const { clock, life, aside, write, told } = host();
   const copies = life();
   const stop = new AbortController();
@@ -195,7 +195,7 @@ Deno.test("Copies tells ages by hours in which the agent ran, and never too much
   await clock.run(running);
 });
 
-Deno.test("Copies keeps what is on a disk that is not mounted, and forgets what somebody has removed", async () => {
+Deno.test("a copy on an unmounted disk stays listed, and a manually deleted copy is dropped", async () => {
   const { clock, files, life, aside, write, events, mount } = host();
   const copies = life();
   await mount("/", "/srv");
@@ -204,7 +204,7 @@ Deno.test("Copies keeps what is on a disk that is not mounted, and forgets what 
     await clock.run(aside(copies, path, path.slice(-1)));
   }
   const names = async () => (await clock.run(copies.list())).map(({ aside }) => aside);
-  await files.rename("/srv/db.aside-b", "/elsewhere"); // as if its disk were away
+  await files.rename("/srv/db.aside-b", "/elsewhere"); // Simulates an unmounted disk.
   await mount("/");
   await files.rename("/var/x.aside-x", "/removed");
   deepEqual(await names(), ["/srv/db.aside-b"]);
@@ -225,7 +225,7 @@ Deno.test("Copies keeps what is on a disk that is not mounted, and forgets what 
   await clock.run(running);
 });
 
-Deno.test("Copies makes last what an agent that was killed had renamed", async () => {
+Deno.test("a restarted agent syncs the renames of the killed agent", async () => {
   const { files, life, aside, machine } = host();
   await files.makeDirectory("/data/rows", { parents: true });
   await files.writeNew("/data/rows/row", "1");
@@ -239,7 +239,7 @@ Deno.test("Copies makes last what an agent that was killed had renamed", async (
   deepEqual(await files.list("/data"), ["rows.aside-one"]);
 });
 
-Deno.test("purge() deletes at once what is named, and nothing else", async () => {
+Deno.test("purge() immediately deletes only the named copies", async () => {
   const { clock, files, life, aside, write, told } = host();
   const copies = life();
   for (const name of ["a", "b"]) {
@@ -252,7 +252,7 @@ Deno.test("purge() deletes at once what is named, and nothing else", async () =>
     true,
   ]]);
   const stop = new AbortController();
-  const running = runController(clock, life().controller(), stop.signal); // the next life of the agent goes on with it
+  const running = runController(clock, life().controller(), stop.signal); // The deletion continues after the agent restarts.
   await clock.advance(1_000);
   deepEqual(await files.list("/srv"), ["a.aside-a"]);
   deepEqual(told()?.aside.map(({ copy }) => copy), ["a"]);
@@ -260,7 +260,7 @@ Deno.test("purge() deletes at once what is named, and nothing else", async () =>
   await clock.run(running);
 });
 
-Deno.test("purge() deletes what a user's container has written, which the user may not", async () => {
+Deno.test("purge() deletes files of a rootless container that the agent's user cannot delete", async () => {
   const podman: FakeCommand = (argv, machine) => {
     if (argv.slice(1, 4).join(" ") === "unshare rm -rf") machine.disk.removeAll(argv.at(-1)!);
     return {};
@@ -278,7 +278,7 @@ Deno.test("purge() deletes what a user's container has written, which the user m
   await clock.run(running);
 });
 
-Deno.test("Copies follows what was set aside below a directory that is set aside itself, and back", async () => {
+Deno.test("a nested copy stays listed when its parent directory is set aside and restored", async () => {
   const { clock, files, life, aside, write } = host();
   const copies = life();
   await write("/srv/app/db/log");
@@ -292,7 +292,7 @@ Deno.test("Copies follows what was set aside below a directory that is set aside
   deepEqual(await files.list("/srv"), ["app"]);
 });
 
-Deno.test("Copies says on a full disk what frees room, and deletes what it is told to", async () => {
+Deno.test("on a full disk, the error explains how to free space, and purging still works", async () => {
   const { clock, files, life, aside, write } = host();
   await write("/srv/old/log");
   await write("/srv/db/log");

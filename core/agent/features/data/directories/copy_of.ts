@@ -6,21 +6,20 @@ import { type PeerUseCases, unreachablePeers } from "../../../runtime/members/pe
 import type { DataContext } from "./data_context.ts";
 import { sharedId } from "./moved_data.ts";
 
-/** A service as its graph has it. */
 export interface CopiedService {
   readonly ref: ServiceRef;
   readonly clout: Clout;
   readonly instances: readonly Instance[];
 }
 
-/** Returns the copy of a directory that a move makes on this host: as far as it is, whoever asks. */
+/** Returns the copy of a directory that a move makes on this host. The copy resumes from its progress on disk. */
 export function copyOf(
   { copying, host, options }: Pick<DataContext, "copying" | "host" | "options">,
   service: CopiedService,
   { move, directory, peer = unreachablePeers.of({ id: host, api: { host: "", port: 0 } }) }: {
     readonly move: string;
     readonly directory: string;
-    /** The host that has the directory; needed for all that asks it. */
+    /** The source host. Needed only for operations that read from the source. */
     readonly peer?: PeerUseCases;
   },
 ): IncomingCopy {
@@ -33,7 +32,7 @@ export function copyOf(
   });
 }
 
-/** Where a directory is on this host: as its node says, else where the plugin makes it. */
+/** Returns a directory's path on this host: the node's `path` property, or else the plugin's default path. */
 export function pathOf(
   { ref, clout, instances }: CopiedService,
   directory: string,
@@ -44,7 +43,7 @@ export function pathOf(
   return typeof path === "string" ? path : `${data}/${resourceName(ref, directory)}`;
 }
 
-/** Returns the names that the template gives to owners: they may have other numbers here. */
+/** Returns the user and group names in the template. Their numeric ids may differ between hosts. */
 function ownersIn(
   { clout }: CopiedService,
 ): { readonly users: string[]; readonly groups: string[] } {

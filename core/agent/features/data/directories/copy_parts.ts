@@ -3,7 +3,7 @@ import { isInMemory, mountOf } from "../../../../store/mod.ts";
 import type { AgentPorts } from "../../../runtime/context/agent_ports.ts";
 import { readMounts } from "./read_mounts.ts";
 
-/** Returns what copies between hosts are made with, on either side. `runtime` is a directory for files of a moment. */
+/** Returns the dependencies of `core/copy`, for source and target hosts. Temporary files go below `runtime`. */
 export function copyParts(
   { clock, files, openTrees, processes, random }: Pick<
     AgentPorts,

@@ -1,4 +1,4 @@
-/** One host copies what another one has set aside, in virtual time. */
+/** Tests copying set-aside data between two simulated hosts. */
 import assert from "node:assert/strict";
 import { SimulatedCluster } from "../../../../../tests/support/simulation/simulated_cluster.ts";
 import {
@@ -9,7 +9,7 @@ import { ProblemError } from "../../../../base/mod.ts";
 import { IncomingCopy, receiveResponse } from "../../../../copy/mod.ts";
 import { copyParts } from "./copy_parts.ts";
 
-Deno.test("an agent lets another host copy data that was set aside, by its id alone", async () => {
+Deno.test("another host can copy set-aside data, but only by its id", async () => {
   const cluster = await SimulatedCluster.started(2);
   const { clock } = cluster;
   await clock.run(deployAndFollow(cluster.agent("alpha"), { isAlone: true, content: "data" }));

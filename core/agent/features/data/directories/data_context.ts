@@ -4,13 +4,10 @@ import type { Copies } from "./copies.ts";
 import type { DataDisks } from "./data_disks.ts";
 import type { OutgoingMoves } from "./outgoing_moves.ts";
 
-/** An agent's parts, with those that have to do with what services have written. */
+/** The engine's context, extended with the parts that manage the data of services. */
 export interface DataContext extends EngineContext {
-  /** What this host has set aside. */
   readonly copies: Copies;
   readonly disks: DataDisks;
-  /** What is stopped here while another host copies the last of its data. */
   readonly outgoing: OutgoingMoves;
-  /** What copies of directories between hosts are made with. */
   readonly copying: CopyParts;
 }

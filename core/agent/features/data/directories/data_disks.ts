@@ -123,7 +123,6 @@ export function parseFstab(text: string): DiskSpec[] {
   });
 }
 
-/** Whether a path is a directory or lies below it. */
 function isWithin(path: string, directory: string): boolean {
   return `${path}/`.startsWith(`${directory}/`);
 }

@@ -28,11 +28,12 @@ type Parts = Pick<
 >;
 
 /**
- * The directories on this host that one service has written to, or is about to.
+ * Tracks the data directories of one service on this host, during one reconcile pass.
  *
- * Before a program that writes to a directory starts for the first time, the directory is noted here and told in the state: from
- * then on the program goes to no other host, also while this one is down. Before each later start the directory is compared with
- * its mark: a program that finds an empty one, as its disk is not mounted, would start from scratch without a word.
+ * 1. Before an instance first starts, its directories are recorded locally and published to shared storage. The
+ *    instance is then pinned to this host, even while the host is down.
+ * 2. Before each later start, each directory is compared with its record. Otherwise a program whose disk is not mounted
+ *    would silently start with an empty directory.
  */
 export class DataMarks {
   readonly #parts: Parts;
@@ -64,19 +65,16 @@ export class DataMarks {
     return this.#records.all.length > 0;
   }
 
-  /** What the state is told. */
   get holds(): readonly HeldDirectorySpec[] {
     return this.#records.holds;
   }
 
-  /** Returns where a directory was when it was used last. */
   pathOf(directory: string): string | undefined {
     return this.#records.of(directory)?.path;
   }
 
   /**
-   * Does `work`, which renames a directory to another path. If the agent is killed meanwhile, it finds the directory at one of the
-   * two when it starts again.
+   * Runs `work`, which renames a directory. Both paths are recorded first, so that a restarted agent finds the data.
    */
   async rename(directory: string, to: string, work: () => Promise<unknown>): Promise<void> {
     const isIt = (mark: DataDirectorySpec) => mark.directory.id === directory;
@@ -91,8 +89,8 @@ export class DataMarks {
   }
 
   /**
-   * Returns where the files of a directory still are, though its node has another path by now, or a file system that is to be mounted
-   * there. What is on that file system itself is where it belongs.
+   * Returns the recorded path of a directory if files remain there, after the node has received another path or a file
+   * system to mount. Files on that file system do not count.
    */
   async leftAt(directory: string): Promise<string | undefined> {
     const mark = this.#records.of(directory);
@@ -100,10 +98,10 @@ export class DataMarks {
     const { path, inode } = mark;
     const isMountPoint = this.#users.isMountPoint(mark);
     const isMounted = async () => isMountPoint && await this.#directories.isMounted(path);
-    // A disk can be mounted or unmounted here at any moment. So check twice: before listing the files, and after.
+    // A disk can be mounted or unmounted at any moment, so check both before and after listing the files.
     if (await isMounted()) return undefined;
     const now = await this.#directories.lookAt(path);
-    // What is below a mount point may be there from before the service.
+    // Files below a mount point may be older than the service.
     const isIt = now.inode === inode || inode === undefined && !isMountPoint;
     if (!now.hadFiles || !isIt) return undefined;
     return await isMounted() ? undefined : path;
@@ -128,8 +126,7 @@ export class DataMarks {
   }
 
   /**
-   * Notes the directories of instances that are about to be started, or run already. Nothing may be started before it returns.
-   * `pathOf` says where a directory is.
+   * Records and publishes the directories of running and starting instances. No instance may start before this returns.
    */
   async bind(
     users: ReadonlySet<string>,
@@ -145,7 +142,7 @@ export class DataMarks {
       const isSame = known?.path === path;
       const disk = isSame ? undefined : await this.#diskToRecord(directory, path);
       if (disk?.isShared) continue;
-      // The files could not be renamed: a program would start on an empty directory.
+      // The rename failed. Keep the old record, or the instance would start with an empty directory.
       if (!isSame && await this.leftAt(directory.id) !== undefined) continue;
       marks = withMark(marks, {
         ...await this.#markOf(directory, path, known?.restored),
@@ -161,9 +158,9 @@ export class DataMarks {
   }
 
   /**
-   * Whether instances with data may belong to another host by now: the service has a newer graph than the one that is carried out.
-   * That happens after this host was suspended, or with an old directory listing. Ask after `bind()`, so that the other hosts can
-   * see where the data is.
+   * Whether the service has a newer graph, which may place instances with data on another host. That happens after this
+   * host was suspended, or with a stale directory listing. Call after `bind()`, so that other hosts can see where the
+   * data is.
    */
   async isOutdated(users: ReadonlySet<string>): Promise<boolean> {
     if (this.#users.usedBy(users).length === 0) return false;
@@ -178,12 +175,11 @@ export class DataMarks {
     return newest?.generation !== graph?.generation;
   }
 
-  /** Whether this data has replaced the content of a directory already. */
   hasRestored(directory: string, restored: string): boolean {
     return this.#records.hasRestored(directory, restored);
   }
 
-  /** Accepts the present content of a directory as its data: it was restored or moved here. */
+  /** Accepts a directory's current content as its data, after a restore or a move. */
   async accept(directory: Instance, path: string, restored: string): Promise<void> {
     if (!await this.#directories.isKept(path)) return;
     const before = this.#records.of(directory.id);
@@ -200,10 +196,7 @@ export class DataMarks {
     await this.#records.tell();
   }
 
-  /**
-   * Returns why items cannot be started now: their data is missing. With `pathOf`, directories that have no mark yet are checked
-   * too.
-   */
+  /** Returns a problem for each item whose data is missing. With `pathOf`, also checks directories without a record. */
   async missing(
     items: ReadonlySet<string>,
     pathOf?: PathOf,
@@ -221,12 +214,12 @@ export class DataMarks {
     for (const mark of this.#records.all) {
       const { directory: { id }, users } = mark;
       const concerned = [id, ...users];
-      // No program starts with a directory that is being removed, and no data of a scratch directory is missed.
+      // Skip directories that are being removed and scratch directories, because no instance needs their data.
       const isGoing = this.#users.instanceOf(mark)?.want === "absent";
       if (isGoing || !this.#users.mayRest(mark) || !concerned.some((each) => items.has(each))) {
         continue;
       }
-      // Only such an agent can mount it.
+      // Only an agent that uses the system's systemd can mount the directory.
       const isMounting = this.#parts.options.systemd === "system" && this.#users.isMountPoint(mark);
       if (isMounting && !await this.#directories.isMounted(mark.path)) continue;
       const why = await this.#whyMissing(mark);
@@ -268,7 +261,9 @@ export class DataMarks {
     return this.#isMountedByService(directory, path) ? undefined : await this.#parts.disks.of(path);
   }
 
-  /** Returns the disk for a new mark. If an instance has already written below the mount point, its data stays there. */
+  /**
+   * Returns the disk for a new record. If an instance has already written below the mount point, its data stays there.
+   */
   async #diskToRecord(directory: Instance, path: string): Promise<DataDisk | undefined> {
     const disk = await this.#diskOf(directory, path);
     if (disk === undefined || disk.isMounted) return disk;
@@ -283,7 +278,7 @@ export class DataMarks {
     return isMountedByService(this.#state.graph!.spec.clout, vertex, path);
   }
 
-  /** Brings the marks up to date at the end of a pass. `left` says what the ledger still has of an item. */
+  /** Updates the records at the end of a pass. `left` maps each item to the resources that remain in the ledger. */
   async settle(left: ReadonlyMap<string, readonly string[]>): Promise<void> {
     await this.#records.write(await this.#ends.settled(this.#records.all, left));
   }
@@ -317,7 +312,7 @@ export class DataMarks {
       : `"${path}" was replaced by an empty directory`;
   }
 
-  /** Accepts another directory in the place of the one that was used, and records that: an administrator has put it there. */
+  /** Accepts a directory that an administrator has put in place of the recorded directory, and records an event. */
   async #noteReplaced(mark: DataDirectorySpec): Promise<void> {
     const now = await this.#directories.lookAt(mark.path);
     if (mark.inode === undefined || now.inode === mark.inode) return;

@@ -10,7 +10,7 @@ const clout = graph({
   web: {},
 });
 
-Deno.test("isOutdated() tells of instances with data once the service has a newer graph, each time", async () => {
+Deno.test("isOutdated() is true on every call for instances with data, once the service has a newer graph", async () => {
   let generation = 1;
   const parts = {
     host: "a",
@@ -38,7 +38,7 @@ Deno.test("isOutdated() tells of instances with data once the service has a newe
 
 const disk = { path: "/srv/db", source: "/dev/sdb1", filesystem: "ext4" };
 
-/** A host whose database has its files on a disk that is to be mounted for it. */
+/** Creates a host with a database whose files are on a disk that the service mounts. */
 function withDisk(systemd: "system" | "user") {
   const clock = new VirtualClock();
   const machine = new FakeMachine({ clock, systemd: "none" });
@@ -69,7 +69,7 @@ function withDisk(systemd: "system" | "user") {
     observed: new Map(),
   } as unknown as ServiceState;
   machine.disk.makeDirectory("/proc/self", 0o555, true);
-  /** Another directory is seen then. */
+  /** Mounting makes a different directory visible at the path. */
   const mount = (isMounted: boolean) => {
     machine.disk.removeAll("/srv/db");
     machine.disk.makeDirectory("/srv/db", 0o755, true);
@@ -81,7 +81,7 @@ function withDisk(systemd: "system" | "user") {
   };
   const users = new Set(["db-0"]);
   let owned = ["other:mount-point:/srv/db"];
-  /** Deletes the service, or takes its database and the disk of that out of its template. */
+  /** Deletes the service, or removes the database and its disk from the template. */
   const remove = (isWhole = true) => {
     const instances = state.instances.map((each) => ({ ...each, want: "absent" as const }));
     const rest = { generation: 2, spec: { clout: graph({ web: {} }) } };
@@ -99,7 +99,7 @@ function withDisk(systemd: "system" | "user") {
   return { disk: machine.disk, mount, pass, remove, noted: () => kept };
 }
 
-Deno.test("missing() does not miss what was in the place of a disk before that was mounted at last", async () => {
+Deno.test("the directory below a mount point is not reported as missing data after the disk is mounted", async () => {
   const { mount, pass } = withDisk("system");
   mount(false);
   deepEqual([await pass(), await pass()], [[], []]);
@@ -118,7 +118,7 @@ Deno.test("missing() reports a disk that the agent cannot mount itself", async (
   }
 });
 
-Deno.test("settle() forgets a disk that was unmounted as its service went: a later one of that name does not wait for it", async () => {
+Deno.test("a disk that was unmounted with a deleted service does not block a new service with the same name", async () => {
   for (const isWhole of [true, false]) {
     const { mount, noted, pass, remove } = withDisk("system");
     mount(true);

@@ -1,4 +1,4 @@
-/** What becomes of data that services write, on a cluster of three hosts in virtual time. */
+/** Tests the life cycle of service data, on a simulated cluster of three hosts. */
 import { deepEqual, equal, match, ok } from "node:assert/strict";
 import {
   deployAndFollow,
@@ -26,7 +26,7 @@ async function written() {
   write("one ");
   const data = async (by = helper): Promise<string[]> =>
     (await clock.run(cluster.agent(by).useCases.data.list({}))).map(tell);
-  /** Every page on a host's disk, by where it is. */
+  /** Returns all pages on a host's disk, by path. */
   const pages = (name: string) =>
     Object.entries(cluster.of(name).host.machine.disk.texts()).filter(([path]) =>
       path.endsWith("/page")
@@ -46,7 +46,7 @@ function tell({ directory, host, state, usedBy }: DataView): string {
   return [directory, host, state, ...usedBy].join(" ");
 }
 
-Deno.test("an instance waits for the host with its data, and goes on there", async () => {
+Deno.test("an instance waits for the host that has its data, and resumes there", async () => {
   const { cluster, clock, home, helper, write, data, pages, settle } = await written();
   const { useCases } = cluster.agent(helper);
   await cluster.powerOff(home);
@@ -67,7 +67,7 @@ Deno.test("an instance waits for the host with its data, and goes on there", asy
   await cluster.close();
 });
 
-Deno.test("somebody begins without data on another host; what the first one has can be restored, and that undone", async () => {
+Deno.test("after an empty start on another host, the first host's data can be restored, and the restore undone", async () => {
   const { cluster, clock, home, helper, write, data, pages, settle } = await written();
   const { useCases } = cluster.agent(helper);
   await cluster.powerOff(home);
@@ -103,7 +103,7 @@ Deno.test("somebody begins without data on another host; what the first one has 
   await cluster.close();
 });
 
-Deno.test("data makes way once, though the agent is killed at any moment of it", async () => {
+Deno.test("replaced data is set aside exactly once, whenever the agent is killed", async () => {
   const { cluster, clock, home, helper, write, pages, settle } = await written();
   const { useCases } = cluster.agent(helper);
   let expected = ["one "];
@@ -121,13 +121,13 @@ Deno.test("data makes way once, though the agent is killed at any moment of it",
   await cluster.close();
 });
 
-Deno.test("nothing is started where its data is missing, until that is back", async () => {
+Deno.test("an instance does not start until its missing data returns", async () => {
   const { cluster, clock, home, helper, pages, settle } = await written();
   const { useCases } = cluster.agent(helper);
   const { machine } = cluster.of(home).host;
   const { SITE } = machine.running().find(({ argv }) => argv[0] === "web")!.env;
   await cluster.powerOff(home);
-  machine.disk.rename(SITE, "/elsewhere"); // as if its disk were away
+  machine.disk.rename(SITE, "/elsewhere"); // Simulates an unmounted disk.
   await cluster.boot(home);
   await clock.advance(60_000);
   deepEqual(cluster.running("web"), []);
@@ -141,7 +141,7 @@ Deno.test("nothing is started where its data is missing, until that is back", as
   await cluster.close();
 });
 
-Deno.test("data is restored in place, though the agent is killed at any moment of it", async () => {
+Deno.test("a restore completes, whenever the agent is killed", async () => {
   const { cluster, clock, home, helper, write, data, pages, settle } = await written();
   const { useCases } = cluster.agent(helper);
   await clock.run(useCases.services.delete(helloRef, {}));
@@ -173,7 +173,7 @@ Deno.test("data is restored in place, though the agent is killed at any moment o
   await cluster.close();
 });
 
-Deno.test("data of copies that are scaled away stays in its place, and they come back to it", async () => {
+Deno.test("the data of removed replicas stays in place, and is reused after scaling up", async () => {
   const cluster = await SimulatedCluster.started(3);
   const { clock } = cluster;
   const { useCases } = cluster.agent("alpha");
@@ -214,7 +214,7 @@ Deno.test("data of copies that are scaled away stays in its place, and they come
   await cluster.close();
 });
 
-Deno.test("data at rest on a host that is away is set aside when it returns to a service that is deleted", async () => {
+Deno.test("a host that returns after the service was deleted sets its unused data aside", async () => {
   const cluster = await SimulatedCluster.started(3);
   const { clock } = cluster;
   const { useCases } = cluster.agent("alpha");
@@ -261,7 +261,7 @@ Deno.test("data at rest on a host that is away is set aside when it returns to a
   await cluster.close();
 });
 
-Deno.test("drain and delete keep what was written; only a purge deletes it", async () => {
+Deno.test("drain and delete keep data, and only a purge deletes data", async () => {
   const { cluster, clock, home, helper, write, data, pages, settle } = await written();
   const { useCases } = cluster.agent(helper);
   const drained = await clock.run(useCases.hosts.change(home, { drained: true }));
@@ -305,7 +305,7 @@ Deno.test("drain and delete keep what was written; only a purge deletes it", asy
   await cluster.close();
 });
 
-Deno.test("delete() with purge leaves nothing, and is asked for by nobody else", async () => {
+Deno.test("delete with purge removes all data, and no other operation purges", async () => {
   const { cluster, clock, home, helper, data, pages } = await written();
   await clock.run(cluster.agent(helper).useCases.services.delete(helloRef, { purge: true }));
   await clock.advance(10_000);
@@ -313,7 +313,7 @@ Deno.test("delete() with purge leaves nothing, and is asked for by nobody else",
   await cluster.close();
 });
 
-Deno.test("data.purge() says which host cannot be asked, and keeps what it has", async () => {
+Deno.test("data.purge() reports an unreachable host, which keeps its data", async () => {
   const { cluster, clock, home, helper, data } = await written();
   await clock.run(cluster.agent(helper).useCases.services.delete(helloRef, {}));
   await clock.advance(10_000);
@@ -336,7 +336,7 @@ function onHost(host: string) {
   }];
 }
 
-Deno.test("a disk that is to be mounted on another path is not taken for a directory to rename", async () => {
+Deno.test("a changed mount path does not cause a directory rename", async () => {
   const { cluster, clock, helper } = await written();
   const { useCases } = cluster.agent(helper);
   const options = { isAlone: true, content: "data", path: "/own/data/site" } as const;
@@ -354,7 +354,7 @@ const keptUpdate = {
   targets: ["site", "web"],
 };
 
-Deno.test("nothing starts without data that cannot be renamed to its new path, however long that takes", async () => {
+Deno.test("an instance stays stopped for as long as its data cannot be renamed to the new path", async () => {
   const { cluster, clock, home, helper, pages, settle } = await written();
   await settle();
   const lift = cluster.of(home).life!.faults.add({
@@ -374,7 +374,7 @@ Deno.test("nothing starts without data that cannot be renamed to its new path, h
   await cluster.close();
 });
 
-Deno.test("no disk takes the place of a directory that a service has written to", async () => {
+Deno.test("a disk is not mounted over a directory that the service has written to", async () => {
   for (const path of ["/own/data/khutulun.hello.site-0", "/own/data/site"]) {
     const { cluster, clock, home, helper, settle } = await written();
     const { useCases } = cluster.agent(helper);
@@ -396,7 +396,7 @@ Deno.test("no disk takes the place of a directory that a service has written to"
   }
 });
 
-Deno.test("a directory that gets another path takes along what is in it, whenever the agent is killed", async () => {
+Deno.test("a directory keeps its files when its path changes, whenever the agent is killed", async () => {
   const { cluster, clock, home, helper, write, pages, settle } = await written();
   const { useCases } = cluster.agent(helper);
   let expected = "one ";
@@ -421,7 +421,7 @@ Deno.test("a directory that gets another path takes along what is in it, wheneve
   await cluster.close();
 });
 
-Deno.test("a host that returns without the disk of its data sets that aside once it is mounted", async () => {
+Deno.test("a host that returns without its data disk sets the data aside when the disk is mounted", async () => {
   const { cluster, clock, home, helper, data, settle } = await written();
   const { useCases } = cluster.agent(helper);
   const { disk } = cluster.of(home).host.machine;
@@ -455,7 +455,7 @@ Deno.test("a host that returns without the disk of its data sets that aside once
   await cluster.close();
 });
 
-Deno.test("a service that is deleted and deployed anew does not wait for what its host has set aside", async () => {
+Deno.test("a deleted and redeployed service does not wait for its set-aside data", async () => {
   const { cluster, clock, home, helper, data, settle } = await written();
   const { disk } = cluster.of(home).host.machine;
   await settle();
@@ -464,7 +464,7 @@ Deno.test("a service that is deleted and deployed anew does not wait for what it
   await clock.run(cluster.agent(helper).useCases.services.delete(helloRef, {}));
   await clock.advance(60_000);
   equal(disk.texts()[notes], undefined);
-  // As where the agent was killed after it had set the directory aside, and before it wrote that down.
+  // Simulates an agent that was killed after setting the directory aside, before updating the record.
   disk.writeNew(notes, new TextEncoder().encode(before), 0o600);
   const policies = [{
     name: "there",
@@ -482,7 +482,7 @@ Deno.test("a service that is deleted and deployed anew does not wait for what it
   await cluster.close();
 });
 
-Deno.test("a service that is purged and deployed anew does not miss what its host has deleted", async () => {
+Deno.test("a purged and redeployed service does not report its deleted data as missing", async () => {
   const { cluster, clock, home, helper, data, settle } = await written();
   const { disk } = cluster.of(home).host.machine;
   await settle();
@@ -497,7 +497,7 @@ Deno.test("a service that is purged and deployed anew does not miss what its hos
   await clock.run(cluster.agent(helper).useCases.services.delete(helloRef, { purge: true }));
   await clock.advance(60_000);
   match(last, /hadFiles/);
-  // As where the agent was killed after it had deleted the directory, and before it wrote that down.
+  // Simulates an agent that was killed after deleting the directory, before updating the record.
   disk.writeNew(notes, new TextEncoder().encode(last), 0o600);
   const request = { isAlone: true, content: "data" as const, policies: onHost(home) };
   await clock.run(deployAndFollow(cluster.agent(helper), request));
@@ -505,7 +505,7 @@ Deno.test("a service that is purged and deployed anew does not miss what its hos
   await cluster.close();
 });
 
-Deno.test("data.list() says where data is on a host that has been down since its user was wanted again", async () => {
+Deno.test("data.list() shows the path of data on a host that went down before its instance was scaled up", async () => {
   const cluster = await SimulatedCluster.started(3);
   const { clock } = cluster;
   const { useCases } = cluster.agent("alpha");
@@ -535,7 +535,7 @@ Deno.test("data.list() says where data is on a host that has been down since its
   await cluster.close();
 });
 
-Deno.test("a copy that comes back does not begin anew where its data at rest is missing", async () => {
+Deno.test("a returning replica does not start empty if its earlier data is missing", async () => {
   const cluster = await SimulatedCluster.started(3);
   const { clock } = cluster;
   const { useCases } = cluster.agent("alpha");

@@ -21,21 +21,20 @@ import { asidePath, copyName } from "./aside_path.ts";
 import { isUnreadable, readMounts } from "./read_mounts.ts";
 
 export interface DirectoryEndsParts {
-  /** The host's id. */
   readonly host: string;
   readonly files: Files;
   readonly own: Pick<LocalStore, "ledger" | "placements">;
-  /** Where directories are that were given no path. */
+  /** The parent of directories without a `path` property. */
   readonly dataDirectory: string;
 }
 
 /**
- * How the `directory` plugin names what it leaves in place when a service is deleted (`keep: true`). It leaves it there when the
- * instance moves as well: should that return, it would go on with what it had written long ago.
+ * The ledger prefix of directories with `keep: true`. The `directory` plugin also keeps such a directory after a move,
+ * so an instance that moved back would continue with outdated data.
  */
 const keptPrefix = "other:kept-directory:";
 
-/** Returns steps that take directories away which their plugin leaves in place though their instances have moved. */
+/** Returns steps that remove the `keep: true` directories of instances that have moved to another host. */
 export function removalsOfKept({ items, moved }: PlannedRemovals): Step[] {
   return items.filter(({ id }) => moved.has(id)).flatMap(({ id, owned }) =>
     owned.filter((each) => each.startsWith(keptPrefix)).map((each): Step => {
@@ -55,10 +54,10 @@ export function removalsOfKept({ items, moved }: PlannedRemovals): Step[] {
 }
 
 /**
- * Decides what becomes of directories that plugins would remove with all in them. A service keeps the plugin that it was
- * deployed with, so it is the agent that sees to it that no plugin removes what a service has written.
+ * Decides whether a directory that a plugin would delete is set aside, left in place or really deleted. The agent
+ * enforces this, because a service keeps the plugin version that it was deployed with.
  *
- * What the ledger knows as a directory of the item is data, unless its node says `content: scratch`.
+ * Every directory that the ledger lists for an item is data, unless its node has `content: scratch`.
  */
 export class DirectoryEnds {
   readonly #parts: DirectoryEndsParts;
@@ -67,13 +66,13 @@ export class DirectoryEnds {
     this.#parts = parts;
   }
 
-  /** Returns steps that keep the data of services, whatever their plugins would remove. */
+  /** Rewrites the plugins' steps, so that no step deletes data. */
   async protect(planned: PlannedRemovals): Promise<ReturnType<typeof keepData>> {
     const steps = [...planned.steps, ...removalsOfKept(planned)];
     return keepData(steps, await this.of({ ...planned, steps }));
   }
 
-  /** Returns what becomes of each directory; those that are nobody's data are left out. */
+  /** Returns the disposal of each removed directory, by path. Omits directories that the ledger does not list. */
   async of(planned: PlannedRemovals): Promise<ReadonlyMap<string, DirectoryDisposal>> {
     const ends = new Map<string, DirectoryDisposal>();
     let mounts: readonly Mount[] | undefined;
@@ -117,7 +116,7 @@ export class DirectoryEnds {
     return { aside: asidePath(path, copy), brought: writtenFiles(item, path) };
   }
 
-  /** Returns what the item's node says of its content; what it said when the item was made, where it is gone from the template. */
+  /** Returns the node's `content` property. If the node has left the template, returns the last applied value. */
   async #contentOf(ref: ServiceRef, { id, properties, own }: Item): Promise<unknown> {
     if (own?.includes("content")) return undefined;
     if (properties.content !== undefined || Object.keys(properties).length > 0) {
@@ -127,10 +126,10 @@ export class DirectoryEnds {
     return itemsIn(made?.items ?? []).find((each) => each.id === id)?.properties.content;
   }
 
-  /** Says where another service on this host was given the path, or one below it; also where it may have been. */
+  /** Returns a reason to keep the path if another service on this host uses, or may use, the path or a subdirectory. */
   async #isUsedElsewhere(ref: ServiceRef, path: string, item: Item): Promise<string | undefined> {
     const { own, dataDirectory } = this.#parts;
-    // A path that nobody chose is nobody else's.
+    // A default path is unique to its item.
     if (path === `${dataDirectory}/${item.name}`) return undefined;
     for (const other of await own.ledger.services()) {
       if (formatServiceRef(other) === formatServiceRef(ref)) continue;
@@ -154,7 +153,7 @@ function itemsIn(made: readonly JsonObject[]): readonly MadeItem[] {
   return made.map(({ item }) => item as unknown as MadeItem);
 }
 
-/** Whether the ledger has the directory, or something below it, for the item. */
+/** Whether the ledger lists the directory, or a path below the directory, for the item. */
 function isOwnDirectory({ owned }: Item, path: string): boolean {
   return owned.some((each) =>
     each === `directory:${path}` || each === `${keptPrefix}${path}` ||
@@ -162,7 +161,7 @@ function isOwnDirectory({ owned }: Item, path: string): boolean {
   );
 }
 
-/** Returns the items that stay and have the path, or one below it. */
+/** Returns the ids of the remaining items that use the path or a subdirectory. */
 function usersOf(items: readonly MadeItem[], path: string, except?: MadeItem): string[] {
   return items.filter((each) => {
     if (each === except || each.want === "absent") return false;

@@ -69,7 +69,7 @@ async function host(mounts: readonly string[] = []) {
 const at = (path: string, parts: Partial<Item> = {}) =>
   item({ properties: { path }, owned: [`directory:${path}`], ...parts });
 
-Deno.test("DirectoryEnds sets aside what the ledger has as a directory, beside itself", async () => {
+Deno.test("a directory in the ledger is set aside next to its path", async () => {
   const { of, files } = await host();
   const end = await of([item()]) as { aside: string; brought: readonly string[] };
   match(end.aside, /^\/var\/lib\/khutulun\/data\/khutulun\.shop\.data-0\.aside-[0-9a-f]{10}$/);
@@ -77,31 +77,31 @@ Deno.test("DirectoryEnds sets aside what the ledger has as a directory, beside i
   deepEqual(await of([item({ properties: { content: ["scratch"] } })]), end);
   deepEqual(await of([item()]), end, "the same directory has the same name each time");
   await files.removeDirectory(own);
-  await files.makeDirectory("/other"); // takes the inode that was free
+  await files.makeDirectory("/other"); // Occupies the inode that became free.
   await files.makeDirectory(own);
   const next = await of([item()]) as { aside: string };
   deepEqual(next.aside === end.aside, false, "another directory has another name");
 });
 
-Deno.test("DirectoryEnds leaves alone what the ledger does not have as a directory", async () => {
+Deno.test("a directory that the ledger does not list gets no disposal", async () => {
   const { of } = await host();
   deepEqual(await of([item({ owned: [] })]), undefined);
   deepEqual(await of([item({ owned: ["file:/srv/db"] })], "/srv/db"), undefined);
 });
 
-Deno.test("DirectoryEnds removes scratch, purged data, and what a boot would remove", async () => {
+Deno.test("scratch directories, purged data and directories in memory are removed", async () => {
   const { of } = await host(["tmpfs /run"]);
   deepEqual(await of([item({ properties: { content: "scratch" } })]), "removed");
   deepEqual(await of([item()], own, ["data-0"]), "removed");
   deepEqual(await of([at("/run/x")], "/run/x"), "removed");
 });
 
-Deno.test("DirectoryEnds keeps data of a host that has everything in memory", async () => {
+Deno.test("data in memory is kept if the host's data directory is in memory too", async () => {
   const { of } = await host(["tmpfs /"]);
   match((await of([item()]) as { aside: string }).aside, /aside/);
 });
 
-Deno.test("DirectoryEnds remembers what a node said that is gone from the template", async () => {
+Deno.test("the last applied content property is used for a node that has left the template", async () => {
   const { of, store } = await host();
   const made = { item: item({ properties: { content: "scratch" } }) };
   await store.placements(ref).write({
@@ -112,7 +112,7 @@ Deno.test("DirectoryEnds remembers what a node said that is gone from the templa
   deepEqual(await of([item({ properties: {} })]), "removed");
 });
 
-Deno.test("DirectoryEnds leaves a share, a mount and what is shared where they are", async () => {
+Deno.test("network shares, mount points and shared content stay in place", async () => {
   const { of } = await host(["nfs4 /srv", "ext4 /mnt/disk", "ext4 /data/a/b"]);
   deepEqual(await of([at("/srv/db")], "/srv/db"), { stays: "it is on a share (nfs4)" });
   deepEqual(await of([at("/mnt/disk")], "/mnt/disk"), {
@@ -126,7 +126,7 @@ Deno.test("DirectoryEnds leaves a share, a mount and what is shared where they a
   });
 });
 
-Deno.test("DirectoryEnds leaves a directory to whoever still uses it, though it is purged", async () => {
+Deno.test("a directory that another item uses stays in place, even if it is purged", async () => {
   const { of, store } = await host();
   const other = at("/srv/db/sub", { id: "data-1", want: "running", owned: [] });
   deepEqual(await of([at("/srv/db"), other], "/srv/db", ["data-0"]), { stays: "data-1 uses it" });
@@ -141,7 +141,7 @@ Deno.test("DirectoryEnds leaves a directory to whoever still uses it, though it 
   deepEqual(await of([at("/srv/db")], "/srv/db"), { stays: 'files-0 of service "wiki" uses it' });
 });
 
-Deno.test("DirectoryEnds leaves a directory where it cannot be read who else uses it", async () => {
+Deno.test("a directory stays in place if another service's records are unreadable", async () => {
   const { of, files, store } = await host();
   const wiki = { namespace: "default", service: "wiki" };
   await store.ledger.add(wiki, [{ item: "web-0", resources: ["unit:x"] }]);
@@ -155,13 +155,13 @@ Deno.test("DirectoryEnds leaves a directory where it cannot be read who else use
   });
 });
 
-Deno.test("DirectoryEnds names the files that were brought: they are no data", async () => {
+Deno.test("files that the agent wrote into a directory are listed as not being data", async () => {
   const { of } = await host();
   const end = await of([item({ owned: [`directory:${own}`, `file:${own}/a.py`, "file:/x/b"] })]);
   deepEqual((end as { brought: readonly string[] }).brought, [`${own}/a.py`]);
 });
 
-Deno.test("removalsOfKept() takes away what is kept at a deletion, where its instance has moved", () => {
+Deno.test("removalsOfKept() removes a kept directory only if its instance has moved", () => {
   const kept = item({ owned: ["other:kept-directory:/srv/db"] });
   const planned = { ref, steps: [], items: [kept], purged: new Set<string>() };
   deepEqual(removalsOfKept({ ...planned, moved: new Set() }), []);

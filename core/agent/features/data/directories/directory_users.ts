@@ -4,7 +4,7 @@ import type { ServiceState } from "../../../services/state/service_state.ts";
 import { wire, type Wiring } from "../../../services/state/wiring.ts";
 import { usersOf } from "../../../services/data/held_data.ts";
 
-/** What the graph of a service says of its directories on one host: which there are, and which instances use them. */
+/** Finds a service's directories on one host, and the instances that use them, in the service's graph. */
 export class DirectoryUsers {
   readonly #state: ServiceState;
   readonly #host: string;
@@ -15,7 +15,7 @@ export class DirectoryUsers {
     this.#host = host;
   }
 
-  /** Returns the directories here that hold data of some instances. */
+  /** Returns the data directories on this host that the given instances use. */
   usedBy(users: ReadonlySet<string>): Instance[] {
     const { graph, instances } = this.#state;
     return instances.filter((each) => {
@@ -30,35 +30,30 @@ export class DirectoryUsers {
     return this.usedBy(new Set(this.#state.instances.map(({ id }) => id)));
   }
 
-  /** Whether an instance should run on this host. */
   isWantedRunning(id: string): boolean {
     return this.#state.instances.some((each) =>
       each.id === id && each.host === this.#host && each.want === "running"
     );
   }
 
-  /** Returns the instances that use a directory. */
   of(directory: Instance): readonly string[] {
     const { clout } = this.#state.graph!.spec;
     this.#wiring ??= wire(clout, this.#state.instances);
     return usersOf(clout, this.#wiring, directory);
   }
 
-  /** Returns the instance of a marked directory, also if it is to be removed. */
+  /** Returns the instance of a recorded directory, even if the instance is being removed. */
   instanceOf({ directory: { id } }: DataDirectorySpec): Instance | undefined {
     return this.#state.instances.find((each) => each.id === id && each.host === this.#host);
   }
 
-  /** Whether a marked directory may stay in place though nothing uses it: its user may come back. */
+  /** Whether a recorded directory may stay in place while unused, because its instance may return. */
   mayRest({ directory }: DataDirectorySpec): boolean {
     const node = this.#state.graph?.spec.clout.vertexes.get(directory.vertex);
     return node !== undefined && mayHoldData(node);
   }
 
-  /**
-   * Whether the node of a marked directory has a file system mounted on it, or had while it was in the template: its plugin mounts
-   * that before its users start.
-   */
+  /** Whether the directory's plugin mounts a file system there. Uses the record if the node has left the template. */
   isMountPoint({ directory, isMountPoint }: DataDirectorySpec): boolean {
     const node = this.#state.graph?.spec.clout.vertexes.get(directory.vertex);
     return node === undefined ? isMountPoint === true : mountedType(node) !== undefined;

@@ -9,10 +9,7 @@ import {
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import { isDiskMissing, readMounts } from "./read_mounts.ts";
 
-/**
- * Returns the names in a directory. What may not be read holds something: a container of a user's host writes as a user of its own,
- * and may let nobody else look.
- */
+/** Lists a directory. An unreadable directory counts as not empty: a rootless container may have written it. */
 async function namesIn(files: Pick<Files, "list">, path: string): Promise<readonly string[]> {
   try {
     return await files.list(path);
@@ -22,25 +19,24 @@ async function namesIn(files: Pick<Files, "list">, path: string): Promise<readon
   }
 }
 
-/** The directories on this host and the file systems that they are on, as they are now. */
+/** Inspects the current state of directories and mounts on this host. */
 export class LocalDirectories {
   readonly #parts: Pick<AgentContext, "files" | "options">;
   #mounts: readonly Mount[] | undefined;
-  /** The paths whose disks were missing when they were looked at last. */
   readonly #away = new Set<string>();
 
   constructor(parts: Pick<AgentContext, "files" | "options">) {
     this.#parts = parts;
   }
 
-  /** Returns the inode of a directory and whether it has files; nothing where there is none. */
+  /** Returns a directory's inode and whether the directory has files. Returns `{}` if the directory does not exist. */
   async lookAt(path: string): Promise<Pick<DataDirectorySpec, "inode" | "hadFiles">> {
     const { files } = this.#parts;
     try {
       const real = await files.realPath(path);
       const names = await namesIn(files, real);
       const inode = (await files.stat(real))?.inode;
-      // A new file system has "lost+found" from the start.
+      // Every new file system has "lost+found".
       const hadFiles = names.some((name) => name !== "lost+found");
       return { ...(inode !== undefined && { inode }), ...(hadFiles && { hadFiles }) };
     } catch (error) {
@@ -49,12 +45,12 @@ export class LocalDirectories {
     }
   }
 
-  /** Whether files in a directory are on this host alone, and survive a reboot. */
+  /** Whether a directory's files are local to this host and survive a reboot. */
   async isKept(path: string): Promise<boolean> {
     const mount = await this.mountOf(path);
     if (mount === undefined) return true;
     if (isShared(mount)) return false;
-    // A host that has nothing but memory keeps what it can.
+    // If even the agent's own directory is in memory, memory counts as persistent.
     const own = await this.mountOf(this.#parts.options.own);
     return !isInMemory(mount) || (own !== undefined && isInMemory(own));
   }
@@ -65,20 +61,20 @@ export class LocalDirectories {
     return mountOf(this.#mounts, await realPathOf(files, path));
   }
 
-  /** Whether a file system is mounted on a directory now. */
+  /** Whether a file system is mounted exactly at the path. */
   async isMounted(path: string): Promise<boolean> {
     const { files } = this.#parts;
     this.#mounts = await readMounts(files);
     return (await this.mountOf(path))?.at === await realPathOf(files, path);
   }
 
-  /** Returns the mount point of the disk that a directory is on now. An administrator may have moved it to another disk. */
+  /** Returns the mount point of a directory's current disk. An administrator may have moved the directory. */
   async mountNow({ path, inode }: DataDirectorySpec): Promise<string | undefined> {
     const isThere = inode !== undefined && (await this.lookAt(path)).inode === inode;
     return isThere ? (await this.mountOf(path))?.at : undefined;
   }
 
-  /** Whether the disk of a directory is missing now. */
+  /** Whether a directory's disk is unmounted or unreadable. */
   async isAway(mark: DataDirectorySpec): Promise<boolean> {
     const { files } = this.#parts;
     this.#mounts = await readMounts(files);
@@ -88,17 +84,17 @@ export class LocalDirectories {
     return isAway;
   }
 
-  /** Whether the disk of a directory was missing when `isAway()` looked last. */
+  /** Returns the last result of `isDiskMissing()` for the path. */
   wasAway(path: string): boolean {
     return this.#away.has(path);
   }
 
-  /** Writes a directory's name to disk: if a power loss removed it, its data would count as lost. */
+  /** Syncs all parents of a directory. If a power loss removed the directory's entry, its data would count as lost. */
   async makeLast(path: string): Promise<void> {
     const { files } = this.#parts;
     for (let at = await realPathOf(files, path); at !== "/";) {
       at = at.slice(0, at.lastIndexOf("/")) || "/";
-      // Some file systems do not support that, and some agents may not open all directories above.
+      // Some file systems cannot sync a directory, and the agent may lack permission to open a parent.
       await files.syncDirectory(at).catch(ignoreFileError);
     }
   }
@@ -108,7 +104,7 @@ function ignoreFileError(error: unknown): void {
   if (!(error instanceof FileError)) throw error;
 }
 
-/** Returns a path without symbolic links; its last parts need not exist. */
+/** Resolves symbolic links in a path whose last components need not exist. */
 export async function realPathOf(files: Files, path: string): Promise<string> {
   for (let above = path;;) {
     try {

@@ -3,7 +3,7 @@ import { FakeMachine, Faults, MemoryFiles, VirtualClock } from "../../../../sim/
 import type { DataContext } from "./data_context.ts";
 import { LocalDirectories } from "./local_directories.ts";
 
-Deno.test("lookAt() takes a directory that it may not read for one with files", async () => {
+Deno.test("an unreadable directory counts as having files", async () => {
   const clock = new VirtualClock();
   const { disk } = new FakeMachine({ clock, systemd: "none" });
   disk.makeDirectory("/srv/db", 0o700, true);

@@ -6,7 +6,7 @@ import { type LocalDirectories, realPathOf } from "./local_directories.ts";
 
 type Parts = Pick<DataContext, "copies" | "files" | "own">;
 
-/** Decides which marks of one service are kept, and which end because their directories were removed or set aside. */
+/** Updates the directory records of one service, and drops the records of removed and set-aside directories. */
 export class MarkEnds {
   readonly #parts: Parts;
   readonly #ref: ServiceRef;
@@ -26,8 +26,8 @@ export class MarkEnds {
   }
 
   /**
-   * Returns marks without those of directories that this host has removed or set aside, when it was killed before it noted that.
-   * Else a later service of this name would wait here for its data, or leave its own for it.
+   * Drops the records of directories that the agent removed or set aside just before it was killed. Otherwise a later
+   * service with the same name would wait for that data, or would give up its own data in favour of it.
    */
   async withoutLeft(marks: readonly DataDirectorySpec[]): Promise<DataDirectorySpec[]> {
     const kept: DataDirectorySpec[] = [];
@@ -43,7 +43,7 @@ export class MarkEnds {
     return kept;
   }
 
-  /** Returns marks as they are at the end of a pass. `left` says what the ledger still has of an item. */
+  /** Returns the records for the end of a pass. `left` maps each item to the resources that remain in the ledger. */
   async settled(
     all: readonly DataDirectorySpec[],
     left: ReadonlyMap<string, readonly string[]>,
@@ -59,18 +59,18 @@ export class MarkEnds {
       const { rests: _, isMade: wasMade, isMountPoint: _was, ...rest } = mark;
       const isMountPoint = this.#users.isMountPoint(mark);
       const isAway = await this.#directories.isAway(mark);
-      // Before the ledger forgets it: the agent may be killed after that, and the disk be back then.
+      // Do this before the ledger releases the directory: the agent may be killed afterwards, and the disk may return.
       if (isGone && isAway && wasMade) await this.awaitDisk(mark);
       if (isGone && owned.length === 0) {
-        // What was mounted for the service is unmounted with it.
+        // A file system that was mounted for the service is unmounted with the service.
         if (!isAway || isMountPoint) continue;
-        // No program may start in its place.
+        // Keep the record, so that no instance starts at this path without the disk.
         marks.push({ ...rest, leaves: true });
         continue;
       }
       const rests = now === undefined || now.want === "absent";
       const isMade = owned.includes(`directory:${mark.path}`) || isAway && wasMade;
-      // What is below a mount point is not what its users will see.
+      // Instances will not see the files that are below a mount point.
       const isHidden = isAway ||
         isMountPoint && !await this.#directories.isMounted(mark.path);
       const found = mark.hadFiles || isHidden ? {} : await this.#directories.lookAt(mark.path);
@@ -90,12 +90,12 @@ export class MarkEnds {
     return marks;
   }
 
-  /** If the disk of a directory is missing now, has the directory set aside once the disk is back. */
+  /** If a directory's disk is missing, schedules the directory to be set aside when the disk returns. */
   async awaitDisk(mark: DataDirectorySpec): Promise<void> {
     const { copies, files } = this.#parts;
     const { directory: { id }, path, mount, inode } = mark;
     if (mount === undefined || !await this.#directories.isAway(mark)) return;
-    // A mount point stays in its place, and so does a directory that another service uses.
+    // Mount points, and directories that another service uses, stay in place.
     if (mount === await realPathOf(files, path) || await this.#isUsedElsewhere(path)) return;
     await copies.awaitDisk(this.#ref, id, {
       path,
@@ -125,7 +125,7 @@ export class MarkEnds {
     if (inode === undefined) return false;
     if ((await files.stat(await realPathOf(files, path)))?.inode === inode) return false;
     for (const each of await this.#parts.copies.list()) {
-      // Two disks may have the same number.
+      // Inode numbers are unique only within one disk.
       const isOther = each.mount !== undefined && mount !== undefined && each.mount !== mount;
       if (each.path !== path || isOther) continue;
       if ((await this.#directories.lookAt(each.aside)).inode === inode) return true;

@@ -6,7 +6,7 @@ import type { LocalDirectories } from "./local_directories.ts";
 
 type Parts = Pick<DataContext, "host" | "own" | "store">;
 
-/** The marks of one service on this host: kept on its own disk, and told to the other hosts in the state. */
+/** Stores the directory records of one service on the local disk, and publishes them in the host's status. */
 export class MarkRecords {
   readonly #parts: Parts;
   readonly #state: ServiceState;
@@ -35,14 +35,14 @@ export class MarkRecords {
     return this.#marks.find((each) => each.directory.id === directory);
   }
 
-  /** Whether this data has replaced the content of a directory already. */
+  /** Whether the restore with this key has already replaced the directory's content. */
   hasRestored(directory: string, restored: string): boolean {
     return [...this.#marks, ...this.#told ?? []].some((each) =>
       each.directory.id === directory && each.restored === restored
     );
   }
 
-  /** What the state is told. */
+  /** The records as they are published in the host's status. */
   get holds(): readonly HeldDirectorySpec[] {
     const marks = this.#marks.filter(({ leaves }) => !leaves);
     return marks.map(({ directory, users, path, restored, mount }) => ({
@@ -61,7 +61,7 @@ export class MarkRecords {
     this.#marks = marks;
   }
 
-  /** Tells the other hosts at once. The rest of what is observed is told at the end of the pass. */
+  /** Publishes the records immediately. The rest of the host's status is written at the end of the pass. */
   async tell(): Promise<void> {
     const { host, store } = this.#parts;
     const { observed, ref } = this.#state;
@@ -72,7 +72,7 @@ export class MarkRecords {
   }
 }
 
-/** Returns marks with another one, in place of the earlier mark of its directory. */
+/** Adds a record, or replaces the earlier record of the same directory. */
 export function withMark(
   marks: readonly DataDirectorySpec[],
   mark: DataDirectorySpec,

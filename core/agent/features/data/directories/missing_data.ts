@@ -1,7 +1,6 @@
 import { formatServiceRef, type Problem, problem, type ServiceRef } from "../../../../base/mod.ts";
 import type { Store } from "../../../../store/mod.ts";
 
-/** Tells that what was written to a directory is not where it was, and the ways out. */
 export function missingData(ref: ServiceRef, id: string, host: string, why: string): Problem {
   return problem("AGENT_DATA_MISSING", {
     what: `The data of ${id} is missing`,

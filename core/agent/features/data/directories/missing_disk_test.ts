@@ -1,4 +1,4 @@
-/** What becomes of data whose disk is not mounted, on a cluster of three hosts in virtual time. */
+/** Tests data on unmounted disks, on a simulated cluster of three hosts. */
 import { deepEqual, equal, match, ok } from "node:assert/strict";
 import { directoryByCommands } from "../../../../../tests/support/plugins/model_plugins.ts";
 import { SimulatedCluster } from "../../../../../tests/support/simulation/simulated_cluster.ts";
@@ -15,8 +15,8 @@ import { sharedId } from "./moved_data.ts";
 const site = "/own/data/khutulun.hello.site-0";
 
 /**
- * A cluster with a web server that has written a page, and whose host has booted without its data disk since: where `isNews`,
- * before it had noted more of the data than that a move had brought it.
+ * Creates a cluster with a web server that has written a page, and reboots its host without the data disk. With
+ * `isNews`, the host has recorded only that the data arrived by a move.
  */
 async function withoutDisk(path?: string, isNews = false) {
   const plugins = { directory: directoryByCommands };
@@ -63,7 +63,7 @@ async function withoutDisk(path?: string, isNews = false) {
   return { cluster, clock, home, to, useCases, boot, data, deployHere, pages, remove, write };
 }
 
-/** Takes out of a host's notes that it has made the directories itself. */
+/** Removes `isMade` from a host's directory records. */
 function forgetMade(disk: MemoryDisk): void {
   const made = /^ *isMade: true\n/gm;
   const notes = Object.entries(disk.texts()).filter(([, text]) => text.search(made) >= 0);
@@ -84,7 +84,7 @@ function tell({ directory, host, state, usedBy, unmounted }: DataView): string {
   return [directory, host, state, ...usedBy, ...unmounted ? ["not mounted"] : []].join(" ");
 }
 
-Deno.test("a service is deleted though the disk with its data is missing; that is set aside once it is back", async () => {
+Deno.test("a service can be deleted while its data disk is missing, and the data is set aside when the disk returns", async () => {
   for (const purge of [undefined, true] as const) {
     const { cluster, home, boot, data, deployHere, pages, remove } = await withoutDisk();
     deepEqual(await data(), [`site-0 ${home} used web-0 not mounted`]);
@@ -99,7 +99,7 @@ Deno.test("a service is deleted though the disk with its data is missing; that i
   }
 });
 
-Deno.test("what a move has brought to a disk that is missing since is set aside once that is back", async () => {
+Deno.test("moved data on a missing disk is set aside when the disk returns", async () => {
   const { home, cluster, boot, data, pages, remove } = await withoutDisk(undefined, true);
   await remove();
   deepEqual(await data(), [`site-0 ${home} left not mounted`]);
@@ -108,7 +108,7 @@ Deno.test("what a move has brought to a disk that is missing since is set aside 
   await cluster.close();
 });
 
-Deno.test("data is set aside though the power failed while it was, and its disk is missing at the next boot", async () => {
+Deno.test("data is set aside even if a power loss interrupts the rename and the disk is missing at the next boot", async () => {
   for (const hasLasted of [false, true]) {
     const { cluster, clock, home, useCases, boot, data, pages } = await withoutDisk();
     await boot("mount");
@@ -148,7 +148,7 @@ Deno.test("a power loss does not restore a host's claim to the data of a deleted
   await cluster.close();
 });
 
-Deno.test("a host forgets nothing on a missing disk that is back before the deletion has ended", async () => {
+Deno.test("data is not lost track of if its disk returns during the deletion", async () => {
   const { cluster, clock, home, to, useCases, boot, data, pages } = await withoutDisk();
   const [policy] = onHost(to);
   const policies = [{ ...policy, targets: ["client"] }];
@@ -162,7 +162,7 @@ Deno.test("a host forgets nothing on a missing disk that is back before the dele
   await cluster.close();
 });
 
-Deno.test("a new disk in the place of one that is lost ends the wait for its data", async () => {
+Deno.test("mounting a replacement disk ends the wait for the lost disk's data", async () => {
   const { cluster, home, boot, data, deployHere, remove } = await withoutDisk();
   await remove();
   await boot("replace");
@@ -172,7 +172,7 @@ Deno.test("a new disk in the place of one that is lost ends the wait for its dat
   await cluster.close();
 });
 
-Deno.test("a service starts with an empty directory on a new disk, once a user asks for it", async () => {
+Deno.test("a service starts with an empty directory on a new disk only on request", async () => {
   const path = "/own/data/disk";
   const plugins = { directory: directoryByCommands };
   const cluster = await SimulatedCluster.started(3, plugins, undefined, path);
@@ -198,7 +198,7 @@ Deno.test("a service starts with an empty directory on a new disk, once a user a
   await cluster.close();
 });
 
-Deno.test("a deletion says that a disk cannot be read, and ends once that is unmounted", async () => {
+Deno.test("a deletion reports an unreadable disk, and finishes when the disk is unmounted", async () => {
   const { cluster, clock, home, useCases, boot, data } = await withoutDisk();
   await boot("mount");
   const { host, life } = cluster.of(home);
@@ -215,7 +215,7 @@ Deno.test("a deletion says that a disk cannot be read, and ends once that is unm
   await cluster.close();
 });
 
-Deno.test("data.purge() deletes what is on a missing disk once that is back", async () => {
+Deno.test("purged data on a missing disk is deleted when the disk returns", async () => {
   const { cluster, clock, useCases, boot, data, pages, remove } = await withoutDisk();
   await remove();
   const { purged } = await clock.run(useCases.data.purge({ service: "hello" }));
@@ -225,7 +225,7 @@ Deno.test("data.purge() deletes what is on a missing disk once that is back", as
   await cluster.close();
 });
 
-Deno.test("move() and a drain say that a disk is not mounted", async () => {
+Deno.test("a move and a drain report an unmounted disk", async () => {
   const { cluster, clock, home, to, useCases } = await withoutDisk();
   const refused = async (to: string): Promise<Problem> => {
     const move = useCases.services.move(helloRef, { instance: "web-0", to });
@@ -243,7 +243,7 @@ Deno.test("move() and a drain say that a disk is not mounted", async () => {
   await cluster.close();
 });
 
-Deno.test("what begins without the data of a missing disk does not go on with that once it is back", async () => {
+Deno.test("an instance that started empty does not switch to its old data when the disk returns", async () => {
   const { cluster, clock, home, useCases, boot, data, pages, write } = await withoutDisk();
   const { disk } = cluster.of(home).host.machine;
   const { inode } = disk.find("/.disk/content/khutulun.hello.site-0")!;
@@ -251,7 +251,7 @@ Deno.test("what begins without the data of a missing disk does not go on with th
   await clock.advance(60_000);
   deepEqual(cluster.running("web"), [home]);
   write("new");
-  // Two disks may well have the same number.
+  // Two disks can use the same inode number.
   Object.assign(disk.find(site)!, { inode });
   await clock.run(useCases.services.restart(helloRef, []));
   await clock.advance(20_000);
@@ -285,7 +285,7 @@ Deno.test("a program does not start without the disk that its data was copied to
   await cluster.close();
 });
 
-Deno.test("data that was taken along to a new disk is set aside with that", async () => {
+Deno.test("data that an administrator moved to a new disk is set aside on the new disk", async () => {
   const { clock, cluster, home, useCases, boot, pages, remove, write } = await withoutDisk();
   await clock.run(useCases.data.restore(helloRef, { directory: "site-0", empty: true }));
   await clock.advance(60_000);
@@ -300,7 +300,7 @@ Deno.test("data that was taken along to a new disk is set aside with that", asyn
   await cluster.close();
 });
 
-Deno.test("what was set aside, and taken along to a disk then, is known while that is away", async () => {
+Deno.test("set-aside data that was moved to another disk stays listed while that disk is unmounted", async () => {
   const { clock, cluster, home, useCases, boot, data, pages, remove, write } = await withoutDisk();
   await clock.run(useCases.data.restore(helloRef, { directory: "site-0", empty: true }));
   await clock.advance(60_000);
@@ -315,7 +315,7 @@ Deno.test("what was set aside, and taken along to a disk then, is known while th
   await cluster.close();
 });
 
-Deno.test("a copy of a move that was given up is not taken for the data once its disk is back", async () => {
+Deno.test("the copy of a cancelled move is not used as data when its disk returns", async () => {
   const { cluster, clock, home, to, useCases } = await withoutDisk();
   const { machine } = cluster.of(to).host;
   const { disk, dataDisk } = machine;
@@ -347,7 +347,7 @@ Deno.test("a copy of a move that was given up is not taken for the data once its
   await cluster.close();
 });
 
-Deno.test("data that came by a move is still the data once its disk is back, whatever the move has left", async () => {
+Deno.test("moved data is still used when its disk returns, despite leftover records of the move", async () => {
   const { cluster, home, boot, pages } = await withoutDisk();
   const { disk } = cluster.of(home).host.machine;
   const placed = disk.find("/.disk/content/khutulun.hello.site-0")!.inode;
@@ -362,7 +362,7 @@ Deno.test("data that came by a move is still the data once its disk is back, wha
   await cluster.close();
 });
 
-Deno.test("what a template calls scratch is not missed", async () => {
+Deno.test("a scratch directory is never reported as missing", async () => {
   const { cluster, clock, home, useCases } = await withoutDisk();
   deepEqual(cluster.running("web"), []);
   const scratch = helloRequest({ isAlone: true, content: "scratch", policies: onHost(home) });
@@ -372,7 +372,7 @@ Deno.test("what a template calls scratch is not missed", async () => {
   await cluster.close();
 });
 
-Deno.test("a directory that was there before its service stays in its place on a missing disk", async () => {
+Deno.test("a directory that is older than its service stays in place on a missing disk", async () => {
   const { cluster, data, boot, pages, remove } = await withoutDisk("/own/data/site");
   await remove();
   await boot("mount");
@@ -380,7 +380,7 @@ Deno.test("a directory that was there before its service stays in its place on a
   await cluster.close();
 });
 
-Deno.test("a directory on a missing disk is left to another service that uses it", async () => {
+Deno.test("a directory on a missing disk stays in place if another service uses it", async () => {
   const { cluster, clock, home, useCases, boot, pages } = await withoutDisk();
   await boot("mount");
   const options = { isAlone: true, content: "data", path: site, policies: onHost(home) } as const;
@@ -396,7 +396,7 @@ Deno.test("a directory on a missing disk is left to another service that uses it
   await cluster.close();
 });
 
-Deno.test("nothing is copied from what is in the place of a missing disk", async () => {
+Deno.test("no data is copied from below the mount point of a missing disk", async () => {
   const { cluster, clock, home } = await withoutDisk();
   cluster.of(home).host.machine.disk.makeDirectory(site, 0o755, true);
   const answer = cluster.agent(home).peer.copyData(sharedId(helloRef, "site-0"), { ask: "size" });
@@ -405,7 +405,7 @@ Deno.test("nothing is copied from what is in the place of a missing disk", async
   await cluster.close();
 });
 
-Deno.test("what a host had left behind is set aside though it returns without the disk at first", async () => {
+Deno.test("superseded data is set aside even if its host first returns without the disk", async () => {
   const { cluster, clock, home, to, useCases, boot, data } = await withoutDisk();
   await cluster.powerOff(home);
   await clock.advance(60_000);

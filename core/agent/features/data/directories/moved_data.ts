@@ -12,13 +12,13 @@ import { wire } from "../../../services/state/wiring.ts";
 import { heldData } from "../../../services/data/held_data.ts";
 import { readMounts } from "./read_mounts.ts";
 
-/** Instances that go together, and the directories that they take along. */
+/** A group of instances that move together, and their data directories. */
 export interface MovedData {
   readonly instances: readonly Instance[];
   readonly directories: readonly HeldData[];
 }
 
-/** Returns what goes with an instance: its directories, all that use one of them too, and what runs inside it or around it. */
+/** Returns the group that moves with an instance: its directories, their other users, and nested instances. */
 export function movedWith(state: ServiceState, instance: Instance): MovedData {
   const held = heldData(state).filter(({ host }) => host === instance.host);
   const users = new Set([instance.id]);
@@ -39,7 +39,7 @@ export function movedWith(state: ServiceState, instance: Instance): MovedData {
   return { instances, directories: [...directories] };
 }
 
-/** Returns pairs of instances of which one runs inside the other. */
+/** Returns the pairs of instances in which one instance runs inside the other. */
 function nestedIn({ graph, instances }: ServiceState): (readonly string[])[] {
   const clout = graph?.spec.clout;
   const isNested = [...clout?.vertexes.values() ?? []].some((each) => insideEdges(each).length > 0);
@@ -49,7 +49,7 @@ function nestedIn({ graph, instances }: ServiceState): (readonly string[])[] {
   ).map(({ source, target }) => [source.id, target.id]);
 }
 
-/** Returns what makes a plan place them on another host, where their data is by then. */
+/** Returns the planner's input that pins a group to the host that has received its data. */
 export function restoredBy(
   { instances, directories }: MovedData,
   { id, to }: { readonly id: string; readonly to: string },
@@ -64,25 +64,25 @@ export function restoredBy(
 
 const prefix = "moved ";
 
-/** Names data that a move has brought, in a graph. */
+/** Returns the restore key that identifies the data of a move in a graph. */
 export function movedKey(move: string): string {
   return prefix + move;
 }
 
-/** Returns the move that has brought data; nothing where it comes from elsewhere. */
+/** Returns the move id in a restore key, or `undefined` if the data did not come from a move. */
 export function moveOf(key: string): string | undefined {
   return key.startsWith(prefix) ? key.slice(prefix.length) : undefined;
 }
 
 const digestCharacters = 12;
 
-/** Names a directory that a service uses on a host, for another host that copies it. */
+/** Returns the id by which another host requests a directory of a service. */
 export function sharedId({ namespace, service }: ServiceRef, directory: string): string {
   const digest = sha256(directory).slice("sha256:".length, "sha256:".length + digestCharacters);
   return `${namespace}.${service}.${digest}`;
 }
 
-/** Returns where a directory is that is called so. Fails while its disk is not mounted: an empty one may be in its place. */
+/** Finds a directory by its copy source id. Fails if its disk is not mounted, because the path may then be empty. */
 export async function findShared(
   { files, own }: Pick<DataContext, "files" | "own">,
   id: string,

@@ -3,7 +3,7 @@ import { graph, host, plan } from "../../../../plan/_shop.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import { movedWith } from "./moved_data.ts";
 
-Deno.test("movedWith() takes along what runs inside an instance or around it, with the data of all", () => {
+Deno.test("nested instances move together, with all their directories", () => {
   const clout = graph({
     db: { to: { inside: "pod", directory: "rows" } },
     log: { to: { inside: "pod", directory: "lines" } },

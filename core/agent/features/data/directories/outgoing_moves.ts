@@ -4,41 +4,40 @@ import type { Bus } from "../../../runtime/context/bus.ts";
 import type { Controller } from "../../../runtime/controllers/controller.ts";
 import { type Delay, WorkQueue } from "../../../runtime/controllers/work_queue.ts";
 
-/** A host that copies and is silent for so long has given up, or cannot be reached: what was stopped for it starts again. */
+/** A hold expires, and its instances restart, if the target host does not renew the hold for this long. */
 const silenceMs = 60_000;
 
-/** Which instance another host wants to take over, and by which move. */
 export interface MoveRef {
   readonly ref: ServiceRef;
   readonly instance: string;
   readonly move: string;
 }
 
-/** What is stopped for a move, and since when without a pause. */
+/** Keeps instances stopped for a move. */
 export interface Hold {
-  /** Another one each time that they may have run meanwhile. */
+  /** Changes whenever the instances may have run in between. */
   readonly id: string;
   readonly move: string;
   readonly instances: readonly string[];
-  /** Monotonic. */
+  /** The monotonic expiry time. */
   untilMs: number;
-  /** Whether a pass that knew of it has come to its end: what was observed before tells nothing. */
+  /** Whether a pass that began after the hold has ended. Earlier observations of the instances are outdated. */
   isSeen: boolean;
   isFinishing: boolean;
 }
 
-/** What a pass over a service has to leave stopped. */
+/** The instances that a pass must keep stopped. */
 export interface HeldInstances {
   readonly ids: ReadonlySet<string>;
-  /** To be called when the pass has seen to it, and has written what it observed. */
+  /** Call after the pass has stopped the instances and written their status. */
   seen(): void;
 }
 
 const idBytes = 6;
 
 /**
- * The instances here that are stopped while another host copies the last of their data. It is kept in mind alone: an agent that
- * starts anew starts them too, and the copy is not complete then.
+ * Keeps local instances stopped while another host runs the final copy round of a move. Holds exist only in memory: a
+ * restarted agent starts the instances, and the final round must then be repeated.
  */
 export class OutgoingMoves {
   readonly #clock: Clock;
@@ -54,7 +53,7 @@ export class OutgoingMoves {
     this.#expiries = new WorkQueue(clock, ({ ref, instance }) => keyOf(ref, instance));
   }
 
-  /** Has instances stopped for a move, or goes on with that. Returns what names the time since when they are. */
+  /** Creates or renews the hold of a move, and returns the hold's id. */
   hold({ ref, instance, move }: MoveRef, instances: readonly string[]): string {
     const key = keyOf(ref, instance);
     const untilMs = this.#clock.monotonicMs() + silenceMs;
@@ -71,13 +70,13 @@ export class OutgoingMoves {
     return id;
   }
 
-  /** Whether what this host observes of them now was observed since they are to be stopped. */
+  /** Whether the instances' current status was observed after the hold began. */
   isSeen({ ref, instance, move }: MoveRef): boolean {
     const hold = this.#holds.get(keyOf(ref, instance));
     return hold?.move === move && hold.isSeen;
   }
 
-  /** Lets them start again, unless they are being handed over at this moment. */
+  /** Releases a hold, unless the move is being finished at this moment. */
   release({ ref, instance, move }: MoveRef): void {
     const key = keyOf(ref, instance);
     const hold = this.#holds.get(key);
@@ -86,7 +85,6 @@ export class OutgoingMoves {
     this.#bus.requestReconcile(ref, "move");
   }
 
-  /** Returns which instances of a service are to be stopped now. */
   stopped(ref: ServiceRef): HeldInstances {
     const prefix = keyOf(ref, "");
     const holds = [...this.#holds].filter(([key]) => key.startsWith(prefix)).map(([, hold]) =>
@@ -99,8 +97,8 @@ export class OutgoingMoves {
   }
 
   /**
-   * Does the last step of a move. They stay stopped meanwhile, and start again where it fails and nobody asks any more. `id` is
-   * what `hold()` returned before the last difference was copied: fails where they may have run since.
+   * Runs the last step of a move, during which the hold cannot expire. `id` is the hold under which the final round was
+   * copied. Fails if the hold has changed, because the instances may then have written more data.
    */
   async finish<T>({ ref, instance }: MoveRef, id: string, work: () => Promise<T>): Promise<T> {
     const key = keyOf(ref, instance);
@@ -126,7 +124,7 @@ export class OutgoingMoves {
     }
   }
 
-  /** Releases the holds that the copying host has not renewed. */
+  /** Releases the holds that the target host has not renewed. */
   controller(): Controller<Pick<MoveRef, "ref" | "instance">> {
     return {
       name: "outgoing-moves",

@@ -13,11 +13,11 @@ function agent(seed = 1) {
   };
 }
 
-Deno.test("finish() refuses a copy where the instance may have run since it was made", async () => {
+Deno.test("finish() fails if the instance may have run since the final copy round", async () => {
   const { moves } = agent();
   const before = moves.hold(move, ["db-0"]);
   equal(moves.hold(move, ["db-0"]), before, "it is asked again and again");
-  // The agent is killed and starts the instance; then the host that copies asks again for the same move.
+  // The agent restarts and starts the instance. The target host then requests a hold for the same move.
   const { moves: after } = agent(2);
   after.hold(move, ["db-0"]);
   await rejects(
@@ -26,7 +26,7 @@ Deno.test("finish() refuses a copy where the instance may have run since it was 
   );
 });
 
-Deno.test("finish() keeps it stopped, also where the other host has given up waiting", async () => {
+Deno.test("the instance stays stopped during finish(), even if the target host releases the hold", async () => {
   const { moves } = agent();
   const hold = moves.hold(move, ["db-0"]);
   await moves.finish(move, hold, () => {
@@ -37,7 +37,7 @@ Deno.test("finish() keeps it stopped, also where the other host has given up wai
   deepEqual([...moves.stopped(ref).ids], []);
 });
 
-Deno.test("isSeen() tells only of a pass that began after the instance was to be stopped", () => {
+Deno.test("isSeen() is true only after a pass that began after the hold", () => {
   const { moves } = agent();
   const earlier = moves.stopped(ref);
   moves.hold(move, ["db-0"]);

@@ -1,7 +1,7 @@
 import { FileError, type Files } from "../../../../ports/mod.ts";
 import { type Mount, parseMounts } from "../../../../store/mod.ts";
 
-/** Returns the host's mounts (proc_pid_mountinfo(5)); none where there is no such file. */
+/** Returns the host's mounts (proc_pid_mountinfo(5)), or an empty list if the kernel does not provide the file. */
 export async function readMounts(files: Pick<Files, "readText">): Promise<readonly Mount[]> {
   try {
     return parseMounts(await files.readText("/proc/self/mountinfo"));
@@ -11,7 +11,7 @@ export async function readMounts(files: Pick<Files, "readText">): Promise<readon
   }
 }
 
-/** Whether the disk of a path is missing: it is not mounted on `mount`, where it belongs, or it is dead and cannot be read. */
+/** Whether the disk of a path is missing: `mount` is not mounted, or the disk cannot be read. */
 export async function isDiskMissing(
   files: Pick<Files, "stat">,
   mounts: readonly Mount[],

@@ -2,7 +2,9 @@ import { ProblemError } from "../../../../base/mod.ts";
 import type { AsideSpec, SetAside } from "../../../../store/mod.ts";
 import { Mutex } from "../../../runtime/controllers/mutex.ts";
 
-/** The records of what this host has set aside, kept in mind: nobody else writes them. */
+/**
+ * The records of this host's set-aside directories. They are cached in memory, because no other process writes them.
+ */
 export class Records {
   readonly #disk: SetAside;
   #known: Promise<Map<string, AsideSpec>> | undefined;
@@ -25,8 +27,8 @@ export class Records {
   }
 
   /**
-   * Changes a record that is there: what was read a while ago may have changed since. That it is to be deleted holds on a full
-   * disk too, until the agent ends: how else would there be room.
+   * Updates some fields of a record, if the record still exists. On a full disk, a deletion mark is kept in memory
+   * only, because the deletion is the way to free space.
    */
   change(copy: string, change: Partial<AsideSpec>): Promise<void> {
     return this.#inTurn(async (known) => {
@@ -46,7 +48,7 @@ export class Records {
     });
   }
 
-  /** For how many hours the agent has run while there was anything set aside. */
+  /** Returns the number of hours that the agent has run while any data was set aside. */
   async hours(): Promise<number> {
     return this.#hours ??= (await this.#disk.hours.read())?.hours ?? 0;
   }

@@ -21,7 +21,6 @@ import type { DataDisks } from "./data_disks.ts";
 import { isDiskMissing, readMounts } from "./read_mounts.ts";
 
 export interface StaleScriptFoldersParts {
-  /** The host's id. */
   readonly host: string;
   readonly files: Files;
   readonly logger: Logger;

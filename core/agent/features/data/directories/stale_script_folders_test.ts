@@ -1,4 +1,4 @@
-/** Completion records on a disk do not count again if their node was deleted while the disk was not mounted. */
+/** Tests that completion records become invalid if their node was deleted while their disk was not mounted. */
 import { deepEqual, equal, ok } from "node:assert/strict";
 import { fullDeployRequest, refOf } from "../../../../../tests/support/cluster/cluster_service.ts";
 import { MeshedCluster } from "../../../../../tests/support/cluster/meshed_cluster.ts";

@@ -4,13 +4,13 @@ import type { AsideSpec, HostDataSpec, SingleWriterDocument } from "../../../../
 import { hourMs, keptHours } from "./kept_hours.ts";
 import type { Records } from "./records.ts";
 
-/** How many paths one du(1) is given. */
+/** The maximum number of paths in one du(1) call. */
 const measuredTogetherMax = 200;
 
-/** How many directories a host tells the others of: the newest. */
+/** A host publishes only this many of its newest copies. */
 const toldMax = 2_000;
 
-/** Asks du(1) for the sizes of what is not measured yet: what is set aside does not change. */
+/** Measures new copies with du(1). Each copy is measured once, because set-aside data does not change. */
 export async function measureCopies(
   records: Records,
   copies: readonly KeptCopy[],
@@ -33,7 +33,7 @@ export async function measureCopies(
   }
 }
 
-/** Writes what a host has set aside to the state, where that is news. */
+/** Writes the list of a host's copies to shared storage, if the list has changed. */
 export async function tellCopies(
   copies: readonly KeptCopy[],
   hours: number,
@@ -60,5 +60,5 @@ function dayIn(hours: number, clock: Clock): string {
   return new Date(clock.nowMs() + hours * hourMs).toISOString().slice(0, "2027-01-17".length);
 }
 
-/** Data that this host has set aside; while its disk is not mounted, `unmounted` is the mount point. */
+/** A set-aside directory. While its disk is not mounted, `unmounted` is the mount point. */
 export type KeptCopy = AsideSpec & { readonly unmounted?: string };

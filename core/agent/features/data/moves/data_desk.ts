@@ -37,13 +37,13 @@ import {
   tellChosen,
 } from "./restored_data.ts";
 
-/** Lists, restores and deletes the data of services, as users ask. */
+/** Handles API requests to list, restore and purge the data of services. */
 export class DataDesk {
   readonly #context: DataContext;
   readonly #deployer: Deployer;
   readonly #here: Pick<PeerUseCases, "purgeData" | "takeBackup">;
 
-  /** `here` answers for this host as `peers` do for theirs. */
+  /** `here` handles the peer requests that are addressed to this host. */
   constructor(
     context: DataContext,
     deployer: Deployer,
@@ -54,7 +54,7 @@ export class DataDesk {
     this.#deployer = deployer;
   }
 
-  /** Returns the directories of some services, and the data that all hosts have set aside of services with these names. */
+  /** Returns the directories of the given services, and all set-aside data that matches the filter. */
   async list(
     states: readonly ServiceState[],
     filter: { readonly namespace?: string; readonly service?: string },
@@ -94,7 +94,7 @@ export class DataDesk {
     return { ...answer, problems: [...answer.problems, ...tellChosen(ref, chosen, usable)] };
   }
 
-  /** Lets a directory start empty, on the host that it has or on the one in `to`. */
+  /** Restarts a directory without data, on its current host or on the host `to`. */
   async #empty(
     ref: ServiceRef,
     { directory, to, copy, by }: RestoreDataOptions & Asking,
@@ -122,10 +122,7 @@ export class DataDesk {
     }, { by });
   }
 
-  /**
-   * Restores a directory from a backup, on the host that has the backup. It is unpacked beside the directory first, so that a
-   * broken backup changes nothing.
-   */
+  /** Restores from a folder or tar file. The backup is unpacked next to the directory first, in case it is broken. */
   async #fromBackup(
     ref: ServiceRef,
     { directory, from, to, copy, empty, by }: RestoreDataOptions & Asking,
@@ -153,7 +150,7 @@ export class DataDesk {
       this.#deployer.change(ref, { action: "restore-data", from: from!.path }, (state) => ({
         restores: [restored(state, { item: directory, host }, key)],
       }), { dryRun, by });
-    // A trial plan tells whether the host takes it, before anything is unpacked.
+    // A dry run checks the placement before the backup is unpacked.
     const trial = await restore(emptyKey("trial"), true);
     if (hasErrors(trial.problems)) return trial;
     const peer = isHere ? this.#here : peers.of({ id: host, api: api! });
@@ -199,7 +196,7 @@ export class DataDesk {
     return { purged, problems };
   }
 
-  /** Fails if the host of a copy is down or its disk is not mounted. No other host has this copy. */
+  /** Fails if the copy's host is down or its disk is not mounted. No other host has the copy. */
   #checkReach({ host, item, unmounted }: Copy): void {
     if (unmounted !== undefined) {
       fail("AGENT_DATA_RESTORE", {

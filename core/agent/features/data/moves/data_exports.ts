@@ -27,11 +27,11 @@ import type { ExportOptions } from "./requests.ts";
 
 const idBytes = 6;
 const lookEveryMs = 250;
-/** What is stopped for an export starts again where nobody has read for so long. */
+/** Instances that were stopped for an export restart if no data is read for this long. */
 const silenceMs = 15_000;
 const watchEveryMs = 5_000;
 
-/** Programs that are stopped while their data is read. */
+/** The instances that are stopped while their data is read. */
 interface Hold {
   readonly id: string;
   readonly ref: ServiceRef;
@@ -39,15 +39,16 @@ interface Hold {
 }
 
 /**
- * Reads the data of services for people, as one archive. The graph says what is stopped meanwhile, and for which export. Who has
- * stopped it starts it again; the host that has the data does so where that one is gone, and whatever happened before the agent
- * was started.
+ * Exports a data directory as a tar archive. The graph records which instances are stopped for which export (a hold).
+ *
+ * The host that handles the request restarts the instances afterwards. If that host fails, the host with the data
+ * releases the abandoned hold, even after its own agent has restarted.
  */
 export class DataExports {
   readonly #context: DataContext;
   readonly #deployer: Pick<Deployer, "change">;
   readonly #source: CopySource;
-  /** How many archives of a directory are being read here, by its id. */
+  /** The number of reads in progress on this host, by directory id. */
   readonly #reads = new Map<string, number>();
   /** The holds that this host watches, by id, with the monotonic time of their last activity. */
   readonly #watched = new Map<string, { readonly ref: ServiceRef; activeMs: number }>();
@@ -69,7 +70,7 @@ export class DataExports {
     return request.ask === "archive" ? this.#watching(id, answer) : answer;
   }
 
-  /** Yields a tar archive of a directory; fails in the end where it is not whole. What uses it runs again by then. */
+  /** Yields a directory as a tar archive. Throws at the end if the archive is incomplete, after releasing the hold. */
   async *read(
     ref: ServiceRef,
     { directory, isRunning, tell, by }: ExportOptions & Asking,
@@ -102,7 +103,7 @@ export class DataExports {
     }
   }
 
-  /** Reads directories of this host while what uses them is stopped; fails where it has run meanwhile. */
+  /** Runs `read` while the instances that use the local directories are stopped. Fails if an instance ran meanwhile. */
   async whileStopped(
     state: ServiceState,
     directories: readonly Instance[],
@@ -122,7 +123,7 @@ export class DataExports {
     }
   }
 
-  /** Returns how to say that the reading is over. */
+  /** Counts a read as in progress. Returns the function that ends the read. */
   #noteRead(id: string): () => void {
     this.#reads.set(id, (this.#reads.get(id) ?? 0) + 1);
     let isOpen = true;
@@ -133,11 +134,11 @@ export class DataExports {
     };
   }
 
-  /** Notes that an archive is read here for as long as the stream is open. */
+  /** Counts a read as in progress while the stream is open. */
   #watching(id: string, archive: ReadableStream<Uint8Array>): ReadableStream<Uint8Array> {
     const end = this.#noteRead(id);
     const reader = archive.getReader();
-    // Also where it is given up because nobody takes it.
+    // This also covers a stream that is dropped because the client stopped reading.
     reader.closed.then(end, end);
     return new ReadableStream<Uint8Array>({
       async pull(controller) {
@@ -149,7 +150,7 @@ export class DataExports {
     }, { highWaterMark: 0 });
   }
 
-  /** Sees to it that what is stopped here for an export is started, whatever becomes of whoever has asked for it. */
+  /** Watches the holds on this host, so that their instances restart even if the exporting host fails. */
   see(state: ServiceState): void {
     for (const hold of holdsIn(state, this.#context.host)) {
       if (this.#watched.has(hold)) continue;
@@ -201,7 +202,7 @@ export class DataExports {
     const { plan } = await this.#deployer.change(ref, { action: "stop-for-export" }, (now) => {
       const users = directories
         .flatMap((each) => usersOfData(now.graph!.spec.clout, now.instances, each))
-        // What somebody has stopped stays so; another export that holds it loses it to this one.
+        // An instance that a user has stopped stays stopped. An instance in another export's hold moves to this hold.
         .filter((each) => each.want === "running" || each.stopped?.hold !== undefined);
       return users.length === 0
         ? undefined
@@ -230,7 +231,7 @@ export class DataExports {
     }
   }
 
-  /** Fails where something has run meanwhile: what it wrote may be there in part. */
+  /** Fails if an instance has run during the read, because the archive may then contain partial writes. */
   async #checkStopped({ ref, instances }: Hold, directory: Instance): Promise<void> {
     const { membership, store } = this.#context;
     const now = await requireService(store, ref, membership, "newest");
@@ -263,7 +264,7 @@ export class DataExports {
   }
 }
 
-/** Returns the exports that something is stopped for on a host. */
+/** Returns the ids of the export holds that keep instances on a host stopped. */
 function holdsIn({ instances }: ServiceState, host: string): string[] {
   const holds = instances.flatMap((each) =>
     each.host === host && each.want === "stopped" ? each.stopped?.hold ?? [] : []
@@ -285,7 +286,7 @@ function findDirectory(state: ServiceState, wanted: string): Instance {
   });
 }
 
-/** Returns what comes next; whoever wants no more does not wait for it. */
+/** Returns the archive's next chunk, or rejects as soon as the signal is aborted. */
 async function unlessAborted(
   archive: AsyncGenerator<Uint8Array, unknown>,
   signal: AbortSignal,

@@ -12,7 +12,7 @@ import type { DataView } from "./requests.ts";
 
 const order = { used: 0, rest: 1, left: 2, aside: 3, purging: 4 } as const;
 
-/** Returns the directories of services and copies that were set aside, in the order in which lists show them. */
+/** Returns the directories of services and the set-aside copies, sorted for `data list`. */
 export function viewData(states: readonly ServiceState[], copies: readonly Copy[]): DataView[] {
   return [...states.flatMap(directoriesOf), ...copies.map(viewCopy)].sort((a, b) =>
     compareStrings(formatServiceRef(a.ref), formatServiceRef(b.ref)) ||
@@ -21,7 +21,6 @@ export function viewData(states: readonly ServiceState[], copies: readonly Copy[
   );
 }
 
-/** Returns data that was set aside as lists show it. */
 export function viewCopy(copy: Copy): DataView {
   const { namespace, service, item, host, path, aside, at, ageHours, until, sizeBytes, unmounted } =
     copy;
@@ -29,7 +28,7 @@ export function viewCopy(copy: Copy): DataView {
     ref: { namespace, service },
     directory: item,
     host,
-    // Data without a day of deletion is still in its place.
+    // Data without an expiry date has not been renamed yet.
     path: until === undefined ? path : aside,
     state: copy.purging ? "purging" : until === undefined ? "left" : "aside",
     usedBy: [],
@@ -52,7 +51,7 @@ function directoriesOf(state: ServiceState): DataView[] {
     if (!isDirectory(state, each) || (each.want === "absent" && !isLeft)) return [];
     const seen = state.observed.get(each.host)?.items.find(({ id }) => id === each.id) ??
       (isLeft ? undefined : observedItem(state, each.id));
-    // A host that went down after the service changed has only told which data it has.
+    // A host that went down after the service changed has published only its directory records.
     const kept = state.observed.get(each.host)?.holds?.find(({ directory }) =>
       directory.id === each.id
     );
@@ -70,7 +69,7 @@ function directoriesOf(state: ServiceState): DataView[] {
   return [...used, ...atRest(state, used)];
 }
 
-/** Returns where the disk of a directory is normally mounted, if it is missing. This is unknown while the host is down. */
+/** Returns the mount point of a directory's missing disk. The state of the disk is unknown while the host is down. */
 function unmountedOf(
   { away }: ServiceState,
   host: string,
@@ -79,7 +78,7 @@ function unmountedOf(
   return kept?.unmounted === undefined || away.has(host) ? {} : { unmounted: kept.unmounted };
 }
 
-/** Returns the other directories that hosts have kept in place: no instance uses them now. */
+/** Returns the directories that hosts keep in place although no instance uses them. */
 function atRest(state: ServiceState, used: readonly DataView[]): DataView[] {
   const { ref, observed, away } = state;
   const holds = [...observed].flatMap(([host, { holds = [] }]) =>
@@ -91,7 +90,7 @@ function atRest(state: ServiceState, used: readonly DataView[]): DataView[] {
     const isOlder = holds.some((other) =>
       other.directory.id === id && other.directory.epoch > epoch
     );
-    // An older one on a host that is up is being set aside.
+    // A live host is about to set its superseded directory aside.
     if (isOlder && !away.has(host)) return [];
     const use = isOlder
       ? { state: "left" as const, usedBy: [] }

@@ -21,19 +21,19 @@ import type { DataContext } from "../directories/data_context.ts";
 import { movedKey, movedWith, sharedId } from "../directories/moved_data.ts";
 import type { MoveDesk } from "./move_desk.ts";
 
-/** So many moves copy to a host at the same time; others wait for their turn. */
+/** The maximum number of concurrent moves to one host. */
 const movesMax = 2;
-/** The program is stopped once a round takes no longer than that, or after so many. */
+/** The instances are stopped after a copy round that is shorter than this, or after `roundsMax` rounds. */
 const shortRoundMs = 5_000;
 const roundsMax = 3;
-/** How often it is compared again what another round had to mend. */
+/** The maximum number of comparisons. Each failed comparison is followed by another copy round. */
 const comparisonsMax = 3;
 const holdEveryMs = 10_000;
 const stopEveryMs = 200;
 const tellEveryMs = 30_000;
 const backoff = new Backoff(5_000, 5 * 60_000);
 
-/** Nothing comes of trying again: somebody has to do something, and to ask for the move again. */
+/** Errors that a retry cannot fix. The move is cancelled, and the user must request it again. */
 const finalCodes: ReadonlySet<string> = new Set([
   "COPY_DISK_FULL",
   "COPY_IN_THE_WAY",
@@ -56,18 +56,21 @@ interface Task {
 }
 
 /**
- * Brings data here that instances are to go on with on this host: the graph says so (`Instance.moves`). Copies are made while the
- * program runs on; then its host stops it, the last difference comes over, and that host writes the graph in which the instance is
- * here. Until then its own data counts.
+ * Copies the data of instances that move to this host (`Instance.moves`).
  *
- * All of it may be cut short anywhere: the next look at the service takes it up again.
+ * 1. This host copies the data in rounds, while the instances keep running on the source host.
+ * 2. The source host stops the instances, and this host copies the remaining changes and compares the result.
+ * 3. The source host writes the graph that places the instances here. Until then, the source host's data is
+ *    authoritative.
+ *
+ * A move can be interrupted at any point, and resumes when the service is next reconciled.
  */
 export class IncomingMoves {
   readonly #context: DataContext;
   readonly #desk: Pick<MoveDesk, "giveUp">;
-  /** By move. */
+  /** By move id. */
   readonly #tasks = new Map<string, Task>();
-  /** Copies that are being removed, by their names. */
+  /** The removals in progress, by the name of the copy. */
   readonly #clearing = new Map<string, Promise<void>>();
   readonly #queue: WorkQueue<string>;
 
@@ -77,7 +80,7 @@ export class IncomingMoves {
     this.#queue = new WorkQueue(context.clock);
   }
 
-  /** Takes up what a service's graph wants moved here, and leaves off what it no longer wants. */
+  /** Starts the moves to this host that the service's graph requests, and aborts moves that were cancelled. */
   see(state: ServiceState): void {
     const { host } = this.#context;
     const key = formatServiceRef(state.ref);
@@ -102,7 +105,7 @@ export class IncomingMoves {
     }
   }
 
-  /** Returns the services of which anything was copied here that is no data of theirs yet, or no more. */
+  /** Returns the services that have an unfinished or leftover copy on this host. */
   async copied(): Promise<ServiceRef[]> {
     return (await this.#copies()).map((name) => {
       const [, namespace, service] = name.split(".");
@@ -236,7 +239,7 @@ export class IncomingMoves {
     });
   }
 
-  /** Has the other host stop what writes to the data. Returns what names the time since when it is. */
+  /** Asks the source host to stop the instances, and waits until they have stopped. Returns the hold's id. */
   async #stop(
     peer: PeerUseCases,
     step: { ref: ServiceState["ref"]; instance: string; move: string },
@@ -261,7 +264,7 @@ export class IncomingMoves {
     }
   }
 
-  /** Removes what was copied for moves that somebody has given up, also while this agent did not run. */
+  /** Removes the copies of cancelled moves, including moves that were cancelled while this agent was down. */
   async #clear(state: ServiceState): Promise<void> {
     for (const name of await this.#copies()) {
       const move = name.slice(0, name.indexOf("."));
@@ -276,7 +279,7 @@ export class IncomingMoves {
     }
   }
 
-  /** Names of copies: the move, then `sharedId` of the directory. */
+  /** Lists the copies on this host. Each name is the move id, a dot and the directory's `copySourceId`. */
   #copies(): Promise<readonly string[]> {
     const { files, options } = this.#context;
     return files.list(`${options.own}/copies`).catch(nothingThere);
@@ -290,12 +293,12 @@ export class IncomingMoves {
     const { membership, store } = this.#context;
     if (wants(await requireService(store, state.ref, membership, "newest"), move)) return;
     const copy = copyOf(this.#context, serviceOf(state), { move, directory: directory.id });
-    // What a program here has been started on is no copy any more, whatever became of the move.
+    // Never delete a directory that a local instance has started on, even if the move was cancelled.
     const used = await this.#usedHere(state, directory);
     if (used) {
       const unmounted = await copy.unmounted();
       const isUsed = used.restored === movedKey(move) || used.inode === unmounted?.inode;
-      // It would be taken for the data once its disk is back.
+      // Otherwise the copy would be mistaken for the data when its disk returns.
       if (unmounted && !isUsed) {
         await this.#context.copies.awaitDisk(state.ref, directory.id, unmounted);
       }
@@ -305,13 +308,13 @@ export class IncomingMoves {
     await copy.discard();
   }
 
-  /** Returns what is noted of a directory that programs here write to. */
+  /** Returns the record of a directory that local instances use. */
   async #usedHere({ ref }: ServiceState, { id }: Instance): Promise<DataDirectorySpec | undefined> {
     const { marks = [] } = await this.#context.own.marks(ref).read() ?? {};
     return marks.find(({ directory, leaves }) => directory.id === id && !leaves);
   }
 
-  /** Removes what was copied for a move that comes to nothing. */
+  /** Removes the copies of a move that has failed permanently. */
   async #discard(state: ServiceState, instance: Instance): Promise<void> {
     const { id: move } = instance.moves!;
     for (const { directory } of movedWith(state, instance).directories) {
@@ -342,7 +345,7 @@ export class IncomingMoves {
     await recorder.record({ ref, item: id, type: "moving", data });
   }
 
-  /** Returns what tells of a long copy now and then. */
+  /** Returns a progress callback that records at most one event per interval. */
   #teller(
     state: ServiceState,
     instance: Instance,
@@ -358,7 +361,7 @@ export class IncomingMoves {
   }
 }
 
-/** Whether a service still waits for a move, or is to go on with what it has brought. */
+/** Whether the service still waits for a move, or is about to use the move's data. */
 function wants({ instances }: ServiceState, move: string): boolean {
   return instances.some(({ moves, restores }) => moves?.id === move || restores === movedKey(move));
 }

@@ -28,7 +28,7 @@ import type { MoveOptions } from "./requests.ts";
 
 const idBytes = 6;
 
-/** What is done about a move beside the copying: it is asked for, and written into the graph when the data has arrived. */
+/** Handles move requests, and the source host's side of a move. `IncomingMoves` copies the data. */
 export class MoveDesk {
   readonly #context: DataContext;
   readonly #deployer: Pick<Deployer, "change">;
@@ -41,8 +41,8 @@ export class MoveDesk {
   }
 
   /**
-   * Moves an instance to another host, with what it has written. Without data it goes at once; else that host copies it first. To
-   * its own host means that a move is given up.
+   * Moves an instance and its data to another host. An instance without data moves immediately. A move to the
+   * instance's current host cancels a pending move.
    */
   async move(ref: ServiceRef, options: MoveOptions & Asking): Promise<DeployAnswer> {
     const { instance, by, bytesPerSecond, isThorough } = options;
@@ -64,7 +64,7 @@ export class MoveDesk {
     const isCopied = (state: ServiceState) =>
       movedWith(state, find(state, instance)).directories.length > 0;
     let from = to;
-    // That it would find no place there is to be known before anything is copied.
+    // A dry run finds placement failures before any data is copied.
     const trial = await this.#deployer.change(ref, { action: "move", instance, to }, (state) => {
       from = find(state, instance).host;
       return from === to ? undefined : placed(state);
@@ -86,7 +86,7 @@ export class MoveDesk {
     }, { by });
   }
 
-  /** Answers the host that copies. */
+  /** Handles a request from the target host. */
   async step({ step, hold = "", ...ref }: MoveStep): Promise<MoveAnswer> {
     const { membership, outgoing, store } = this.#context;
     if (step === "finish") {
@@ -97,7 +97,7 @@ export class MoveDesk {
       outgoing.release(ref);
       return { isStopped: false };
     }
-    const isSeen = outgoing.isSeen(ref); // before the state is read
+    const isSeen = outgoing.isSeen(ref); // Check this before reading the service's state.
     const state = await requireService(store, ref.ref, membership);
     const now = find(state, ref.instance);
     if (now.moves?.id !== ref.move) refuseOther(ref.instance);
@@ -105,7 +105,7 @@ export class MoveDesk {
     return { isStopped: isSeen && this.isStopped(state, ref.instance), hold: held };
   }
 
-  /** Writes the graph in which the instance is on its new host. Its data is there, whole. */
+  /** Writes the graph that places the instance on the target host, which has the complete data. */
   async finish({ ref, instance, move }: MoveRef): Promise<DeployAnswer> {
     let to = "";
     const cause = { action: "finish-move", instance } as const;
@@ -130,7 +130,7 @@ export class MoveDesk {
     });
   }
 
-  /** Gives a move up that cannot be done, and says why. */
+  /** Cancels a move that cannot succeed, and records the reason. */
   async giveUp({ ref }: ServiceState, { id, moves }: Instance, why: string): Promise<void> {
     await this.#deployer.change(
       ref,
@@ -148,14 +148,14 @@ export class MoveDesk {
     });
   }
 
-  /** Whether an instance and all that share its data are stopped here. */
+  /** Whether an instance and all instances that move with it are stopped. */
   isStopped(state: ServiceState, instance: string): boolean {
     return movedWith(state, find(state, instance)).instances.every(({ id }) =>
       observedItem(state, id)?.phase === "stopped"
     );
   }
 
-  /** Finds a host that takes an instance with all that goes along. */
+  /** Chooses another host on which the instance and its whole group fit. */
   async #choose(ref: ServiceRef, instance: string): Promise<string> {
     let moved: readonly Instance[] = [];
     const { plan, problems } = await this.#deployer.change(
@@ -177,7 +177,7 @@ export class MoveDesk {
       what: `Cannot move ${instance}: no other host takes it`,
       where: { subject: instance },
       why: cause?.why ?? "It fits where it is, and no other host is better",
-      // What is refused as a whole is refused for a host that is named too.
+      // An error would also occur with a named host, so suggest the error's own fix.
       fix: cause?.severity === "error" && cause.fix !== undefined
         ? cause.fix
         : `Name a host: khutulun service move ${formatServiceRef(ref)} ${instance} --to HOST`,
@@ -196,7 +196,7 @@ export class MoveDesk {
   }
 }
 
-/** Fails where the data is on a disk that the template has mounted: its new host would mount its own over the copy. */
+/** Fails if the data is on a disk that the template mounts, because the target host would mount over the copy. */
 function refuseMounted(state: ServiceState, instance: Instance): void {
   const { vertexes } = state.graph!.spec.clout;
   for (const { directory: { id, vertex } } of movedWith(state, instance).directories) {
@@ -211,7 +211,7 @@ function refuseMounted(state: ServiceState, instance: Instance): void {
   }
 }
 
-/** Fails where the disk with the data is not mounted: nothing could be copied. */
+/** Fails if the source host's data disk is not mounted. */
 function refuseUnmounted(state: ServiceState, instance: Instance): void {
   const { id, host } = instance;
   const { holds = [] } = state.observed.get(host) ?? {};
@@ -230,7 +230,7 @@ function refuseUnmounted(state: ServiceState, instance: Instance): void {
   }
 }
 
-/** Fails where the new host lacks a disk that has earlier data of the service: the copy would be hidden once that is mounted. */
+/** Fails if the target host has earlier data of the service on an unmounted disk, which would later hide the copy. */
 function refuseHidden({ id }: Instance, there: readonly Copy[]): void {
   const away = there.find(({ unmounted }) => unmounted !== undefined);
   if (away === undefined) return;

@@ -1,4 +1,4 @@
-/** Instances that move with their data, on a cluster of three hosts in virtual time. */
+/** Tests moving instances with their data, on a simulated cluster of three hosts. */
 import { deepEqual, equal, match, ok, rejects } from "node:assert/strict";
 import { SimulatedCluster } from "../../../../../tests/support/simulation/simulated_cluster.ts";
 import {
@@ -11,7 +11,7 @@ import { sharedId } from "../directories/moved_data.ts";
 
 const names = ["alpha", "bravo", "charlie"];
 
-/** A web server that writes a line now and then, wherever it runs, and remembers which. */
+/** Simulates a web server that periodically writes a line on its current host, and tracks the written lines. */
 async function writing(content: "data" | "scratch" = "data") {
   const cluster = await SimulatedCluster.started(3);
   const { clock } = cluster;
@@ -43,7 +43,7 @@ async function writing(content: "data" | "scratch" = "data") {
   return { cluster, clock, home, to, helper, write, pages, until, written: () => written };
 }
 
-Deno.test("move() brings an instance to another host with all that it has written", async () => {
+Deno.test("a move transfers an instance and all its data to another host", async () => {
   const { cluster, clock, home, to, helper, write, pages, until, written } = await writing();
   const { useCases } = cluster.agent(helper);
   write();
@@ -101,7 +101,7 @@ Deno.test("after a move and a delete, the data that was in use last is restored"
   await cluster.close();
 });
 
-Deno.test("move() refuses to copy what is on a disk that its template has mounted", async () => {
+Deno.test("a move is refused if the data is on a disk that the template mounts", async () => {
   const cluster = await SimulatedCluster.started(3);
   const { clock } = cluster;
   const options = { isAlone: true, content: "data", disk: "/dev/sdb1" } as const;
@@ -115,7 +115,7 @@ Deno.test("move() refuses to copy what is on a disk that its template has mounte
   await cluster.close();
 });
 
-Deno.test("move() sends what has no data at once", async () => {
+Deno.test("an instance without data moves immediately", async () => {
   const { cluster, clock, to } = await writing("scratch");
   const { useCases } = cluster.agent(to);
   equal(
@@ -127,7 +127,7 @@ Deno.test("move() sends what has no data at once", async () => {
   await cluster.close();
 });
 
-Deno.test("move() is whole or has not happened, whichever agent is killed and whenever", async () => {
+Deno.test("a move is atomic, whichever agent is killed at any moment", async () => {
   const { cluster, clock, home, to, helper, write, pages, until, written } = await writing();
   const { useCases } = cluster.agent(helper);
   const other = (name: string) => name === home ? to : home;
@@ -147,7 +147,7 @@ Deno.test("move() is whole or has not happened, whichever agent is killed and wh
   await cluster.close();
 });
 
-Deno.test("a move that waits for the host with the data goes on, though the new host started again meanwhile", async () => {
+Deno.test("a move that waits for the source host resumes even if the target host has restarted", async () => {
   const { cluster, clock, home, to, helper, write, pages, until, written } = await writing();
   write();
   await clock.run(
@@ -155,7 +155,7 @@ Deno.test("a move that waits for the host with the data goes on, though the new 
   );
   await cluster.killAgent(home);
   await clock.advance(120_000);
-  // What it knows of all services is kept for its next start.
+  // The host persists its view of all services for its next start.
   await clock.run(cluster.agent(to).useCases.services.list());
   await cluster.killAgent(to);
   await cluster.boot(to);
@@ -167,7 +167,7 @@ Deno.test("a move that waits for the host with the data goes on, though the new 
   await cluster.close();
 });
 
-Deno.test("move() refuses what no move can do, and can be given up", async () => {
+Deno.test("an impossible move is refused, and a pending move can be cancelled", async () => {
   const { cluster, clock, home, to, helper, write, pages, written } = await writing();
   const { useCases } = cluster.agent(helper);
   const refused = (options: { instance: string; to: string }) =>
@@ -194,7 +194,7 @@ Deno.test("move() refuses what no move can do, and can be given up", async () =>
   await cluster.close();
 });
 
-Deno.test("a move that is given up leaves nothing of its copy, whenever that is and though the agent did not run", async () => {
+Deno.test("a cancelled move leaves no copy behind, even if the target's agent was down", async () => {
   const { cluster, clock, home, to, helper, write, pages, written } = await writing();
   const { useCases } = cluster.agent(helper);
   for (let afterMs = 100; afterMs < 600; afterMs += 100) {
@@ -215,7 +215,7 @@ Deno.test("a move that is given up leaves nothing of its copy, whenever that is 
   await cluster.close();
 });
 
-Deno.test("move() leaves an instance where it is whose new host takes nothing any more", async () => {
+Deno.test("an instance stays on its host if the target host stops accepting instances", async () => {
   const { cluster, clock, home, to, helper, write, pages, written } = await writing();
   const { useCases } = cluster.agent(helper);
   const generation = async () => (await clock.run(useCases.services.get(helloRef))).generation;
@@ -234,7 +234,7 @@ Deno.test("move() leaves an instance where it is whose new host takes nothing an
   await cluster.close();
 });
 
-Deno.test("a drain takes data along where that is asked, or leaves it", async () => {
+Deno.test("a drain moves data only on request", async () => {
   const { cluster, clock, home, to, helper, write, pages, until, written } = await writing();
   const { useCases } = cluster.agent(helper);
   write();
@@ -253,7 +253,7 @@ Deno.test("a drain takes data along where that is asked, or leaves it", async ()
   await cluster.close();
 });
 
-Deno.test("notes that a move has left behind cost no data that a program uses", async () => {
+Deno.test("leftover records of a move never cause data in use to be deleted", async () => {
   const { cluster, clock, home, helper, write, pages, written } = await writing();
   write();
   await clock.advance(5_000);
@@ -272,7 +272,7 @@ Deno.test("notes that a move has left behind cost no data that a program uses", 
   await cluster.close();
 });
 
-Deno.test("what was moved is waited for, though its new host goes down before it has begun", async () => {
+Deno.test("a moved instance waits for its new host, even if that host goes down before the first start", async () => {
   const { cluster, clock, home, to, helper, write, pages, until, written } = await writing();
   const { useCases } = cluster.agent(helper);
   const other = (name: string) => name === home ? to : home;
@@ -296,7 +296,7 @@ Deno.test("what was moved is waited for, though its new host goes down before it
   await cluster.close();
 });
 
-Deno.test("move() takes the data along that a host begins to write while the move is decided", async () => {
+Deno.test("a move includes data that the source host starts writing while the move is planned", async () => {
   const cluster = await SimulatedCluster.started(3);
   const { clock } = cluster;
   const delay = (name: string, subject: RegExp, delayMs: number) =>

@@ -95,10 +95,10 @@ export const copyRequest: z.ZodType<CopyRequest> = z.discriminatedUnion("ask", [
 ]).meta({ id: "CopyRequest" });
 
 export interface ExportOptions {
-  /** As `data-0`. */
+  /** The directory's instance, such as `data-0`. */
   readonly directory: string;
-  /** Reads it while programs write to it. */
+  /** Reads the directory without stopping the instances that write to it. */
   readonly isRunning?: boolean;
-  /** Is told what is done, in sentences. */
+  /** Receives progress messages. */
   readonly tell: (line: string) => void;
 }

@@ -13,10 +13,7 @@ import { usersOfData } from "../restore/restore_data.ts";
 import { isDirectory, type ServiceState } from "../../../services/state/service_state.ts";
 import type { RestoreDataOptions } from "./requests.ts";
 
-/**
- * Returns the copies that `directory` and `copy` select, one for each directory: of several the one that was in use last. Fails
- * where that is not certain.
- */
+/** Selects one copy for each directory: the copy that was in use last. Fails if the choice is ambiguous. */
 export function choose(
   ref: ServiceRef,
   all: readonly Copy[],
@@ -52,14 +49,14 @@ export function choose(
 }
 
 /**
- * Whether a copy is certainly the one that was in use last. If several were the newest of their time, as after two deletions, only
- * wall clocks of hosts would tell their order, and these may differ.
+ * Whether a copy is certainly the last that was in use. After two deletions, two copies are flagged as newest. Only the
+ * hosts' wall clocks could order those copies, and the clocks may differ.
  */
 function isLastUsed(copy: Copy, all: readonly Copy[]): boolean {
   return copy.wasNewest === true && all.every((each) => each === copy || !each.wasNewest);
 }
 
-/** Says which copies were chosen where there are others. */
+/** Returns a warning for each directory whose copy was chosen from several copies. */
 export function tellChosen(
   ref: ServiceRef,
   chosen: readonly Copy[],
@@ -85,7 +82,7 @@ function nameOf({ copy, host, at, sizeBytes }: Copy): string {
   return `${copy} on host "${host}" at ${at}${size}`;
 }
 
-/** Fails if the service has no instance for data that was chosen. */
+/** Fails if the service has no instance for a chosen copy. */
 export function refuseUnused(ref: ServiceRef, [unused]: readonly Pick<Copy, "item">[]): void {
   if (unused === undefined) return;
   const service = formatServiceRef(ref);
@@ -97,7 +94,7 @@ export function refuseUnused(ref: ServiceRef, [unused]: readonly Pick<Copy, "ite
   });
 }
 
-/** Returns data to restore as a plan takes it, with the instances that use it. */
+/** Returns the planner's input for a restore, including the instances that use the directory. */
 export function restored(
   { ref, graph, instances }: ServiceState,
   copy: Pick<Copy, "item" | "host"> & Partial<Copy>,

@@ -10,7 +10,7 @@ function copy(name: string, minute: number, wasNewest?: true): Copy {
   return { copy: name, host: `on-${name}`, item: "data-0", at, wasNewest } as Copy;
 }
 
-Deno.test("choose() takes the copy that was in use last, and the others are named", () => {
+Deno.test("the copy that was in use last is chosen, and a warning names the other copies", () => {
   const [old, moved, last] = [copy("a", 1), copy("b", 2), copy("c", 3, true)];
   const all = [old, moved, last];
   deepEqual(choose(ref, all, {}), [last]);
@@ -24,10 +24,10 @@ Deno.test("choose() takes the copy that was in use last, and the others are name
   deepEqual(tellChosen(ref, [last], [last]), []);
 });
 
-Deno.test("choose() refuses where it is not certain which copy was in use last", () => {
+Deno.test("choosing a copy fails if it is uncertain which copy was in use last", () => {
   const several = ({ problem }: ProblemError) => problem.code === "AGENT_DATA_SEVERAL";
-  // A host that was away sets its older copy aside when it returns.
+  // A host that was down sets its older copy aside when it returns.
   throws(() => choose(ref, [copy("a", 1, true), copy("b", 2)], {}), several);
-  // Deleted twice: the clocks of the two hosts may differ.
+  // The service was deleted twice, and the clocks of the two hosts may differ.
   throws(() => choose(ref, [copy("a", 1, true), copy("b", 2, true)], {}), several);
 });

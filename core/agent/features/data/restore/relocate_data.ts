@@ -7,8 +7,8 @@ import type { DataMarks } from "../directories/data_marks.ts";
 import { Restore, usersOfData } from "./restore_data.ts";
 
 /**
- * Renames directories whose path is another one in the template now: what is in them goes along. Their users are stopped before,
- * and started by the pass that follows. Returns why that cannot be done, by instance: nothing may be started then.
+ * Renames directories whose path has changed in the template. Their instances are stopped first, and the pass starts
+ * them afterwards. Returns problems by instance id. An instance with a problem must not start.
  */
 export async function relocateData(
   context: DataContext,
@@ -54,7 +54,7 @@ export async function relocateData(
   return problems;
 }
 
-/** Nothing is mounted for a service whose files are in a directory: it would go on without them. */
+/** Mounting a source is refused while the service has files in its old directory, because they would be lost to it. */
 function notMounted({ options }: DataContext, { id }: Instance, left: string): Problem {
   return problem("AGENT_DATA_MISSING", {
     what: `Cannot mount the source of ${id}: the service has its files elsewhere`,
@@ -64,7 +64,7 @@ function notMounted({ options }: DataContext, { id }: Instance, left: string): P
   });
 }
 
-/** Returns the step that tells people of such a rename before it is done. */
+/** Returns the steps that show pending renames in a printed plan. */
 export async function plannedRenames(
   { files, own }: Pick<DataContext, "files" | "own">,
   snapshot: ServiceSnapshot,
@@ -100,7 +100,7 @@ export async function plannedRenames(
   return steps;
 }
 
-/** Whether a file system is mounted there: that is mounted elsewhere then, with all that is in it. */
+/** Whether the node mounts a file system. A new path then needs only a new mount, and no rename. */
 function isMountPoint({ clout }: ServiceSnapshot, { vertex }: Instance): boolean {
   const node = clout.vertexes.get(vertex);
   return node !== undefined && mountedType(node) !== undefined;

@@ -16,11 +16,11 @@ import { LocalDirectories } from "../directories/local_directories.ts";
 import { movedKey, moveOf } from "../directories/moved_data.ts";
 
 /**
- * Puts data that was set aside on this host in the place of what its users have now, where the graph wants that. They are
- * stopped before, and started by the pass that follows; what they had is set aside in turn.
+ * Carries out the restores that the graph requests on this host. The directory's instances are stopped, its current
+ * data is set aside, and the requested copy is renamed into place. The pass starts the instances afterwards.
  *
- * It is done where the copy is no longer listed: cut short anywhere, the next pass takes it up. Returns why it cannot be
- * done, by instance; what was there is there then.
+ * A restore is complete when its copy is no longer listed, and the next pass resumes an interrupted restore. Returns
+ * problems by instance id. A failed restore leaves the current data in place.
  */
 export async function restoreData(
   context: DataContext,
@@ -61,7 +61,7 @@ export async function restoreData(
   return problems;
 }
 
-/** Takes the copy that a move has made for the directory of an instance. */
+/** Adopts the copy that a move has made as the data of a directory. */
 async function takeMoved(
   context: DataContext,
   { ref, clout, instances }: ServiceSnapshot,
@@ -80,7 +80,7 @@ async function takeMoved(
   await copy.forget();
 }
 
-/** Nothing may start without its data: it would begin anew. */
+/** The problem that keeps instances stopped, so that they do not start with an empty directory. */
 function notTaken({ options }: DataContext, { id }: Instance, { what, why }: Problem): Problem {
   return problem("AGENT_DATA_MISSING", {
     what: `The data of ${id} is missing`,
@@ -96,7 +96,7 @@ export class Restore {
   readonly #context: DataContext;
   readonly #snapshot: ServiceSnapshot;
   readonly #instance: Instance;
-  /** Nothing takes the place of what is there where absent. */
+  /** If `undefined`, the directory restarts empty. */
   readonly #copy: AsideSpec | undefined;
   readonly #source: EventValues["restored"];
   readonly #items: readonly BuiltItem[];
@@ -116,7 +116,7 @@ export class Restore {
     this.#items = context.planner.items(snapshot);
   }
 
-  /** Returns where the directory is. */
+  /** Returns the directory's path. */
   async run(signal: AbortSignal): Promise<string> {
     const { copies, own, recorder } = this.#context;
     const { ref } = this.#snapshot;
@@ -124,7 +124,7 @@ export class Restore {
     const path = this.#path();
     if (this.#copy) {
       await this.#checkPlace(this.#copy, path);
-      // Before any user stops, so that a failure causes no downtime.
+      // Do this before stopping instances, so that a failure causes no downtime.
       await this.#makeParent(path);
     }
     const inTheWay = await this.#inTheWay(path);
@@ -139,7 +139,7 @@ export class Restore {
     return path;
   }
 
-  /** Where its users look for it: the template may give it another path by now. */
+  /** Returns the directory's current path, which may differ from the path at which the copy was set aside. */
   #path(): string {
     const path = this.#snapshot.attributes.get(this.#instance.id)?.path;
     if (typeof path === "string") return path;
@@ -151,7 +151,7 @@ export class Restore {
     });
   }
 
-  /** Fails where the copy cannot be renamed to its place. */
+  /** Fails if the copy cannot be renamed to the path. */
   async #checkPlace({ aside }: AsideSpec, path: string): Promise<void> {
     const { files, options } = this.#context;
     const there = await files.stat(aside);
@@ -191,7 +191,7 @@ export class Restore {
     await new LocalDirectories(this.#context).makeLast(parent);
   }
 
-  /** Returns the step that takes away what is in the place of the copy, in the way in which it would be taken away in the end. */
+  /** Returns the step that clears the path. The current data is protected in the same way as in a deletion. */
   async #inTheWay(path: string): Promise<Step | undefined> {
     const { files, planner } = this.#context;
     if (await files.stat(path) === undefined) return undefined;
@@ -213,7 +213,7 @@ export class Restore {
       purged: new Set(),
     });
     if (kept !== undefined) return kept;
-    // A new disk that is mounted there is what the service is to begin with.
+    // An empty disk that is mounted at the path already is the requested empty directory.
     const isEmpty = !(await new LocalDirectories(this.#context).lookAt(path)).hadFiles;
     if (isEmpty && this.#copy === undefined) return undefined;
     fail("AGENT_DATA_RESTORE", {
@@ -227,7 +227,7 @@ export class Restore {
     });
   }
 
-  /** Stops what uses the directory: the graph wants it restarted. */
+  /** Stops the instances that use the directory. */
   async #stopUsers(signal: AbortSignal): Promise<void> {
     const users = this.#users();
     const { planner } = this.#context;
@@ -255,7 +255,7 @@ export class Restore {
     const { ref } = this.#snapshot;
     const whole = plan ?? { host, ref, steps, waits: [], later: [], problems: [] };
     const { outcomes, problems } = await executePlan(this.#context, ref, whole, {
-      // A step that stops something returns when it has stopped.
+      // No gate is needed, because a stop step returns only after the instance has stopped.
       gate: () => Promise.resolve(undefined),
       report: () => {},
     }, signal);
@@ -271,7 +271,7 @@ export class Restore {
   }
 }
 
-/** Returns the instances that use a directory. Files beside a program are that program's. */
+/** Returns the instances that use a directory. If `instance` is itself a program, its files belong to it alone. */
 export function usersOfData(
   clout: Clout,
   instances: readonly Instance[],
@@ -292,7 +292,7 @@ function withDirectory(item: Item, path: string): Item {
   return { ...item, owned: [...item.owned, `directory:${path}`] };
 }
 
-/** Returns the file system of a path, or of the nearest directory above it that is there. */
+/** Returns the device of a path, or of its nearest existing parent. */
 async function deviceOf(files: Files, path: string): Promise<number | undefined> {
   for (let at = path; at !== ""; at = at.slice(0, at.lastIndexOf("/"))) {
     const info = await files.stat(at);
