@@ -8,17 +8,14 @@ import { plannedRenames, relocateData } from "./restore/relocate_data.ts";
 import { restoreData } from "./restore/restore_data.ts";
 
 /** The hooks that protect data directories while the engine plans and executes steps. */
-export function directoryHooks(
-  context: DataContext,
-  staleFolders: StaleScriptFolders,
-): ReconcileHooks {
-  const { copies, host, options } = context;
+export function dataHooks(context: DataContext, staleFolders: StaleScriptFolders): ReconcileHooks {
+  const { copies, options } = context;
   const ends = new DirectoryEnds({ ...context, dataDirectory: options.paths.data });
   return {
     // A disk can return at any moment, and plugins must not read stale script records on that disk.
     beforePluginCall: () => staleFolders.cleanUp(),
     protectData: (planned) => ends.protect(planned),
-    previewSteps: (snapshot) => plannedRenames(context, snapshot, host),
+    previewSteps: (snapshot) => plannedRenames(context, snapshot),
     forPass: (state) => passHooks(context, state),
     beforeEffect: (ref, step) => staleFolders.beforeStep(ref, step),
     beforeRelease: (ref, items) => staleFolders.beforeRelease(ref, items),
@@ -31,9 +28,8 @@ async function passHooks(context: DataContext, state: ServiceState): Promise<Pas
   const marks = await DataMarks.of(context, state);
   return {
     async beforeObserve(snapshot, signal) {
-      if (!marks.hasAny && state.instances.every(({ restores }) => restores === undefined)) {
-        return [];
-      }
+      const hasRestores = state.instances.some(({ restores }) => restores !== undefined);
+      if (marks.records.all.length === 0 && !hasRestores) return [];
       const problems = [
         ...await restoreData(context, await snapshot(), marks, signal),
         ...await relocateData(context, await snapshot(), marks, signal),
@@ -48,7 +44,7 @@ async function passHooks(context: DataContext, state: ServiceState): Promise<Pas
     beforeStart: (items, pathOf) => marks.bind(items, pathOf),
     isOutdated: (starting) => marks.isOutdated(starting),
     checkStart: (item, pathOf) => marks.unmounted(item, pathOf),
-    heldData: () => marks.holds,
-    afterPass: async () => await marks.settle(await context.own.ledger.of(state.ref)),
+    heldData: () => marks.records.holds,
+    afterPass: async () => await marks.records.settle(await context.own.ledger.of(state.ref)),
   };
 }

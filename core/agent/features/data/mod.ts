@@ -9,9 +9,8 @@ import type { ServiceState } from "../../services/state/service_state.ts";
 import type { BackupContext } from "./backups/backup_context.ts";
 import { BackupDesk } from "./backups/backup_desk.ts";
 import { BackupKeeper } from "./backups/backup_keeper.ts";
-import { backupMetrics } from "./backups/backup_metrics.ts";
 import { BackupQueue } from "./backups/backup_queue.ts";
-import { backupAges, backupNotes, examineBackups } from "./backups/tell_backups.ts";
+import { backupMetrics, backupNotes, examineBackups } from "./backups/tell_backups.ts";
 import { Backups } from "./directories/backups.ts";
 import { Copies } from "./directories/copies.ts";
 import { copyParts } from "./directories/copy_parts.ts";
@@ -19,7 +18,7 @@ import type { DataContext } from "./directories/data_context.ts";
 import { DataDisks } from "./directories/data_disks.ts";
 import { OutgoingMoves } from "./directories/outgoing_moves.ts";
 import { StaleScriptFolders } from "./directories/stale_script_folders.ts";
-import { directoryHooks } from "./hooks.ts";
+import { dataHooks } from "./hooks.ts";
 import { DataDesk } from "./moves/data_desk.ts";
 import { DataExports } from "./moves/data_exports.ts";
 import { IncomingMoves } from "./moves/incoming_moves.ts";
@@ -32,22 +31,17 @@ export async function dataFeature(
   kernel: Kernel,
   parts: Pick<BackupContext, "openSecret" | "inside">,
 ) {
-  const { bus, clock, deployer, options: { paths }, random } = kernel;
+  const { bus, clock, options: { paths }, random } = kernel;
   const disks = new DataDisks(kernel);
   await disks.remember(paths.data);
   const copies = new Copies(kernel);
   const outgoing = new OutgoingMoves(clock, bus, random);
-  const context: DataContext = {
-    ...kernel,
-    copies,
-    disks,
-    outgoing,
-    copying: copyParts(kernel.ports, paths.runtime),
-  };
-  const staleFolders = new StaleScriptFolders({ ...context, newId: () => random.bytes(6).toHex() });
-  const moves = new MoveDesk(context, deployer, random);
+  const copying = copyParts(kernel.ports, paths.runtime);
+  const context: DataContext = { ...kernel, copies, disks, outgoing, copying };
+  const staleFolders = new StaleScriptFolders(context);
+  const moves = new MoveDesk(context);
   const incoming = new IncomingMoves(context, moves);
-  const exports = new DataExports(context, deployer);
+  const exports = new DataExports(context);
   const archives = new Backups(context);
   const queue = new BackupQueue(context, random);
   const backups = new BackupKeeper({ ...context, ...parts, exports, queue });
@@ -57,8 +51,8 @@ export async function dataFeature(
     takeBackup: (request) => archives.take(request),
     moveStep: (request) => moves.step(request),
   } satisfies Feature["peerHandlers"];
-  const data = new DataDesk(context, deployer, peerHandlers);
-  const backupDesk = new BackupDesk(context, deployer, backups);
+  const data = new DataDesk(context, peerHandlers);
+  const backupDesk = new BackupDesk(context, backups);
   return {
     context,
     moves,
@@ -67,7 +61,7 @@ export async function dataFeature(
       each.controller()
     ),
     hooks: {
-      ...directoryHooks(context, staleFolders),
+      ...dataHooks(context, staleFolders),
       localServices: () => incoming.copied(),
       stoppedInstances: (ref) => outgoing.stopped(ref),
       onService(state) {
@@ -78,11 +72,9 @@ export async function dataFeature(
     peerHandlers,
     peerRequests: { backup: async ({ task }) => ({ backups: await backups.answer(task) }) },
     status: {
-      why: (state) =>
-        backupNotes(context, state).then(({ lines, fix }) => ({ lines, preferredFix: fix })),
+      why: (state) => backupNotes(context, state),
       doctor: () => examineBackups(context),
-      metrics: async (perService) =>
-        backupMetrics(await backupAges(context, backups.services()), perService),
+      metrics: (perService) => backupMetrics(context, backups.services(), perService),
     },
   } satisfies Feature & Record<string, unknown>;
 }

@@ -11,7 +11,7 @@ import { usersOfData } from "../restore/restore_data.ts";
 import type { BackupQueue } from "./backup_queue.ts";
 import { openRepository } from "./open_repository.ts";
 import type { Repository } from "./repository.ts";
-import { type Series, storedName } from "./series.ts";
+import type { Series } from "./series.ts";
 
 export interface BackupContext extends DataContext {
   readonly exports: Pick<DataExports, "whileStopped">;
@@ -36,10 +36,6 @@ export function repositoryOf(
     openSecret: (name) => openSecret({ namespace, name }),
     signal,
   });
-}
-
-export function storedNameOf({ cluster }: BackupContext, series: Series): string {
-  return storedName(cluster.name, series);
 }
 
 /** Returns the instance in which a policy's commands run, or `undefined` if no instance uses the directories. */

@@ -6,7 +6,6 @@ import {
   type ServiceRef,
 } from "../../../../base/mod.ts";
 import { changeDocument } from "../../../../store/mod.ts";
-import type { Deployer } from "../../../engine/deploy/deployer.ts";
 import { timeText } from "../../../runtime/context/agent_context.ts";
 import type { Asking } from "../../../runtime/context/progress.ts";
 import { askUpkeep } from "../../../runtime/members/ask_peer.ts";
@@ -18,8 +17,8 @@ import type { DataContext } from "../directories/data_context.ts";
 import { restored } from "../moves/restored_data.ts";
 import type { BackupKeeper } from "./backup_keeper.ts";
 import { describeWait, readClaims } from "./backup_queue.ts";
-import type { BackupOptions, BackupOutcome } from "./views.ts";
 import { type Series, seriesOf } from "./series.ts";
+import type { BackupOptions, BackupOutcome } from "./views.ts";
 
 const purposes = { make: "backup", trial: "trial", fetch: "restore" } as const;
 
@@ -31,16 +30,10 @@ interface Placed extends Series {
 /** Handles API requests to make, test and restore backups, by sending tasks to the hosts. */
 export class BackupDesk {
   readonly #context: DataContext;
-  readonly #deployer: Pick<Deployer, "change">;
   readonly #keeper: Pick<BackupKeeper, "answer">;
 
-  constructor(
-    context: DataContext,
-    deployer: Pick<Deployer, "change">,
-    keeper: Pick<BackupKeeper, "answer">,
-  ) {
+  constructor(context: DataContext, keeper: Pick<BackupKeeper, "answer">) {
     this.#context = context;
-    this.#deployer = deployer;
     this.#keeper = keeper;
   }
 
@@ -55,8 +48,9 @@ export class BackupDesk {
 
   async restore(ref: ServiceRef, options: BackupOptions & Asking): Promise<BackupOutcome> {
     const all = firstOfEach(await this.#choose(ref, options));
+    const { deployer } = this.#context;
     const change = (keyOf: (directory: string) => string, dryRun: boolean) =>
-      this.#deployer.change(ref, { action: "restore-data", from: all[0].rule.policy }, (state) => ({
+      deployer.change(ref, { action: "restore-data", from: all[0].rule.policy }, (state) => ({
         restores: all.map(({ directory: { id }, host }) =>
           restored(state, { item: id, host }, keyOf(id))
         ),
@@ -89,20 +83,12 @@ export class BackupDesk {
     all: readonly Placed[],
     { id, backup, by, newRepository }: BackupOptions & Asking,
   ): Promise<BackupOutcome> {
+    const request = { id, do: verb, backup, by, newRepository };
     const groups = [...Map.groupBy(all, ({ host, rule }) => `${host} ${rule.policy}`).values()];
     const answers = await Promise.all(groups.map(async (group) => {
       const [{ host, ref, rule: { policy } }] = group;
       const directories = group.map(({ directory }) => directory.id);
-      const task = {
-        id: `${id} ${policy}`,
-        do: verb,
-        ref,
-        policy,
-        directories,
-        backup,
-        by,
-        newRepository,
-      };
+      const task = { ...request, id: `${id} ${policy}`, ref, policy, directories };
       if (host === this.#context.host) return await this.#keeper.answer(task);
       const doing = verb === "make" ? "make a backup" : "read a backup";
       return (await askUpkeep(this.#context, host, { ask: "backup", task }, doing)).backups;

@@ -105,11 +105,10 @@ export class BackupKeeper {
   async #make(task: BackupTask): Promise<BackupResult[]> {
     const { state, series } = await findSeries(this.#context, task);
     const { by, newRepository } = task;
-    const options = { by, newRepository, signal: this.#context.shutdown.signal };
     const results: BackupResult[] = [];
     for (const group of groupsOf(state, series)) {
       await this.#cleanUp(state, group);
-      results.push(...await makeQueuedBackup(this.#context, state, group, options));
+      results.push(...await makeQueuedBackup(this.#context, state, group, { by, newRepository }));
       this.#failed.delete(wholeKeyOf(group[0]));
     }
     return results;
@@ -117,11 +116,8 @@ export class BackupKeeper {
 
   async #read(task: BackupTask, over: AbortSignal): Promise<BackupResult[]> {
     const { state, series } = await findSeries(this.#context, task);
-    const reading = {
-      backup: task.backup ?? "latest",
-      isTrial: task.do === "trial",
-      signal: AbortSignal.any([over, this.#context.shutdown.signal]),
-    };
+    const signal = AbortSignal.any([over, this.#context.shutdown.signal]);
+    const reading = { backup: task.backup ?? "latest", isTrial: task.do === "trial", signal };
     const results: BackupResult[] = [];
     try {
       for (const each of series) {
@@ -158,9 +154,7 @@ export class BackupKeeper {
     if (isChanging(state, this.#context.host) && -leftMs < patienceMs) return busyMs;
     this.#failed.delete(key);
     try {
-      await makeQueuedBackup(this.#context, state, group, {
-        signal: this.#context.shutdown.signal,
-      });
+      await makeQueuedBackup(this.#context, state, group);
     } catch {
       this.#context.shutdown.signal.throwIfAborted();
       const retryMs = retriesMs.at(count);
@@ -174,7 +168,7 @@ export class BackupKeeper {
 
   /** Creates missing records and discards an interrupted backup. Returns the time from which the schedule counts. */
   async #cleanUp(state: ServiceState, group: readonly Series[]): Promise<string> {
-    const { clock, store } = this.#context;
+    const { clock, queue, shutdown, store } = this.#context;
     await this.#recover(state);
     const { series = {} } = (await store.maintenance.backups(state.ref).newest())?.spec ?? {};
     const now = timeText(clock.nowMs());
@@ -188,10 +182,9 @@ export class BackupKeeper {
     const records = group.flatMap((each) => series[keyOf(each)] ?? []);
     const underway = records.find((each) => each.underway)?.underway;
     if (underway) {
-      const { signal } = this.#context.shutdown;
-      const run = new BackupRun(this.#context, state, group, signal);
+      const run = new BackupRun(this.#context, state, group);
       if (underway.needsAfter) await run.runAfter(underway.backup);
-      await this.#context.queue.hold(claimOf(group), signal, () => run.discard(underway.backup));
+      await queue.hold(claimOf(group), shutdown.signal, () => run.discard(underway.backup));
     }
     return [now, ...records.map(({ since }) => since)].sort()[0];
   }
@@ -206,8 +199,7 @@ export class BackupKeeper {
       for (const group of groupsOf(state, here)) {
         const { underway } = await readRecord(this.#context.store, group[0]) ?? {};
         if (!underway?.needsAfter) continue;
-        await new BackupRun(this.#context, state, group, this.#context.shutdown.signal)
-          .runAfter(underway.backup);
+        await new BackupRun(this.#context, state, group).runAfter(underway.backup);
       }
     };
     const name = formatServiceRef(state.ref);

@@ -1,17 +1,11 @@
 import { fail, formatServiceRef, type Problem, toProblem } from "../../../../base/mod.ts";
-import { noteFailure } from "../../../services/overview/failures.ts";
 import { timeText } from "../../../runtime/context/agent_context.ts";
-import { findShared, sharedId } from "../directories/moved_data.ts";
 import type { BackupResult } from "../../../runtime/members/upkeep_requests.ts";
+import { noteFailure } from "../../../services/overview/failures.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
+import { findShared, sharedId } from "../directories/moved_data.ts";
 import { recordFailure, recordWarning } from "./backup_alerts.ts";
-import {
-  type BackupContext,
-  repositoryOf,
-  storedNameOf,
-  userOf,
-  wordsOf,
-} from "./backup_context.ts";
+import { type BackupContext, repositoryOf, userOf, wordsOf } from "./backup_context.ts";
 import {
   type PreparedRepository,
   type PrepareOptions,
@@ -26,10 +20,11 @@ import {
   madeAt,
   readRecord,
   type Series,
+  storedName,
   wholeKeyOf,
 } from "./series.ts";
 
-export interface MakeOptions extends Omit<PrepareOptions, "signal"> {
+export interface MakeOptions extends PrepareOptions {
   readonly by?: string;
 }
 
@@ -40,19 +35,14 @@ export class BackupRun {
   readonly #context: BackupContext;
   readonly #state: ServiceState;
   readonly #group: readonly Series[];
+  /** The agent's shutdown. The agent cleans up the interrupted backup after it restarts. */
   readonly #signal: AbortSignal;
 
-  /** The signal is aborted at shutdown. The agent cleans up the interrupted backup after it restarts. */
-  constructor(
-    context: BackupContext,
-    state: ServiceState,
-    group: readonly Series[],
-    signal: AbortSignal,
-  ) {
+  constructor(context: BackupContext, state: ServiceState, group: readonly Series[]) {
     this.#context = context;
     this.#state = state;
     this.#group = group;
-    this.#signal = signal;
+    this.#signal = context.shutdown.signal;
   }
 
   /** Makes the backup and records the result. Skips directories that have never had files. */
@@ -93,15 +83,14 @@ export class BackupRun {
     const { after, to: address } = this.#group[0].rule;
     // Run all checks first, so that a backup that cannot succeed stops no instance.
     const paths = await this.#paths();
-    const signal = this.#signal;
-    const prepared = await prepareRepository(this.#context, this.#group, { ...options, signal });
+    const prepared = await prepareRepository(this.#context, this.#group, options);
     const { repository } = prepared;
     const damage = await repository.findDamage?.();
     const backup = await this.#newName(prepared);
     const underway = { backup, ...(after !== undefined && { needsAfter: true as const }) };
     await changeSeries(this.#context, this.#group, (before) => ({ ...before, underway }));
-    const saved = await this.#read(repository, backup, { paths, by }).catch(async (error) => {
-      if (!signal.aborted) await this.discard(backup);
+    const saved = await this.#read(repository, backup, paths, by).catch(async (error) => {
+      if (!this.#signal.aborted) await this.discard(backup);
       throw error;
     });
     const tookMs = Math.round(clock.monotonicMs() - beganMs);
@@ -134,7 +123,8 @@ export class BackupRun {
   async #read(
     repository: Repository,
     backup: string,
-    { paths, by }: { readonly paths: ReadonlyMap<Series, string>; readonly by?: string },
+    paths: ReadonlyMap<Series, string>,
+    by?: string,
   ): Promise<Series[]> {
     const { stops } = this.#group[0].rule;
     const saved: Series[] = [];
@@ -264,8 +254,8 @@ export class BackupRun {
   }
 
   #storedOf(series: Series, backup: string): StoredBackup {
-    const context = this.#context;
-    return { series: storedNameOf(context, series), backup, cluster: context.cluster.id };
+    const { cluster } = this.#context;
+    return { series: storedName(cluster.name, series), backup, cluster: cluster.id };
   }
 
   #warn(error: unknown): void {

@@ -1,16 +1,15 @@
 /** The checks that precede a backup. They run before any program is stopped. */
 import { fail, formatServiceRef } from "../../../../base/mod.ts";
 import { readServiceStates } from "../../../services/state/service_state.ts";
-import { type BackupContext, repositoryOf, storedNameOf } from "./backup_context.ts";
+import { type BackupContext, repositoryOf } from "./backup_context.ts";
 import type { ReportWait } from "./backup_queue.ts";
 import { describeLock, type Repository, type StoredBackup, withoutLogin } from "./repository.ts";
-import { readRecord, type Series, seriesOf } from "./series.ts";
+import { readRecord, type Series, seriesOf, storedName } from "./series.ts";
 
 const lockPollIntervalMs = 5_000;
 const lockTimeoutMs = 10 * 60_000;
 
 export interface PrepareOptions {
-  readonly signal: AbortSignal;
   readonly reportWait: ReportWait;
   /** The user has confirmed that the recorded backups are gone. */
   readonly newRepository?: boolean;
@@ -28,12 +27,13 @@ export async function prepareRepository(
   group: readonly Series[],
   options: PrepareOptions,
 ): Promise<PreparedRepository> {
-  const repository = await repositoryOf(context, group[0], options.signal);
+  const repository = await repositoryOf(context, group[0], context.shutdown.signal);
   const exists = await repository.open();
   if (exists) await waitForLock(context, repository, group[0].rule.to, options);
   const listed = new Map<Series, readonly StoredBackup[]>();
   for (const series of group) {
-    listed.set(series, exists ? await repository.list(storedNameOf(context, series)) : []);
+    const name = storedName(context.cluster.name, series);
+    listed.set(series, exists ? await repository.list(name) : []);
   }
   if (!options.newRepository) {
     const empty = group.filter((series) => listed.get(series)!.length === 0);
@@ -46,10 +46,10 @@ export async function prepareRepository(
 
 /** Waits for a repository lock that the queue does not cover: of an administrator, another cluster or a dead host. */
 async function waitForLock(
-  { clock }: BackupContext,
+  { clock, shutdown: { signal } }: BackupContext,
   repository: Repository,
   to: string,
-  { signal, reportWait }: PrepareOptions,
+  { reportWait }: PrepareOptions,
 ): Promise<void> {
   const deadlineMs = clock.monotonicMs() + lockTimeoutMs;
   for (let lock = await repository.findLock(); lock; lock = await repository.findLock()) {

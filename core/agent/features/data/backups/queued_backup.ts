@@ -20,23 +20,21 @@ const pollIntervalMs = 500;
 const serviceTimeoutMs = 5 * 60_000;
 
 export function claimOf([{ ref, rule }]: readonly Series[]): ClaimRequest {
-  return {
-    ...{ ref, policy: rule.policy, purpose: "backup", repository: withoutLogin(rule.to) },
-    ...(rule.stops && { stops: true }),
-  };
+  const repository = withoutLogin(rule.to);
+  const claim = { ref, policy: rule.policy, purpose: "backup", repository } as const;
+  return rule.stops ? { ...claim, stops: true } : claim;
 }
 
 export function makeQueuedBackup(
   context: BackupContext,
   queued: ServiceState,
   group: readonly Series[],
-  { signal, ...options }: Omit<MakeOptions, "reportWait"> & { readonly signal: AbortSignal },
+  options: Omit<MakeOptions, "reportWait"> = {},
 ): Promise<BackupResult[]> {
   const [{ ref, rule }] = group;
-  return context.queue.hold(claimOf(group), signal, async (reportWait) => {
-    const waiting = { ref, signal, reportWait };
+  return context.queue.hold(claimOf(group), context.shutdown.signal, async (reportWait) => {
     // The service can change during the wait in the queue.
-    await waitForService(context, waiting, (state) => {
+    await waitForService(context, ref, reportWait, (state) => {
       const isNew = state.graph !== undefined && state.graph.generation > queued.graph!.generation;
       return isNew && isChanging(state, context.host) ? "a change of the service" : undefined;
     });
@@ -46,10 +44,10 @@ export function makeQueuedBackup(
     if (series[0].rule.to !== rule.to || series[0].rule.stops !== rule.stops) refuseChanged(ref);
     const replicas = rule.stops ? servingReplicas(state, series) : [];
     try {
-      return await new BackupRun(context, state, series, signal).make({ ...options, reportWait });
+      return await new BackupRun(context, state, series).make({ ...options, reportWait });
     } finally {
       // Keep the claim until the replicas serve again, because the next host stops its own replicas.
-      await waitForService(context, waiting, (now) => {
+      await waitForService(context, ref, reportWait, (now) => {
         const starting = now.instances.filter((each) =>
           replicas.includes(each.id) && each.want === "running" &&
           phaseOf(now, each) !== "ready" && !isOut(now, each)
@@ -83,12 +81,9 @@ function servingReplicas(state: ServiceState, group: readonly Series[]): string[
 
 /** Polls the service until `causeOf` returns no cause to wait, or until the timeout. */
 async function waitForService(
-  { clock, membership, store }: BackupContext,
-  { ref, signal, reportWait }: {
-    readonly ref: ServiceRef;
-    readonly signal: AbortSignal;
-    readonly reportWait: ReportWait;
-  },
+  { clock, membership, shutdown: { signal }, store }: BackupContext,
+  ref: ServiceRef,
+  reportWait: ReportWait,
   causeOf: (state: ServiceState) => string | undefined,
 ): Promise<void> {
   const deadlineMs = clock.monotonicMs() + serviceTimeoutMs;

@@ -6,19 +6,20 @@ import {
   visibleLine,
 } from "../../../../base/mod.ts";
 import { timeText } from "../../../runtime/context/agent_context.ts";
-import { pathOf } from "../directories/copy_of.ts";
 import type { BackupResult } from "../../../runtime/members/upkeep_requests.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
-import {
-  type BackupContext,
-  repositoryOf,
-  storedNameOf,
-  userOf,
-  wordsOf,
-} from "./backup_context.ts";
+import { pathOf, serviceOf } from "../directories/copy_of.ts";
+import { type BackupContext, repositoryOf, userOf, wordsOf } from "./backup_context.ts";
 import { type Repository, type StoredBackup, whyFailed, withoutLogin } from "./repository.ts";
 import { latestOf, ownBackups } from "./retention.ts";
-import { backupNamed, changeSeries, madeAt, readRecord, type Series } from "./series.ts";
+import {
+  backupNamed,
+  changeSeries,
+  madeAt,
+  readRecord,
+  type Series,
+  storedName,
+} from "./series.ts";
 
 const checkMsMax = 6 * 60 * 60 * 1_000;
 
@@ -52,11 +53,8 @@ export async function readBackup(
     // Only borg cannot be read while another host writes.
     ...(!isTrial && repository.tool !== "borg" && { skipsQueue: true as const }),
   };
-  return await context.queue.hold(
-    request,
-    signal,
-    () => readClaimed(context, state, series, { ...reading, repository }),
-  );
+  const read = () => readClaimed(context, state, series, { ...reading, repository });
+  return await context.queue.hold(request, signal, read);
 }
 
 async function readClaimed(
@@ -69,11 +67,10 @@ async function readClaimed(
   const { ref, rule, directory: { id } } = series;
   const beganMs = clock.monotonicMs();
   const exists = await repository.open({ isRestore: !isTrial });
-  const all = exists ? await repository.list(storedNameOf(context, series)) : [];
+  const all = exists ? await repository.list(storedName(context.cluster.name, series)) : [];
   const stored = await choose(context, series, all, wanted);
   const { backup } = stored;
-  const service = { ref, clout: state.graph!.spec.clout, instances: state.instances };
-  const path = pathOf(service, id, options.paths.data);
+  const path = pathOf(serviceOf(state), id, options.paths.data);
   await (isTrial ? checkRoom(context, path, signal) : checkNoMount(context, path));
   const to = withoutLogin(rule.to);
   const place = { path, from: `${to}, backup ${backup}`, isTrial };
@@ -84,7 +81,7 @@ async function readClaimed(
     if (!isTrial) return await trees.flush(aside);
     found = {
       sizeBytes: await trees.sizeOf(aside),
-      ...await check(context, state, series, { aside, backup, signal }),
+      ...await check(context, state, series, aside, backup, signal),
     };
   });
   const tookMs = Math.round(clock.monotonicMs() - beganMs);
@@ -138,17 +135,11 @@ async function checkNoMount({ copying }: BackupContext, path: string): Promise<v
   });
 }
 
-async function checkRoom(
-  { copying, files }: BackupContext,
-  path: string,
-  signal: AbortSignal,
-): Promise<void> {
-  if (await files.stat(path) === undefined) return;
-  const trees = copying.openTrees(signal);
-  const [needed, { bytes }] = [
-    await trees.sizeOf(path),
-    await trees.freeSpace(parentOf(path) || "/"),
-  ];
+async function checkRoom(context: BackupContext, path: string, signal: AbortSignal): Promise<void> {
+  if (await context.files.stat(path) === undefined) return;
+  const trees = context.copying.openTrees(signal);
+  const needed = await trees.sizeOf(path);
+  const { bytes } = await trees.freeSpace(parentOf(path) || "/");
   if (bytes > needed * roomFactor) return;
   fail("AGENT_BACKUP_FAILED", {
     what: `Cannot try a restore beside "${path}"`,
@@ -161,11 +152,9 @@ async function check(
   context: BackupContext,
   state: ServiceState,
   series: Series,
-  { aside, backup, signal }: {
-    readonly aside: string;
-    readonly backup: string;
-    readonly signal: AbortSignal;
-  },
+  aside: string,
+  backup: string,
+  signal: AbortSignal,
 ): Promise<Pick<BackupResult, "checked">> {
   const { rule, directory } = series;
   if (rule.check === undefined) return {};

@@ -1,15 +1,19 @@
 import { formatDurationMs, formatServiceRef, type ServiceRef } from "../../../../base/mod.ts";
-import { listOf } from "../../../services/overview/cause_text.ts";
+import type { StatusNotes } from "../../../engine/feature.ts";
 import { type AgentContext, timeText } from "../../../runtime/context/agent_context.ts";
-import type { BackupAge } from "./backup_metrics.ts";
+import { gauge, type MetricFamily } from "../../../runtime/context/metric_family.ts";
+import { listOf } from "../../../services/overview/cause_text.ts";
+import type { DoctorFinding } from "../../../services/overview/views.ts";
 import { readServiceStates, type ServiceState } from "../../../services/state/service_state.ts";
 import { describeWait, readClaims } from "./backup_queue.ts";
-import type { BackupView } from "./views.ts";
 import { withoutLogin } from "./repository.ts";
 import { dueMs, keyOf, madeAt, seriesOf } from "./series.ts";
+import type { BackupView } from "./views.ts";
 
 /** The maximum number of lines of each kind that `why` shows. */
 const linesMax = 5;
+/** The maximum number of directories with a sample of their own in the metrics. */
+const directoriesMax = 1_000;
 
 export async function viewBackups(
   { store, clock }: AgentContext,
@@ -42,11 +46,8 @@ export async function viewBackups(
 }
 
 /** Returns the backup age of each directory that the services have on this host. */
-export async function backupAges(
-  { clock, host, store }: AgentContext,
-  refs: readonly ServiceRef[],
-): Promise<BackupAge[]> {
-  const ages: BackupAge[] = [];
+async function backupAges({ clock, host, store }: AgentContext, refs: readonly ServiceRef[]) {
+  const ages = [];
   for (const state of await readServiceStates(store, refs)) {
     const records = (await store.maintenance.backups(state.ref).newest())?.spec.series ?? {};
     for (const series of seriesOf(state)) {
@@ -56,13 +57,13 @@ export async function backupAges(
       const times = [record.ageFrom ?? [], record.last ? madeAt(record.last.backup) : []].flat();
       const fromMs = Math.max(...(times.length > 0 ? times : [record.since]).map(Date.parse));
       const ageMs = Math.max(0, clock.nowMs() - fromMs);
-      ages.push({
-        ref,
+      const labels = {
+        namespace: ref.namespace,
+        service: ref.service,
         directory: directory.id,
         policy,
-        isScheduled: schedule !== "by-hand",
-        ageMs,
-      });
+      };
+      ages.push({ labels, value: ageMs / 1_000, isScheduled: schedule !== "by-hand" });
     }
   }
   return ages;
@@ -72,7 +73,7 @@ export async function backupAges(
 export async function backupNotes(
   context: AgentContext,
   state: ServiceState,
-): Promise<{ readonly lines: readonly string[]; readonly fix?: string }> {
+): Promise<StatusNotes> {
   const views = await viewBackups(context, state);
   if (views.length === 0) return { lines: [] };
   const { restored = {} } = (await context.store.maintenance.backups(state.ref).newest())?.spec ??
@@ -104,12 +105,12 @@ export async function backupNotes(
       ...lasts.slice(0, linesMax),
       ...[...notices].slice(0, linesMax),
     ],
-    ...(fix && { fix }),
+    preferredFix: fix,
   };
 }
 
 /** Returns the findings of `doctor` about backups. There are no findings if this host has no data. */
-export async function examineBackups(context: AgentContext) {
+export async function examineBackups(context: AgentContext): Promise<DoctorFinding[]> {
   const { host, own, store } = context;
   const found = {
     none: [] as string[],
@@ -142,9 +143,28 @@ export async function examineBackups(context: AgentContext) {
     fix,
   }));
   if (warnings.length > 0 || count === 0) return warnings;
-  return [{
-    check: "backups",
-    status: "ok" as const,
-    message: "All data on this host is backed up",
+  return [{ check: "backups", status: "ok", message: "All data on this host is backed up" }];
+}
+
+/** Returns the backup age metrics of this host. `hasDetails` adds a sample for each directory and policy. */
+export async function backupMetrics(
+  context: AgentContext,
+  refs: readonly ServiceRef[],
+  hasDetails: boolean,
+): Promise<MetricFamily[]> {
+  const oldestFirst = (await backupAges(context, refs)).sort((a, b) => b.value - a.value);
+  const max = gauge({
+    name: "khutulun_backup_age_max_seconds",
+    unit: "seconds",
+    help: "Longest time since the last successful backup of a directory on this host, among " +
+      "scheduled policies",
+  }, oldestFirst.find(({ isScheduled }) => isScheduled)?.value ?? 0);
+  if (!hasDetails) return [max];
+  return [max, {
+    name: "khutulun_backup_age_seconds",
+    kind: "gauge",
+    unit: "seconds",
+    help: "Time since the last successful backup of a directory on this host",
+    samples: oldestFirst.slice(0, directoriesMax).map(({ labels, value }) => ({ labels, value })),
   }];
 }

@@ -1,10 +1,10 @@
-import { fail, ProblemError, toProblem } from "../../../../base/mod.ts";
+import { fail, toProblem } from "../../../../base/mod.ts";
 import { StreamWithResult } from "../../../../copy/mod.ts";
 import { LongTasks } from "../../../runtime/context/long_tasks.ts";
 import type { BackupAnswer, BackupRequest } from "../../../runtime/members/peers.ts";
 import { requireService } from "../../../services/state/service_state.ts";
 import type { Brought } from "./copies.ts";
-import { pathOf } from "./copy_of.ts";
+import { pathOf, serviceOf } from "./copy_of.ts";
 import type { DataContext } from "./data_context.ts";
 
 /**
@@ -34,7 +34,12 @@ export class Backups {
   ): Promise<Brought> {
     const { copies, copying, files, membership, options, store } = this.#context;
     const refuse = (why: string, fix: string): never =>
-      refuseBackup({ directory, from, host: options.hostName }, why, fix);
+      fail("AGENT_DATA_BACKUP", {
+        what: `Cannot restore ${directory} from "${from}"`,
+        where: { host: options.hostName, subject: directory },
+        why,
+        fix,
+      });
     const info = await files.stat(from).catch(() => undefined);
     if (info === undefined) {
       refuse(
@@ -44,10 +49,8 @@ export class Backups {
       );
     }
     const state = await requireService(store, ref, membership);
-    const service = { ref, clout: state.graph!.spec.clout, instances: state.instances };
-    const path = pathOf(service, directory, options.paths.data);
-    const { isMount } = await copying.mountsAt(path);
-    if (isMount) {
+    const path = pathOf(serviceOf(state), directory, options.paths.data);
+    if ((await copying.mountsAt(path)).isMount) {
       refuse(
         `A file system is mounted at "${path}": it cannot be replaced`,
         `Stop the service, put the files there by hand, and start it: khutulun service stop ${ref.service}`,
@@ -57,20 +60,18 @@ export class Backups {
     if (real === path || path.startsWith(`${real}/`)) {
       refuse(`The data of ${directory} is in it`, "Name a folder or a tar file beside it");
     }
-    const brought = await copies.bring(ref, directory, { path, from }, async (aside) => {
-      await this.#fill(aside, real, info!.kind === "directory", { refuse, signal });
-      const names = (await files.list(aside)).filter((name) => name !== "lost+found");
-      if (names.length === 0) refuse("There is nothing in it", "Name another backup");
-      await this.#checkNames(path, aside, names, refuse);
+    return await copies.bring(ref, directory, { path, from }, async (aside) => {
+      await this.#fill(aside, real, info!.kind === "directory", refuse, signal);
+      await this.#checkNames(path, aside, refuse);
     });
-    return brought;
   }
 
   async #fill(
     aside: string,
     from: string,
     isFolder: boolean,
-    { refuse, signal }: { readonly refuse: Refuse; readonly signal: AbortSignal },
+    refuse: Refuse,
+    signal: AbortSignal,
   ): Promise<void> {
     const trees = this.#context.copying.openTrees(signal);
     await trees.check();
@@ -88,15 +89,11 @@ export class Backups {
     await trees.flush(aside);
   }
 
-  /** Refuses a backup that wraps the data in an extra folder, because the program would not find its files. */
-  async #checkNames(
-    path: string,
-    aside: string,
-    names: readonly string[],
-    refuse: Refuse,
-  ): Promise<void> {
+  /** Refuses an empty backup, and a backup with an extra top folder, in which the program would not find its files. */
+  async #checkNames(path: string, aside: string, refuse: Refuse): Promise<void> {
     const { files } = this.#context;
-    const [name] = names;
+    const names = (await files.list(aside)).filter((name) => name !== "lost+found");
+    const name = names.at(0) ?? refuse("There is nothing in it", "Name another backup");
     const isFolder = names.length === 1 &&
       (await files.stat(`${aside}/${name}`))?.kind === "directory";
     if (!isFolder) return;
@@ -110,38 +107,3 @@ export class Backups {
 }
 
 type Refuse = (why: string, fix: string) => never;
-
-function refuseBackup(
-  { directory, from, host }: {
-    readonly directory: string;
-    readonly from: string;
-    readonly host: string;
-  },
-  why: string,
-  fix: string,
-): never {
-  fail("AGENT_DATA_BACKUP", {
-    what: `Cannot restore ${directory} from "${from}"`,
-    where: { host, subject: directory },
-    why,
-    fix,
-  });
-}
-
-/** Sends an import request to a host, and reports if that host's agent is too old for imports. */
-export async function takeBackup(
-  ask: (request: BackupRequest) => Promise<BackupAnswer>,
-  request: BackupRequest,
-): Promise<BackupAnswer> {
-  try {
-    return await ask(request);
-  } catch (error) {
-    const isOlder = error instanceof ProblemError && error.problem.code === "API_NOT_FOUND";
-    if (!isOlder) throw error;
-    fail("AGENT_HOST_OLDER", {
-      what: `Cannot restore ${request.directory} from a backup on that host`,
-      why: "Its agent is of an older version",
-      fix: "Upgrade it first: run khutulun install on that host. Services keep running",
-    });
-  }
-}

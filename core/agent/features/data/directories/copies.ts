@@ -1,29 +1,22 @@
-import { removalWrappers } from "../../../../plugin/mod.ts";
 import { ProblemError, type ServiceRef, toProblem } from "../../../../base/mod.ts";
 import type { RemoveEffect } from "../../../../plan/mod.ts";
-import {
-  type Clock,
-  FileError,
-  type Files,
-  type Logger,
-  type Processes,
-} from "../../../../ports/mod.ts";
-import {
-  type AsideSpec,
-  type LocalStore,
-  type Mount,
-  mountOf,
-  type Store,
-} from "../../../../store/mod.ts";
-import type { Recorder } from "../../../runtime/context/recorder.ts";
+import { removalWrappers } from "../../../../plugin/mod.ts";
+import { FileError, type Files } from "../../../../ports/mod.ts";
+import { type AsideSpec, type Mount, mountOf, type Store } from "../../../../store/mod.ts";
+import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import { type Controller, onStart } from "../../../runtime/controllers/controller.ts";
 import { Mutex } from "../../../runtime/controllers/mutex.ts";
 import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
-import { asidePath, copyName } from "./aside_path.ts";
-import { hourMs, keptHours } from "./kept_hours.ts";
 import { isDiskMissing, isUnreadable, readMounts } from "./read_mounts.ts";
-import { isFull, Records } from "./records.ts";
-import { type KeptCopy, measureCopies, tellCopies } from "./tell_copies.ts";
+import {
+  asidePath,
+  copyName,
+  hourMs,
+  isFull,
+  type KeptCopy,
+  keptHours,
+  Records,
+} from "./tell_copies.ts";
 
 /** How long `publish()` waits for the sizes of new copies. The controller measures larger copies later. */
 const quickMeasureMs = 2_000;
@@ -33,16 +26,9 @@ const purgeMsMax = 6 * 60 * 60 * 1_000;
 
 export type Brought = Pick<AsideSpec, "copy" | "at">;
 
-export interface CopiesParts {
-  readonly clock: Clock;
-  readonly files: Files;
-  readonly processes: Processes;
-  readonly logger: Logger;
-  readonly own: Pick<LocalStore, "aside">;
-  readonly store: Pick<Store, "data">;
-  readonly recorder: Recorder;
-  readonly host: string;
-}
+type CopiesParts =
+  & Pick<AgentContext, "clock" | "files" | "host" | "logger" | "own" | "processes" | "recorder">
+  & { readonly store: Pick<Store, "data"> };
 
 /**
  * Manages set-aside data: directories that were renamed on this host instead of deleted. Each such directory is a
@@ -83,31 +69,24 @@ export class Copies {
     { path, aside }: RemoveEffect & { readonly aside: string },
     { wasNewest = false }: { readonly wasNewest?: boolean } = {},
   ): Promise<boolean> {
-    const { clock, files } = this.#parts;
+    const { files } = this.#parts;
     if (await removeEmpty(files, path)) {
       await files.syncDirectory(parentOf(path));
       return false;
     }
     const copy = aside.slice(aside.lastIndexOf("-") + 1);
-    const at = new Date(clock.nowMs()).toISOString();
-    const hours = await this.#hours();
+    const { at, hours } = await this.#stamp();
     const mount = mountOf(await readMounts(files), await files.realPath(parentOf(path)))?.at;
-    const where = {
-      path,
-      aside,
-      ...(mount !== undefined && { mount }),
-      ...(wasNewest && { wasNewest }),
-    };
+    const optional = { ...(mount !== undefined && { mount }), ...(wasNewest && { wasNewest }) };
+    const record = { copy, namespace, service, item, path, aside, ...optional, at, hours };
     await this.#moving(copy, path, aside, async () => {
-      await this.#records.add({ copy, namespace, service, item, ...where, at, hours }).catch(
-        (error) => {
-          if (!isFull(error)) throw error;
-          const fix =
-            "Free space there; or delete data that was set aside earlier (khutulun data list), " +
-            `or this data too: khutulun service delete ${service} --purge`;
-          throw new ProblemError({ ...error.problem, fix });
-        },
-      );
+      await this.#records.add(record).catch((error) => {
+        if (!isFull(error)) throw error;
+        const fix =
+          "Free space there; or delete data that was set aside earlier (khutulun data list), " +
+          `or this data too: khutulun service delete ${service} --purge`;
+        throw new ProblemError({ ...error.problem, fix });
+      });
       await files.rename(path, aside);
       await files.syncDirectory(parentOf(path));
     });
@@ -131,19 +110,13 @@ export class Copies {
       await this.#records.change(copy, { isAwaited: true, inode });
       return await this.tell();
     }
-    await this.#records.add({
-      copy,
-      namespace,
-      service,
-      item,
-      path,
-      aside: asidePath(path, copy),
-      mount,
-      at: new Date(this.#parts.clock.nowMs()).toISOString(),
-      hours: await this.#hours(),
+    const where = { path, aside: asidePath(path, copy), mount };
+    const pending = {
+      ...await this.#stamp(),
       ...(inode !== undefined && { inode }),
-      isAwaited: true,
-    });
+      isAwaited: true as const,
+    };
+    await this.#records.add({ copy, namespace, service, item, ...where, ...pending });
     await this.tell();
   }
 
@@ -184,7 +157,7 @@ export class Copies {
   }
 
   async #takeReturned(record: AsideSpec): Promise<void> {
-    const { clock, files, recorder } = this.#parts;
+    const { files, recorder } = this.#parts;
     const { copy, path, aside, item, inode, namespace, service } = record;
     // If the target exists, the agent was killed after the rename.
     if (await files.stat(aside) === undefined) {
@@ -197,8 +170,7 @@ export class Copies {
         await files.syncDirectory(parentOf(path));
       });
     }
-    const at = new Date(clock.nowMs()).toISOString();
-    const hours = await this.#hours();
+    const { at, hours } = await this.#stamp();
     await this.#records.change(copy, { at, hours, inode: undefined, isAwaited: undefined });
     this.#queue.add();
     const ref = { namespace, service };
@@ -213,18 +185,13 @@ export class Copies {
   async bring(
     { namespace, service }: ServiceRef,
     item: string,
-    { path, from, isTrial }: {
-      readonly path: string;
-      readonly from: string;
-      readonly isTrial?: boolean;
-    },
+    { path, from, isTrial }: { path: string; from: string; isTrial?: boolean },
     fill: (aside: string) => Promise<void>,
   ): Promise<Brought> {
-    const { clock, files } = this.#parts;
-    const at = new Date(clock.nowMs()).toISOString();
+    const { files } = this.#parts;
+    const { at, hours } = await this.#stamp();
     const copy = copyName(path, from, at);
     const aside = asidePath(path, copy);
-    const hours = await this.#hours();
     const record = { copy, namespace, service, item, path, aside, at, hours, from };
     this.#bringing.add(copy);
     try {
@@ -241,7 +208,7 @@ export class Copies {
   }
 
   /** Renames a copy to `path`, which must not exist, and removes the copy's record. */
-  async putBack({ copy, aside }: AsideSpec, path: string): Promise<void> {
+  async putBack({ copy, aside }: Pick<AsideSpec, "copy" | "aside">, path: string): Promise<void> {
     const { files } = this.#parts;
     await this.#moving(copy, aside, path, async () => {
       await files.rename(aside, path);
@@ -329,10 +296,12 @@ export class Copies {
     };
   }
 
-  /** Returns the agent's running time in hours, with the current hour's fraction, so that no copy expires early. */
-  async #hours(): Promise<number> {
-    const part = (this.#parts.clock.monotonicMs() - this.#hourBeganMs) / hourMs;
-    return await this.#records.hours() + Math.min(1, Math.ceil(part * 100) / 100);
+  /** Returns the wall time and the agent's running hours. The hours include a fraction, so that no copy expires early. */
+  async #stamp(): Promise<Pick<AsideSpec, "at" | "hours">> {
+    const { clock } = this.#parts;
+    const at = new Date(clock.nowMs()).toISOString();
+    const part = (clock.monotonicMs() - this.#hourBeganMs) / hourMs;
+    return { at, hours: await this.#records.hours() + Math.min(1, Math.ceil(part * 100) / 100) };
   }
 
   /** Counts an hour, and marks expired copies for deletion. */
@@ -373,19 +342,15 @@ export class Copies {
     const { clock, host, processes, store } = this.#parts;
     const copies = await this.list();
     this.#isDiskAway = copies.some(({ unmounted }) => unmounted !== undefined);
-    await measureCopies(this.#records, copies, processes, options);
+    await this.#records.measure(copies, processes, options);
     // List the copies inside the lock, so that the last write has the newest list.
-    await this.#publishMutex.run(async () =>
-      tellCopies(
-        (await this.list()).filter(({ copy, purging, unmounted }) =>
-          // A purged copy on an unmounted disk is not published.
-          !this.#bringing.has(copy) && !(purging && unmounted !== undefined)
-        ),
-        await this.#records.hours(),
-        store.data(host),
-        clock,
-      )
-    );
+    await this.#publishMutex.run(async () => {
+      // A purged copy on an unmounted disk is not published.
+      const published = (await this.list()).filter(({ copy, purging, unmounted }) =>
+        !this.#bringing.has(copy) && !(purging && unmounted !== undefined)
+      );
+      await this.#records.publish(published, store.data(host), clock);
+    });
   }
 
   /**

@@ -3,6 +3,7 @@ import type { Clout } from "../../../../clout/mod.ts";
 import { IncomingCopy } from "../../../../copy/mod.ts";
 import { type Instance, resourceName } from "../../../../plan/mod.ts";
 import { type PeerUseCases, unreachablePeers } from "../../../runtime/members/peers.ts";
+import type { ServiceState } from "../../../services/state/service_state.ts";
 import type { DataContext } from "./data_context.ts";
 import { sharedId } from "./moved_data.ts";
 
@@ -10,6 +11,10 @@ export interface CopiedService {
   readonly ref: ServiceRef;
   readonly clout: Clout;
   readonly instances: readonly Instance[];
+}
+
+export function serviceOf({ ref, graph, instances }: ServiceState): CopiedService {
+  return { ref, clout: graph!.spec.clout, instances };
 }
 
 /** Returns the copy of a directory that a move makes on this host. The copy resumes from its progress on disk. */
@@ -44,9 +49,7 @@ export function pathOf(
 }
 
 /** Returns the user and group names in the template. Their numeric ids may differ between hosts. */
-function ownersIn(
-  { clout }: CopiedService,
-): { readonly users: string[]; readonly groups: string[] } {
+function ownersIn({ clout }: CopiedService): { users: string[]; groups: string[] } {
   const users = new Set<string>();
   const groups = new Set<string>();
   for (const { properties } of clout.vertexes.values()) {

@@ -1,9 +1,12 @@
 import { isMemoryFileSystem, isSharedFileSystem, toProblem } from "../../../../base/mod.ts";
-import { FileError, type Files, type Logger } from "../../../../ports/mod.ts";
-import { type DiskSpec, type LocalStore, mountOf, skipDamaged } from "../../../../store/mod.ts";
+import { FileError } from "../../../../ports/mod.ts";
+import { type DiskSpec, mountOf, skipDamaged } from "../../../../store/mod.ts";
+import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import { Mutex } from "../../../runtime/controllers/mutex.ts";
 import { realPathOf } from "./local_directories.ts";
 import { readMounts } from "./read_mounts.ts";
+
+type Parts = Pick<AgentContext, "files" | "logger" | "own">;
 
 /** A file system other than the root file system. */
 export interface DataDisk {
@@ -14,12 +17,6 @@ export interface DataDisk {
   readonly isShared: boolean;
 }
 
-export interface DataDisksParts {
-  readonly files: Files;
-  readonly logger: Logger;
-  readonly own: Pick<LocalStore, "disks">;
-}
-
 /**
  * Finds the disk that a path belongs on, even if that disk is not mounted.
  *
@@ -27,11 +24,11 @@ export interface DataDisksParts {
  * `/etc/fstab` lists it, or if the agent has used it for data before.
  */
 export class DataDisks {
-  readonly #parts: DataDisksParts;
+  readonly #parts: Parts;
   #known: readonly DiskSpec[] | undefined;
   readonly #mutex = new Mutex();
 
-  constructor(parts: DataDisksParts) {
+  constructor(parts: Parts) {
     this.#parts = parts;
   }
 

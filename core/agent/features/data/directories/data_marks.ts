@@ -1,6 +1,6 @@
-import type { Problem, ServiceRef } from "../../../../base/mod.ts";
+import { formatServiceRef, type Problem, problem, type ServiceRef } from "../../../../base/mod.ts";
 import { type Instance, isMountedByService } from "../../../../plan/mod.ts";
-import type { DataDirectorySpec, HeldDirectorySpec } from "../../../../store/mod.ts";
+import type { DataDirectorySpec } from "../../../../store/mod.ts";
 import type { PathOf } from "../../../engine/hooks.ts";
 import { supersedeRelocation } from "../../../services/data/relocation_guard.ts";
 import { isEmptyKey, needsDisk } from "../../../services/data/restore_keys.ts";
@@ -9,23 +9,7 @@ import type { DataContext } from "./data_context.ts";
 import type { DataDisk } from "./data_disks.ts";
 import { DirectoryUsers } from "./directory_users.ts";
 import { LocalDirectories } from "./local_directories.ts";
-import { MarkEnds } from "./mark_ends.ts";
 import { MarkRecords, withMark } from "./mark_records.ts";
-import { missingData } from "./missing_data.ts";
-
-type Parts = Pick<
-  DataContext,
-  | "bus"
-  | "membership"
-  | "copies"
-  | "disks"
-  | "files"
-  | "host"
-  | "options"
-  | "own"
-  | "recorder"
-  | "store"
->;
 
 /**
  * Tracks the data directories of one service on this host, during one reconcile pass.
@@ -36,41 +20,31 @@ type Parts = Pick<
  *    would silently start with an empty directory.
  */
 export class DataMarks {
-  readonly #parts: Parts;
+  readonly #parts: DataContext;
   readonly #state: ServiceState;
   readonly #directories: LocalDirectories;
   readonly #users: DirectoryUsers;
-  readonly #records: MarkRecords;
-  readonly #ends: MarkEnds;
+  readonly records: MarkRecords;
 
-  private constructor(parts: Parts, state: ServiceState, marks: readonly DataDirectorySpec[]) {
+  private constructor(
+    parts: DataContext,
+    state: ServiceState,
+    marks: readonly DataDirectorySpec[],
+  ) {
     this.#parts = parts;
     this.#state = state;
     this.#directories = new LocalDirectories(parts);
     this.#users = new DirectoryUsers(state, parts.host);
-    this.#records = new MarkRecords(parts, state, this.#directories, marks);
-    this.#ends = new MarkEnds(parts, state.ref, this.#directories, this.#users);
+    this.records = new MarkRecords(parts, state, this.#directories, this.#users, marks);
   }
 
-  static async of(parts: Parts, state: ServiceState): Promise<DataMarks> {
+  static async of(parts: DataContext, state: ServiceState): Promise<DataMarks> {
     await parts.copies.takeReturned();
     const marks = (await parts.own.marks(state.ref).read())?.marks ?? [];
     const all = new DataMarks(parts, state, marks);
     await all.#findRenamed();
-    await all.#records.write(await all.#ends.withoutLeft(all.#records.all));
+    await all.records.dropStale();
     return all;
-  }
-
-  get hasAny(): boolean {
-    return this.#records.all.length > 0;
-  }
-
-  get holds(): readonly HeldDirectorySpec[] {
-    return this.#records.holds;
-  }
-
-  pathOf(directory: string): string | undefined {
-    return this.#records.of(directory)?.path;
   }
 
   /**
@@ -78,8 +52,8 @@ export class DataMarks {
    */
   async rename(directory: string, to: string, work: () => Promise<unknown>): Promise<void> {
     const isIt = (mark: DataDirectorySpec) => mark.directory.id === directory;
-    await this.#records.write(
-      this.#records.all.map((each) => isIt(each) ? { ...each, next: to } : each),
+    await this.records.write(
+      this.records.all.map((each) => isIt(each) ? { ...each, next: to } : each),
     );
     try {
       await work();
@@ -93,7 +67,7 @@ export class DataMarks {
    * system to mount. Files on that file system do not count.
    */
   async leftAt(directory: string): Promise<string | undefined> {
-    const mark = this.#records.of(directory);
+    const mark = this.records.of(directory);
     if (mark === undefined) return undefined;
     const { path, inode } = mark;
     const isMountPoint = this.#users.isMountPoint(mark);
@@ -108,13 +82,11 @@ export class DataMarks {
   }
 
   async #findRenamed(): Promise<void> {
-    const marks = this.#records.all.map(async (mark): Promise<DataDirectorySpec> => {
+    const marks = this.records.all.map(async (mark): Promise<DataDirectorySpec> => {
       const { next, mount, ...others } = mark;
       if (next === undefined) return mark;
-      const [before, after] = [
-        await this.#directories.lookAt(mark.path),
-        await this.#directories.lookAt(next),
-      ];
+      const before = await this.#directories.lookAt(mark.path);
+      const after = await this.#directories.lookAt(next);
       const isThere = after.inode !== undefined &&
         (mark.inode === undefined ? before.inode === undefined : after.inode === mark.inode);
       const at = (await this.#directories.mountOf(next))?.at;
@@ -122,21 +94,18 @@ export class DataMarks {
         ? { ...others, path: next, ...(at !== undefined && { mount: at }) }
         : { ...others, ...(mount !== undefined && { mount }) };
     });
-    await this.#records.write(await Promise.all(marks));
+    await this.records.write(await Promise.all(marks));
   }
 
   /**
    * Records and publishes the directories of running and starting instances. No instance may start before this returns.
    */
-  async bind(
-    users: ReadonlySet<string>,
-    pathOf: PathOf,
-  ): Promise<void> {
-    let marks = this.#records.all;
+  async bind(users: ReadonlySet<string>, pathOf: PathOf): Promise<void> {
+    let marks = this.records.all;
     for (const directory of this.#users.usedBy(users)) {
       const path = pathOf(directory.id);
       if (path === undefined) continue;
-      await this.#rememberDisk(directory, path);
+      if (!this.#isMountedByService(directory, path)) await this.#parts.disks.remember(path);
       if (!await this.#directories.isKept(path)) continue;
       const known = marks.find((each) => each.directory.id === directory.id);
       const isSame = known?.path === path;
@@ -153,8 +122,8 @@ export class DataMarks {
         ...(isSame && known.isMade && { isMade: known.isMade }),
       });
     }
-    await this.#records.write(marks);
-    await this.#records.tell();
+    await this.records.write(marks);
+    await this.records.tell();
   }
 
   /**
@@ -175,25 +144,20 @@ export class DataMarks {
     return newest?.generation !== graph?.generation;
   }
 
-  hasRestored(directory: string, restored: string): boolean {
-    return this.#records.hasRestored(directory, restored);
-  }
-
   /** Accepts a directory's current content as its data, after a restore or a move. */
   async accept(directory: Instance, path: string, restored: string): Promise<void> {
     if (!await this.#directories.isKept(path)) return;
-    const before = this.#records.of(directory.id);
+    const before = this.records.of(directory.id);
     // A directory that is still waiting for its disk has never been created, so there is nothing to set aside.
     const isUnused = before?.inode === undefined && needsDisk(before?.restored ?? "");
-    if (before && !isUnused) await this.#ends.awaitDisk(before);
+    if (before && !isUnused) await this.records.awaitDisk(before);
     const disk = isEmptyKey(restored) ? await this.#diskOf(directory, path) : undefined;
     const mark = await this.#markOf(directory, path, restored);
     const keepsDisk = disk !== undefined && (disk.isMounted || needsDisk(restored));
     if (disk !== undefined && !keepsDisk) await this.#parts.disks.forget(disk.at);
-    await this.#records.write(
-      withMark(this.#records.all, keepsDisk ? { ...mark, mount: disk.at } : mark),
-    );
-    await this.#records.tell();
+    const accepted = keepsDisk ? { ...mark, mount: disk.at } : mark;
+    await this.records.write(withMark(this.records.all, accepted));
+    await this.records.tell();
   }
 
   /** Returns a problem for each item whose data is missing. With `pathOf`, also checks directories without a record. */
@@ -206,12 +170,12 @@ export class DataMarks {
       const users = this.#users.of(directory).filter((id) => this.#users.isWantedRunning(id));
       const concerned = [directory.id, ...users];
       const path = pathOf!(directory.id);
-      if (path === undefined || this.pathOf(directory.id) === path) continue;
+      if (path === undefined || this.records.of(directory.id)?.path === path) continue;
       if (!concerned.some((each) => items.has(each))) continue;
       const found = await this.#unmountedProblem(directory, path);
       if (found) { for (const each of concerned) problems.set(each, found); }
     }
-    for (const mark of this.#records.all) {
+    for (const mark of this.records.all) {
       const { directory: { id }, users } = mark;
       const concerned = [id, ...users];
       // Skip directories that are being removed and scratch directories, because no instance needs their data.
@@ -227,7 +191,7 @@ export class DataMarks {
         await this.#noteReplaced(mark);
         continue;
       }
-      const found = missingData(this.#state.ref, id, this.#parts.options.hostName, why);
+      const found = this.#missingData(id, why);
       for (const each of concerned) problems.set(each, found);
     }
     return problems;
@@ -244,17 +208,22 @@ export class DataMarks {
 
   async #unmountedProblem(directory: Instance, path: string): Promise<Problem | undefined> {
     if (this.#isMountedByService(directory, path)) return undefined;
-    const mark = this.#records.of(directory.id);
+    const mark = this.records.of(directory.id);
     const mount = mark?.path === path
       ? (await this.#directories.isAway(mark) ? mark.mount : undefined)
       : (await this.#parts.disks.missing(path))?.at;
-    if (mount === undefined) return undefined;
-    return missingData(
-      this.#state.ref,
-      directory.id,
-      this.#parts.options.hostName,
-      notMounted(mount),
-    );
+    return mount === undefined ? undefined : this.#missingData(directory.id, notMounted(mount));
+  }
+
+  #missingData(id: string, why: string): Problem {
+    const restore = `khutulun data restore ${formatServiceRef(this.#state.ref)} ${id}`;
+    return problem("AGENT_DATA_MISSING", {
+      what: `The data of ${id} is missing`,
+      where: { host: this.#parts.options.hostName, subject: id },
+      why,
+      fix: "Mount its disk, or put its files back. The agent then starts the service\n" +
+        `To start with an empty directory: ${restore} --empty --confirm`,
+    });
   }
 
   async #diskOf(directory: Instance, path: string): Promise<DataDisk | undefined> {
@@ -270,17 +239,8 @@ export class DataMarks {
     return (await this.#directories.lookAt(path)).hadFiles ? undefined : disk;
   }
 
-  async #rememberDisk(directory: Instance, path: string): Promise<void> {
-    if (!this.#isMountedByService(directory, path)) await this.#parts.disks.remember(path);
-  }
-
   #isMountedByService({ vertex }: Instance, path: string): boolean {
     return isMountedByService(this.#state.graph!.spec.clout, vertex, path);
-  }
-
-  /** Updates the records at the end of a pass. `left` maps each item to the resources that remain in the ledger. */
-  async settle(left: ReadonlyMap<string, readonly string[]>): Promise<void> {
-    await this.#records.write(await this.#ends.settled(this.#records.all, left));
   }
 
   async #markOf(directory: Instance, path: string, restored?: string): Promise<DataDirectorySpec> {
@@ -319,14 +279,10 @@ export class DataMarks {
     const { mount: _, ...others } = mark;
     const at = (await this.#directories.mountOf(mark.path))?.at;
     const found = { ...others, ...(at !== undefined && { mount: at }), ...now };
-    await this.#records.write(this.#records.all.map((each) => each === mark ? found : each));
-    const { id } = mark.directory;
-    await this.#parts.recorder.record({
-      ref: this.#state.ref,
-      item: id,
-      type: "replaced",
-      data: { path: mark.path },
-    });
+    await this.records.write(this.records.all.map((each) => each === mark ? found : each));
+    const { ref } = this.#state;
+    const item = mark.directory.id;
+    await this.#parts.recorder.record({ ref, item, type: "replaced", data: { path: mark.path } });
   }
 }
 

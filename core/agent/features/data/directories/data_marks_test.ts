@@ -93,7 +93,7 @@ function withDisk(systemd: "system" | "user") {
       const marks = await DataMarks.of(parts, state);
       const missing = await marks.missing(users);
       await marks.bind(users, () => "/srv/db");
-      await marks.settle(new Map([["data-0", owned]]));
+      await marks.records.settle(new Map([["data-0", owned]]));
       return [...missing.keys()];
     })());
   return { disk: machine.disk, mount, pass, remove, noted: () => kept };

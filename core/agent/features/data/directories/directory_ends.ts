@@ -7,23 +7,13 @@ import {
   type Step,
 } from "../../../../plan/mod.ts";
 import type { Item } from "../../../../plugin/mod.ts";
-import type { Files } from "../../../../ports/mod.ts";
-import {
-  isInMemory,
-  isShared,
-  type LocalStore,
-  type Mount,
-  mountOf,
-  skipDamaged,
-} from "../../../../store/mod.ts";
+import { isInMemory, isShared, type Mount, mountOf, skipDamaged } from "../../../../store/mod.ts";
 import type { PlannedRemovals } from "../../../engine/hooks.ts";
-import { asidePath, copyName } from "./aside_path.ts";
+import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import { isUnreadable, readMounts } from "./read_mounts.ts";
+import { asidePath, copyName } from "./tell_copies.ts";
 
-export interface DirectoryEndsParts {
-  readonly host: string;
-  readonly files: Files;
-  readonly own: Pick<LocalStore, "ledger" | "placements">;
+interface DirectoryEndsParts extends Pick<AgentContext, "files" | "host" | "own"> {
   /** The parent of directories without a `path` property. */
   readonly dataDirectory: string;
 }

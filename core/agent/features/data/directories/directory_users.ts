@@ -20,7 +20,8 @@ export class DirectoryUsers {
     const { graph, instances } = this.#state;
     return instances.filter((each) => {
       const node = graph?.spec.clout.vertexes.get(each.vertex);
-      return this.#isOurs(each) && node !== undefined && mayHoldData(node) &&
+      return each.host === this.#host && each.want !== "absent" && node !== undefined &&
+        mayHoldData(node) &&
         this.of(each).some((id) => users.has(id));
     });
   }
@@ -58,6 +59,4 @@ export class DirectoryUsers {
     const node = this.#state.graph?.spec.clout.vertexes.get(directory.vertex);
     return node === undefined ? isMountPoint === true : mountedType(node) !== undefined;
   }
-
-  readonly #isOurs = ({ host, want }: Instance) => host === this.#host && want !== "absent";
 }

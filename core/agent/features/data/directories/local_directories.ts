@@ -95,13 +95,11 @@ export class LocalDirectories {
     for (let at = await realPathOf(files, path); at !== "/";) {
       at = at.slice(0, at.lastIndexOf("/")) || "/";
       // Some file systems cannot sync a directory, and the agent may lack permission to open a parent.
-      await files.syncDirectory(at).catch(ignoreFileError);
+      await files.syncDirectory(at).catch((error) => {
+        if (!(error instanceof FileError)) throw error;
+      });
     }
   }
-}
-
-function ignoreFileError(error: unknown): void {
-  if (!(error instanceof FileError)) throw error;
 }
 
 /** Resolves symbolic links in a path whose last components need not exist. */

@@ -1,28 +1,30 @@
-import { sameJson } from "../../../../base/mod.ts";
+import { formatServiceRef, sameJson } from "../../../../base/mod.ts";
 import type { DataDirectorySpec, HeldDirectorySpec } from "../../../../store/mod.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import type { DataContext } from "./data_context.ts";
-import type { LocalDirectories } from "./local_directories.ts";
+import type { DirectoryUsers } from "./directory_users.ts";
+import { type LocalDirectories, realPathOf } from "./local_directories.ts";
 
-type Parts = Pick<DataContext, "host" | "own" | "store">;
-
-/** Stores the directory records of one service on the local disk, and publishes them in the host's status. */
+/** Maintains the directory records of one service on the local disk, and publishes them in the host's status. */
 export class MarkRecords {
-  readonly #parts: Parts;
+  readonly #parts: DataContext;
   readonly #state: ServiceState;
   readonly #directories: LocalDirectories;
+  readonly #users: DirectoryUsers;
   #marks: readonly DataDirectorySpec[];
   #told: readonly HeldDirectorySpec[] | undefined;
 
   constructor(
-    parts: Parts,
+    parts: DataContext,
     state: ServiceState,
     directories: LocalDirectories,
+    users: DirectoryUsers,
     marks: readonly DataDirectorySpec[],
   ) {
     this.#parts = parts;
     this.#state = state;
     this.#directories = directories;
+    this.#users = users;
     this.#marks = marks;
     this.#told = state.observed.get(parts.host)?.holds;
   }
@@ -69,6 +71,107 @@ export class MarkRecords {
     const before = observed.get(host) ?? { acted: 0, items: [], removed: [] };
     await store.observed(ref, host).write({ ...before, holds: this.holds });
     this.#told = this.holds;
+  }
+
+  /**
+   * Drops the records of directories that the agent removed or set aside just before it was killed. Otherwise a later
+   * service with the same name would wait for that data, or would give up its own data in favour of it.
+   */
+  async dropStale(): Promise<void> {
+    const kept: DataDirectorySpec[] = [];
+    for (const mark of this.#marks) {
+      if (await this.#directories.isAway(mark)) {
+        kept.push(mark);
+        continue;
+      }
+      if (await this.#isSetAside(mark) || await this.#hasLeft(mark)) continue;
+      const { leaves: _, ...others } = mark;
+      kept.push(others);
+    }
+    await this.write(kept);
+  }
+
+  /** Updates the records at the end of a pass. `left` maps each item to the resources that remain in the ledger. */
+  async settle(left: ReadonlyMap<string, readonly string[]>): Promise<void> {
+    const marks: DataDirectorySpec[] = [];
+    for (const mark of this.#marks) {
+      const { id } = mark.directory;
+      const now = this.#users.instanceOf(mark);
+      const isGone = now === undefined
+        ? !this.#users.mayRest(mark)
+        : now.want === "absent" && !now.rests;
+      const owned = left.get(id) ?? [];
+      const { rests: _, isMade: wasMade, isMountPoint: _was, ...rest } = mark;
+      const isMountPoint = this.#users.isMountPoint(mark);
+      const isAway = await this.#directories.isAway(mark);
+      // Do this before the ledger releases the directory: the agent may be killed afterwards, and the disk may return.
+      if (isGone && isAway && wasMade) await this.awaitDisk(mark);
+      if (isGone && owned.length === 0) {
+        // A file system that was mounted for the service is unmounted with the service.
+        if (!isAway || isMountPoint) continue;
+        // Keep the record, so that no instance starts at this path without the disk.
+        marks.push({ ...rest, leaves: true });
+        continue;
+      }
+      const rests = now === undefined || now.want === "absent";
+      const isMade = owned.includes(`directory:${mark.path}`) || isAway && wasMade;
+      // Instances will not see the files that are below a mount point.
+      const isHidden = isAway ||
+        isMountPoint && !await this.#directories.isMounted(mark.path);
+      const found = mark.hadFiles || isHidden ? {} : await this.#directories.lookAt(mark.path);
+      if (mark.inode === undefined && found.inode !== undefined) {
+        await this.#directories.makeLast(mark.path);
+      }
+      const mount = isAway ? undefined : await this.#directories.mountNow(mark);
+      marks.push({
+        ...rest,
+        ...found,
+        ...(mount !== undefined && { mount }),
+        ...(rests && { rests }),
+        ...(isMade && { isMade }),
+        ...(isMountPoint && { isMountPoint }),
+      });
+    }
+    await this.write(marks);
+  }
+
+  /** If a directory's disk is missing, schedules the directory to be set aside when the disk returns. */
+  async awaitDisk(mark: DataDirectorySpec): Promise<void> {
+    const { copies, files } = this.#parts;
+    const { directory: { id }, path, mount, inode } = mark;
+    if (mount === undefined || !await this.#directories.isAway(mark)) return;
+    // Mount points, and directories that another service uses, stay in place.
+    if (mount === await realPathOf(files, path) || await this.#isUsedElsewhere(path)) return;
+    await copies.awaitDisk(this.#state.ref, id, { path, mount, inode });
+  }
+
+  async #isUsedElsewhere(path: string): Promise<boolean> {
+    const { own } = this.#parts;
+    for (const ref of await own.ledger.services()) {
+      if (formatServiceRef(ref) === formatServiceRef(this.#state.ref)) continue;
+      const { marks = [] } = await own.marks(ref).read() ?? {};
+      if (marks.some((each) => `${each.path}/`.startsWith(`${path}/`))) return true;
+    }
+    return false;
+  }
+
+  async #hasLeft({ path, inode, leaves }: DataDirectorySpec): Promise<boolean> {
+    if (!leaves) return false;
+    const now = await this.#directories.lookAt(path);
+    return now.inode === undefined || inode !== undefined && now.inode !== inode;
+  }
+
+  async #isSetAside({ path, mount, inode }: DataDirectorySpec): Promise<boolean> {
+    const { files } = this.#parts;
+    if (inode === undefined) return false;
+    if ((await files.stat(await realPathOf(files, path)))?.inode === inode) return false;
+    for (const each of await this.#parts.copies.list()) {
+      // Inode numbers are unique only within one disk.
+      const isOther = each.mount !== undefined && mount !== undefined && each.mount !== mount;
+      if (each.path !== path || isOther) continue;
+      if ((await this.#directories.lookAt(each.aside)).inode === inode) return true;
+    }
+    return false;
   }
 }
 

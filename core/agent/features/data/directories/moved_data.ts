@@ -1,15 +1,10 @@
 import { fail, isDnsLabel, type ServiceRef } from "../../../../base/mod.ts";
-import {
-  type HeldData,
-  insideEdges,
-  type Instance,
-  type RestoredData,
-} from "../../../../plan/mod.ts";
+import { type HeldData, insideEdges, type Instance } from "../../../../plan/mod.ts";
 import { sha256 } from "../../../../store/mod.ts";
-import type { ServiceState } from "../../../services/state/service_state.ts";
-import type { DataContext } from "./data_context.ts";
-import { wire } from "../../../services/state/wiring.ts";
 import { heldData } from "../../../services/data/held_data.ts";
+import type { ServiceState } from "../../../services/state/service_state.ts";
+import { wire } from "../../../services/state/wiring.ts";
+import type { DataContext } from "./data_context.ts";
 import { readMounts } from "./read_mounts.ts";
 
 /** A group of instances that move together, and their data directories. */
@@ -47,19 +42,6 @@ function nestedIn({ graph, instances }: ServiceState): (readonly string[])[] {
   return [...wire(clout, instances).byId.values()].filter(({ edge, source }) =>
     insideEdges(clout.vertexes.get(source.vertex)!).includes(edge)
   ).map(({ source, target }) => [source.id, target.id]);
-}
-
-/** Returns the planner's input that pins a group to the host that has received its data. */
-export function restoredBy(
-  { instances, directories }: MovedData,
-  { id, to }: { readonly id: string; readonly to: string },
-): RestoredData[] {
-  return directories.map(({ directory }) => ({
-    item: directory.id,
-    host: to,
-    copy: movedKey(id),
-    users: instances.map((each) => each.id),
-  }));
 }
 
 const prefix = "moved ";

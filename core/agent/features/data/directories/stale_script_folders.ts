@@ -11,37 +11,27 @@
  */
 import { type ServiceRef, toProblem } from "../../../../base/mod.ts";
 import type { Step } from "../../../../plan/mod.ts";
-import { FileError, type Files, type Logger } from "../../../../ports/mod.ts";
-import { type LocalStore, skipDamaged, type StaleFolderSpec } from "../../../../store/mod.ts";
+import { FileError } from "../../../../ports/mod.ts";
+import { skipDamaged, type StaleFolderSpec } from "../../../../store/mod.ts";
 import type { Controller } from "../../../runtime/controllers/controller.ts";
 import { Mutex } from "../../../runtime/controllers/mutex.ts";
-import { asidePath, copyName } from "./aside_path.ts";
-import type { Copies } from "./copies.ts";
-import type { DataDisks } from "./data_disks.ts";
+import type { DataContext } from "./data_context.ts";
 import { isDiskMissing, readMounts } from "./read_mounts.ts";
+import { asidePath, copyName } from "./tell_copies.ts";
 
-export interface StaleScriptFoldersParts {
-  readonly host: string;
-  readonly files: Files;
-  readonly logger: Logger;
-  readonly own: Pick<LocalStore, "ledger" | "staleFolders">;
-  readonly disks: DataDisks;
-  readonly copies: Pick<Copies, "setAside" | "tell">;
-  readonly newId: () => string;
-}
-
+const idBytes = 6;
 const recordSuffix = ".done";
 
 /** The operations that undo the setup of a node or a relationship. */
 const removalOperations = ["delete", "remove_source", "remove_target"];
 
 export class StaleScriptFolders {
-  readonly #parts: StaleScriptFoldersParts;
+  readonly #context: DataContext;
   #folders: readonly StaleFolderSpec[] | undefined;
   readonly #mutex = new Mutex();
 
-  constructor(parts: StaleScriptFoldersParts) {
-    this.#parts = parts;
+  constructor(context: DataContext) {
+    this.#context = context;
   }
 
   /** Cleans up once a minute, in case no plugin is called after a disk has returned. */
@@ -61,8 +51,8 @@ export class StaleScriptFolders {
     if (!("exec" in effect)) return;
     for (const path of scriptFoldersIn(owns)) {
       await this.cleanUp();
-      await this.#parts.disks.remember(path);
-      const disk = await this.#parts.disks.missing(path);
+      await this.#context.disks.remember(path);
+      const disk = await this.#context.disks.missing(path);
       if (disk === undefined || disk.isShared) continue;
       if (removalOperations.some((name) => owns.includes(`file:${path}/${name}${recordSuffix}`))) {
         await this.#add({ ...ref, item, path, mount: disk.at });
@@ -74,7 +64,7 @@ export class StaleScriptFolders {
   /** Call before the ledger releases items that were removed. */
   async beforeRelease(ref: ServiceRef, items: readonly string[]): Promise<void> {
     if (items.length === 0) return;
-    const { disks, files, own } = this.#parts;
+    const { disks, files, own } = this.#context;
     const ledger = await own.ledger.of(ref);
     for (const item of items) {
       const owned = ledger.get(item) ?? [];
@@ -93,7 +83,7 @@ export class StaleScriptFolders {
   /** Cleans up the stale folders whose disks are mounted. A failure is logged, and the next call retries. */
   async cleanUp(): Promise<void> {
     if (this.#folders?.length === 0) return;
-    const { files, logger } = this.#parts;
+    const { files, logger } = this.#context;
     await this.#serialize(async (folders) => {
       for (const folder of folders) {
         try {
@@ -111,7 +101,7 @@ export class StaleScriptFolders {
   }
 
   async #cleanUpFolder(folder: StaleFolderSpec): Promise<void> {
-    const { copies, files, host } = this.#parts;
+    const { copies, files, host } = this.#context;
     const { namespace, service, item, path, ownedFiles } = folder;
     const info = await files.stat(path);
     if (info?.kind !== "directory") return;
@@ -135,16 +125,16 @@ export class StaleScriptFolders {
    * records remain valid.
    */
   async #tagReplacement(ref: ServiceRef, item: string, path: string): Promise<void> {
-    const { files, own } = this.#parts;
+    const { files, own } = this.#context;
     const stale = this.#folders?.find((each) => each.path === path);
     if (stale === undefined) return;
     const tag = `${path}/${tagName(stale)}`;
     await own.ledger.add(ref, [{ item, resources: [`file:${tag}`] }]);
     try {
       // The disk may have been mounted meanwhile, and the stale folder must not get the tag.
-      if (!await this.#parts.disks.missing(path)) return;
+      if (!await this.#context.disks.missing(path)) return;
       await files.writeNew(tag, "");
-      if (!await this.#parts.disks.missing(path)) await files.remove(tag);
+      if (!await this.#context.disks.missing(path)) await files.remove(tag);
     } catch (error) {
       if (!(error instanceof FileError && ["EEXIST", "ENOENT"].includes(error.code))) throw error;
     }
@@ -157,22 +147,21 @@ export class StaleScriptFolders {
       // A removal script can be retried many times.
       if (earlier !== undefined && folder.ownedFiles === undefined) return;
       const ownedFiles = [...new Set([...earlier?.ownedFiles ?? [], ...folder.ownedFiles ?? []])];
-      await this.#write([
-        ...folders.filter((each) => each !== earlier),
-        { ...folder, id: this.#parts.newId(), ...(ownedFiles.length > 0 && { ownedFiles }) },
-      ]);
+      const id = this.#context.random.bytes(idBytes).toHex();
+      const added = { ...folder, id, ...(ownedFiles.length > 0 && { ownedFiles }) };
+      await this.#write([...folders.filter((each) => each !== earlier), added]);
     });
   }
 
   async #write(folders: readonly StaleFolderSpec[]): Promise<void> {
-    const document = this.#parts.own.staleFolders;
+    const document = this.#context.own.staleFolders;
     await (folders.length > 0 ? document.write({ folders }) : document.remove());
     this.#folders = folders;
   }
 
   #serialize(task: (folders: readonly StaleFolderSpec[]) => Promise<void>): Promise<void> {
     return this.#mutex.run(async () => {
-      this.#folders ??= (await this.#parts.own.staleFolders.read().catch(skipDamaged))?.folders ??
+      this.#folders ??= (await this.#context.own.staleFolders.read().catch(skipDamaged))?.folders ??
         [];
       await task(this.#folders);
     });

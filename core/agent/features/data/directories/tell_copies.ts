@@ -1,8 +1,14 @@
-import { compareStrings, sameJson } from "../../../../base/mod.ts";
+import { compareStrings, ProblemError, sameJson } from "../../../../base/mod.ts";
 import type { Clock, Processes } from "../../../../ports/mod.ts";
-import type { AsideSpec, HostDataSpec, SingleWriterDocument } from "../../../../store/mod.ts";
-import { hourMs, keptHours } from "./kept_hours.ts";
-import type { Records } from "./records.ts";
+import {
+  type AsideSpec,
+  type HostDataSpec,
+  type SetAside,
+  sha256,
+  type SingleWriterDocument,
+} from "../../../../store/mod.ts";
+import { timeText } from "../../../runtime/context/agent_context.ts";
+import { Mutex } from "../../../runtime/controllers/mutex.ts";
 
 /** The maximum number of paths in one du(1) call. */
 const measuredTogetherMax = 200;
@@ -10,55 +16,140 @@ const measuredTogetherMax = 200;
 /** A host publishes only this many of its newest copies. */
 const toldMax = 2_000;
 
-/** Measures new copies with du(1). Each copy is measured once, because set-aside data does not change. */
-export async function measureCopies(
-  records: Records,
-  copies: readonly KeptCopy[],
-  processes: Processes,
-  { timeoutMs, signal }: { readonly timeoutMs: number; readonly signal?: AbortSignal },
-): Promise<void> {
-  const unmeasured = copies.filter(({ sizeBytes, purging, unmounted }) =>
-    sizeBytes === undefined && !purging && unmounted === undefined
-  ).slice(0, measuredTogetherMax);
-  if (unmeasured.length === 0) return;
-  const paths = unmeasured.map(({ aside }) => aside);
-  const argv = ["du", "-s", "--block-size=1", "--", ...paths];
-  const { stdout } = await processes.run({ argv, timeoutMs }, signal);
-  const sizes = new Map(
-    stdout.split("\n").map((line) => line.split("\t")).map(([size, path]) => [path, Number(size)]),
-  );
-  for (const { copy, aside } of unmeasured) {
-    const sizeBytes = sizes.get(aside);
-    if (sizeBytes !== undefined) await records.change(copy, { sizeBytes });
-  }
+/** The retention of set-aside data. Only hours in which the agent runs count. */
+export const keptHours = 30 * 24;
+
+export const hourMs = 60 * 60 * 1_000;
+
+/** The length of a set-aside id, which is long enough to be unique on one host. */
+const copyCharacters = 10;
+
+/** Returns the id of a set-aside directory. Equal parts give equal ids. */
+export function copyName(...parts: readonly (string | number)[]): string {
+  return sha256(parts.join("\n")).slice("sha256:".length).slice(0, copyCharacters);
 }
 
-/** Writes the list of a host's copies to shared storage, if the list has changed. */
-export async function tellCopies(
-  copies: readonly KeptCopy[],
-  hours: number,
-  document: SingleWriterDocument<HostDataSpec>,
-  clock: Clock,
-): Promise<void> {
-  const newest = [...copies].sort((a, b) =>
-    a.hours - b.hours || compareStrings(a.at, b.at) || compareStrings(a.copy, b.copy)
-  ).slice(-toldMax);
-  const aside: HostDataSpec["aside"] = newest.map(
-    ({ hours: since, mount: _, inode: _inode, isAwaited, ...each }) => ({
-      ...each,
-      ...(!isAwaited && {
-        ...(hours > since && { ageHours: Math.floor((hours - since) * 100) / 100 }),
-        until: dayIn(keptHours - (hours - since), clock),
-      }),
-    }),
-  );
-  const before = await document.read();
-  if (!sameJson(before?.aside ?? [], aside)) await document.write({ aside });
-}
-
-function dayIn(hours: number, clock: Clock): string {
-  return new Date(clock.nowMs() + hours * hourMs).toISOString().slice(0, "2027-01-17".length);
+export function asidePath(path: string, copy: string): string {
+  return `${path}.aside-${copy}`;
 }
 
 /** A set-aside directory. While its disk is not mounted, `unmounted` is the mount point. */
 export type KeptCopy = AsideSpec & { readonly unmounted?: string };
+
+/**
+ * The records of this host's set-aside directories. They are cached in memory, because no other process writes them.
+ */
+export class Records {
+  readonly #disk: SetAside;
+  #known: Promise<Map<string, AsideSpec>> | undefined;
+  #hours: number | undefined;
+  readonly #mutex = new Mutex();
+
+  constructor(disk: SetAside) {
+    this.#disk = disk;
+  }
+
+  async all(): Promise<AsideSpec[]> {
+    return [...(await this.#load()).values()];
+  }
+
+  add(record: AsideSpec): Promise<void> {
+    return this.#inTurn(async (known) => {
+      await this.#disk.write(record);
+      known.set(record.copy, record);
+    });
+  }
+
+  /**
+   * Updates some fields of a record, if the record still exists. On a full disk, a deletion mark is kept in memory
+   * only, because the deletion is the way to free space.
+   */
+  change(copy: string, change: Partial<AsideSpec>): Promise<void> {
+    return this.#inTurn(async (known) => {
+      const now = known.get(copy);
+      if (now === undefined) return;
+      await this.#disk.write({ ...now, ...change }).catch((error) => {
+        if (!change.purging || !isFull(error)) throw error;
+      });
+      known.set(copy, { ...now, ...change });
+    });
+  }
+
+  remove(copy: string): Promise<void> {
+    return this.#inTurn(async (known) => {
+      await this.#disk.remove(copy);
+      known.delete(copy);
+    });
+  }
+
+  /** Returns the number of hours that the agent has run while any data was set aside. */
+  async hours(): Promise<number> {
+    return this.#hours ??= (await this.#disk.hours.read())?.hours ?? 0;
+  }
+
+  async countHour(): Promise<number> {
+    const hours = await this.hours() + 1;
+    await this.#disk.hours.write({ hours });
+    return this.#hours = hours;
+  }
+
+  /** Measures new copies with du(1). Each copy is measured once, because set-aside data does not change. */
+  async measure(
+    copies: readonly KeptCopy[],
+    processes: Processes,
+    { timeoutMs, signal }: { readonly timeoutMs: number; readonly signal?: AbortSignal },
+  ): Promise<void> {
+    const unmeasured = copies.filter(({ sizeBytes, purging, unmounted }) =>
+      sizeBytes === undefined && !purging && unmounted === undefined
+    ).slice(0, measuredTogetherMax);
+    if (unmeasured.length === 0) return;
+    const paths = unmeasured.map(({ aside }) => aside);
+    const argv = ["du", "-s", "--block-size=1", "--", ...paths];
+    const { stdout } = await processes.run({ argv, timeoutMs }, signal);
+    const rows = stdout.split("\n").map((line) => line.split("\t"));
+    const sizes = new Map(rows.map(([size, path]) => [path, Number(size)]));
+    for (const { copy, aside } of unmeasured) {
+      const sizeBytes = sizes.get(aside);
+      if (sizeBytes !== undefined) await this.change(copy, { sizeBytes });
+    }
+  }
+
+  /** Writes the list of a host's copies to shared storage, if the list has changed. */
+  async publish(
+    copies: readonly KeptCopy[],
+    document: SingleWriterDocument<HostDataSpec>,
+    clock: Clock,
+  ): Promise<void> {
+    const hours = await this.hours();
+    const newest = [...copies].sort((a, b) =>
+      a.hours - b.hours || compareStrings(a.at, b.at) || compareStrings(a.copy, b.copy)
+    ).slice(-toldMax);
+    const aside: HostDataSpec["aside"] = newest.map(
+      ({ hours: since, mount: _, inode: _inode, isAwaited, ...each }) => ({
+        ...each,
+        ...(!isAwaited && {
+          ...(hours > since && { ageHours: Math.floor((hours - since) * 100) / 100 }),
+          until: timeText(clock.nowMs() + (keptHours - (hours - since)) * hourMs).split("T")[0],
+        }),
+      }),
+    );
+    const before = await document.read();
+    if (!sameJson(before?.aside ?? [], aside)) await document.write({ aside });
+  }
+
+  #load(): Promise<Map<string, AsideSpec>> {
+    const known = this.#known ??= this.#disk.list().then((all) =>
+      new Map(all.map((each) => [each.copy, each]))
+    );
+    known.catch(() => this.#known = undefined);
+    return known;
+  }
+
+  #inTurn(work: (known: Map<string, AsideSpec>) => Promise<void>): Promise<void> {
+    return this.#mutex.run(async () => work(await this.#load()));
+  }
+}
+
+export function isFull(error: unknown): error is ProblemError {
+  return error instanceof ProblemError && error.problem.code === "STATE_FULL";
+}

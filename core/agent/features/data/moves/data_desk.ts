@@ -2,13 +2,10 @@ import {
   fail,
   formatServiceRef,
   hasErrors,
-  parseEndpoint,
   type Problem,
-  problem,
   ProblemError,
   type ServiceRef,
 } from "../../../../base/mod.ts";
-import type { Deployer } from "../../../engine/deploy/deployer.ts";
 import type { DeployAnswer } from "../../../engine/deploy/requests.ts";
 import { timeText } from "../../../runtime/context/agent_context.ts";
 import type { Asking } from "../../../runtime/context/progress.ts";
@@ -22,14 +19,13 @@ import {
   requireService,
   type ServiceState,
 } from "../../../services/state/service_state.ts";
-import { takeBackup } from "../directories/backups.ts";
-import type { DataContext } from "../directories/data_context.ts";
-import { hourMs } from "../directories/kept_hours.ts";
-import { hostsReportingMissing } from "../directories/missing_data.ts";
+import { type DataContext, isHostDown, livePeer } from "../directories/data_context.ts";
+import { hourMs } from "../directories/tell_copies.ts";
 import { viewCopy, viewData } from "./data_views.ts";
 import type { DataView, PurgeDataAnswer, PurgeDataFilter, RestoreDataOptions } from "./requests.ts";
 import {
   choose,
+  hostsReportingMissing,
   refuseDown,
   refuseNoDirectory,
   refuseUnused,
@@ -37,21 +33,17 @@ import {
   tellChosen,
 } from "./restored_data.ts";
 
+type DataPeer = Pick<PeerUseCases, "purgeData" | "takeBackup">;
+
 /** Handles API requests to list, restore and purge the data of services. */
 export class DataDesk {
   readonly #context: DataContext;
-  readonly #deployer: Deployer;
-  readonly #here: Pick<PeerUseCases, "purgeData" | "takeBackup">;
+  readonly #here: DataPeer;
 
   /** `here` handles the peer requests that are addressed to this host. */
-  constructor(
-    context: DataContext,
-    deployer: Deployer,
-    here: Pick<PeerUseCases, "purgeData" | "takeBackup">,
-  ) {
+  constructor(context: DataContext, here: DataPeer) {
     this.#here = here;
     this.#context = context;
-    this.#deployer = deployer;
   }
 
   /** Returns the directories of the given services, and all set-aside data that matches the filter. */
@@ -85,7 +77,7 @@ export class DataDesk {
     const chosen = choose(ref, usable, { directory, copy });
     refuseUnused(ref, chosen.filter((each) => !isThere(each)));
     for (const each of chosen) this.#checkReach(each);
-    const answer = await this.#deployer.restoreData(
+    const answer = await this.#context.deployer.restoreData(
       ref,
       (state) => chosen.map((each) => restored(state, each, restoreKey(each))),
       { by },
@@ -105,18 +97,17 @@ export class DataDesk {
         fix: `Name it: khutulun data restore ${formatServiceRef(ref)} DIRECTORY --empty`,
       });
     }
-    const { clock, membership, store } = this.#context;
+    const { clock, store } = this.#context;
     // The user can only give up a disk that was already reported as missing. So read the reports first, and only once: the change
     // may be slow or be retried, and a disk can go missing meanwhile.
     const reporting = await hostsReportingMissing(store, ref, directory);
     const chosen = to === undefined ? undefined : await findHost(store, to);
     const at = timeText(clock.nowMs());
-    return await this.#deployer.restoreData(ref, (state) => {
+    return await this.#context.deployer.restoreData(ref, (state) => {
       const now = state.instances.find(({ id, want }) => id === directory && want !== "absent");
       if (now === undefined) refuseUnused(ref, [{ item: directory }]);
       const host = chosen ?? now!.host;
-      const liveness = membership.liveness(host);
-      if (liveness === "dead" || liveness === "left") refuseDown(host, directory);
+      if (isHostDown(this.#context, host)) refuseDown(host, directory);
       const key = emptyKey(at, { needsDisk: !reporting.includes(host) });
       return [restored(state, { item: directory, host }, key)];
     }, { by });
@@ -135,34 +126,32 @@ export class DataDesk {
           `Name it, without --copy and --empty: khutulun data restore ${service} DIRECTORY --from BACKUP`,
       });
     }
-    const { copies, host: self, membership, peers, store } = this.#context;
+    const { membership, store } = this.#context;
     const state = await requireService(store, ref, membership);
     const now = state.instances.find(({ id, want }) => id === directory && want !== "absent");
     if (now === undefined || !isDirectory(state, now)) refuseNoDirectory(state, directory);
     const host = to === undefined ? now!.host : await findHost(store, to);
-    const liveness = membership.liveness(host);
-    const api = parseEndpoint((await store.host(host).read())?.api ?? "");
-    const isHere = host === self;
-    if (!isHere && (liveness === "dead" || liveness === "left" || api === undefined)) {
-      refuseDown(host, directory);
-    }
+    const peer = await this.#peerOf(host) ?? refuseDown(host, directory);
     const restore = (key: string, dryRun: boolean) =>
-      this.#deployer.change(ref, { action: "restore-data", from: from!.path }, (state) => ({
+      this.#context.deployer.change(ref, { action: "restore-data", from: from!.path }, (state) => ({
         restores: [restored(state, { item: directory, host }, key)],
       }), { dryRun, by });
     // A dry run checks the placement before the backup is unpacked.
     const trial = await restore(emptyKey("trial"), true);
     if (hasErrors(trial.problems)) return trial;
-    const peer = isHere ? this.#here : peers.of({ id: host, api: api! });
     const request = { id: from!.id, ref, directory, from: from!.path };
-    const brought = await takeBackup((each) => peer.takeBackup(each), request);
+    const brought = await peer.takeBackup(request).catch((error) => {
+      if (!(error instanceof ProblemError && error.problem.code === "API_NOT_FOUND")) throw error;
+      fail("AGENT_HOST_OLDER", {
+        what: `Cannot restore ${directory} from a backup on that host`,
+        why: "Its agent is of an older version",
+        fix: "Upgrade it first: run khutulun install on that host. Services keep running",
+      });
+    });
     if (brought.copy === undefined || brought.at === undefined) {
       return { generation: trial.generation, changed: false, underway: true, problems: [] };
     }
-    const drop = async () => {
-      if (isHere) await copies.purge([brought.copy!]);
-      else await peer.purgeData([brought.copy!]);
-    };
+    const drop = () => peer.purgeData([brought.copy!]);
     try {
       const answer = await restore(restoreKey({ copy: brought.copy, at: brought.at }), false);
       if (hasErrors(answer.problems)) await drop();
@@ -174,7 +163,6 @@ export class DataDesk {
   }
 
   async purge(filter: PurgeDataFilter): Promise<PurgeDataAnswer> {
-    const { copies: own, host } = this.#context;
     const { directory, copy, olderThanMs = 0 } = filter;
     const chosen = (await copiesOf(this.#context.store, filter)).filter((each) =>
       !each.purging && (directory === undefined || each.item === directory) &&
@@ -183,10 +171,16 @@ export class DataDesk {
     );
     const purged: DataView[] = [];
     const problems: Problem[] = [];
-    for (const [where, copies] of Map.groupBy(chosen, (each) => each.host)) {
+    for (const [host, copies] of Map.groupBy(chosen, (each) => each.host)) {
       const names = copies.map((each) => each.copy);
       try {
-        const gone = where === host ? await own.purge(names) : await this.#purgeOn(where, names);
+        const peer = await this.#peerOf(host) ?? fail("AGENT_PEER_UNREACHABLE", {
+          what: `Cannot delete the data that is set aside on host "${host}"`,
+          where: { host },
+          why: "The host is down",
+          fix: `Start host "${host}", then try again`,
+        });
+        const gone = await peer.purgeData(names);
         purged.push(...copies.filter((each) => gone.includes(each.copy)).map(viewCopy));
       } catch (error) {
         if (!(error instanceof ProblemError)) throw error;
@@ -211,18 +205,7 @@ export class DataDesk {
     refuseDown(host, item);
   }
 
-  async #purgeOn(host: string, copies: readonly string[]): Promise<readonly string[]> {
-    const { membership, peers, store } = this.#context;
-    const api = parseEndpoint((await store.host(host).read())?.api ?? "");
-    const liveness = membership.liveness(host);
-    if (api !== undefined && liveness !== "dead" && liveness !== "left") {
-      return await peers.of({ id: host, api }).purgeData(copies);
-    }
-    throw new ProblemError(problem("AGENT_PEER_UNREACHABLE", {
-      what: `Cannot delete the data that is set aside on host "${host}"`,
-      where: { host },
-      why: "The host is down",
-      fix: `Start host "${host}", then try again`,
-    }));
+  async #peerOf(host: string): Promise<DataPeer | undefined> {
+    return host === this.#context.host ? this.#here : await livePeer(this.#context, host);
   }
 }

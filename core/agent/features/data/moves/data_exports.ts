@@ -3,24 +3,21 @@ import {
   fail,
   formatBytes,
   formatServiceRef,
-  parseEndpoint,
   type ServiceRef,
 } from "../../../../base/mod.ts";
 import { type CopyRequest, CopySource, receiveResponse } from "../../../../copy/mod.ts";
 import type { Instance } from "../../../../plan/mod.ts";
-import type { Deployer } from "../../../engine/deploy/deployer.ts";
 import { askedNow } from "../../../engine/deploy/write_draft.ts";
 import type { Asking } from "../../../runtime/context/progress.ts";
 import type { Controller } from "../../../runtime/controllers/controller.ts";
 import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
-import type { PeerUseCases } from "../../../runtime/members/peers.ts";
 import {
   phaseOf,
   readServiceState,
   requireService,
   type ServiceState,
 } from "../../../services/state/service_state.ts";
-import type { DataContext } from "../directories/data_context.ts";
+import { type DataContext, livePeer } from "../directories/data_context.ts";
 import { findShared, sharedId } from "../directories/moved_data.ts";
 import { usersOfData } from "../restore/restore_data.ts";
 import type { ExportOptions } from "./requests.ts";
@@ -46,17 +43,15 @@ interface Hold {
  */
 export class DataExports {
   readonly #context: DataContext;
-  readonly #deployer: Pick<Deployer, "change">;
   readonly #source: CopySource;
-  /** The number of reads in progress on this host, by directory id. */
-  readonly #reads = new Map<string, number>();
+  /** The reads in progress on this host, with the ids of their directories. */
+  readonly #reads = new Set<{ readonly id: string }>();
   /** The holds that this host watches, by id, with the monotonic time of their last activity. */
   readonly #watched = new Map<string, { readonly ref: ServiceRef; activeMs: number }>();
   readonly #queue: WorkQueue<string>;
 
-  constructor(context: DataContext, deployer: Pick<Deployer, "change">) {
+  constructor(context: DataContext) {
     this.#context = context;
-    this.#deployer = deployer;
     this.#source = new CopySource(
       context.copying,
       async (id) => await findShared(context, id) ?? await context.copies.find(id),
@@ -76,10 +71,12 @@ export class DataExports {
     { directory, isRunning, tell, by }: ExportOptions & Asking,
     signal: AbortSignal,
   ): AsyncGenerator<Uint8Array> {
-    const { clock, membership, store } = this.#context;
+    const { clock, host, membership, store } = this.#context;
     const state = await requireService(store, ref, membership);
     const found = findDirectory(state, directory);
-    const peer = await this.#peerOf(found);
+    const peer = found.host === host
+      ? this
+      : await livePeer(this.#context, found.host) ?? refuseDown(found);
     const id = sharedId(ref, directory);
     const ask = async (request: CopyRequest) =>
       receiveResponse(clock, await peer.copyData(id, request));
@@ -125,13 +122,9 @@ export class DataExports {
 
   /** Counts a read as in progress. Returns the function that ends the read. */
   #noteRead(id: string): () => void {
-    this.#reads.set(id, (this.#reads.get(id) ?? 0) + 1);
-    let isOpen = true;
-    return () => {
-      if (isOpen) this.#reads.set(id, this.#reads.get(id)! - 1);
-      if (this.#reads.get(id) === 0) this.#reads.delete(id);
-      isOpen = false;
-    };
+    const read = { id };
+    this.#reads.add(read);
+    return () => this.#reads.delete(read);
   }
 
   /** Counts a read as in progress while the stream is open. */
@@ -184,7 +177,7 @@ export class DataExports {
       each.host === host && each.stopped?.hold === hold && phaseOf(state, each) !== "stopped"
     );
     const prefix = sharedId(watched.ref, "").replace(/[^.]*$/, "");
-    const isRead = [...this.#reads.keys()].some((each) => each.startsWith(prefix));
+    const isRead = [...this.#reads].some(({ id }) => id.startsWith(prefix));
     if (isStopping || isRead) watched.activeMs = clock.monotonicMs();
     if (clock.monotonicMs() - watched.activeMs < silenceMs) return false;
     await this.#start(watched.ref, hold);
@@ -197,9 +190,10 @@ export class DataExports {
     by: string | undefined,
   ): Promise<Hold | undefined> {
     const { ref } = state;
-    const id = this.#context.random.bytes(idBytes).toHex();
+    const { deployer, random } = this.#context;
+    const id = random.bytes(idBytes).toHex();
     const stopped = { ...askedNow(this.#context, by), hold: id };
-    const { plan } = await this.#deployer.change(ref, { action: "stop-for-export" }, (now) => {
+    const { plan } = await deployer.change(ref, { action: "stop-for-export" }, (now) => {
       const users = directories
         .flatMap((each) => usersOfData(now.graph!.spec.clout, now.instances, each))
         // An instance that a user has stopped stays stopped. An instance in another export's hold moves to this hold.
@@ -218,7 +212,10 @@ export class DataExports {
       signal.throwIfAborted();
       const state = await readServiceState(store, ref, membership);
       const held = state.instances.filter((each) => each.stopped?.hold === id);
-      if (held.length < instances.length) refuseStarted(instances);
+      if (held.length < instances.length) {
+        const why = whyStarted(instances);
+        fail("AGENT_DATA_EXPORT", { what: "Cannot export the data", why, fix: "Try again" });
+      }
       const generation = state.graph!.generation;
       const isDone = held.every((each) =>
         phaseOf(state, each) === "stopped" &&
@@ -245,22 +242,12 @@ export class DataExports {
   }
 
   async #start(ref: ServiceRef, hold: string): Promise<void> {
-    await this.#deployer.change(ref, { action: "start-after-export" }, ({ instances }) => {
+    await this.#context.deployer.change(ref, { action: "start-after-export" }, ({ instances }) => {
       const held = instances.filter((each) => each.stopped?.hold === hold);
       return held.length === 0
         ? undefined
         : { stops: new Map(held.map((each) => [each.id, undefined])) };
     });
-  }
-
-  async #peerOf(directory: Instance): Promise<Pick<PeerUseCases, "copyData">> {
-    const { host: self, membership, peers, store } = this.#context;
-    const { host } = directory;
-    if (host === self) return this;
-    const api = parseEndpoint((await store.host(host).read())?.api ?? "");
-    const liveness = membership.liveness(host);
-    if (api === undefined || liveness === "dead" || liveness === "left") refuseDown(directory);
-    return peers.of({ id: host, api });
   }
 }
 
@@ -318,14 +305,6 @@ function refuseDown({ id, host }: Instance): never {
     where: { host, subject: id },
     why: `Host "${host}", which has it, is down`,
     fix: `Start host "${host}", then try again`,
-  });
-}
-
-function refuseStarted(instances: readonly Instance[]): never {
-  fail("AGENT_DATA_EXPORT", {
-    what: "Cannot export the data",
-    why: whyStarted(instances),
-    fix: "Try again",
   });
 }
 

@@ -1,24 +1,23 @@
 import {
   fail,
   formatServiceRef,
-  parseEndpoint,
   ProblemError,
   type ServiceRef,
   toProblem,
 } from "../../../../base/mod.ts";
 import type { CopyProgress } from "../../../../copy/mod.ts";
-import { type Instance, isMountedByService } from "../../../../plan/mod.ts";
+import { type HeldData, type Instance, isMountedByService } from "../../../../plan/mod.ts";
 import { FileError } from "../../../../ports/mod.ts";
-import type { DataDirectorySpec } from "../../../../store/mod.ts";
 import type { MoveStage } from "../../../runtime/context/happenings.ts";
 import { Backoff } from "../../../runtime/controllers/backoff.ts";
 import type { Controller } from "../../../runtime/controllers/controller.ts";
 import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
 import type { PeerUseCases } from "../../../runtime/members/peers.ts";
 import { requireService, type ServiceState } from "../../../services/state/service_state.ts";
-import { type CopiedService, copyOf, pathOf } from "../directories/copy_of.ts";
-import type { DataContext } from "../directories/data_context.ts";
+import { copyOf, pathOf, serviceOf } from "../directories/copy_of.ts";
+import { type DataContext, livePeer } from "../directories/data_context.ts";
 import { movedKey, movedWith, sharedId } from "../directories/moved_data.ts";
+import type { MoveRef } from "../directories/outgoing_moves.ts";
 import type { MoveDesk } from "./move_desk.ts";
 
 /** The maximum number of concurrent moves to one host. */
@@ -147,9 +146,8 @@ export class IncomingMoves {
         await this.#discard(state, instance).catch(() => {});
         const why = [found.what, found.why, found.fix].filter(Boolean).join(". ");
         await this.#desk.giveUp(state, instance, why).catch((failure) => {
-          this.#context.logger.log("warning", toProblem(failure, "cancel a move").what, {
-            ...state.ref,
-          });
+          const { what } = toProblem(failure, "cancel a move");
+          this.#context.logger.log("warning", what, { ...state.ref });
         });
         return true;
       }
@@ -168,7 +166,12 @@ export class IncomingMoves {
     const there = now.instances.find(({ id, moves }) => id === instance.id && moves);
     const { id: move, bytesPerSecond, isThorough } = instance.moves!;
     if (there?.moves?.id !== move) return;
-    const peer = await this.#peerOf(there);
+    const peer = await livePeer(this.#context, there.host) ?? fail("AGENT_PEER_UNREACHABLE", {
+      what: `Cannot copy the data of ${there.id}`,
+      where: { host: there.host, subject: there.id },
+      why: `Host "${there.host}", which has it, is down`,
+      fix: "Nothing to do: the move continues when the host returns",
+    });
     const { directories } = movedWith(now, there);
     for (const { directory } of directories) await this.#checkDisk(now, directory);
     const copies = directories.map(({ directory }) =>
@@ -222,10 +225,7 @@ export class IncomingMoves {
   }
 
   /** Fails if the disk of a directory is not mounted: a copy below the mount point would be hidden when the disk returns. */
-  async #checkDisk(
-    state: ServiceState,
-    { id, vertex }: Pick<Instance, "id" | "vertex">,
-  ): Promise<void> {
+  async #checkDisk(state: ServiceState, { id, vertex }: HeldData["directory"]): Promise<void> {
     const { disks, options } = this.#context;
     const service = serviceOf(state);
     const path = pathOf(service, id, options.paths.data);
@@ -240,11 +240,7 @@ export class IncomingMoves {
   }
 
   /** Asks the source host to stop the instances, and waits until they have stopped. Returns the hold's id. */
-  async #stop(
-    peer: PeerUseCases,
-    step: { ref: ServiceState["ref"]; instance: string; move: string },
-    signal: AbortSignal,
-  ): Promise<string | undefined> {
+  async #stop(peer: PeerUseCases, step: MoveRef, signal: AbortSignal): Promise<string | undefined> {
     for (;;) {
       const { isStopped, hold } = await peer.moveStep({ ...step, step: "stop" });
       if (isStopped) return hold;
@@ -253,11 +249,7 @@ export class IncomingMoves {
     }
   }
 
-  async #keepStopped(
-    peer: PeerUseCases,
-    step: { ref: ServiceState["ref"]; instance: string; move: string },
-    signal: AbortSignal,
-  ): Promise<void> {
+  async #keepStopped(peer: PeerUseCases, step: MoveRef, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       await this.#context.clock.sleep(holdEveryMs, signal).catch(() => {});
       if (!signal.aborted) await peer.moveStep({ ...step, step: "stop" }).catch(() => {});
@@ -273,7 +265,7 @@ export class IncomingMoves {
       );
       if (directory === undefined || wants(state, move)) continue;
       const clearing = this.#clearing.get(name) ??
-        this.#clearOne(state, { move, directory }).finally(() => this.#clearing.delete(name));
+        this.#clearOne(state, move, directory).finally(() => this.#clearing.delete(name));
       this.#clearing.set(name, clearing);
       await clearing;
     }
@@ -282,19 +274,20 @@ export class IncomingMoves {
   /** Lists the copies on this host. Each name is the move id, a dot and the directory's `copySourceId`. */
   #copies(): Promise<readonly string[]> {
     const { files, options } = this.#context;
-    return files.list(`${options.own}/copies`).catch(nothingThere);
+    return files.list(`${options.own}/copies`).catch((error) => {
+      if (error instanceof FileError && error.code === "ENOENT") return [];
+      throw error;
+    });
   }
 
-  async #clearOne(
-    state: ServiceState,
-    { move, directory }: { readonly move: string; readonly directory: Instance },
-  ): Promise<void> {
+  async #clearOne(state: ServiceState, move: string, directory: Instance): Promise<void> {
     await this.#tasks.get(move)?.attempt;
-    const { membership, store } = this.#context;
+    const { membership, own, store } = this.#context;
     if (wants(await requireService(store, state.ref, membership, "newest"), move)) return;
     const copy = copyOf(this.#context, serviceOf(state), { move, directory: directory.id });
     // Never delete a directory that a local instance has started on, even if the move was cancelled.
-    const used = await this.#usedHere(state, directory);
+    const { marks = [] } = await own.marks(state.ref).read() ?? {};
+    const used = marks.find((each) => each.directory.id === directory.id && !each.leaves);
     if (used) {
       const unmounted = await copy.unmounted();
       const isUsed = used.restored === movedKey(move) || used.inode === unmounted?.inode;
@@ -308,12 +301,6 @@ export class IncomingMoves {
     await copy.discard();
   }
 
-  /** Returns the record of a directory that local instances use. */
-  async #usedHere({ ref }: ServiceState, { id }: Instance): Promise<DataDirectorySpec | undefined> {
-    const { marks = [] } = await this.#context.own.marks(ref).read() ?? {};
-    return marks.find(({ directory, leaves }) => directory.id === id && !leaves);
-  }
-
   /** Removes the copies of a move that has failed permanently. */
   async #discard(state: ServiceState, instance: Instance): Promise<void> {
     const { id: move } = instance.moves!;
@@ -322,21 +309,6 @@ export class IncomingMoves {
       await copy.unplace();
       await copy.discard();
     }
-  }
-
-  async #peerOf({ id, host }: Instance): Promise<PeerUseCases> {
-    const { membership, peers, store } = this.#context;
-    const api = parseEndpoint((await store.host(host).read())?.api ?? "");
-    const liveness = membership.liveness(host);
-    if (api !== undefined && liveness !== "dead" && liveness !== "left") {
-      return peers.of({ id: host, api });
-    }
-    return fail("AGENT_PEER_UNREACHABLE", {
-      what: `Cannot copy the data of ${id}`,
-      where: { host, subject: id },
-      why: `Host "${host}", which has it, is down`,
-      fix: "Nothing to do: the move continues when the host returns",
-    });
   }
 
   async #tell({ ref }: ServiceState, { id, moves }: Instance, at: MoveStage): Promise<void> {
@@ -364,13 +336,4 @@ export class IncomingMoves {
 /** Whether the service still waits for a move, or is about to use the move's data. */
 function wants({ instances }: ServiceState, move: string): boolean {
   return instances.some(({ moves, restores }) => moves?.id === move || restores === movedKey(move));
-}
-
-function serviceOf({ ref, graph, instances }: ServiceState): CopiedService {
-  return { ref, clout: graph!.spec.clout, instances };
-}
-
-function nothingThere(error: unknown): readonly string[] {
-  if (error instanceof FileError && error.code === "ENOENT") return [];
-  throw error;
 }

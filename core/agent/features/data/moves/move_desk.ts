@@ -7,8 +7,6 @@ import {
   type ServiceRef,
 } from "../../../../base/mod.ts";
 import { followsOf, type Instance, mountedType } from "../../../../plan/mod.ts";
-import type { Random } from "../../../../ports/mod.ts";
-import type { Deployer } from "../../../engine/deploy/deployer.ts";
 import type { Redraft } from "../../../engine/deploy/draft.ts";
 import type { DeployAnswer } from "../../../engine/deploy/requests.ts";
 import type { GenerationCause } from "../../../runtime/context/happenings.ts";
@@ -21,8 +19,8 @@ import {
   requireService,
   type ServiceState,
 } from "../../../services/state/service_state.ts";
-import type { DataContext } from "../directories/data_context.ts";
-import { movedWith, restoredBy } from "../directories/moved_data.ts";
+import { type DataContext, isHostDown } from "../directories/data_context.ts";
+import { type MovedData, movedKey, movedWith } from "../directories/moved_data.ts";
 import type { MoveRef } from "../directories/outgoing_moves.ts";
 import type { MoveOptions } from "./requests.ts";
 
@@ -31,13 +29,9 @@ const idBytes = 6;
 /** Handles move requests, and the source host's side of a move. `IncomingMoves` copies the data. */
 export class MoveDesk {
   readonly #context: DataContext;
-  readonly #deployer: Pick<Deployer, "change">;
-  readonly #random: Random;
 
-  constructor(context: DataContext, deployer: Pick<Deployer, "change">, random: Random) {
+  constructor(context: DataContext) {
     this.#context = context;
-    this.#deployer = deployer;
-    this.#random = random;
   }
 
   /**
@@ -45,27 +39,23 @@ export class MoveDesk {
    * instance's current host cancels a pending move.
    */
   async move(ref: ServiceRef, options: MoveOptions & Asking): Promise<DeployAnswer> {
+    const { deployer, random, store } = this.#context;
     const { instance, by, bytesPerSecond, isThorough } = options;
     const to = options.to === undefined
       ? await this.#choose(ref, instance)
-      : await findHost(this.#context.store, options.to);
-    const id = this.#random.bytes(idBytes).toHex();
+      : await findHost(store, options.to);
+    const id = random.bytes(idBytes).toHex();
     const move = {
       id,
       to,
       ...(bytesPerSecond !== undefined && { bytesPerSecond }),
       ...(isThorough && { isThorough }),
     };
-    const placed = (state: ServiceState): Redraft => {
-      const moved = movedWith(state, find(state, instance));
-      const sentTo = new Map(moved.instances.map((each) => [each.id, to]));
-      return { sentTo, restores: restoredBy(moved, move) };
-    };
-    const isCopied = (state: ServiceState) =>
-      movedWith(state, find(state, instance)).directories.length > 0;
+    const placed = (state: ServiceState) =>
+      placement(movedWith(state, find(state, instance)), move);
     let from = to;
     // A dry run finds placement failures before any data is copied.
-    const trial = await this.#deployer.change(ref, { action: "move", instance, to }, (state) => {
+    const trial = await deployer.change(ref, { action: "move", instance, to }, (state) => {
       from = find(state, instance).host;
       return from === to ? undefined : placed(state);
     }, { dryRun: true });
@@ -73,12 +63,12 @@ export class MoveDesk {
     const cause: GenerationCause = from === to
       ? { action: "cancel-move", instance }
       : { action: "move", instance, from, to };
-    const there = (await copiesOf(this.#context.store, ref)).filter(({ host }) => host === to);
-    return await this.#deployer.change(ref, cause, (state) => {
+    const there = (await copiesOf(store, ref)).filter(({ host }) => host === to);
+    return await deployer.change(ref, cause, (state) => {
       const now = find(state, instance);
       if (now.host === to) return now.moves && { moves: new Map([[instance, undefined]]) };
-      if (!isCopied(state)) return placed(state);
-      this.#refuseDown(now);
+      if (movedWith(state, now).directories.length === 0) return placed(state);
+      refuseDown(this.#context, now);
       refuseMounted(state, now);
       refuseUnmounted(state, now);
       refuseHidden(now, there);
@@ -90,7 +80,7 @@ export class MoveDesk {
   async step({ step, hold = "", ...ref }: MoveStep): Promise<MoveAnswer> {
     const { membership, outgoing, store } = this.#context;
     if (step === "finish") {
-      const { generation } = await outgoing.finish(ref, hold, () => this.finish(ref));
+      const { generation } = await outgoing.finish(ref, hold, () => this.#finish(ref));
       return { isStopped: true, generation };
     }
     if (step === "release") {
@@ -101,23 +91,20 @@ export class MoveDesk {
     const state = await requireService(store, ref.ref, membership);
     const now = find(state, ref.instance);
     if (now.moves?.id !== ref.move) refuseOther(ref.instance);
-    const held = outgoing.hold(ref, movedWith(state, now).instances.map(({ id }) => id));
-    return { isStopped: isSeen && this.isStopped(state, ref.instance), hold: held };
+    const ids = movedWith(state, now).instances.map(({ id }) => id);
+    const isStopped = isSeen && ids.every((id) => observedItem(state, id)?.phase === "stopped");
+    return { isStopped, hold: outgoing.hold(ref, ids) };
   }
 
   /** Writes the graph that places the instance on the target host, which has the complete data. */
-  async finish({ ref, instance, move }: MoveRef): Promise<DeployAnswer> {
+  async #finish({ ref, instance, move }: MoveRef): Promise<DeployAnswer> {
     let to = "";
     const cause = { action: "finish-move", instance } as const;
-    const answer = await this.#deployer.change(ref, cause, (state) => {
+    const answer = await this.#context.deployer.change(ref, cause, (state) => {
       const now = find(state, instance);
       if (now.moves?.id !== move) refuseOther(instance);
-      const moved = movedWith(state, now);
       to = now.moves.to;
-      return {
-        sentTo: new Map(moved.instances.map((each) => [each.id, to])),
-        restores: restoredBy(moved, now.moves),
-      };
+      return placement(movedWith(state, now), now.moves);
     });
     const refused = answer.problems.find(({ severity }) => severity === "error");
     if (refused === undefined) return answer;
@@ -132,33 +119,18 @@ export class MoveDesk {
 
   /** Cancels a move that cannot succeed, and records the reason. */
   async giveUp({ ref }: ServiceState, { id, moves }: Instance, why: string): Promise<void> {
-    await this.#deployer.change(
-      ref,
-      { action: "cancel-move", instance: id },
-      (state) =>
-        state.instances.some((each) => each.id === id && each.moves?.id === moves?.id)
-          ? { moves: new Map([[id, undefined]]) }
-          : undefined,
-    );
-    await this.#context.recorder.record({
-      ref,
-      item: id,
-      type: "move-failed",
-      data: { move: moves!.id, why },
+    const { deployer, recorder } = this.#context;
+    await deployer.change(ref, { action: "cancel-move", instance: id }, ({ instances }) => {
+      const isPending = instances.some((each) => each.id === id && each.moves?.id === moves?.id);
+      return isPending ? { moves: new Map([[id, undefined]]) } : undefined;
     });
-  }
-
-  /** Whether an instance and all instances that move with it are stopped. */
-  isStopped(state: ServiceState, instance: string): boolean {
-    return movedWith(state, find(state, instance)).instances.every(({ id }) =>
-      observedItem(state, id)?.phase === "stopped"
-    );
+    await recorder.record({ ref, item: id, type: "move-failed", data: { move: moves!.id, why } });
   }
 
   /** Chooses another host on which the instance and its whole group fit. */
   async #choose(ref: ServiceRef, instance: string): Promise<string> {
     let moved: readonly Instance[] = [];
-    const { plan, problems } = await this.#deployer.change(
+    const { plan, problems } = await this.#context.deployer.change(
       ref,
       { action: "place-again" },
       (state) => {
@@ -183,17 +155,33 @@ export class MoveDesk {
         : `Name a host: khutulun service move ${formatServiceRef(ref)} ${instance} --to HOST`,
     });
   }
+}
 
-  #refuseDown({ id, host }: Instance): void {
-    const liveness = this.#context.membership.liveness(host);
-    if (liveness !== "dead" && liveness !== "left") return;
-    fail("AGENT_MOVE", {
-      what: `Cannot move ${id}`,
-      where: { host, subject: id },
-      why: `Host "${host}", which has its data, is down`,
-      fix: `Start host "${host}", then try again`,
-    });
-  }
+/** Returns the change that pins a group to the target host of a move. */
+function placement(
+  { instances, directories }: MovedData,
+  { id, to }: { id: string; to: string },
+): Redraft {
+  const users = instances.map((each) => each.id);
+  return {
+    sentTo: new Map(users.map((user) => [user, to])),
+    restores: directories.map(({ directory }) => ({
+      item: directory.id,
+      host: to,
+      copy: movedKey(id),
+      users,
+    })),
+  };
+}
+
+function refuseDown(context: DataContext, { id, host }: Instance): void {
+  if (!isHostDown(context, host)) return;
+  fail("AGENT_MOVE", {
+    what: `Cannot move ${id}`,
+    where: { host, subject: id },
+    why: `Host "${host}", which has its data, is down`,
+    fix: `Start host "${host}", then try again`,
+  });
 }
 
 /** Fails if the data is on a disk that the template mounts, because the target host would mount over the copy. */

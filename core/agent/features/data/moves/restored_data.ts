@@ -8,9 +8,10 @@ import {
   type ServiceRef,
 } from "../../../../base/mod.ts";
 import { type Instance, mayHoldData, type RestoredData } from "../../../../plan/mod.ts";
+import type { Store } from "../../../../store/mod.ts";
 import type { Copy } from "../../../services/data/earlier_data.ts";
-import { usersOfData } from "../restore/restore_data.ts";
 import { isDirectory, type ServiceState } from "../../../services/state/service_state.ts";
+import { usersOfData } from "../restore/restore_data.ts";
 import type { RestoreDataOptions } from "./requests.ts";
 
 /** Selects one copy for each directory: the copy that was in use last. Fails if the choice is ambiguous. */
@@ -149,5 +150,20 @@ export function refuseDown(host: string, item: string): never {
     where: { host, subject: item },
     why: `Host "${host}" is down`,
     fix: `Start host "${host}", then try again`,
+  });
+}
+
+/** Returns the hosts whose status reports that the data or the disk of a directory is missing. */
+export async function hostsReportingMissing(
+  store: Pick<Store, "observed" | "observers">,
+  ref: ServiceRef,
+  directory: string,
+): Promise<string[]> {
+  const hosts = await store.observers(ref);
+  const statuses = await Promise.all(hosts.map((host) => store.observed(ref, host).read()));
+  return hosts.filter((_, index) => {
+    const { holds = [], items = [] } = statuses[index] ?? {};
+    return holds.some((each) => each.directory.id === directory && each.unmounted !== undefined) ||
+      items.some(({ id, code }) => id === directory && code === "AGENT_DATA_MISSING");
   });
 }

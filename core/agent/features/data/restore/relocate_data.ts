@@ -16,6 +16,7 @@ export async function relocateData(
   marks: DataMarks,
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, Problem>> {
+  const { files } = context;
   const problems = new Map<string, Problem>();
   for (const instance of snapshot.instances) {
     if (instance.host !== context.host || instance.want !== "running" || signal.aborted) continue;
@@ -24,20 +25,24 @@ export async function relocateData(
       for (const each of [instance, ...users]) problems.set(each.id, why);
     };
     if (isMountPoint(snapshot, instance)) {
-      const left = isScratch(snapshot, instance) ? undefined : await marks.leftAt(instance.id);
+      const content = snapshot.clout.vertexes.get(instance.vertex)?.properties.get("content");
+      const left = contentKind(content) === "scratch" ? undefined : await marks.leftAt(instance.id);
       if (left !== undefined) tell(notMounted(context, instance, left));
       continue;
     }
-    const from = marks.pathOf(instance.id);
+    const from = marks.records.of(instance.id)?.path;
     const to = snapshot.attributes.get(instance.id)?.path;
     if (from === undefined || typeof to !== "string" || from === to) continue;
-    if (await context.files.stat(from) === undefined) continue;
+    if (await files.stat(from) === undefined) continue;
     try {
-      await marks.rename(
-        instance.id,
-        to,
-        () => rename(context, snapshot, instance, { from, to }, signal),
-      );
+      await marks.rename(instance.id, to, async () => {
+        if (await files.stat(to) !== undefined && (await files.list(to)).length > 0) {
+          throw new Error("There are files in the new one");
+        }
+        const copy = { copy: "renamed", path: to, aside: from };
+        const source = { source: "renamed", path: from, to } as const;
+        await new Restore(context, snapshot, instance, copy).run(source, signal);
+      });
     } catch (error) {
       const found = toProblem(error, `rename "${from}"`);
       const isFar = error instanceof FileError && error.code === "EXDEV";
@@ -66,9 +71,8 @@ function notMounted({ options }: DataContext, { id }: Instance, left: string): P
 
 /** Returns the steps that show pending renames in a printed plan. */
 export async function plannedRenames(
-  { files, own }: Pick<DataContext, "files" | "own">,
+  { files, host, own }: DataContext,
   snapshot: ServiceSnapshot,
-  host: string,
 ): Promise<Step[]> {
   const { ref, instances, attributes } = snapshot;
   const { marks = [] } = await own.marks(ref).read() ?? {};
@@ -104,33 +108,4 @@ export async function plannedRenames(
 function isMountPoint({ clout }: ServiceSnapshot, { vertex }: Instance): boolean {
   const node = clout.vertexes.get(vertex);
   return node !== undefined && mountedType(node) !== undefined;
-}
-
-function isScratch({ clout }: ServiceSnapshot, { vertex }: Instance): boolean {
-  return contentKind(clout.vertexes.get(vertex)?.properties.get("content")) === "scratch";
-}
-
-async function rename(
-  context: DataContext,
-  snapshot: ServiceSnapshot,
-  instance: Instance,
-  { from, to }: { readonly from: string; readonly to: string },
-  signal: AbortSignal,
-): Promise<void> {
-  const { clock, files } = context;
-  if ((await files.stat(to)) !== undefined && (await files.list(to)).length > 0) {
-    throw new Error("There are files in the new one");
-  }
-  const at = new Date(clock.nowMs()).toISOString();
-  const copy = {
-    copy: "renamed",
-    ...snapshot.ref,
-    item: instance.id,
-    path: to,
-    aside: from,
-    at,
-    hours: 0,
-  };
-  const source = { source: "renamed", path: from, to } as const;
-  await new Restore(context, snapshot, instance, copy, source).run(signal);
 }

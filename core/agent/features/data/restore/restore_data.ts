@@ -1,7 +1,13 @@
-import { fail, parentOf, type Problem, problem, toProblem } from "../../../../base/mod.ts";
+import {
+  fail,
+  parentOf,
+  type Problem,
+  problem,
+  type ProblemParts,
+  toProblem,
+} from "../../../../base/mod.ts";
 import type { Clout } from "../../../../clout/mod.ts";
 import { followsOf, type HostPlan, type Instance, type Step } from "../../../../plan/mod.ts";
-import type { Item } from "../../../../plugin/mod.ts";
 import type { Files } from "../../../../ports/mod.ts";
 import type { AsideSpec } from "../../../../store/mod.ts";
 import { executePlan } from "../../../engine/execute/execute_plan.ts";
@@ -37,11 +43,11 @@ export async function restoreData(
   const copies = await context.copies.list();
   for (const instance of wanted) {
     const restores = instance.restores!;
-    if (signal.aborted || marks.hasRestored(instance.id, restores)) continue;
+    if (signal.aborted || marks.records.hasRestored(instance.id, restores)) continue;
     const move = moveOf(restores);
     if (move !== undefined) {
       try {
-        await takeMoved(context, snapshot, instance, { move, marks });
+        await takeMoved(context, snapshot, instance, move, marks);
       } catch (error) {
         const found = notTaken(context, instance, toProblem(error, "take over a copy"));
         const users = usersOfData(snapshot.clout, snapshot.instances, instance);
@@ -52,7 +58,7 @@ export async function restoreData(
     const copy = copies.find((each) => restoreKey(each) === restores && !each.purging);
     if (copy === undefined && !isEmptyKey(restores)) continue;
     try {
-      const path = await new Restore(context, snapshot, instance, copy).run(signal);
+      const path = await new Restore(context, snapshot, instance, copy).run(sourceOf(copy), signal);
       await marks.accept(instance, path, restores);
     } catch (error) {
       problems.set(instance.id, toProblem(error, `restore the data of ${instance.id}`));
@@ -64,18 +70,19 @@ export async function restoreData(
 /** Adopts the copy that a move has made as the data of a directory. */
 async function takeMoved(
   context: DataContext,
-  { ref, clout, instances }: ServiceSnapshot,
+  snapshot: ServiceSnapshot,
   instance: Instance,
-  { move, marks }: { readonly move: string; readonly marks: DataMarks },
+  move: string,
+  marks: DataMarks,
 ): Promise<void> {
   const { id } = instance;
-  const copy = copyOf(context, { ref, clout, instances }, { move, directory: id });
+  const copy = copyOf(context, snapshot, { move, directory: id });
   await copy.place();
-  const path = pathOf({ ref, clout, instances }, id, context.options.paths.data);
+  const path = pathOf(snapshot, id, context.options.paths.data);
   if (await context.files.stat(path) === undefined) {
     fail("AGENT_DATA_MISSING", { what: `"${path}", where it was copied to, is not there` });
   }
-  await context.own.ledger.add(ref, [{ item: id, resources: [`directory:${path}`] }]);
+  await context.own.ledger.add(snapshot.ref, [{ item: id, resources: [`directory:${path}`] }]);
   await marks.accept(instance, path, movedKey(move));
   await copy.forget();
 }
@@ -92,23 +99,23 @@ function notTaken({ options }: DataContext, { id }: Instance, { what, why }: Pro
   });
 }
 
+type Replacement = Pick<AsideSpec, "copy" | "path" | "aside">;
+
+/** Replaces the content of one directory while its instances are stopped. */
 export class Restore {
   readonly #context: DataContext;
   readonly #snapshot: ServiceSnapshot;
   readonly #instance: Instance;
   /** If `undefined`, the directory restarts empty. */
-  readonly #copy: AsideSpec | undefined;
-  readonly #source: EventValues["restored"];
+  readonly #copy?: Replacement;
   readonly #items: readonly BuiltItem[];
 
   constructor(
     context: DataContext,
     snapshot: ServiceSnapshot,
     instance: Instance,
-    copy: AsideSpec | undefined,
-    source = sourceOf(copy),
+    copy?: Replacement,
   ) {
-    this.#source = source;
     this.#context = context;
     this.#snapshot = snapshot;
     this.#instance = instance;
@@ -117,7 +124,7 @@ export class Restore {
   }
 
   /** Returns the directory's path. */
-  async run(signal: AbortSignal): Promise<string> {
+  async run(source: EventValues["restored"], signal: AbortSignal): Promise<string> {
     const { copies, own, recorder } = this.#context;
     const { ref } = this.#snapshot;
     const { id } = this.#instance;
@@ -135,7 +142,7 @@ export class Restore {
       await copies.putBack(this.#copy, path);
     }
     await copies.tell();
-    await recorder.record({ ref, item: id, type: "restored", data: this.#source });
+    await recorder.record({ ref, item: id, type: "restored", data: source });
     return path;
   }
 
@@ -144,45 +151,33 @@ export class Restore {
     const path = this.#snapshot.attributes.get(this.#instance.id)?.path;
     if (typeof path === "string") return path;
     if (this.#copy) return this.#copy.path;
-    fail("AGENT_DATA_RESTORE", {
-      what: `Cannot start ${this.#instance.id} with an empty directory yet`,
-      where: { host: this.#context.options.hostName, subject: this.#instance.id },
-      why: "Its path is not known",
-    });
+    const what = `Cannot start ${this.#instance.id} with an empty directory yet`;
+    this.#fail({ what, why: "Its path is not known" });
   }
 
   /** Fails if the copy cannot be renamed to the path. */
-  async #checkPlace({ aside }: AsideSpec, path: string): Promise<void> {
-    const { files, options } = this.#context;
-    const there = await files.stat(aside);
-    const where = { host: options.hostName, subject: this.#instance.id };
-    if (there === undefined) {
-      fail("AGENT_DATA_RESTORE", {
-        what: `Cannot restore the data of ${this.#instance.id}`,
-        where,
-        why: `"${aside}" is not there`,
-        fix: "Mount the file system that it is on; the agent tries again automatically",
-      });
-    }
-    if (await deviceOf(files, path) === there.device) return;
-    fail("AGENT_DATA_RESTORE", {
-      what: `Cannot restore the data of ${this.#instance.id}`,
-      where,
+  async #checkPlace({ aside }: Replacement, path: string): Promise<void> {
+    const { files } = this.#context;
+    const { device } = await files.stat(aside) ?? this.#fail({
+      why: `"${aside}" is not there`,
+      fix: "Mount the file system that it is on; the agent tries again automatically",
+    });
+    if (await deviceOf(files, path) === device) return;
+    this.#fail({
       why: `"${aside}" is on another file system than "${path}"`,
-      fix: `Stop what uses it, and copy it: cp -a ${aside}/. ${path}; or continue without ` +
-        `it: khutulun service restart ${this.#snapshot.ref.service} ${this.#instance.id}`,
+      fix: `Stop what uses it, and copy it: cp -a ${aside}/. ${path}; or continue without it: ` +
+        this.#restartCommand(),
     });
   }
 
   async #makeParent(path: string): Promise<void> {
-    const { disks, files, options } = this.#context;
+    const { disks, files } = this.#context;
     const parent = parentOf(path) || "/";
     if (await files.stat(parent) !== undefined) return;
     const disk = await disks.missing(path);
     if (disk !== undefined) {
-      fail("AGENT_DATA_RESTORE", {
+      this.#fail({
         what: `Cannot create "${parent}" for the data of ${this.#instance.id}`,
-        where: { host: options.hostName, subject: this.#instance.id },
         why: `The disk "${disk.at}" is not mounted`,
         fix: "Mount the disk; the agent tries again automatically",
       });
@@ -208,7 +203,9 @@ export class Restore {
     const { steps: [kept], stays } = await planner.keepData({
       ref: this.#snapshot.ref,
       steps: [step],
-      items: this.#items.map(({ item }) => item.id === id ? withDirectory(item, path) : item),
+      items: this.#items.map(({ item }) =>
+        item.id === id ? { ...item, owned: [...item.owned, `directory:${path}`] } : item
+      ),
       moved: new Set(),
       purged: new Set(),
     });
@@ -216,20 +213,19 @@ export class Restore {
     // An empty disk that is mounted at the path already is the requested empty directory.
     const isEmpty = !(await new LocalDirectories(this.#context).lookAt(path)).hadFiles;
     if (isEmpty && this.#copy === undefined) return undefined;
-    fail("AGENT_DATA_RESTORE", {
-      what: `Cannot restore the data of ${id}`,
-      where: { host: this.#context.options.hostName, subject: id },
+    this.#fail({
       why: `"${path}" cannot be replaced: ${stays[0].why}`,
       fix: this.#copy
         ? `Copy it by hand: cp -a ${this.#copy.aside}/. ${path}; or continue without it: ` +
-          `khutulun service restart ${this.#snapshot.ref.service} ${id}`
-        : `Remove it by hand, then: khutulun service restart ${this.#snapshot.ref.service} ${id}`,
+          this.#restartCommand()
+        : `Remove it by hand, then: ${this.#restartCommand()}`,
     });
   }
 
   /** Stops the instances that use the directory. */
   async #stopUsers(signal: AbortSignal): Promise<void> {
-    const users = this.#users();
+    const using = usersOfData(this.#snapshot.clout, this.#snapshot.instances, this.#instance);
+    const users = new Set(using.map(({ id }) => id));
     const { planner } = this.#context;
     const instances = this.#snapshot.instances.map((each) =>
       users.has(each.id) && each.host === this.#context.host && each.want === "running"
@@ -245,11 +241,6 @@ export class Restore {
     await this.#executePlan(plan.steps, signal, plan);
   }
 
-  #users(): ReadonlySet<string> {
-    const { clout, instances } = this.#snapshot;
-    return new Set(usersOfData(clout, instances, this.#instance).map(({ id }) => id));
-  }
-
   async #executePlan(steps: readonly Step[], signal: AbortSignal, plan?: HostPlan): Promise<void> {
     const { host } = this.#context;
     const { ref } = this.#snapshot;
@@ -262,12 +253,21 @@ export class Restore {
     const open = [...outcomes.values()].find(({ kind }) => kind !== "done");
     if (open === undefined) return;
     const [cause] = problems;
-    fail("AGENT_DATA_RESTORE", {
+    this.#fail({
       what: `Cannot restore the data of ${this.#instance.id} yet`,
-      where: { host: this.#context.options.hostName, subject: this.#instance.id },
       why: cause?.what ?? "What uses it has not stopped",
       ...(cause && { cause }),
     });
+  }
+
+  #restartCommand(): string {
+    return `khutulun service restart ${this.#snapshot.ref.service} ${this.#instance.id}`;
+  }
+
+  #fail(parts: Partial<ProblemParts>): never {
+    const { id } = this.#instance;
+    const where = { host: this.#context.options.hostName, subject: id };
+    fail("AGENT_DATA_RESTORE", { what: `Cannot restore the data of ${id}`, where, ...parts });
   }
 }
 
@@ -286,10 +286,6 @@ export function usersOfData(
   return links.map(({ source }) => source).filter((each) =>
     each.want !== "absent" && isProgram(each)
   );
-}
-
-function withDirectory(item: Item, path: string): Item {
-  return { ...item, owned: [...item.owned, `directory:${path}`] };
 }
 
 /** Returns the device of a path, or of its nearest existing parent. */
