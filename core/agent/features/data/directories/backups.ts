@@ -1,4 +1,4 @@
-import { fail, toProblem } from "../../../../base/mod.ts";
+import { fail, formatServiceRef, toProblem } from "../../../../base/mod.ts";
 import { StreamWithResult } from "../../../../copy/mod.ts";
 import { LongTasks } from "../../../runtime/context/long_tasks.ts";
 import type { BackupAnswer, BackupRequest } from "../../../runtime/members/peers.ts";
@@ -53,7 +53,8 @@ export class Backups {
     if ((await copying.mountsAt(path)).isMount) {
       refuse(
         `A file system is mounted at "${path}": it cannot be replaced`,
-        `Stop the service, put the files there by hand, and start it: khutulun service stop ${ref.service}`,
+        "Stop the service, put the files there by hand, and start it: " +
+          `khutulun service stop ${formatServiceRef(ref)}`,
       );
     }
     const real = await files.realPath(from);

@@ -1,4 +1,9 @@
-import { ProblemError, type ServiceRef, toProblem } from "../../../../base/mod.ts";
+import {
+  formatServiceRef,
+  ProblemError,
+  type ServiceRef,
+  toProblem,
+} from "../../../../base/mod.ts";
 import type { RemoveEffect } from "../../../../plan/mod.ts";
 import { removalWrappers } from "../../../../plugin/mod.ts";
 import { FileError, type Files } from "../../../../ports/mod.ts";
@@ -82,9 +87,10 @@ export class Copies {
     await this.#moving(copy, path, aside, async () => {
       await this.#records.add(record).catch((error) => {
         if (!isFull(error)) throw error;
+        const name = formatServiceRef({ namespace, service });
         const fix =
           "Free space there; or delete data that was set aside earlier (khutulun data list), " +
-          `or this data too: khutulun service delete ${service} --purge`;
+          `or this data too: khutulun service delete ${name} --purge`;
         throw new ProblemError({ ...error.problem, fix });
       });
       await files.rename(path, aside);

@@ -309,3 +309,12 @@ Deno.test("on a full disk, the error explains how to free space, and purging sti
   stop.abort();
   await clock.run(running);
 });
+
+Deno.test("the fix for a full disk names the namespace of the service", async () => {
+  const { clock, life, write } = host();
+  await write("/srv/db/log");
+  const effect = { path: "/srv/db", aside: "/srv/db.aside-c1" };
+  const setAside = life({ isFull: true }).setAside({ ...ref, namespace: "team" }, "data-0", effect);
+  const error = await clock.run(setAside.catch((error) => error));
+  match(error.problem.fix, /khutulun service delete team\/shop --purge/);
+});

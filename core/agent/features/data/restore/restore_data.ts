@@ -1,5 +1,6 @@
 import {
   fail,
+  formatServiceRef,
   parentOf,
   type Problem,
   problem,
@@ -261,7 +262,7 @@ export class Restore {
   }
 
   #restartCommand(): string {
-    return `khutulun service restart ${this.#snapshot.ref.service} ${this.#instance.id}`;
+    return `khutulun service restart ${formatServiceRef(this.#snapshot.ref)} ${this.#instance.id}`;
   }
 
   #fail(parts: Partial<ProblemParts>): never {
