@@ -68,7 +68,7 @@ export async function wordsOf(
   fail("AGENT_BACKUP_FAILED", {
     what: "Cannot run a command of the policy",
     why: known?.problems.get("command") ?? known?.waits.get("command") ??
-      "It is empty, or has words that only the host of its program knows",
+      "The command is empty, or has arguments that only its instance's host can evaluate",
     fix: "Correct the policy, or run it on that host",
   });
 }

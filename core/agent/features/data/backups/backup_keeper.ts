@@ -78,7 +78,7 @@ export class BackupKeeper {
   controller(): Controller<ServiceRef> {
     return {
       name: "backups",
-      action: "see to backups",
+      action: "run scheduled backups",
       queue: this.#queue,
       retryDelay: { ms: busyMs },
       reconcile: async (ref) => {

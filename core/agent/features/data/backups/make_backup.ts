@@ -219,10 +219,15 @@ export class BackupRun {
         fail("AGENT_BACKUP_FAILED", { what: `Cannot back up ${id}`, why, fix });
       const { path } = await findShared(this.#context, sharedId(ref, id)) ??
         refuse(
-          "Its host has no data for it: no program has used it yet, or it is on a share",
+          "The directory has no local data: no instance has used it yet, or it is on a network share",
           "Start the service; back up a share on its server",
         );
-      if (`${to}/`.startsWith(`${path}/`)) refuse(`"${to}" is inside it`, "Choose another place");
+      if (`${to}/`.startsWith(`${path}/`)) {
+        refuse(
+          `The repository "${to}" is inside the directory`,
+          'Set "to" to a path outside the directory',
+        );
+      }
       const hadFiles = marks.some((mark) => mark.directory.id === id && mark.hadFiles);
       // Backups of an empty directory would displace the good backups under the retention rules.
       if (hadFiles && (await files.list(path).catch(() => [])).length === 0) {

@@ -31,7 +31,10 @@ export async function openRepository(
   });
   const tool = await toolOf(rule, commands, parts);
   if (tool === "restic" && rule.password === undefined) {
-    commands.refuse("It is a repository of restic", 'Name the secret that opens it in "password"');
+    commands.refuse(
+      "A restic repository needs a password",
+      'Set "password" to the name of a secret',
+    );
   }
   return new repositories[tool](commands);
 }

@@ -142,7 +142,7 @@ async function checkRoom(context: BackupContext, path: string, signal: AbortSign
   const { bytes } = await trees.freeSpace(parentOf(path) || "/");
   if (bytes > needed * roomFactor) return;
   fail("AGENT_BACKUP_FAILED", {
-    what: `Cannot try a restore beside "${path}"`,
+    what: `Not enough space for a trial restore next to "${path}"`,
     why: `Its data has ${formatBytes(needed)}, and ${formatBytes(bytes)} are free there`,
     fix: "Try it on another host: --to HOST",
   });
@@ -163,7 +163,7 @@ async function check(
   const result = await context.processes.run({ argv, cwd: aside, timeoutMs: checkMsMax }, signal);
   if (result.exit === 0) return { checked: visibleLine(result.stdout.trim().split("\n").at(-1)!) };
   fail("AGENT_BACKUP_FAILED", {
-    what: `The check of policy "${rule.policy}" refuses backup ${backup} of ${directory.id}`,
+    what: `The check of policy "${rule.policy}" failed for backup ${backup} of ${directory.id}`,
     why: whyFailed(words[0], result),
     fix:
       'Try an earlier backup. If programs write while it is made, give the policy "before" or "stop"',

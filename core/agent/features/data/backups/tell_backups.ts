@@ -82,7 +82,9 @@ export async function backupNotes(
     formatDurationMs(Math.max(1, Math.round((untilMs - Date.parse(from)) / 1_000)) * 1_000);
   const restores = Object.entries(restored).map(([directory, { backup, at }]) =>
     `${directory} was restored at ${at} from backup ${backup}, which was ` +
-    `${between(madeAt(backup), Date.parse(at))} old: what was written in between is not in it`
+    `${
+      between(madeAt(backup), Date.parse(at))
+    } old: data written after that backup was not restored`
   );
   const lasts = views.map(({ directory, policy, last, why }) =>
     (last
@@ -135,7 +137,7 @@ export async function examineBackups(context: AgentContext): Promise<DoctorFindi
     [found.failed, "The last backup has failed for", "See why: khutulun data backups"],
     [found.warned, "The repository needs attention for", "See why: khutulun data backups"],
     [found.none, "No backup is made of", "Add a policy: khutulun type show Backup"],
-    [found.near, "Backups are lost with the disk of", 'Let "to" be another disk, or mount it'],
+    [found.near, "Backups are on the same disk as", 'Set "to" to another disk, or mount that disk'],
   ] as const).filter(([names]) => names.length > 0).map(([names, words, fix]) => ({
     check: "backups",
     status: "warning" as const,

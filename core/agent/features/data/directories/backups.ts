@@ -59,7 +59,10 @@ export class Backups {
     }
     const real = await files.realPath(from);
     if (real === path || path.startsWith(`${real}/`)) {
-      refuse(`The data of ${directory} is in it`, "Name a folder or a tar file beside it");
+      refuse(
+        `That path contains the current data of ${directory}`,
+        "Name a folder or a tar file outside the data",
+      );
     }
     return await copies.bring(ref, directory, { path, from }, async (aside) => {
       await this.#fill(aside, real, info!.kind === "directory", refuse, signal);
@@ -94,7 +97,7 @@ export class Backups {
   async #checkNames(path: string, aside: string, refuse: Refuse): Promise<void> {
     const { files } = this.#context;
     const names = (await files.list(aside)).filter((name) => name !== "lost+found");
-    const name = names.at(0) ?? refuse("There is nothing in it", "Name another backup");
+    const name = names.at(0) ?? refuse("The backup is empty", "Name another backup");
     const isFolder = names.length === 1 &&
       (await files.stat(`${aside}/${name}`))?.kind === "directory";
     if (!isFolder) return;

@@ -128,7 +128,9 @@ export class DirectoryEnds {
         skipDamaged(error);
         return "damaged" as const;
       });
-      if (made === "damaged") return `${service} may use it: what it has here cannot be read`;
+      if (made === "damaged") {
+        return `${service} may use it: that service's records on this host cannot be read`;
+      }
       const [user] = usersOf(itemsIn(made?.items ?? []), path);
       if (user !== undefined) return `${user} of ${service} uses it`;
     }

@@ -148,7 +148,7 @@ Deno.test("a power loss does not restore a host's claim to the data of a deleted
   await cluster.close();
 });
 
-Deno.test("data is not lost track of if its disk returns during the deletion", async () => {
+Deno.test("a host still tracks data whose disk returns during the deletion", async () => {
   const { cluster, clock, home, to, useCases, boot, data, pages } = await withoutDisk();
   const [policy] = onHost(to);
   const policies = [{ ...policy, targets: ["client"] }];

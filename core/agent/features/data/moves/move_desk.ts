@@ -148,7 +148,7 @@ export class MoveDesk {
     fail("AGENT_MOVE", {
       what: `Cannot move ${instance}: no other host takes it`,
       where: { subject: instance },
-      why: cause?.why ?? "It fits where it is, and no other host is better",
+      why: cause?.why ?? "The instance fits on its current host, and no other host is better",
       // An error would also occur with a named host, so suggest the error's own fix.
       fix: cause?.severity === "error" && cause.fix !== undefined
         ? cause.fix
@@ -194,7 +194,7 @@ function refuseMounted(state: ServiceState, instance: Instance): void {
       what: `Cannot move ${instance.id}: its data is on a disk that is mounted for it`,
       where: { host: instance.host, subject: instance.id },
       why: `The template has "${node.properties.get("source")}" mounted for ${id}`,
-      fix: "Keep data on a network file system where its instances have to move",
+      fix: "If instances must be able to move, keep their data on a network file system",
     });
   }
 }

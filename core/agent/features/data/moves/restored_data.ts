@@ -29,8 +29,8 @@ export function choose(
     const names = [...new Set(all.map(({ item }) => item))];
     fail("AGENT_DATA_UNKNOWN", {
       what: directory === undefined
-        ? `No data is set aside of service "${service}"`
-        : `No data is set aside of "${directory}" of service "${service}"`,
+        ? `Service "${service}" has no set-aside data`
+        : `Service "${service}" has no set-aside data of "${directory}"`,
       ...(copy !== undefined && all.length > 0 && { why: `There is no copy "${copy}"` }),
       fix: didYouMean(directory ?? "", names) ??
         (all.length > 0 ? `See: khutulun data list ${service}` : "See: khutulun data list"),
@@ -104,7 +104,9 @@ export function restored(
   const directory = instances.find(({ id, want }) => id === copy.item && want !== "absent");
   if (directory === undefined) {
     fail("STATE_CONFLICT", {
-      what: `Cannot restore the data of ${copy.item}: service "${formatServiceRef(ref)}" changes`,
+      what: `Cannot restore the data of ${copy.item}: service "${
+        formatServiceRef(ref)
+      }" has changed meanwhile`,
       fix: "Try again",
     });
   }

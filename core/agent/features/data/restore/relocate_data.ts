@@ -37,7 +37,7 @@ export async function relocateData(
     try {
       await marks.rename(instance.id, to, async () => {
         if (await files.stat(to) !== undefined && (await files.list(to)).length > 0) {
-          throw new Error("There are files in the new one");
+          throw new Error("The new directory already contains files");
         }
         const copy = { copy: "renamed", path: to, aside: from };
         const source = { source: "renamed", path: from, to } as const;
@@ -59,13 +59,13 @@ export async function relocateData(
   return problems;
 }
 
-/** Mounting a source is refused while the service has files in its old directory, because they would be lost to it. */
+/** Refuses to mount a source while the service has files in its old directory: it would run without these files. */
 function notMounted({ options }: DataContext, { id }: Instance, left: string): Problem {
   return problem("AGENT_DATA_MISSING", {
     what: `Cannot mount the source of ${id}: the service has its files elsewhere`,
     where: { host: options.hostName, subject: id },
     why: `It wrote them to "${left}" before it had a source`,
-    fix: `Copy what it needs to the source, then move "${left}" away`,
+    fix: `Copy the files that the service needs to the source, then move "${left}" away`,
   });
 }
 

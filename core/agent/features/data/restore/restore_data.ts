@@ -81,7 +81,7 @@ async function takeMoved(
   await copy.place();
   const path = pathOf(snapshot, id, context.options.paths.data);
   if (await context.files.stat(path) === undefined) {
-    fail("AGENT_DATA_MISSING", { what: `"${path}", where it was copied to, is not there` });
+    fail("AGENT_DATA_MISSING", { what: `The copy at "${path}" does not exist` });
   }
   await context.own.ledger.add(snapshot.ref, [{ item: id, resources: [`directory:${path}`] }]);
   await marks.accept(instance, path, movedKey(move));
@@ -166,7 +166,8 @@ export class Restore {
     if (await deviceOf(files, path) === device) return;
     this.#fail({
       why: `"${aside}" is on another file system than "${path}"`,
-      fix: `Stop what uses it, and copy it: cp -a ${aside}/. ${path}; or continue without it: ` +
+      fix:
+        `Stop the instances that use the directory, and copy the data: cp -a ${aside}/. ${path}; or continue without it: ` +
         this.#restartCommand(),
     });
   }
@@ -256,7 +257,7 @@ export class Restore {
     const [cause] = problems;
     this.#fail({
       what: `Cannot restore the data of ${this.#instance.id} yet`,
-      why: cause?.what ?? "What uses it has not stopped",
+      why: cause?.what ?? "The instances that use the directory have not stopped",
       ...(cause && { cause }),
     });
   }
