@@ -1,8 +1,8 @@
 /** Records failed backups and repository warnings, both in the series' record and as causes of alerts. */
+import { withoutLogin } from "../../../../backup/mod.ts";
 import { formatServiceRef, type ProblemParts, toProblem } from "../../../../base/mod.ts";
-import { noteFailure } from "../../../services/overview/failures.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
-import { withoutLogin } from "./repository.ts";
+import { noteFailure } from "../../../services/overview/failures.ts";
 import { changeSeries, readRecord, type Series, wholeKeyOf } from "./series.ts";
 
 type Fault = Pick<ProblemParts, "what" | "why" | "fix">;

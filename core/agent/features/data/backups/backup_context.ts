@@ -1,3 +1,4 @@
+import { openRepository, type Repository } from "../../../../backup/mod.ts";
 import { fail } from "../../../../base/mod.ts";
 import type { Value } from "../../../../clout/mod.ts";
 import { type Instance, partsOfInstanceId, scheduleOf } from "../../../../plan/mod.ts";
@@ -9,8 +10,6 @@ import type { DataContext } from "../directories/data_context.ts";
 import type { DataExports } from "../moves/data_exports.ts";
 import { usersOfData } from "../restore/restore_data.ts";
 import type { BackupQueue } from "./backup_queue.ts";
-import { openRepository } from "./open_repository.ts";
-import type { Repository } from "./repository.ts";
 import type { Series } from "./series.ts";
 
 export interface BackupContext extends DataContext {

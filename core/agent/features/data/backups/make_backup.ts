@@ -1,3 +1,13 @@
+import {
+  backupNamed,
+  madeAt,
+  ownBackups,
+  type Repository,
+  type StoredBackup,
+  surplusOf,
+  whyFailed,
+  withoutLogin,
+} from "../../../../backup/mod.ts";
 import { fail, formatServiceRef, type Problem, toProblem } from "../../../../base/mod.ts";
 import { timeText } from "../../../runtime/context/agent_context.ts";
 import type { BackupResult } from "../../../runtime/members/upkeep_requests.ts";
@@ -11,18 +21,7 @@ import {
   type PrepareOptions,
   prepareRepository,
 } from "./prepare_repository.ts";
-import { type Repository, type StoredBackup, whyFailed, withoutLogin } from "./repository.ts";
-import { ownBackups, surplusOf } from "./retention.ts";
-import {
-  backupNamed,
-  changeSeries,
-  keyOf,
-  madeAt,
-  readRecord,
-  type Series,
-  storedName,
-  wholeKeyOf,
-} from "./series.ts";
+import { changeSeries, keyOf, readRecord, type Series, storedName, wholeKeyOf } from "./series.ts";
 
 export interface MakeOptions extends PrepareOptions {
   readonly by?: string;

@@ -1,9 +1,14 @@
 /** The checks that precede a backup. They run before any program is stopped. */
+import {
+  describeLock,
+  type Repository,
+  type StoredBackup,
+  withoutLogin,
+} from "../../../../backup/mod.ts";
 import { fail, formatServiceRef } from "../../../../base/mod.ts";
 import { readServiceStates } from "../../../services/state/service_state.ts";
 import { type BackupContext, repositoryOf } from "./backup_context.ts";
 import type { ReportWait } from "./backup_queue.ts";
-import { describeLock, type Repository, type StoredBackup, withoutLogin } from "./repository.ts";
 import { readRecord, type Series, seriesOf, storedName } from "./series.ts";
 
 const lockPollIntervalMs = 5_000;

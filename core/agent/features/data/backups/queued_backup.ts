@@ -1,18 +1,18 @@
 /** Runs a backup under its claim in the backup queue. */
+import { withoutLogin } from "../../../../backup/mod.ts";
 import type { ServiceRef } from "../../../../base/mod.ts";
 import { type Instance, partsOfInstanceId } from "../../../../plan/mod.ts";
 import type { BackupResult } from "../../../runtime/members/upkeep_requests.ts";
-import { usersOfData } from "../restore/restore_data.ts";
 import {
   isOut,
   phaseOf,
   readServiceState,
   type ServiceState,
 } from "../../../services/state/service_state.ts";
+import { usersOfData } from "../restore/restore_data.ts";
 import type { BackupContext } from "./backup_context.ts";
 import type { ClaimRequest, ReportWait } from "./backup_queue.ts";
 import { BackupRun, type MakeOptions } from "./make_backup.ts";
-import { withoutLogin } from "./repository.ts";
 import { findSeries, refuseChanged, type Series } from "./series.ts";
 
 const pollIntervalMs = 500;

@@ -1,4 +1,14 @@
 import {
+  backupNamed,
+  latestOf,
+  madeAt,
+  ownBackups,
+  type Repository,
+  type StoredBackup,
+  whyFailed,
+  withoutLogin,
+} from "../../../../backup/mod.ts";
+import {
   fail,
   formatBytes,
   formatServiceRef,
@@ -10,16 +20,7 @@ import type { BackupResult } from "../../../runtime/members/upkeep_requests.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import { pathOf, serviceOf } from "../directories/copy_of.ts";
 import { type BackupContext, repositoryOf, userOf, wordsOf } from "./backup_context.ts";
-import { type Repository, type StoredBackup, whyFailed, withoutLogin } from "./repository.ts";
-import { latestOf, ownBackups } from "./retention.ts";
-import {
-  backupNamed,
-  changeSeries,
-  madeAt,
-  readRecord,
-  type Series,
-  storedName,
-} from "./series.ts";
+import { changeSeries, readRecord, type Series, storedName } from "./series.ts";
 
 const checkMsMax = 6 * 60 * 60 * 1_000;
 

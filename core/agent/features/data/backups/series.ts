@@ -82,22 +82,6 @@ export function storedName(cluster: string, { ref, directory }: Series): string 
   return [cluster, ref.namespace, ref.service, directory.id].join(".").replaceAll(/[^\w.-]/g, "_");
 }
 
-/** Returns the name of a backup that starts at the given time, such as `20270310T013000Z`. */
-export function backupNamed(nowMs: number): string {
-  return timeText(nowMs).replaceAll(/[-:]|\.\d+/g, "");
-}
-
-const backupName = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z$/;
-
-export function isBackupName(text: string): boolean {
-  return backupName.test(text);
-}
-
-/** Returns the time of a backup in RFC 3339 format. */
-export function madeAt(backup: string): string {
-  return backup.replace(backupName, "$1-$2-$3T$4:$5:$6Z");
-}
-
 /** Returns when the next backup is due, possibly in the past. A `since` in the future (a wrong clock) counts as now. */
 export function dueMs(
   { schedule }: Pick<BackupRule, "schedule">,

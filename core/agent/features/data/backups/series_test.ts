@@ -1,6 +1,7 @@
 import { equal } from "node:assert/strict";
+import { backupNamed, madeAt } from "../../../../backup/mod.ts";
 import type { BackupRule } from "../../../../plan/mod.ts";
-import { backupNamed, dueMs, madeAt } from "./series.ts";
+import { dueMs } from "./series.ts";
 
 Deno.test("a missed backup is due immediately, and a record from a wrong clock does not delay the next backup", () => {
   const rule = { schedule: "*-*-* 01:30 UTC" } as BackupRule;

@@ -1,3 +1,4 @@
+import { madeAt, withoutLogin } from "../../../../backup/mod.ts";
 import { formatDurationMs, formatServiceRef, type ServiceRef } from "../../../../base/mod.ts";
 import type { StatusNotes } from "../../../engine/feature.ts";
 import { type AgentContext, timeText } from "../../../runtime/context/agent_context.ts";
@@ -6,8 +7,7 @@ import { listOf } from "../../../services/overview/cause_text.ts";
 import type { DoctorFinding } from "../../../services/overview/views.ts";
 import { readServiceStates, type ServiceState } from "../../../services/state/service_state.ts";
 import { describeWait, readClaims } from "./backup_queue.ts";
-import { withoutLogin } from "./repository.ts";
-import { dueMs, keyOf, madeAt, seriesOf } from "./series.ts";
+import { dueMs, keyOf, seriesOf } from "./series.ts";
 import type { BackupView } from "./views.ts";
 
 /** The maximum number of lines of each kind that `why` shows. */

@@ -1,7 +1,7 @@
 /** Decides which backups of a series belong to this cluster, which are deleted, and which is the latest. */
-import { type BackupRule, hostZone, parseCalendar, toLocal } from "../../../../plan/mod.ts";
+import { type BackupRule, hostZone, parseCalendar, toLocal } from "../plan/mod.ts";
+import { madeAt } from "./names.ts";
 import type { StoredBackup } from "./repository.ts";
-import { madeAt } from "./series.ts";
 
 const dayMs = 86_400_000;
 

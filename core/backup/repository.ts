@@ -1,7 +1,7 @@
-import { compareStrings, fail, visibleLine } from "../../../../base/mod.ts";
-import type { BackupTool } from "../../../../plan/mod.ts";
-import type { CommandResult, Processes } from "../../../../ports/mod.ts";
-import { isBackupName } from "./series.ts";
+import { compareStrings, fail, visibleLine } from "../base/mod.ts";
+import type { BackupTool } from "../plan/mod.ts";
+import type { CommandResult, Processes } from "../ports/mod.ts";
+import { isBackupName } from "./names.ts";
 
 /** Identifies a backup in a repository. */
 export interface StoredBackup {

@@ -1,7 +1,7 @@
 import { deepEqual, equal } from "node:assert/strict";
+import { backupNamed } from "./names.ts";
 import type { StoredBackup } from "./repository.ts";
 import { latestOf, ownBackups, surplusOf } from "./retention.ts";
-import { backupNamed } from "./series.ts";
 
 const rule = { schedule: "01:30 UTC", keep: 1, keepDaily: 0, keepWeekly: 0, keepMonthly: 0 };
 

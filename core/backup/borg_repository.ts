@@ -1,5 +1,5 @@
-import { shellLine } from "../../../../base/mod.ts";
-import type { CommandResult } from "../../../../ports/mod.ts";
+import { shellLine } from "../base/mod.ts";
+import type { CommandResult } from "../ports/mod.ts";
 import {
   describeLock,
   type Repository,

@@ -1,4 +1,4 @@
-import { tarKeepsAll } from "../../../../copy/mod.ts";
+import { tarKeepsAll } from "../copy/mod.ts";
 import {
   type Repository,
   type RepositoryCommands,

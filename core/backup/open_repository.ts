@@ -1,12 +1,12 @@
-import { shellLine } from "../../../../base/mod.ts";
-import type { BackupRule, BackupTool } from "../../../../plan/mod.ts";
-import type { Processes } from "../../../../ports/mod.ts";
+import { shellLine } from "../base/mod.ts";
+import type { BackupRule, BackupTool } from "../plan/mod.ts";
+import type { Processes } from "../ports/mod.ts";
 import { BorgRepository } from "./borg_repository.ts";
 import { type Repository, RepositoryCommands } from "./repository.ts";
 import { ResticRepository } from "./restic_repository.ts";
 import { TarRepository } from "./tar_repository.ts";
 
-export interface RepositoryParts {
+interface RepositoryParts {
   readonly processes: Pick<Processes, "run" | "which">;
   /** A local directory for the caches of restic and borg. */
   readonly caches: string;

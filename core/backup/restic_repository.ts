@@ -1,5 +1,6 @@
-import { shellLine } from "../../../../base/mod.ts";
-import type { CommandResult } from "../../../../ports/mod.ts";
+import { shellLine } from "../base/mod.ts";
+import type { CommandResult } from "../ports/mod.ts";
+import { isBackupName } from "./names.ts";
 import {
   type Advice,
   describeLock,
@@ -11,7 +12,6 @@ import {
   type StoredBackup,
   withoutLogin,
 } from "./repository.ts";
-import { isBackupName } from "./series.ts";
 
 const clusterPrefix = "cluster=";
 const readConfig = ["cat", "config", "--no-lock"];
