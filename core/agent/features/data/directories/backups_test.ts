@@ -140,7 +140,7 @@ Deno.test("a restore from a broken, missing or unrelated archive leaves the data
   disk(home).writeNew("/broken.tar", new TextEncoder().encode("{ no archive\n"), 0o600, true);
   equal((await refused("/broken.tar")).code, "AGENT_DATA_BACKUP");
   disk(home).makeDirectory("/empty", 0o755, false);
-  match((await refused("/empty")).why, /nothing in it/);
+  match((await refused("/empty")).why, /The backup is empty/);
   disk(home).makeDirectory("/wrapped", 0o755, false);
   disk(home).makeDirectory("/wrapped/db", 0o755, false);
   disk(home).writeNew("/wrapped/db/page", new TextEncoder().encode("x"), 0o600, true);

@@ -129,7 +129,7 @@ export class DirectoryEnds {
         return "damaged" as const;
       });
       if (made === "damaged") {
-        return `${service} may use it: that service's records on this host cannot be read`;
+        return `${service} may use it: its records on this host cannot be read`;
       }
       const [user] = usersOf(itemsIn(made?.items ?? []), path);
       if (user !== undefined) return `${user} of ${service} uses it`;

@@ -151,7 +151,7 @@ Deno.test("a directory stays in place if another service's records are unreadabl
   await files.remove(`${folder}/${name}`);
   await files.writeNew(`${folder}/${name}`, "spec: [");
   deepEqual(await of([at("/srv/db")], "/srv/db"), {
-    stays: 'service "wiki" may use it: that service's records on this host cannot be read',
+    stays: 'service "wiki" may use it: its records on this host cannot be read',
   });
 });
 
