@@ -1,6 +1,7 @@
 /**
- * Hosts: labels, cordon, drain, failover and removal (`admin/`), rolling reboots (`reboots/`), and the files with which systemd starts
- * instances without the agent (`boot/`). `install/` installs the agent, and runs outside of it.
+ * Host management: labels, cordon, drain, failover and removal (`admin/`), creating and joining a cluster
+ * (`enrollment/`), predictions of host changes (`rehearsal/`), rolling reboots (`reboots/`), and the files with which
+ * systemd starts instances without the agent (`boot/`).
  */
 
 import type { Feature } from "../../engine/feature.ts";

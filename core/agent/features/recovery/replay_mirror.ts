@@ -118,7 +118,9 @@ async function replayTemplate({ own, store }: ReplayContext, ref: ServiceRef): P
   await store.packages.put({ namespace, kind, name }, new Map(files), { entry });
 }
 
-/** Takes the ports and paths that the graphs assign on this host. The backup may have no claim for them, or an outdated one. */
+/**
+ * Retakes the port and path claims of this host's instances, because the backup's claims may be missing or outdated.
+ */
 export async function retakeClaims({ clock, host, store }: ReplayContext): Promise<void> {
   const claims = store.claims(host);
   for (const ref of await store.services()) {

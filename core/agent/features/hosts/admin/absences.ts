@@ -11,16 +11,15 @@ import { leaderRank, liveHosts } from "../../../runtime/controllers/leader_order
 import type { MemberFacts } from "../../../runtime/members/membership.ts";
 import { tellBack, tellDead, tellOwnReturn } from "./tell_absence.ts";
 
-/** So many live hosts see to it that the absence of one is told: the first at once, each next one where those before it did not. */
+/** The number of live hosts that try to record an absence, one after the other. */
 const tellersMax = 4;
 
-/** What is wrong with the documents of one host alone, and does not pass. */
+/** Permanent errors that affect the documents of a single host. */
 const damages: ReadonlySet<string> = new Set(["STATE_DAMAGED", "STATE_FORMAT_NEWER"]);
 
-/** A host that this one has seen dead. */
 interface Absence {
   news: "dead" | "back";
-  /** Since when that is so, by our monotonic clock. */
+  /** The monotonic time of the last liveness change. */
   sinceMs: number;
   isDone: boolean;
 }
@@ -45,7 +44,7 @@ export function absenceController(
   };
 }
 
-/** Tells what is this host's to tell. Returns after how long there is more; nothing where only a change brings more. */
+/** Records the absences that are due on this host. Returns the delay until the next is due, if any. */
 async function lookOnce(
   context: EngineContext,
   absences: Map<string, Absence>,
@@ -66,7 +65,7 @@ async function lookOnce(
     }
     if (signal.aborted) break;
     if (absence.news === "dead") {
-      // It may be back, and not known to be: heartbeats of dead hosts are read now and then.
+      // The host may have returned unnoticed, because the heartbeats of dead hosts are rarely read.
       await membership.look(host);
       if (membership.liveness(host) !== "dead") continue;
     }
@@ -80,7 +79,7 @@ async function lookOnce(
   return waitMs;
 }
 
-/** Tells of one host. Where what the state has of that is damaged, the others are told of all the same. */
+/** Logs a damaged document instead of throwing, so that the events of other hosts are still recorded. */
 async function attempt(context: EngineContext, work: () => Promise<void>): Promise<void> {
   try {
     await work();
@@ -91,7 +90,7 @@ async function attempt(context: EngineContext, work: () => Promise<void>): Promi
   }
 }
 
-/** Takes note of who is dead, and who is alive again: one that has left, or was removed, is told as that. */
+/** Tracks dead and returned hosts. Hosts that left or were removed get other events, so they are dropped. */
 function update(
   { clock, membership }: EngineContext,
   members: readonly MemberFacts[],
@@ -114,7 +113,7 @@ function update(
   }
 }
 
-/** Returns how long a host leaves it to others; for ever where enough are before it. One that is back tells it itself, if it can. */
+/** Returns how long this host waits for hosts earlier in the leader order. A returning host goes first itself. */
 function turnOf(
   self: string,
   alive: readonly string[],

@@ -9,14 +9,14 @@ import { absenceController } from "./absences.ts";
 
 const downMs = 60_000;
 
-/** Events of hosts, as any of them reads them: `bravo: host-dead`. */
+/** Returns the host events, such as `bravo: host-dead`. */
 async function told(cluster: SimulatedCluster, from = "alpha"): Promise<string[]> {
   const events = await cluster.clock.run(cluster.agent(from).useCases.events({ limit: 1_000 }));
   return events.filter(({ type }) => ["host-dead", "host-back", "host-joined"].includes(type))
     .map(({ type, data }) => `${data!.host}: ${type}`);
 }
 
-Deno.test("that a host is down, and is back, is told once by the cluster", async () => {
+Deno.test("the cluster records one event when a host goes down and one when it returns", async () => {
   const cluster = await SimulatedCluster.started(4);
   assert.deepEqual(
     await told(cluster),
@@ -37,7 +37,7 @@ Deno.test("that a host is down, and is back, is told once by the cluster", async
   await cluster.close();
 });
 
-Deno.test("that a host is down is told though the host that was to tell it dies too", async () => {
+Deno.test("a dead host is recorded even if the host responsible for the event dies too", async () => {
   const cluster = await SimulatedCluster.started(4);
   const others = ["alpha", "bravo", "charlie"];
   const order = takeoverOrder({ namespace: "", service: "delta" }, others);
@@ -49,7 +49,7 @@ Deno.test("that a host is down is told though the host that was to tell it dies 
   await cluster.close();
 });
 
-Deno.test("what was begun by a host that died over it is told by the next one", async () => {
+Deno.test("the next host records an absence event if the first host crashed while recording it", async () => {
   const cluster = await SimulatedCluster.started(3);
   await cluster.powerOff("charlie");
   const { host, name } = cluster.of("alpha");
@@ -65,7 +65,7 @@ Deno.test("what was begun by a host that died over it is told by the next one", 
   await cluster.close();
 });
 
-Deno.test("an agent that is started again has not been away", async () => {
+Deno.test("an agent restart is not recorded as a host absence", async () => {
   const cluster = await SimulatedCluster.started(2);
   await cluster.stopAgent("bravo");
   await cluster.boot("bravo");
@@ -74,7 +74,7 @@ Deno.test("an agent that is started again has not been away", async () => {
   await cluster.close();
 });
 
-Deno.test("a host of which the state has nothing readable keeps no other from being told of", async () => {
+Deno.test("a damaged absence document does not block the events of other hosts", async () => {
   const cluster = await SimulatedCluster.started(4);
   const { stateFiles: files } = cluster.of("alpha").host.ports().ports;
   for (const host of ["bravo", "charlie"]) {

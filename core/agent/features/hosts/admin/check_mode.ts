@@ -2,7 +2,7 @@ import { fail } from "../../../../base/mod.ts";
 import type { ClusterSpec } from "../../../../store/mod.ts";
 import type { AgentOptions } from "../../../runtime/context/agent_ports.ts";
 
-/** Refuses an agent of another mode than its cluster's: one may not touch what the other has made. */
+/** Rejects an agent whose mode differs from the cluster's, because the modes cannot manage each other's files. */
 export function checkMode(cluster: ClusterSpec, options: Pick<AgentOptions, "mode">): void {
   if (cluster.mode === options.mode) return;
   fail("AGENT_WRONG_MODE", {

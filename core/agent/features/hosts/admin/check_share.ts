@@ -18,7 +18,7 @@ export async function checkShare(
   warn: (line: string) => void,
 ): Promise<boolean> {
   let root = state;
-  // If the share does not answer, the probe reports that.
+  // If the share is unreachable, the probe below reports the error.
   while (root !== "" && !await stateFiles.stat(root).catch(() => true)) root = parentOf(root);
   const mount = await mountAt(files, await stateFiles.realPath(root || "/").catch(() => root));
   if (mount === undefined || !isShared(mount)) return false;

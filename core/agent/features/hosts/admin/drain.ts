@@ -14,7 +14,7 @@ import {
 } from "../../../services/state/service_state.ts";
 import type { HostAnswer, HostView } from "./views.ts";
 
-/** Returns the services with something on a host, or something that is still to go from it. */
+/** Returns the services that have instances on a host, including instances that are still being removed. */
 export async function servicesOn(context: EngineContext, host: string): Promise<ServiceState[]> {
   const { store } = context;
   const states = await readServiceStates(store, await store.services(), context.membership);
@@ -25,12 +25,13 @@ export async function servicesOn(context: EngineContext, host: string): Promise<
   );
 }
 
-/** Whether something of the service is wanted on the host: not only something that is to go. */
 export function isWantedOn(state: ServiceState, host: string): boolean {
   return state.instances.some((each) => each.host === host && each.want !== "absent");
 }
 
-/** Refuses to drain a host whose agent is of the first version: that deletes the directories of what leaves it. */
+/**
+ * Rejects the drain of a host whose agent is from the first release, which deletes the directories of moved instances.
+ */
 export async function refuseDeletion(context: EngineContext, host: HostView): Promise<void> {
   const spec = await context.store.host(host.id).read();
   if (!context.options.builtIn || spec === undefined || spec.brings !== undefined) return;
@@ -50,8 +51,7 @@ export async function refuseDeletion(context: EngineContext, host: HostView): Pr
 }
 
 /**
- * Places services anew so that a host becomes free of them, one after the other: the next sees what the one before has taken.
- * One that cannot be placed at all, as its plugin is no more, keeps no other where it is.
+ * Replans services sequentially, so each sees the capacity that earlier ones took. A failure does not stop the rest.
  */
 export async function placeAnew(
   deployer: Pick<Deployer, "replan">,
@@ -74,17 +74,14 @@ export async function placeAnew(
   return answers;
 }
 
-/** Who wants a host free has failed where something stays on it, though its service goes on. */
+/** Raises the warning that an instance stays on `host` to an error, because the caller wants that host empty. */
 export function asSeenBy(host: string, found: Problem): Problem {
   const isInTheWay = (found.code === "PLAN_STAYS" || found.code === "PLAN_DATA_STAYS") &&
     found.where?.host === host;
   return isInTheWay ? { ...found, severity: "error" } : found;
 }
 
-/**
- * Goes on with the drain of this agent's own host: what found no place before may find one now, and whoever asked for the
- * drain may have died. `said` is kept between calls, by service: why something of it stays is told once.
- */
+/** Resumes this host's drain: capacity may have become free, or the requesting host may have crashed. */
 export async function drainOwn(
   context: EngineContext,
   deployer: Pick<Deployer, "replan" | "isUnderway">,

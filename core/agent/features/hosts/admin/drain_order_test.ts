@@ -4,7 +4,7 @@ import { SimulatedCluster } from "../../../../../tests/support/simulation/simula
 import { deployAndFollow } from "../../../../../tests/support/simulation/simulated_service.ts";
 import type { Program } from "../../../../sim/mod.ts";
 
-/** Drains a host with a service, which another host can take, and returns how long it takes until nothing is left there. */
+/** Drains a host whose service fits on another host, and returns the time until the host is empty. */
 async function drainMs(options: HelloOptions, program?: Program): Promise<number> {
   const cluster = await SimulatedCluster.started(1, {}, program);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), options));
@@ -25,15 +25,15 @@ async function drainMs(options: HelloOptions, program?: Program): Promise<number
   return leftMs();
 }
 
-Deno.test("a drained host is free in seconds, where a program serves on that uses another one that goes", async () => {
+Deno.test("a drain finishes within seconds if a running instance depends on another moving instance", async () => {
   assert.ok(await drainMs({}) < 10_000);
 });
 
-Deno.test("a drained host is free in seconds, where what a program uses may not run twice", async () => {
+Deno.test("a drain finishes within seconds if an instance depends on an exclusive instance", async () => {
   assert.ok(await drainMs({ properties: { exclusive: true } }) < 10_000);
 });
 
-Deno.test("a drained host is free in seconds, where a program has failed, and does so elsewhere", async () => {
+Deno.test("a drain finishes within seconds if an instance fails on both the old and the new host", async () => {
   const failing = { exitsAfterMs: 50, exitCode: 1, output: "no database\n" };
   assert.ok(await drainMs({ isAlone: true }, () => failing) < 10_000);
 });

@@ -24,17 +24,16 @@ import { leaderOrder, liveHosts } from "../../../runtime/controllers/leader_orde
 import type { MemberFacts } from "../../../runtime/members/membership.ts";
 import { instancesOf } from "../../../services/state/service_state.ts";
 
-/** What found no other host is tried again so often, and whenever a host comes or goes. */
+/** The retry delay for a service that could not be placed. A membership change retries at once. */
 const retryEveryMs = 30_000;
 
-/** With dead hosts about, the state is looked at so often for services that were placed on them meanwhile. */
+/** While hosts are dead, poll for services that were placed on them in the meantime. */
 const lookEveryMs = 10_000;
 
-/** What this host remembers between two looks. */
 interface Memory {
-  /** Since when (monotonic) each host has been dead, or gone, to us. */
+  /** By host: the monotonic time at which this host first saw it dead or gone. */
   readonly goneSince: Map<string, number>;
-  /** By service: until when it is left alone, and what was said of it. */
+  /** By service that could not be placed: the time of the next retry, and the last reported reason. */
   readonly stranded: Map<string, { readonly untilMs: number; readonly why: string }>;
 }
 
@@ -63,7 +62,7 @@ export function failoverController(
   };
 }
 
-/** Goes over all services once. Returns after how long to look again; nothing where no host is gone. */
+/** Checks all affected services. Returns the delay until the next check, or `undefined` if no host is down. */
 async function lookOnce(
   context: EngineContext,
   deployer: Pick<Deployer, "takeOver" | "isUnderway">,
@@ -84,7 +83,7 @@ async function lookOnce(
       const leftMs = await lookAt(context, deployer, memory, { ref, members });
       if (leftMs !== undefined) waitMs = Math.min(waitMs, leftMs);
     } catch (error) {
-      // One service that cannot be read or placed keeps no other where its host is dead.
+      // A service that cannot be read or placed must not block the failover of other services.
       const found = toProblem(error, `place service "${formatServiceRef(ref)}" again`);
       if (found.code !== "STATE_UNREACHABLE") await leave(context, memory, ref, found);
       else if (context.heartbeat.problem) throw error;
@@ -94,7 +93,7 @@ async function lookOnce(
   return waitMs;
 }
 
-/** Returns the services that have instances on hosts that are gone; all where one cannot be read, which keeps no other from its place. */
+/** Returns the services with instances on dead hosts. Falls back to all services if a summary cannot be read. */
 async function affected(
   { store, summaries }: EngineContext,
   gone: Memory["goneSince"],
@@ -108,7 +107,7 @@ async function affected(
   }
 }
 
-/** Does what is this host's to do about one service. Returns after how long there is more to do, where it is too soon now. */
+/** Fails a service over if this host is responsible. Returns the remaining delay if the failover is not due yet. */
 async function lookAt(
   context: EngineContext,
   deployer: Pick<Deployer, "takeOver" | "isUnderway">,
@@ -152,13 +151,13 @@ async function takeOver(
     if (changed && found === undefined) memory.stranded.delete(name);
     else await leave(context, memory, ref, found);
   } catch (error) {
-    // Of a service that is being removed there is nothing to place.
+    // A service that is being deleted needs no placement.
     const code = error instanceof ProblemError ? error.problem.code : undefined;
     if (code !== "AGENT_SERVICE_UNKNOWN") throw error;
   }
 }
 
-/** Leaves a service alone for a while, and says once why. */
+/** Delays the next failover attempt of a service, and reports each new reason once. */
 async function leave(
   context: EngineContext,
   { stranded }: Memory,
@@ -171,7 +170,7 @@ async function leave(
   stranded.set(name, { untilMs: context.clock.monotonicMs() + retryEveryMs, why });
   if (found === undefined || before?.why === why) return;
   context.logger.log("warning", found.what, { ...ref, why: found.why });
-  // All hosts find the same; the first in the service's order tells of it.
+  // All hosts hit the same failure, so only the service's leader records the event.
   if (leaderOrder(ref, liveHosts(context.membership))[0] !== context.host) return;
   const item = found.where?.subject;
   const { code } = found;

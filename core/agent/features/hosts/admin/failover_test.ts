@@ -7,7 +7,7 @@ import { failoverController } from "./failover.ts";
 
 const names = ["aged", "broken", "cared"];
 
-/** An agent beside a dead host that ran three services. */
+/** Returns the context of an agent whose dead peer ran three services. */
 function besideDead(clock: VirtualClock, told: string[]): EngineContext {
   const instances = [{ id: "web-0", host: "bravo", want: "running" }];
   const graph = { spec: { clout: { service: { policies: [] } }, instances } };
@@ -42,7 +42,7 @@ function besideDead(clock: VirtualClock, told: string[]): EngineContext {
   } as unknown as EngineContext;
 }
 
-Deno.test("the failover controller takes over the services after one that cannot be placed, and tells of that once", async () => {
+Deno.test("failover continues after a service that cannot be placed, and reports that service once", async () => {
   const clock = new VirtualClock();
   const told: string[] = [];
   const taken: string[] = [];
@@ -71,7 +71,7 @@ Deno.test("the failover controller takes over the services after one that cannot
   await running;
 });
 
-Deno.test("the failover controller has one host tell of what none can place", async () => {
+Deno.test("only one host records the event for a service that no host can place", async () => {
   const clock = new VirtualClock();
   const told: string[] = [];
   const ended = new AbortController();
@@ -98,7 +98,7 @@ Deno.test("the failover controller has one host tell of what none can place", as
   await Promise.all(running);
 });
 
-Deno.test("the failover controller takes over services beside one whose documents cannot be read", async () => {
+Deno.test("failover handles the other services if one service's documents are unreadable", async () => {
   for (const code of ["STATE_DAMAGED", "STATE_IO", "STATE_DENIED", "STATE_FORMAT_NEWER"] as const) {
     const clock = new VirtualClock();
     const taken: string[] = [];

@@ -1,6 +1,5 @@
 import { didYouMean, fail } from "../../../../base/mod.ts";
 
-/** Finds a host by id or name. */
 export function findHost<Host extends { readonly id: string; readonly name: string }>(
   wanted: string,
   hosts: readonly Host[],

@@ -14,7 +14,7 @@ function policy(name: string, properties: JsonObject = {}): JsonObject {
   return { name: name.toLowerCase(), types: [typed(name)], properties, targets: ["web"] };
 }
 
-/** Three hosts with a web server on each, which listens a second after its start. */
+/** Starts three hosts with one web server each. A server listens one second after its start. */
 async function shop(): Promise<SimulatedCluster> {
   const time: { clock?: VirtualClock } = {};
   const cluster = await SimulatedCluster.started(3, {}, (argv, env) => {
@@ -43,7 +43,7 @@ async function shop(): Promise<SimulatedCluster> {
   return cluster;
 }
 
-/** How many web servers answer. */
+/** Counts the listening web servers. */
 function answering({ hosts }: SimulatedCluster): number {
   return hosts.reduce((sum, { host }) => sum + host.machine.listeners().length, 0);
 }
@@ -52,7 +52,7 @@ function greetings({ hosts }: SimulatedCluster): string[] {
   return hosts.flatMap(({ host }) => host.machine.running().map(({ env }) => env.GREETING));
 }
 
-/** Lets time pass until something is so, and returns the fewest web servers that answered meanwhile. */
+/** Advances time until a condition holds, and returns the lowest number of listening web servers. */
 async function fewestUntil(
   cluster: SimulatedCluster,
   isSo: () => boolean | Promise<boolean>,
@@ -66,7 +66,7 @@ async function fewestUntil(
   return least;
 }
 
-Deno.test("an update rolls over the hosts, never below the minimum, whichever is asked", async () => {
+Deno.test("a rolling update requested on any host keeps the minimum number of replicas", async () => {
   const cluster = await shop();
   const { template } = helloRequest({
     greeting: "hi",
@@ -83,7 +83,7 @@ Deno.test("an update rolls over the hosts, never below the minimum, whichever is
   await cluster.close();
 });
 
-Deno.test("an update that fails on one host is taken back on all", async () => {
+Deno.test("an update that fails on one host is rolled back on all hosts", async () => {
   const cluster = await shop();
   const { template } = helloRequest({
     greeting: "bad",
@@ -103,7 +103,7 @@ Deno.test("an update that fails on one host is taken back on all", async () => {
   await cluster.close();
 });
 
-Deno.test("a drain moves what is on the host, each copy serving until its successor is ready", async () => {
+Deno.test("a drain keeps each replica serving until its replacement is ready", async () => {
   const cluster = await shop();
   const { useCases } = cluster.agent("alpha");
   const before = cluster.of("alpha").host.machine.running();
@@ -120,7 +120,7 @@ Deno.test("a drain moves what is on the host, each copy serving until its succes
   await cluster.close();
 });
 
-Deno.test("a host that is given up loses its work at once, and is removed", async () => {
+Deno.test("a host marked as lost has its instances moved at once and can be removed", async () => {
   const cluster = await shop();
   await cluster.powerOff("bravo");
   const { useCases } = cluster.agent("alpha");

@@ -22,25 +22,22 @@ import { findHost } from "./find_host.ts";
 import { planHostChange, refuseStalePlans } from "./plan_host_change.ts";
 import type { HostAnswer, HostChange, HostDetail, HostView } from "./views.ts";
 
-/** A host whose heartbeat does not change for so long while we look does not live. It is written every two seconds. */
+/** A host counts as dead if its heartbeat, which is written every two seconds, does not change for this long. */
 const silenceMs = 7_000;
 const lookEveryMs = 500;
 
-/** What is wanted of a host for which no user has asked anything. */
 const unasked: HostWantedSpec = { labels: {}, cordoned: false, drained: false };
 
-/** What the desk asks of others. */
 export interface HostAdminParts {
   readonly context: EngineContext;
   readonly deployer: Deployer;
   readonly move: MoveDesk["move"];
-  /** Every host, as `host list` shows them. */
   readonly hosts: () => Promise<HostView[]>;
-  /** Keeps a host from speaking in the cluster. Returns what is still to be done. */
+  /** Revokes a host's access to the cluster. Returns a problem if manual work remains. */
   readonly evict: (host: string) => Promise<Problem | undefined>;
 }
 
-/** What people do to hosts. */
+/** Handles the `host` commands: show, label, cordon, drain, mark as lost, and remove. */
 export class HostAdmin {
   readonly #parts: HostAdminParts;
 
@@ -53,7 +50,7 @@ export class HostAdmin {
     return { ...host, placed: await this.#placed(host.id) };
   }
 
-  /** Writes what is wanted of a host, and places services anew where that makes them move. */
+  /** Updates a host's desired state, and replans the affected services. */
   async change(name: string, { by, ...change }: HostChange & Asking): Promise<HostAnswer> {
     const host = await this.#find(name);
     const { id, name: called } = host;
@@ -77,7 +74,6 @@ export class HostAdmin {
     return { changed, host: await this.#find(id), services };
   }
 
-  /** Returns the services that are to leave a drained host. */
   async #leaving(host: string): Promise<ServiceRef[]> {
     const states = await servicesOn(this.#parts.context, host);
     return states.filter((state) => isWantedOn(state, host) && !state.asked?.spec.deleting)
@@ -95,7 +91,9 @@ export class HostAdmin {
     });
   }
 
-  /** Has the data moved that keeps instances on a host, or takes that they stay with it for no fault, as was asked. */
+  /**
+   * Handles instances that data pins to the host: `move` moves the data, and `leave` downgrades the error to a warning.
+   */
   async #seeToData(
     placed: HostAnswer["services"][number],
     data: HostChange["data"],
@@ -116,7 +114,7 @@ export class HostAdmin {
     return { ...placed, problems };
   }
 
-  /** Gives up a host: refused while its heartbeat goes on, whoever says that it is dead. */
+  /** Marks a host as permanently lost. Fails while the host's heartbeat changes, even if gossip reports it dead. */
   async lose(name: string, { by }: Asking = {}): Promise<HostAnswer> {
     const { context, deployer } = this.#parts;
     const { id, name: called } = await this.#find(name);
@@ -135,7 +133,7 @@ export class HostAdmin {
     return { changed: before !== now, host: await this.#find(id), services };
   }
 
-  /** Removes what is kept of a host: its directory in the state. */
+  /** Deletes a host's directory from shared storage. */
   async remove(name: string, { by }: Asking = {}): Promise<void> {
     const host = await this.#find(name);
     const { id, name: called } = host;
@@ -152,7 +150,7 @@ export class HostAdmin {
     });
   }
 
-  /** Returns the first service with something on a host that no other takes. */
+  /** Returns the first service with an instance on `host` that cannot be placed on another host. */
   async #stuckOn(host: string, states: readonly ServiceState[]): Promise<ServiceRef | undefined> {
     for (const { ref } of states) {
       const refused = await this.#parts.deployer.refusals(ref);
@@ -161,7 +159,6 @@ export class HostAdmin {
     return undefined;
   }
 
-  /** Finds a host by id or name. */
   async #find(wanted: string): Promise<HostView> {
     return findHost(wanted, await this.#parts.hosts());
   }
@@ -178,7 +175,7 @@ export class HostAdmin {
     return views;
   }
 
-  /** Changes the wish for a host by compare-and-swap. The same object is returned twice where nothing is different. */
+  /** Updates a host's desired state by compare-and-swap. If nothing changed, `before` and `now` are the same object. */
   async #write(
     host: string,
     change: (spec: HostWantedSpec) => HostWantedSpec,
@@ -194,7 +191,6 @@ export class HostAdmin {
     return { before, now };
   }
 
-  /** Fails while the host's heartbeat changes; it is this agent's own clock that measures how long it does not. */
   async #refuseLiving(id: string, name: string, doing: string): Promise<void> {
     const { store, clock, host } = this.#parts.context;
     const first = await store.heartbeat(id);
@@ -217,10 +213,7 @@ export class HostAdmin {
   }
 }
 
-/**
- * Refuses to remove a host with something on it, and says how it becomes free: by being drained or given up, by itself where
- * that was asked for, or, for what no other host takes, by what is asked of its service.
- */
+/** Rejects the removal of a host that still has instances. The suggested fix depends on the host's state. */
 function refuseUsed(
   host: HostView,
   states: readonly ServiceState[],
@@ -249,7 +242,7 @@ function wayOut({ name, drained, lost }: HostView): string {
     : `Move them first: khutulun host drain ${name}; or ${giveUp}`;
 }
 
-/** A host that takes work again is not drained either, nor lost. */
+/** Uncordoning a host also clears its `drained` and `lost` flags. */
 function changedBy(spec: HostWantedSpec, change: HostChange): HostWantedSpec {
   const labels = { ...spec.labels };
   for (const [label, value] of Object.entries(change.labels ?? {})) {

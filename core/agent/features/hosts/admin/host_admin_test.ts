@@ -11,7 +11,7 @@ async function codeOf(work: Promise<unknown>): Promise<string> {
   return error instanceof ProblemError ? error.problem.code : String(error);
 }
 
-/** Writes a host into the state that was there and is off now: no heartbeat goes on. */
+/** Writes a powered-off host, whose heartbeat does not change, to shared storage. */
 async function addHost(host: SimulatedHost, id: string): Promise<void> {
   const { files } = host.ports().ports;
   await host.clock.run((async () => {
@@ -22,7 +22,7 @@ async function addHost(host: SimulatedHost, id: string): Promise<void> {
   })());
 }
 
-Deno.test("hosts.change() labels, cordons and opens a host again, and says when there is nothing to do", async () => {
+Deno.test("hosts.change() labels, cordons and uncordons a host, and reports an unchanged host", async () => {
   const host = await SimulatedHost.seeded();
   const life = await host.start();
   const { useCases } = life.agent;
@@ -44,7 +44,7 @@ Deno.test("hosts.change() labels, cordons and opens a host again, and says when 
   await life.stop();
 });
 
-Deno.test("hosts.change() drains: what finds no other host stays, and says why", async () => {
+Deno.test("a drain leaves an instance that cannot be placed elsewhere, and reports the reason", async () => {
   const host = await SimulatedHost.seeded();
   const life = await host.start();
   const { useCases } = life.agent;
@@ -61,7 +61,7 @@ Deno.test("hosts.change() drains: what finds no other host stays, and says why",
   await life.stop();
 });
 
-Deno.test("cluster() tells that the state is full, though all that runs is well", async () => {
+Deno.test("cluster() reports full shared storage even if all instances are healthy", async () => {
   const host = await SimulatedHost.seeded();
   const life = await host.start({
     rules: [{ operations: ["append"], subject: /heartbeat/, skip: 1, fault: { fail: "ENOSPC" } }],
@@ -73,7 +73,7 @@ Deno.test("cluster() tells that the state is full, though all that runs is well"
   await life.stop();
 });
 
-Deno.test("hosts.lose() gives up a host that is silent, frees its claims, and refuses one that lives", async () => {
+Deno.test("hosts.lose() marks a silent host as lost and frees its claims, but rejects a live host", async () => {
   const host = await SimulatedHost.seeded();
   const first = await host.start();
   await deployHello(host, first);
@@ -102,7 +102,7 @@ Deno.test("hosts.lose() gives up a host that is silent, frees its claims, and re
   await life.stop();
 });
 
-/** Writes the next generation of the graph as if everything were on another host, which has the claims for it. */
+/** Writes a new graph generation that puts all instances and their claims on another host. */
 async function moveOnPaper(host: SimulatedHost, to: string): Promise<void> {
   const { files } = host.ports().ports;
   const service = "/state/namespaces/default/service/hello";

@@ -18,40 +18,36 @@ import { checkMode } from "./check_mode.ts";
 import { checkMachine } from "./own_machine.ts";
 import { hostIdOf, type Seeded, seedingNote } from "./seed.ts";
 
-/** How a host is added to a cluster whose state it sees. */
 export interface JoinOptions {
   readonly address: string;
-  /** A person has chosen the address. */
+  /** The user chose the address with `--address`. */
   readonly isAddressGiven?: boolean;
-  /** The cluster that is to be joined, where that is known beforehand: its state has to be that one. */
+  /** The expected cluster id, if known. Shared storage must belong to this cluster. */
   readonly cluster?: string;
-  /** The address of a host of the cluster, for instructions. */
+  /** The address of an existing host, shown in the NFS setup instructions. */
   readonly peer?: string;
-  /** Is told what is done before something that may take a while: `look whether …`. */
+  /** Reports progress before a slow step. */
   readonly say?: (doing: string) => void;
 }
 
-/** A host that may join. */
 export interface JoinCheck extends Seeded {
-  /** The host has begun to seed a cluster, which nothing was done with. */
+  /** An interrupted seed has left files on this host. */
   readonly isHalfSeeded: boolean;
   readonly commit: () => Promise<void>;
 }
 
-/** A host's heartbeat changes within so long where its agent runs: two beats and the time of a write. */
+/** The heartbeat of a live host changes within this time: two intervals plus one write. */
 const beatWithinMs = 5_000;
 const lookEveryMs = 500;
 
-/** The ports that a join needs. */
 export type JoinPorts = Pick<
   AgentPorts,
   "clock" | "random" | "files" | "locks" | "stateFiles" | "stateLocks"
 >;
 
 /**
- * Makes this host one of the cluster whose state is mounted here: checks that it may be, and writes `agent.yaml`.
- *
- * Certificates and keys are not its business. Nothing is changed where it fails; joining again is harmless.
+ * Joins the cluster whose shared storage is mounted here, by writing `agent.yaml`. Does not handle certificates or
+ * keys. Idempotent, and changes nothing on failure.
  */
 export async function joinCluster(
   ports: JoinPorts,
@@ -63,10 +59,7 @@ export async function joinCluster(
   return { cluster, host };
 }
 
-/**
- * Checks that this host may join, and returns how to write that it has. What a seed that was cut short or refused has left of
- * the host's own counts for nothing; that nothing of it is left when the host has joined is done by `commit`.
- */
+/** Checks that this host may join. The returned `commit` removes leftovers of a failed seed and writes `agent.yaml`. */
 export async function checkJoin(
   ports: JoinPorts,
   options: AgentOptions,
@@ -110,7 +103,7 @@ export async function checkJoin(
   return { cluster, host, isHalfSeeded, commit };
 }
 
-/** Opens the state of the cluster that is to be joined. Where there is none here, that is no cause to make a new cluster. */
+/** Opens the cluster's shared storage. If it is missing, the error explains how to mount it. */
 async function openJoined(
   options: StoreOptions,
   hosts: Omit<Parameters<typeof nfsSetupLines>[0], "path">,
@@ -138,7 +131,7 @@ async function openJoined(
   }
 }
 
-/** Why there is no state in a directory. */
+/** The reasons why a directory holds no cluster state. */
 const absent: Partial<Record<ProblemCode, string>> = {
   STATE_MISSING: "There is no such directory",
   STATE_EMPTY: "The directory is empty",
@@ -170,7 +163,7 @@ function refuseTwice(options: AgentOptions, cluster: ClusterSpec): never {
   });
 }
 
-/** What one host writes, the others have to be able to read, replace and remove. */
+/** Checks that this host writes as the same user as the other hosts, which must be able to replace its files. */
 async function checkUser(
   { stateFiles, random }: Pick<AgentPorts, "stateFiles" | "random">,
   { state, hostName }: AgentOptions,
@@ -196,7 +189,7 @@ function clusterFile(state: string): string {
   return `${state}/cluster.yaml`;
 }
 
-/** A host's name is its own for as long as an agent of that name lives. */
+/** Rejects a host name that a live agent already uses. */
 async function checkName(
   { clock }: Pick<AgentPorts, "clock">,
   store: Store,

@@ -16,11 +16,11 @@ import type { JoinAnswer, JoinRequest } from "../../security/trust/views.ts";
 import { checkJoin, type JoinPorts } from "./join.ts";
 import type { Seeded } from "./seed.ts";
 
-/** How a host that joins speaks to one of the cluster. */
+/** The HTTPS client with which a joining host contacts a host of the cluster. */
 export interface JoinDoor {
-  /** Returns the certificate (DER) of the authority that a server shows. Nothing is verified. */
+  /** Fetches the CA certificate (DER) that a server presents, without verifying it. */
   authorityOf(at: Endpoint, serverName: string): Promise<Uint8Array>;
-  /** Asks over TLS, trusting that authority alone. A refusal is thrown. */
+  /** Sends the join request over TLS, trusting only the given CA. Throws if the request is rejected. */
   ask(
     at: Endpoint,
     serverName: string,
@@ -29,27 +29,25 @@ export interface JoinDoor {
   ): Promise<JoinAnswer>;
 }
 
-/** How a host joins by a token. */
 export interface TokenJoin {
   readonly token: string;
   readonly address: string;
-  /** A person has chosen the address. */
+  /** The user chose the address with `--address`. */
   readonly isAddressGiven?: boolean;
-  /** A host that has joined before is no failure. */
+  /** Succeed if the host has already joined. */
   readonly mayBeMember?: boolean;
-  /** Is told what is done before something that may take a while. */
+  /** Reports progress before a slow step. */
   readonly say?: (doing: string) => void;
 }
 
-/** What a join has made. */
 export interface TokenJoined extends Seeded {
-  /** The host that let it in; absent where it had joined before. */
+  /** The host that accepted the join. Absent if this host was already a member. */
   readonly by?: string;
 }
 
 /**
- * Lets this host join the cluster of a token: checks that it sees the cluster's state, asks a host that proves to be of the
- * cluster, and writes what it is given. Nothing is left behind where it is refused; a join that was cut short is made again.
+ * Joins a cluster with a token: checks shared storage, authenticates a host of the cluster, and stores the keys that
+ * the host returns. A rejected join leaves no files, and an interrupted join can be repeated.
  */
 export async function joinByToken(
   ports: JoinPorts,
@@ -81,7 +79,7 @@ export async function joinByToken(
   );
   if (isHalfSeeded) await HostTrust.remove(ports.files, options);
   await commit();
-  // The trust last: a host that has it is a member.
+  // The keys are written last, because their presence marks the host as a member.
   await HostTrust.accept(ports, owner, {
     authorityCertificate: answer.authorityCertificate,
     authorityKey: answer.authorityKey,
@@ -90,7 +88,7 @@ export async function joinByToken(
   return { host, cluster, by: answer.by };
 }
 
-/** Keys whose authority is lost or damaged are of no use to anybody: a host that has such joins anew. */
+/** Returns `undefined` if the CA certificate is lost or damaged. The keys are useless then, so the host may rejoin. */
 async function openWhereWhole(
   ports: JoinPorts,
   owner: TrustOwner,
@@ -123,7 +121,7 @@ function refuseMember(
   });
 }
 
-/** Writes the file that shows which state we see, and takes it away again. */
+/** Runs `action` while a temporary file proves that this host can write to the cluster's shared storage. */
 async function withProof<T>(
   { random, stateFiles }: Pick<JoinPorts, "random" | "stateFiles">,
   state: string,
@@ -135,7 +133,7 @@ async function withProof<T>(
   try {
     return await action(nonce);
   } finally {
-    await stateFiles.remove(path).catch(() => {}); // swept later
+    await stateFiles.remove(path).catch(() => {}); // a later cleanup removes a leftover file
   }
 }
 
@@ -149,7 +147,7 @@ function sayingWhom(door: JoinDoor, say: TokenJoin["say"]): JoinDoor {
   };
 }
 
-/** Asks the hosts that the token names, until one answers. One that is not of the cluster ends it. */
+/** Tries the token's hosts until one responds. Fails at once if a host presents the wrong CA. */
 async function askAny(token: JoinToken, door: JoinDoor, request: JoinRequest): Promise<JoinAnswer> {
   const serverName = clusterServerName(token.cluster);
   const silent: string[] = [];

@@ -9,14 +9,14 @@ import { type AgentOptions, type AgentPorts, joinCluster } from "../../../mod.ts
 interface Attempt {
   readonly options?: Partial<AgentOptions>;
   readonly cluster?: string;
-  /** Changes the text of `cluster.yaml` before. */
+  /** Edits `cluster.yaml` before the join. */
   readonly edit?: (text: string) => string;
   readonly stateFiles?: (files: AgentPorts["stateFiles"]) => AgentPorts["stateFiles"];
-  /** Lets the agent of the cluster's host run meanwhile. */
+  /** Keeps the existing host's agent running during the join. */
   readonly isAlive?: boolean;
 }
 
-/** Lets a host `bravo` try to join the cluster of a host `alpha`, and returns how it ended: a code and why. */
+/** Joins `bravo` to the cluster of `alpha`, and returns the result or the problem's code and reason. */
 async function attempt(parts: Attempt): Promise<string> {
   const cluster = await SimulatedCluster.started(1);
   const { shared, clock } = cluster;
@@ -53,7 +53,7 @@ async function attempt(parts: Attempt): Promise<string> {
   return end;
 }
 
-Deno.test("joinCluster() lets a host in, and refuses each mistake with one problem that leaves nothing behind", async () => {
+Deno.test("joinCluster() accepts a valid host, and rejects each misconfiguration without leaving files", async () => {
   assert.equal(await attempt({}), "joined");
   assert.match(await attempt({ cluster: "f".repeat(32) }), /^STATE_OTHER_CLUSTER: Its id is /);
   const newer = (text: string) => text.replace("format: 1", "format: 99");
@@ -70,7 +70,7 @@ Deno.test("joinCluster() lets a host in, and refuses each mistake with one probl
   );
 });
 
-Deno.test("joinCluster() refuses a host whose files on the share are another user's", async () => {
+Deno.test("joinCluster() rejects a host that writes to shared storage as a different user", async () => {
   const squashed = (files: AgentPorts["stateFiles"]) =>
     new Proxy(files, {
       get(target, name) {
@@ -104,7 +104,7 @@ Deno.test("joinCluster() refuses a host that belongs to another cluster", async 
   );
 });
 
-Deno.test("deploy() refuses with one problem for each instance, and the reason for each host, where no host may take it", async () => {
+Deno.test("deploy() reports one problem per unplaceable instance, with the reason for each host", async () => {
   const cluster = await SimulatedCluster.started(3);
   const { useCases } = cluster.agent("alpha");
   const deploy = (policies: Parameters<typeof helloRequest>[0]) =>

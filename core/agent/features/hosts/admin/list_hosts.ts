@@ -3,7 +3,7 @@ import type { HostSpec } from "../../../../store/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { HostView } from "./views.ts";
 
-/** Returns every host that the state has, with what is wanted of it and what it holds. */
+/** Returns all hosts with their desired state, claims and load. */
 export async function listHosts(
   { loads, membership, store, summaries }: EngineContext,
 ): Promise<HostView[]> {
@@ -37,7 +37,7 @@ export async function listHosts(
   return views;
 }
 
-/** What agents tell each other of what their versions can do is of no use to people. */
+/** Removes the capability flags, which only other agents need. */
 function withoutAbilities(
   host: HostSpec,
 ) {

@@ -13,10 +13,10 @@ import type { ServiceState } from "../../../services/state/service_state.ts";
 
 const commandMsMax = 10_000;
 const hostsAtOnceMax = 16;
-/** So many units are named in one command. */
+/** The maximum number of units in one `systemctl show` command. */
 const unitsMax = 500;
 
-/** Returns how much memory the programs on this host have used at most, or use now, as far as systemd counts it. */
+/** Returns the peak (or else current) memory use of this host's instances, as measured by systemd. */
 export async function memoryUsedHere(
   { options: { systemd }, own, processes }: Pick<EngineContext, "options" | "own" | "processes">,
 ): Promise<readonly UsedMemory[]> {
@@ -50,7 +50,7 @@ export async function memoryUsedHere(
   return used;
 }
 
-/** Reads what `systemctl show` prints, a block for each unit. Older versions of systemd do not tell the peak; what is not set is said in words. */
+/** Parses `systemctl show` output. Older systemd versions report no peak, and unset values are not numeric. */
 export function readMemory(text: string): ReadonlyMap<string, number> {
   const found = new Map<string, number>();
   for (const block of text.split(/\n\n+/)) {
@@ -68,9 +68,9 @@ export function readMemory(text: string): ReadonlyMap<string, number> {
   return found;
 }
 
-/** What programs of all hosts have used, and which hosts did not tell. */
+/** The memory use on all hosts, with a warning for each host that could not be measured. */
 export interface MeasuredMemory {
-  /** Returns the most that a copy of each vertex of a service has used. */
+  /** Returns the highest memory use among the replicas of each vertex. */
   readonly of: (state: ServiceState) => ReadonlyMap<string, number>;
   readonly problems: readonly Problem[];
 }
@@ -108,7 +108,7 @@ export async function measureMemory(context: EngineContext): Promise<MeasuredMem
   return { of, problems };
 }
 
-/** Without the kernel's memory controller, systemd has nothing to tell. */
+/** systemd measures no memory use without the kernel's memory controller. */
 const nothingMeasured = problem("AGENT_HOST_UNKNOWN", {
   severity: "warning",
   what: "Cannot tell how much memory programs have used",

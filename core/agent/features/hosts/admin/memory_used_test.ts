@@ -13,7 +13,7 @@ Id=khutulun.shop.off-0.service
 MemoryCurrent=18446744073709551615
 `;
 
-Deno.test("readMemory() takes the peak, or what is used now, and nothing where neither is known", () => {
+Deno.test("readMemory() prefers peak over current memory, and skips units with neither", () => {
   assert.deepEqual([...readMemory(shown)], [
     ["khutulun.shop.web-0.service", 2_000],
     ["khutulun.shop.db-0.service", 3_000],

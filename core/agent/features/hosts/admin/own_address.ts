@@ -1,26 +1,25 @@
 import { type Problem, problem } from "../../../../base/mod.ts";
 
-/** What a host knows of its addresses when its agent starts. */
 export interface AddressFacts {
-  /** Under which other hosts have reached it until now. */
+  /** The address that the host has advertised so far. */
   readonly known: string;
-  /** A person has chosen it (`--address`), not the route. */
+  /** The user chose the address with `--address`. */
   readonly isGiven: boolean;
-  /** All addresses that its interfaces have now. */
+  /** The current addresses of all interfaces. */
   readonly local: readonly string[];
-  /** That of the default route's interface; loopback's where there is no route. */
+  /** The address of the default route's interface, or the loopback address if there is no default route. */
   readonly usual: string;
 }
 
-/** The address to listen on, and what there is to tell where it is another one; or why none can be had yet. */
+/** The address to listen on, with a warning if it has changed; or the reason to wait. */
 export type AddressChoice =
   | { readonly address: string; readonly moved?: Problem }
   | { readonly waits: Problem };
 
 /**
- * Chooses under which address others reach this host. One that is gone is replaced by that of the default route, as DHCP may
- * have given it another; one that a person has chosen is waited for, and so is a network that is not up yet: at a boot IPv6 often
- * is before IPv4.
+ * Chooses the address that this host advertises. A vanished address is replaced by the default route's address, because
+ * DHCP may have changed it. The agent waits instead if the user chose the address, or if the network is not up yet (at
+ * boot, IPv6 is often up before IPv4).
  */
 export function chooseOwnAddress({ known, isGiven, local, usual }: AddressFacts): AddressChoice {
   if (!isNumeric(known) || isLoopback(known) || local.includes(known)) return { address: known };
@@ -56,7 +55,7 @@ export function chooseOwnAddress({ known, isGiven, local, usual }: AddressFacts)
   };
 }
 
-/** A name may be that of any address. */
+/** A DNS name may resolve to any address, so only numeric addresses are checked. */
 function isNumeric(address: string): boolean {
   return isIpv6(address) || /^\d+(\.\d+){3}$/.test(address);
 }

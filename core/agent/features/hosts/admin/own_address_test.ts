@@ -16,18 +16,18 @@ function check(parts: Partial<AddressFacts>, expected: string): void {
   assert.equal(told, expected);
 }
 
-Deno.test("chooseOwnAddress() keeps what is there, and what cannot be looked for", () => {
+Deno.test("chooseOwnAddress() keeps an existing address, a loopback address and a DNS name", () => {
   check({ known: "10.0.0.9" }, "10.0.0.9");
   check({ known: "10.0.0.9", isGiven: true, usual: "127.0.0.1" }, "10.0.0.9");
   check({ known: "127.0.0.1", local: [] }, "127.0.0.1");
   check({ known: "alpha.example.org", local: [] }, "alpha.example.org");
 });
 
-Deno.test("chooseOwnAddress() takes the default route's address for one that is gone, and tells", () => {
+Deno.test("chooseOwnAddress() replaces a vanished address with the default route's address, and warns", () => {
   check({}, "10.0.0.9, warning: This host is reached at 10.0.0.9 now: it had 10.0.0.5 before");
 });
 
-Deno.test("chooseOwnAddress() waits for an address that was chosen, and for a network that is not up", () => {
+Deno.test("chooseOwnAddress() waits if a user-chosen address is missing or the network is down", () => {
   check(
     { isGiven: true },
     "waits: It was chosen by --address; now there are: 127.0.0.1, 10.0.0.9",

@@ -7,18 +7,15 @@ import { Backoff } from "../../../runtime/controllers/backoff.ts";
 import { instancesOf } from "../../../services/state/service_state.ts";
 import { placeAnew } from "./drain.ts";
 
-/**
- * What was not there, or could not be, at the first look is looked for again after so long, and then ever less often: whoever places
- * a service reads what is known of all hosts.
- */
+/** Retries back off, because each placement reads the inventory of all hosts. */
 const backoff = new Backoff(60_000, 600_000);
 
-/** How often it is looked without a reason: a host that stood still may have been passed over meanwhile. */
+/** The periodic resync: a placement may have skipped this host while it was unresponsive. */
 const lookEveryMs = 3_600_000;
 
 /**
- * Sees to it that this host has its copies of nodes that are on each host, and no others: once its agent has started, and when
- * what is wanted of the host has changed. Each host does so for itself, so that none has to know who is new.
+ * Adds and removes this host's replicas of `each_host` nodes. Each host does this for itself, so no host has to detect
+ * new hosts.
  */
 export class OwnCopies {
   readonly #context: EngineContext;
@@ -32,15 +29,12 @@ export class OwnCopies {
     this.#deployer = deployer;
   }
 
-  /**
-   * Places services again that have an instance too many on this host, or lack one. Between looks there are pauses, unless what is
-   * wanted of the host has changed.
-   */
+  /** Replans services with a missing or surplus replica here. Rate-limited, unless the desired state has changed. */
   async look(wish: HostWantedSpec): Promise<void> {
     const nowMs = this.#context.clock.monotonicMs();
     const isNew = !sameJson(wish, this.#wish);
     if (!isNew && nowMs < this.#nextMs) return;
-    // One that fails is tried again like one that finds no room.
+    // Schedule the retry first, so that an error backs off like a failed placement.
     this.#wish = wish;
     this.#againMs = isNew ? backoff.minMs : backoff.nextMs(this.#againMs);
     this.#nextMs = nowMs + this.#againMs;
@@ -66,7 +60,7 @@ export class OwnCopies {
     return due;
   }
 
-  /** Returns the services that have something on each host; all where one cannot be read, which keeps no other from its place. */
+  /** Returns the services with `each_host` nodes. Falls back to all services if a summary cannot be read. */
   async #candidates(): Promise<readonly ServiceRef[]> {
     const { store, summaries } = this.#context;
     const all = await summaries.all().catch(unlessUnreachable);
@@ -75,7 +69,7 @@ export class OwnCopies {
   }
 }
 
-/** Returns nothing for what cannot be read, unless nothing can. */
+/** Ignores a read error, unless shared storage is unreachable. */
 function unlessUnreachable(error: unknown): undefined {
   if (toProblem(error, "read the services").code === "STATE_UNREACHABLE") throw error;
 }

@@ -12,7 +12,7 @@ const policies = [{
   targets: ["web"],
 }];
 
-Deno.test("look() has a service placed again ever less often while this host has no room for it", async () => {
+Deno.test("an each_host service that does not fit on this host is replanned with exponential backoff", async () => {
   const clock = new VirtualClock();
   const ref = { namespace: "default", service: "hello" };
   const clout = jsonToClout(JSON.parse(helloGraph({ policies })));

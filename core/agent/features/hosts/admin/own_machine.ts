@@ -5,9 +5,9 @@ import type { AgentOptions } from "../../../runtime/context/agent_ports.ts";
 import { readMounts } from "../../data/directories/read_mounts.ts";
 
 /**
- * Refuses to be a host that another machine is: where homes are on a file server, both find the same `agent.yaml`. On a disk
- * of its own the machine has got another id, or has taken the place of the one before. In system mode a file server has the
- * files of one machine alone, such as one without a disk.
+ * Rejects an `agent.yaml` that another machine wrote to a shared home directory. On a local disk, a different machine
+ * id only means that the id changed or the machine was replaced. In system mode, a file server holds the files of a
+ * single (diskless) machine.
  */
 export async function checkMachine(
   files: Pick<Files, "readText" | "realPath">,

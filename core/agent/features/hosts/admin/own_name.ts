@@ -4,9 +4,8 @@ import type { AgentOptions } from "../../../runtime/context/agent_ports.ts";
 import { hostIdOf } from "./seed.ts";
 
 /**
- * Returns the options under the name that the host has in its cluster. It is that of its machine when it joined, for good:
- * certificates, claims and all that is placed on it go by it, and no two hosts have the same. That the machine is called
- * otherwise now is said, and changes nothing.
+ * Keeps the name with which the host joined, because certificates, claims and placements use it. Warns if the machine
+ * was renamed.
  */
 export function underOwnName(
   options: AgentOptions,

@@ -4,7 +4,6 @@ import type { Controller } from "../../../runtime/controllers/controller.ts";
 import { drainOwn } from "./drain.ts";
 import { OwnCopies } from "./own_copies.ts";
 
-/** Ten seconds. */
 const interval = { beats: 5 };
 
 /** Applies this host's desired state: drains the host, and adds or removes its replicas of the nodes that run on each host. */

@@ -20,17 +20,13 @@ import { movedWith } from "../../data/directories/moved_data.ts";
 import { asSeenBy, isWantedOn, servicesOn } from "./drain.ts";
 import type { HostAnswer, HostChange, HostView } from "./views.ts";
 
-/** A host with what is wanted of it now, and what would be. */
 interface PlannedHost {
   readonly host: HostView;
   readonly wish: HostWantedSpec;
   readonly data?: HostChange["data"];
 }
 
-/**
- * Returns what a change of a host would do to services: a plan for each that is placed again because of it. They are planned one
- * after the other, as they are placed: the next sees what the one before takes.
- */
+/** Previews a host change, with one plan per affected service. Each plan sees the capacity that earlier plans use. */
 export async function planHostChange(
   context: EngineContext,
   deployer: Pick<Deployer, "change">,
@@ -64,7 +60,7 @@ export async function planHostChange(
   return { services, plans };
 }
 
-/** Plans a service as it is placed once the host is so. Where its data is to move too, it is there by then. */
+/** Plans a service as if the host change, and any requested data move, had already happened. */
 async function planAgain(
   deployer: Pick<Deployer, "change">,
   state: ServiceState,
@@ -96,7 +92,7 @@ async function planAgain(
   return toldOfCopies(answer, host, directories);
 }
 
-/** Says which data is copied before the steps of a plan, in place of that it is left behind. */
+/** Replaces each warning that data is left behind with a notice that the data is copied first. */
 function toldOfCopies(
   answer: DeployAnswer,
   host: HostView,
@@ -118,7 +114,7 @@ function toldOfCopies(
   return withProblems(answer, copied, isLeft);
 }
 
-/** A host that was lost lives again once it takes instances. */
+/** Applies a desired state to a host's inventory. A host that is not marked as lost gets its real liveness. */
 function withWish(
   { isLost: _, ...inventory }: HostInventory,
   { liveness }: HostView,
@@ -133,7 +129,7 @@ function withWish(
   };
 }
 
-/** Returns the services that are placed again: those that are to leave the host, and those that are to have a copy on it or no more. */
+/** Returns the services to replan: those that must leave the host, and those whose `each_host` replicas change. */
 async function concernedBy(
   context: EngineContext,
   { host, wish }: PlannedHost,
@@ -155,7 +151,7 @@ async function concernedBy(
   return found.filter(({ asked }) => !asked?.spec.deleting);
 }
 
-/** Refuses plans for a host's services that are not what would happen now. */
+/** Rejects saved plans that differ from the current plans. */
 export function refuseStalePlans(
   host: HostView,
   saved: readonly SavedPlan[],

@@ -10,7 +10,7 @@ import { type HostChanges, hostsAfter, type Played } from "../../../../rehearse/
 import { findHost } from "./find_host.ts";
 import type { AddedHost, RehearsalRequest, RehearsedHost } from "./rehearsal_views.ts";
 
-/** Returns what a request does to hosts; refuses what names none, or one twice. */
+/** Resolves the hosts of a rehearsal request. Rejects unknown hosts, and new hosts whose name is taken. */
 export function changesOf(
   { lose = [], drain = [], add = [], isGivenUp }: RehearsalRequest,
   hosts: readonly HostInventory[],
@@ -50,7 +50,6 @@ function inventoryOf({ name, labels = {}, cpus, memoryBytes }: AddedHost): HostI
   return { id: name, labels, liveness: "alive", capacity, claims: [], listeners: [] };
 }
 
-/** Returns a function that returns what a host is called, by its id. */
 export function nameIn(
   hosts: readonly HostInventory[],
   changes: HostChanges,
@@ -59,7 +58,7 @@ export function nameIn(
   return (id) => names.get(id) ?? id;
 }
 
-/** Returns what instances ask for on each host, before the changes and after them. */
+/** Returns the requested resources on each host, before and after the changes. */
 export function roomOf(
   hosts: readonly HostInventory[],
   changes: HostChanges,

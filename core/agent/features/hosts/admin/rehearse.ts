@@ -34,17 +34,15 @@ import { concerned, type PreparedService, ServicePreparer } from "./rehearsed_se
 import { tellOutcomes } from "./tell_outcomes.ts";
 
 const readsMax = 16;
-/** In how many orders hosts may take over what others ran. */
+/** The maximum number of failover orders to simulate. */
 const ordersMax = 12;
-/** So many plans are made in all, unless there are more services. */
+/** The total number of plans, unless the services need more for two orders. */
 const plansMax = 5_000;
-/** The agent sees to other things after so long. */
 const breathEveryMs = 50;
 
-/** Ends a rehearsal that takes longer than it may. */
 class TakesTooLong extends Error {}
 
-/** Returns what would become of services if hosts were gone, drained or new. Nothing is changed. */
+/** Predicts the effect on services of losing, draining or adding hosts. Changes nothing. */
 export async function rehearse(
   context: EngineContext,
   request: RehearsalRequest,
@@ -103,7 +101,7 @@ async function rehearseAll(
   };
 }
 
-/** Asks the hosts to which something goes for their steps, as a plan does. */
+/** Requests a plan from each host that would receive an instance, to find missing prerequisites. */
 async function askHosts(
   preparer: ServicePreparer,
   services: readonly PreparedService[],
@@ -127,7 +125,7 @@ function nothingRehearsed(problems: readonly Problem[]): RehearsalView {
   return { instances: [], hosts: [], shortages: [], problems };
 }
 
-/** Plays a rehearsal in several orders, where there are any. */
+/** Simulates the changes. After a host loss the services may fail over in any order, so several orders are tried. */
 async function playAll(
   { clock }: EngineContext,
   input: RehearsalInput,

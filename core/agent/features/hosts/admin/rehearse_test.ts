@@ -6,7 +6,7 @@ import {
   helloRef,
 } from "../../../../../tests/support/simulation/simulated_service.ts";
 
-Deno.test("rehearse() names the places where instances are after a loss or a drain", async () => {
+Deno.test("rehearse() predicts the actual placement after a host loss or a drain", async () => {
   let certain = 0;
   for (const [change, seed] of [["lose", "41"], ["drain", "81"]] as const) {
     const end = await rehearseAndChange({ change, seed });
@@ -16,7 +16,7 @@ Deno.test("rehearse() names the places where instances are after a loss or a dra
   assert(certain > 0, "something has moved");
 });
 
-/** Two hosts with the hello service, all of it on `alpha`. */
+/** Starts two hosts, with all instances of the hello service on `alpha`. */
 async function pair(options: Parameters<typeof deployAndFollow>[1]): Promise<SimulatedCluster> {
   const cluster = await SimulatedCluster.started(1);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), options));
@@ -25,7 +25,7 @@ async function pair(options: Parameters<typeof deployAndFollow>[1]): Promise<Sim
   return cluster;
 }
 
-Deno.test("rehearse() tells how long a lost instance is away, about as long as it is", async () => {
+Deno.test("rehearse() predicts the approximate downtime of a lost instance", async () => {
   const cluster = await pair({ isAlone: true });
   const { hosts } = cluster.agent("bravo").useCases;
   const { instances } = await cluster.clock.run(hosts.rehearse({ lose: ["alpha"] }));
@@ -48,7 +48,7 @@ Deno.test("rehearse() tells how long a lost instance is away, about as long as i
   await cluster.close();
 });
 
-Deno.test("rehearse() gives up once it takes longer than it may", async () => {
+Deno.test("rehearse() returns a warning if it exceeds its time limit", async () => {
   const cluster = await pair({ isAlone: true });
   const { hosts } = cluster.agent("alpha").useCases;
   const lost = await cluster.clock.run(hosts.rehearse({ lose: ["alpha"], withinMs: 0 }));
@@ -59,7 +59,7 @@ Deno.test("rehearse() gives up once it takes longer than it may", async () => {
   await cluster.close();
 });
 
-Deno.test("rehearse() tells what a host says that it lacks, when it is asked", async () => {
+Deno.test("rehearse() with ask reports the problems of the destination hosts", async () => {
   const cluster = await pair({ isAlone: true });
   const { hosts } = cluster.agent("alpha").useCases;
   const rehearse = async (ask: boolean) => {
@@ -75,7 +75,7 @@ Deno.test("rehearse() tells what a host says that it lacks, when it is asked", a
   await cluster.close();
 });
 
-Deno.test("rehearse() tells that data stays on its host, and changes nothing", async () => {
+Deno.test("rehearse() reports that data stays on its host, and changes nothing", async () => {
   const cluster = await pair({ isAlone: true, content: "data" });
   const { hosts, services } = cluster.agent("alpha").useCases;
   const generation = async () => (await cluster.clock.run(services.get(helloRef))).generation;

@@ -15,14 +15,13 @@ import {
 } from "../../../services/state/service_state.ts";
 import type { MeasuredMemory } from "./memory_used.ts";
 
-/** A service with what the agent knows of it besides. */
 export interface PreparedService {
   readonly prepared: Prepared;
   readonly state: ServiceState;
   readonly rehearsed: RehearsedService;
 }
 
-/** Prepares services for a rehearsal as their next plan would. One that cannot be read keeps no other from it. */
+/** Prepares services for a rehearsal as for their next plan. An unreadable service is reported and skipped. */
 export class ServicePreparer {
   readonly problems: Problem[] = [];
   readonly #context: EngineContext;
@@ -31,7 +30,7 @@ export class ServicePreparer {
   readonly #withData: boolean;
   readonly #checkTime: () => void;
 
-  /** With `memory`, that counts where templates are silent; `withData` lets data move with its users. `checkTime` throws once it takes too long. */
+  /** `memory` applies if a template declares none. `withData` lets data move. `checkTime` throws after the timeout. */
   constructor(
     context: EngineContext,
     { memory, withData = false, checkTime }: {
@@ -48,7 +47,7 @@ export class ServicePreparer {
     this.problems.push(...memory?.problems ?? []);
   }
 
-  /** Returns what hosts have of all services, by name. */
+  /** Returns the resource use on each host, by service name. */
   async shares(
     summaries: readonly ServiceSummary[],
   ): Promise<ReadonlyMap<string, readonly ServiceHostUsage[]>> {
@@ -68,7 +67,7 @@ export class ServicePreparer {
     return shares;
   }
 
-  /** Asks hosts for the steps of a service as it would be; what they lack is among the problems from then on. */
+  /** Requests plans from `hosts`, and adds the missing prerequisites to `problems`. */
   async ask(
     { prepared }: PreparedService,
     instances: readonly Instance[],
@@ -79,7 +78,7 @@ export class ServicePreparer {
     this.problems.push(...plans.flatMap(({ problems }) => problems));
   }
 
-  /** Returns a service that is to be deployed first; nothing where its template has errors. */
+  /** Prepares a service that the rehearsal deploys first. Returns `undefined` if its template has errors. */
   async deployed(request: DeployRequest): Promise<PreparedService | undefined> {
     const prepared = await this.#drafter.prepare(request);
     this.problems.push(...prepared.problems);
@@ -87,7 +86,7 @@ export class ServicePreparer {
     return await this.#prepare(prepared, { isDeployed: true });
   }
 
-  /** Returns services that are there, without those that are to go. */
+  /** Prepares the deployed services, except those being deleted. */
   async there(summaries: readonly ServiceSummary[]): Promise<readonly PreparedService[]> {
     const { membership, store } = this.#context;
     const found: PreparedService[] = [];
@@ -131,7 +130,7 @@ export class ServicePreparer {
   }
 }
 
-/** Returns the services that changes of hosts may concern: those on them, those that wait, and those with an instance on each host. */
+/** Returns the services with instances on `hosts`, plus the `each_host` services if a host is added. */
 export function concerned(
   summaries: readonly ServiceSummary[],
   hosts: ReadonlySet<string>,

@@ -6,11 +6,9 @@ import { checkJoin, type JoinOptions, type JoinPorts } from "./join.ts";
 import { hostIdOf, type Seeded } from "./seed.ts";
 
 /**
- * Makes a host that has the keys of a cluster, and no `agent.yaml` that says so, the host of that cluster which the keys are of:
- * the file was lost, or keys and state were put back from a backup. Returns nothing where there are no keys.
- *
- * `TRUST_HOST_BELONGS` where the state is not that cluster's: no other may be seeded with its authority. Nothing is changed
- * then.
+ * Recreates `agent.yaml` for a host that still has a cluster's keys, for example after a restore. Returns `undefined`
+ * if there are no keys. Fails with `TRUST_HOST_BELONGS`, changing nothing, if shared storage is not that cluster's: its
+ * CA must not seed another cluster.
  */
 export async function rejoinWithKeys(
   ports: JoinPorts,
@@ -41,7 +39,7 @@ const otherStates: readonly ProblemCode[] = [
   "STATE_OTHER_CLUSTER",
 ];
 
-/** Says what helps a host that has keys; who only joins is told otherwise. */
+/** Rewrites a join error for a host that already has keys, because the fix differs. */
 function explain(problem: Problem, options: AgentOptions, cluster: string): Problem {
   const { own, state } = options;
   if (problem.code === "AGENT_NAME_ALIVE") {

@@ -3,7 +3,7 @@ import { deployAndFollow } from "../../../../../tests/support/simulation/simulat
 import { SimulatedCluster } from "../../../../../tests/support/simulation/simulated_cluster.ts";
 import { restartStillMsMin } from "../../../runtime/members/liveness.ts";
 
-/** Three hosts, one of which runs a program; another tells how it sees that. */
+/** Starts three hosts and one instance. `seen` returns the liveness of the instance's host as a peer sees it. */
 async function served(): Promise<
   { cluster: SimulatedCluster; home: string; seen: () => Promise<string> }
 > {
@@ -19,7 +19,7 @@ async function served(): Promise<
   return { cluster, home, seen };
 }
 
-/** Returns after how long the program runs on another host; nothing where it does not within `maxMs`. */
+/** Returns the time until the instance runs on another host, or `undefined` after `maxMs`. */
 async function movedMs({ clock, running }: Moving, home: string, maxMs: number) {
   const beganMs = clock.monotonicMs();
   while (clock.monotonicMs() - beganMs < maxMs) {
@@ -38,7 +38,7 @@ function moving(cluster: SimulatedCluster): Moving {
   return { clock: cluster.clock, running: () => cluster.running("web") };
 }
 
-Deno.test("an agent that restarts for half a minute keeps its programs, and nothing is told of its host", async () => {
+Deno.test("a 30-second agent restart keeps the instances running and records no host event", async () => {
   const { cluster, home, seen } = await served();
   const before = cluster.of(home).host.machine.running().map(({ pid }) => pid);
   await cluster.stopAgent(home, { isRestart: true });
@@ -56,7 +56,7 @@ Deno.test("an agent that restarts for half a minute keeps its programs, and noth
   await cluster.close();
 });
 
-Deno.test("an agent that does not return from its restart is waited for no longer than is said", async () => {
+Deno.test("instances fail over after the grace period if a restarting agent does not return", async () => {
   const { cluster, home, seen } = await served();
   await cluster.stopAgent(home, { isRestart: true });
   cluster.of(home).host.machine.powerLoss();
@@ -66,7 +66,7 @@ Deno.test("an agent that does not return from its restart is waited for no longe
   await cluster.close();
 });
 
-Deno.test("a host that reboots has its programs started elsewhere at once", async () => {
+Deno.test("the instances of a rebooting host fail over at once", async () => {
   const { cluster, home, seen } = await served();
   await cluster.stopAgent(home);
   cluster.of(home).host.machine.powerLoss();
@@ -76,9 +76,9 @@ Deno.test("a host that reboots has its programs started elsewhere at once", asyn
   await cluster.close();
 });
 
-Deno.test("a host that reboots right after an upgrade is not waited for", async () => {
+Deno.test("failover is not delayed if a host reboots right after an upgrade", async () => {
   const { cluster, home } = await served();
-  // The command that upgrades had the last word, after the first beat of the new agent.
+  // The upgrade command wrote the heartbeat last, after the new agent's first heartbeat.
   const path = Object.keys(cluster.shared.texts()).find((each) =>
     each.endsWith(`/${home}/heartbeat`)
   )!;
@@ -92,7 +92,7 @@ Deno.test("a host that reboots right after an upgrade is not waited for", async 
   await cluster.close();
 });
 
-Deno.test("a host that loses power after its agent has restarted is not waited for", async () => {
+Deno.test("failover is not delayed if a host loses power after an agent restart", async () => {
   const { cluster, home } = await served();
   await cluster.stopAgent(home, { isRestart: true });
   await cluster.clock.advance(20_000);

@@ -16,16 +16,14 @@ import type {
 } from "../../../runtime/context/agent_ports.ts";
 import { registerBuiltIn } from "../../../services/packages/built_in.ts";
 
-/** What a seed has made. */
 export interface Seeded {
   readonly cluster: ClusterSpec;
   readonly host: string;
 }
 
 /**
- * Makes a cluster of one: the state, this host's own `agent.yaml`, and the built-in profiles and plugins in `common`.
- *
- * A seed that was cut short is completed by the next one of the same name: the state is this host's own then.
+ * Creates a single-host cluster: shared storage, `agent.yaml`, and the built-in profiles and plugins in `common`.
+ * Seeding again with the same name completes an interrupted seed.
  */
 export async function seedCluster(
   ports: Omit<AgentPorts, "peers">,
@@ -55,7 +53,7 @@ export async function seedCluster(
   };
   const there = await openWhereOurs(storeOptions, agent, seed.name);
   const id = agent?.state === options.state ? agent.cluster : newId(ports);
-  // Written before the state is made: one that was made and then cut short is known to be ours.
+  // `agent.yaml` is written first, so that a retry recognizes the shared storage of an interrupted seed.
   if (agent?.cluster !== id) {
     const { address, isAddressGiven } = seed;
     const place = { address, ...(isAddressGiven && { isAddressGiven }) };
@@ -68,14 +66,14 @@ export async function seedCluster(
 }
 
 /**
- * Returns where a host that is to seed a cluster notes that it does, before it writes anything else, until all is made. With the
- * note, what else says that the host is of a cluster was left by a seed that was cut short or refused.
+ * The marker file that exists during a seed. If it exists, the host's other cluster files are leftovers of a failed
+ * seed.
  */
 export function seedingNote({ config }: Pick<AgentOptions, "config">): string {
   return `${config}/seeding.json`;
 }
 
-/** Refuses to seed where a cluster is that this host has not begun to make: nothing may be written then. */
+/** Fails, before anything is written, if shared storage holds a cluster that this host did not start to seed. */
 export async function checkSeed(
   { clock, random, stateFiles, stateLocks, files, locks }: Omit<AgentPorts, "peers">,
   options: AgentOptions,
@@ -88,7 +86,7 @@ export async function checkSeed(
   await openWhereOurs(storeOptions, await own.agent.read(), name);
 }
 
-/** Returns the state that a seed which was cut short has made here; nothing where there is no cluster yet. */
+/** Opens the shared storage that an interrupted seed created. Returns `undefined` if there is no cluster yet. */
 async function openWhereOurs(
   options: StoreOptions,
   agent: AgentSpec | undefined,
@@ -108,7 +106,7 @@ async function openWhereOurs(
   });
 }
 
-/** The host's id is its name, as far as that can stand in file and unit names. */
+/** Derives the host id from the host name, reduced to characters that are safe in file and unit names. */
 export function hostIdOf(options: Pick<AgentOptions, "hostName">): string {
   const label = options.hostName.split(".")[0].toLowerCase().replaceAll(/[^a-z0-9-]/g, "-")
     .replaceAll(/^-+|-+$/g, "").slice(0, 63);

@@ -17,7 +17,7 @@ function policy(type: string, properties: JsonObject): JsonObject {
   };
 }
 
-/** Web servers on labelled hosts alone, no two on one host; the client may be anywhere. */
+/** Requests web servers on labelled hosts, at most one per host. The client may run anywhere. */
 function request(count: number, parts: Parameters<typeof helloRequest>[0] = {}) {
   return helloRequest({
     policies: [
@@ -29,7 +29,7 @@ function request(count: number, parts: Parameters<typeof helloRequest>[0] = {}) 
   });
 }
 
-/** Three hosts, two of them with a web server, one of these (`busy`) with the client too; the third takes nothing. */
+/** Starts two hosts with a web server each, and a cordoned third host. `busy` also runs the client. */
 async function shop(parts: Parameters<typeof helloRequest>[0] = {}) {
   const cluster = await SimulatedCluster.started(3);
   const { useCases } = cluster.agent("charlie");
@@ -46,7 +46,7 @@ async function shop(parts: Parameters<typeof helloRequest>[0] = {}) {
   return { cluster, useCases, busy, other: busy === "alpha" ? "bravo" : "alpha", stuck };
 }
 
-/** Does something to the service and waits until that has come to its end. */
+/** Changes the service and waits until the change has finished. */
 async function done(cluster: SimulatedCluster, change: () => Promise<DeployAnswer>) {
   return await cluster.clock.run((async () => {
     const answer = await change();
@@ -81,7 +81,7 @@ async function placesOf(cluster: SimulatedCluster): Promise<Record<string, strin
   );
 }
 
-/** Kills a host, and waits until another one has done about it what it could. */
+/** Powers a host off, and waits for the failover attempt. */
 async function lose(cluster: SimulatedCluster, name: string): Promise<void> {
   await cluster.powerOff(name);
   const { useCases } = cluster.agent("charlie");
@@ -92,7 +92,7 @@ async function lose(cluster: SimulatedCluster, name: string): Promise<void> {
   await cluster.clock.advance(30_000);
 }
 
-Deno.test("a drain moves what it can, says of the rest why it stays, and moves that too once a host takes it", async () => {
+Deno.test("a drain moves the placeable instances, explains the rest, and moves them once a host fits", async () => {
   const { cluster, useCases, busy, other, stuck } = await shop();
   const processes = cluster.of(busy).host.machine.running().filter(({ argv }) => argv[0] === "web");
   const { services } = await cluster.clock.run(useCases.hosts.change(busy, { drained: true }));
@@ -121,7 +121,7 @@ Deno.test("a drain moves what it can, says of the rest why it stays, and moves t
   await cluster.close();
 });
 
-Deno.test("what waits for a dead host holds up no restart, update, scaling or rollback of its service", async () => {
+Deno.test("an instance stranded on a dead host does not block restart, update, scaling or rollback", async () => {
   const { cluster, useCases, busy, other, stuck } = await shop();
   await lose(cluster, busy);
   assert.deepEqual(cluster.running("client"), [other], "what can move has moved");
@@ -153,7 +153,7 @@ Deno.test("what waits for a dead host holds up no restart, update, scaling or ro
   );
   assert.deepEqual([scaled.changed, scaled.end?.kind], [true, "settled"]);
   assert.equal(cluster.running("client").length, 2);
-  // What is asked for and is not there yet has to fit.
+  // A newly requested replica must still fit.
   const refused = await cluster.clock.run(useCases.services.deploy(request(3)));
   assert.equal(refused.changed, false);
   assert.deepEqual(
@@ -171,7 +171,7 @@ Deno.test("what waits for a dead host holds up no restart, update, scaling or ro
   await cluster.close();
 });
 
-Deno.test("host lost moves what it can; what no other host takes keeps its claims there, and the host can be removed all the same", async () => {
+Deno.test("host lost moves the placeable instances and keeps the claims of the rest, and the host can still be removed", async () => {
   const { cluster, useCases, busy, other, stuck } = await shop();
   await lose(cluster, busy);
   const lost = await cluster.clock.run(useCases.hosts.lose(busy));
@@ -194,7 +194,7 @@ Deno.test("host lost moves what it can; what no other host takes keeps its claim
   await cluster.close();
 });
 
-Deno.test("a host that is given up can be removed once the service is deleted that no other host takes", async () => {
+Deno.test("a lost host can be removed after its unplaceable service is deleted", async () => {
   const { cluster, useCases, busy } = await shop();
   await lose(cluster, busy);
   await cluster.clock.run(useCases.hosts.lose(busy));
@@ -204,7 +204,7 @@ Deno.test("a host that is given up can be removed once the service is deleted th
   await cluster.close();
 });
 
-Deno.test("host remove names a way out for each state of a host that still has something", async () => {
+Deno.test("host remove suggests a fix for each state of a host that still has instances", async () => {
   const { cluster, useCases, busy } = await shop();
   const fixOf = async () => (await problemOf(cluster, useCases.hosts.remove(busy))).fix!;
   assert.match(await fixOf(), /host drain .* host lost/);
@@ -218,7 +218,7 @@ Deno.test("host remove names a way out for each state of a host that still has s
   await cluster.close();
 });
 
-Deno.test("an exclusive instance that no other host takes runs on none but its own, and never twice", async () => {
+Deno.test("an exclusive instance that cannot be placed elsewhere stays on its host and never runs twice", async () => {
   const { cluster, useCases, busy, other } = await shop({ properties: { exclusive: true } });
   const wait = async (seconds: number) => {
     for (let second = 0; second < seconds; second++) {
@@ -226,7 +226,7 @@ Deno.test("an exclusive instance that no other host takes runs on none but its o
       assert(cluster.running("web").length <= 2, cluster.running("web").join());
     }
   };
-  // Its agent is dead, and what it has started runs on until the guard stops it.
+  // The agent is dead, and its instances keep running until the guard stops them.
   await cluster.killAgent(busy);
   await wait(200);
   await cluster.clock.run(

@@ -5,12 +5,12 @@ import { writtenAt } from "../../../runtime/members/heartbeat_words.ts";
 
 type Told = Pick<EngineContext, "recorder" | "store">;
 
-/** Writes the event that a host is down; nothing where another host has written it. */
+/** Records the `host-dead` event, unless another host has recorded it. */
 export async function tellDead(context: Told, host: string): Promise<void> {
   const { store } = context;
   const spec = await store.host(host).read();
   const heartbeat = await store.heartbeat(host);
-  // What was removed meanwhile is told as that.
+  // A host that was removed in the meantime gets a removal event instead.
   if (spec === undefined || heartbeat === undefined) return;
   const isTold = (before: AbsenceSpec | undefined) =>
     before?.heartbeat === heartbeat && !before.isBack && before.isTold === true;
@@ -18,7 +18,7 @@ export async function tellDead(context: Told, host: string): Promise<void> {
   await tellOnce(context, host, { heartbeat }, isTold, happening);
 }
 
-/** Writes the event that a host is back, where it was told that it was down; nothing where that is written. */
+/** Records the `host-back` event if the host was recorded as down and its return is not recorded yet. */
 export async function tellBack(context: Told, host: string): Promise<void> {
   const { store } = context;
   const before = (await store.absence(host).newest())?.spec;
@@ -27,23 +27,21 @@ export async function tellBack(context: Told, host: string): Promise<void> {
 }
 
 /**
- * Tells of this host that it is back, before any other does: also where all were down, and none was there to see it.
- *
- * @param heartbeat The last one of its life before.
+ * Records this host's own return, even if all hosts were down. `heartbeat` is the previous agent process's last one.
  */
 export async function tellOwnReturn(
   context: Told & Pick<EngineContext, "host" | "options">,
   heartbeat: string | undefined,
 ): Promise<void> {
   const { host, options } = context;
-  // An agent that was only started again has not been away; a heartbeat begins with the boot that it is of.
+  // A heartbeat starts with the boot id. The same boot id means that only the agent restarted.
   if (heartbeat === undefined || heartbeat.startsWith(options.boot.slice(0, bootCharacters))) {
     return await tellBack(context, host);
   }
   await writeBack(context, host, heartbeat);
 }
 
-/** As much of a boot's id is in the name of an agent's life. */
+/** The length of the boot id prefix in the id of an agent process. */
 export const bootCharacters = 8;
 
 async function writeBack(context: Told, host: string, heartbeat: string): Promise<void> {
@@ -56,8 +54,8 @@ async function writeBack(context: Told, host: string, heartbeat: string): Promis
 }
 
 /**
- * Records an event that every host could: who writes down first that it does, does. That it has is written down afterwards: where it
- * has died in between, the next one tells it.
+ * Records an event on only one host: claims it by compare-and-swap, records it, then marks it as done. If the host
+ * crashes in between, the next host records the event.
  */
 async function tellOnce(
   { recorder, store }: Told,
@@ -77,7 +75,7 @@ async function tellOnce(
     await recorder.record(happening);
     await document.write({ ...spec, isTold: true }, begun.generation, { read: begun });
   } catch (error) {
-    // Another was faster, or the host was removed.
+    // Another host was faster, or the host was removed.
     if (!isConflict(error)) throw error;
   }
 }

@@ -6,10 +6,9 @@ import { hostsOfOtherVersions, otherVersionsText } from "../../../services/packa
 import type { ServiceView } from "../../../services/state/views.ts";
 import type { ClusterStatus, HostView } from "./views.ts";
 
-/** How many stopped instances of a service are named. */
+/** The maximum number of stopped instances that are listed per service. */
 const stoppedNamedMax = 5;
 
-/** Tells how the cluster is as a whole. */
 export async function tellCluster(
   context: EngineContext,
   { hosts, services, causes }: {
@@ -37,7 +36,7 @@ export async function tellCluster(
     ),
     ...stopped,
   ];
-  // A host that is down is a cause.
+  // Dead hosts are already listed in `causes`.
   const others = away.filter(({ liveness, lost }) => liveness !== "dead" || lost).map(awayNote);
   const isReady = unwritten === undefined &&
     hosts.every(({ liveness }) => liveness === "alive") &&
@@ -59,7 +58,7 @@ function awayNote({ name, liveness, lost, restarting }: HostView): string {
   return `Host "${name}" is ${livenessText(liveness, restarting)}`;
 }
 
-/** What a user has stopped is as it should be. */
+/** A service that a user has stopped counts as healthy. */
 function isInOrder({ phase }: ServiceView): boolean {
   return phase === "ready" || phase === "stopped";
 }

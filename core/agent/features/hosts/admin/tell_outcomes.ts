@@ -21,25 +21,23 @@ import { nameIn } from "./rehearsal_hosts.ts";
 import type { RehearsedInstance } from "./rehearsal_views.ts";
 import type { PreparedService } from "./rehearsed_services.ts";
 
-/** After one of these, an instance is about to start; the last ones are of its whole service. */
+/** Event types that precede the start of an instance: events of the instance, and events of its whole service. */
 const ownBegins = ["starting", "restarted", "moved", "changed"];
 const serviceBegins = ["deployed", "changed", "failed-over", "rolled-back"];
-/** What is known of the cluster before the changes. */
 interface Surroundings {
   readonly hosts: readonly HostInventory[];
   readonly changes: HostChanges;
   readonly services: readonly PreparedService[];
-  /** The hosts that go down after their drain. */
+  /** The hosts that reboot after their drain. */
   readonly rebooted?: readonly string[];
 }
 
-/** The events of so many services are read for how long their last starts took … */
+/** Limits for reading the event history, from which start times are estimated. */
 const servicesReadMax = 100;
 const readsAtOnceMax = 4;
-/** … so many of each. */
 const eventsMax = 500;
 
-/** Says of each instance where it goes, for how long it is away, and why. */
+/** Describes each instance's destination, its expected downtime, and the reason. */
 export async function tellOutcomes(
   context: EngineContext,
   outcomes: readonly Outcome[],
@@ -64,7 +62,7 @@ export async function tellOutcomes(
 class Teller {
   readonly #around: Surroundings;
   readonly #services: ReadonlyMap<string, PreparedService>;
-  /** Hosts that are down, and those that are to be free. */
+  /** Hosts that are down or being drained. */
   readonly #left: ReadonlySet<string>;
   readonly #away: ReadonlySet<string>;
   readonly #nameOf: (host: string) => string;
@@ -123,7 +121,7 @@ class Teller {
     });
   }
 
-  /** Counts those that serve now in the place of an instance, and stay where they are. */
+  /** Counts the other ready replicas of the instance's node that stay on their hosts. */
   #othersOf({ instance }: Outcome, clout: Clout, state: ServiceState): number {
     const nodeOf = ({ vertex: id }: Instance) => {
       const vertex = clout.vertexes.get(id);
@@ -174,7 +172,7 @@ function whyOf({ to, left, problem }: Outcome, absence: DowntimeEstimate): strin
   }
 }
 
-/** Returns how long the last start of an instance took, by the events of its service; nothing where they do not tell. */
+/** Returns the duration of an instance's last start, or `undefined` if the events do not show it. */
 function lastStartMs(events: readonly StateEvent[], instance: string): number | undefined {
   const known = events.filter(({ item, type }) =>
     item === instance || item === undefined && serviceBegins.includes(type)

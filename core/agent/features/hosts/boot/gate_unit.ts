@@ -1,18 +1,16 @@
 import { wordName } from "../../../engine/reconcile/boot_gate.ts";
 
-/** The unit that programs with data or secrets start after. */
+/** The boot gate: instances with data or secrets start after this unit. */
 export const gateUnitName = "khutulun-boot.service";
 
-/** How long a boot waits for the agent at most. */
+/** The maximum time for which a boot waits for the agent. */
 const waitSecondsMax = 60;
 
 /**
- * Returns the text of the gate's unit. It has ended well, and stays so until the host goes down, once the agent has looked at
- * what may run here, or has not in time. Where the agent does not start at a boot it holds up nothing.
+ * Returns the boot gate's unit. The gate opens when the agent has checked which instances may run, or after a timeout,
+ * and stays open until shutdown. Manual stops are refused, because the next instance to start would wait again.
  *
- * Nobody can stop it alone: the next program to be started would wait for it again.
- *
- * @param enabled The link by which the agent's unit starts at a boot.
+ * @param enabled The symlink that enables the agent's unit. Without it, the gate is skipped.
  */
 export function gateUnit(enabled: string): string {
   const word = `%t/khutulun/${wordName}`;
@@ -23,13 +21,13 @@ export function gateUnit(enabled: string): string {
     "Description=Wait until the Khutulun agent has checked what may run on this host",
     `ConditionPathExists=${enabled.replaceAll("%", "%%")}`,
     "RefuseManualStop=yes",
-    // Every start of a program that waits for it asks for its start too.
+    // Each start of a dependent unit also requests a start of the gate.
     "StartLimitIntervalSec=0",
     "",
     "[Service]",
     "Type=oneshot",
     "RemainAfterExit=yes",
-    // The journal looks whose line it is: nobody's, where who wrote it has ended by then.
+    // The sleep lets the journal attribute the line to this unit before the process exits.
     `ExecStart=/bin/sh -c '${script} || { echo "${late}"; sleep 1; }'`,
     `ExecStop=/bin/rm -f ${word}`,
     "",

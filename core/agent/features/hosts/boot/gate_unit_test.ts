@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { gateUnit } from "./gate_unit.ts";
 
-Deno.test("gateUnit() is a unit that a person can read", () => {
+Deno.test("gateUnit() renders the expected unit text", () => {
   const enabled = "/etc/systemd/system/multi-user.target.wants/khutulun.service";
   assert.equal(
     gateUnit(enabled),

@@ -1,20 +1,18 @@
 import type { Logger, Processes } from "../../../../ports/mod.ts";
 import { describeFailure } from "../../../runtime/context/commands.ts";
 
-/** The commands by which secrets are encrypted for this host alone, and opened without Khutulun. */
+/** Commands that encrypt a secret for this host (stdin to stdout), and decrypt a file to stdout without Khutulun. */
 export interface Encryption {
-  /** Encrypts standard input to standard output. */
   encrypt(name: string): readonly string[];
-  /** Opens a file to standard output. */
   decrypt(name: string, path: string): readonly string[];
 }
 
-/** A chip may take seconds. */
+/** A TPM may take several seconds. */
 const trialMsMax = 30_000;
 
 /**
- * Finds out, once in the agent's life, whether systemd-creds(1) can encrypt here: it came with systemd 250, for users other than
- * root with 256, and refuses where the host keeps nothing through a boot.
+ * Probes once per agent process whether systemd-creds(1) works. It needs systemd 250 (256 for non-root users), and
+ * storage that survives a reboot.
  */
 export class HostEncryption {
   readonly #processes: Pick<Processes, "run">;
@@ -32,7 +30,7 @@ export class HostEncryption {
     this.#commands = systemdCreds(mode);
   }
 
-  /** Returns how secrets are encrypted; nothing where the host cannot. */
+  /** Returns the commands, or `undefined` if this host cannot encrypt. */
   find(): Promise<Encryption | undefined> {
     return this.#found ??= this.#try();
   }
@@ -53,10 +51,7 @@ export class HostEncryption {
   }
 }
 
-/**
- * Bound to the host's key, and to its TPM where there is one, but to none of its registers: those change with updates of the
- * firmware, and no secret could be opened after one.
- */
+/** Binds secrets to the host key and the TPM, but to no PCRs: a firmware update would make the secrets unreadable. */
 function systemdCreds(mode: "system" | "user"): Encryption {
   const command = (verb: string) => ["systemd-creds", ...mode === "user" ? ["--user"] : [], verb];
   return {

@@ -10,20 +10,19 @@ import type { BuiltItem } from "../../../services/items/built_item.ts";
 import type { HealthCheck } from "../../../services/items/health.ts";
 import { secretNamesOf } from "../../../services/state/secrets_read.ts";
 
-/** The name of a start script in the directory of its item. */
+/** The file name of the start script in an item's directory. */
 export const scriptName = "start";
 
-/** What one program needs before each start that a service manager does not do by itself. */
+/** The preconditions of an instance's start that systemd does not handle by itself. */
 export interface Preparation {
-  /** Names of secrets. */
   readonly secrets: readonly string[];
-  /** Mount points of the disks that hold its data. */
+  /** Mount points of the disks that hold the instance's data. */
   readonly mounts: readonly string[];
-  /** What is to be ready before, with its health check. */
+  /** Dependencies that must pass their health check first. */
   readonly awaited: readonly { readonly built: BuiltItem; readonly check: HealthCheck }[];
 }
 
-/** Returns what a program needs; `items` are those of its service on its host, `checks` the health checks by node. */
+/** `items` are the service's items on this host, and `checks` are the health checks by node. */
 export function preparationOf(
   { item, needs, requiredMounts = [] }: Pick<BuiltItem, "item" | "needs" | "requiredMounts">,
   items: readonly BuiltItem[],
@@ -38,15 +37,15 @@ export function preparationOf(
   return { secrets: secretNamesOf(item), awaited, mounts: requiredMounts };
 }
 
-/** Returns the names of the nodes that are directories. */
+/** Returns the names of the directory nodes. */
 export function directoryNodes({ vertexes }: Clout): ReadonlySet<string> {
   const found = [...vertexes.values()].filter(isDirectoryNode);
   return new Set(found.map(({ name }) => name));
 }
 
 /**
- * Returns what the item's unit has to say of its start; `nodes` are the directories of its service, and `directory` has those of
- * start scripts.
+ * Returns the boot requirements of an item's unit. `nodes` are the directory nodes; `directory` holds the start
+ * scripts.
  */
 export function bootNeedsOf(
   item: Item,
@@ -55,7 +54,7 @@ export function bootNeedsOf(
   directory: string,
 ): BootNeeds | undefined {
   const directories = directoriesOf(item, nodes);
-  // A job may have run elsewhere by now, and be due here at once as its host was off.
+  // Jobs wait for the agent too: a run that was missed while the host was off may have happened on another host.
   const isChecked = secrets.length > 0 || directories.some(({ isData }) => isData) ||
     item.properties.job !== undefined;
   const script = secrets.length + awaited.length + checked.length > 0
@@ -74,7 +73,7 @@ export function dataPathsOf(item: Item, clout: Clout): string[] {
   }).map(({ path }) => path);
 }
 
-/** The directories that an item uses. They are on its own host. */
+/** Returns the directories that an item uses, which are always on the item's host. */
 function directoriesOf({ relations }: Item, nodes: ReadonlySet<string>) {
   return relations.flatMap(({ side, other: { id, properties, attributes } }) => {
     const path = attributes.path ?? properties.path;

@@ -34,48 +34,47 @@ export interface StartFilesParts {
   readonly files: Files;
   readonly processes: Pick<Processes, "run">;
   readonly host: HostFacts;
-  /** Where they all are: `/var/lib/khutulun/boot`. */
+  /** The parent directory of all start files: `/var/lib/khutulun/boot`. */
   readonly directory: string;
   readonly encryption: Pick<HostEncryption, "find">;
-  /** Returns when the value of a secret was set; nothing where there is no such secret. */
+  /** Returns when a secret's value was set, or `undefined` if the secret does not exist. */
   readonly secretSetAt: (ref: SecretRef) => Promise<string | undefined>;
   /** Returns the mount point that must be mounted before a program uses a directory. */
   readonly requiredMount?: (ref: ServiceRef, path: string) => Promise<string | undefined>;
 }
 
-/** Steps that come before those of an item's plugin, and after them. */
+/** Steps that run before and after the steps of an item's plugin. */
 interface Frame {
   readonly before: readonly Step[];
   readonly after: readonly Step[];
 }
 
-/** A secret as a start script opens it, and the file that it is kept in. */
+/** A secret that is stored on disk for a start script. */
 interface KeptSecret extends ScriptSecret {
   readonly file: string;
   readonly through?: readonly string[];
 }
 
 /**
- * Keeps on the host's disk what its programs need to be started by the service manager alone, as at a boot: their secrets, and a
- * script that puts these in place. Agent, state and network may be away by then, and Khutulun may be gone.
- *
- * Each item has a directory of its own. Where the agent supervises by itself there are none: it is there at each start.
+ * Stores the files with which systemd starts an instance without the agent, shared storage or the network: the secrets,
+ * and a script that installs them. Each item has one directory. Hosts without systemd need no start files, because the
+ * agent starts every instance.
  */
 export class StartFiles {
   readonly #parts: StartFilesParts;
-  /** Kept secrets that were found to be of use. */
+  /** Stored secrets that were decrypted successfully. */
   readonly #opened = new Set<string>();
 
   constructor(parts: StartFilesParts) {
     this.#parts = parts;
   }
 
-  /** Returns the same for a host that has no such file yet. */
+  /** Returns a variant that plans for a host without start files. */
   onNewHost(): StartFiles {
     return new StartFiles({ ...this.#parts, files: emptyFiles });
   }
 
-  /** Returns the items, each with what its unit has to say of its start. */
+  /** Adds the boot requirements to each item. */
   describe(items: readonly BuiltItem[], clout: Clout): readonly BuiltItem[] {
     if (this.#parts.host.systemd === "none") return items;
     const checks = readHealthChecks(clout);
@@ -107,8 +106,7 @@ export class StartFiles {
   }
 
   /**
-   * Returns steps of plugins with those that bring and remove start files. What a unit refers to is there before the unit, and
-   * goes after it.
+   * Adds the steps that write and remove start files. The files are written before their unit, and removed after it.
    */
   async around(
     steps: readonly Step[],
@@ -150,12 +148,11 @@ export class StartFiles {
     ];
   }
 
-  /** Whether a path is one of these files. */
   has(path: string): boolean {
     return path.startsWith(`${this.#parts.directory}/`);
   }
 
-  /** Removes an item's files; none is no error. */
+  /** Removes an item's start files, if there are any. */
   async remove(name: string): Promise<void> {
     const { files } = this.#parts;
     const path = this.#directoryOf({ name });
@@ -164,7 +161,7 @@ export class StartFiles {
     await files.removeDirectory(path);
   }
 
-  /** Returns the steps that bring what an item's start lacks, and those that remove what it no longer needs. */
+  /** Returns the steps that write an item's missing start files and remove its unused ones. */
   async #frame(
     item: Item,
     secrets: readonly string[],
@@ -204,7 +201,7 @@ export class StartFiles {
     return { before, after };
   }
 
-  /** Looks once in the agent's life: the host may have another key, or be another machine, since the secret was encrypted. */
+  /** Tests decryption once per agent process, because the host key or the machine may have changed. */
   async #canOpen({ open, through, setAt }: KeptSecret): Promise<boolean> {
     const key = `${open.join(" ")} ${setAt}`;
     if (through === undefined || this.#opened.has(key)) return true;

@@ -32,7 +32,7 @@ const data = { name: "data", metadata: new Map([["khutulun.follows", "host"]]) }
 const cloutWith = (policies: unknown[]) =>
   ({ service: { policies, groups: [] }, vertexes: new Map([["data", data]]) }) as unknown as Clout;
 
-/** A host that can encrypt, or cannot: what is encrypted is its text backwards. */
+/** Creates a host with optional fake encryption, which reverses the text. */
 function host({ canEncrypt = true, systemd = "system" as HostFacts["systemd"] } = {}) {
   const machine = new FakeMachine({ clock: new VirtualClock() });
   const files = new MemoryFiles(machine.disk);
@@ -85,7 +85,7 @@ function host({ canEncrypt = true, systemd = "system" as HostFacts["systemd"] } 
   return { newLife, apply, texts, secret, machine };
 }
 
-/** Has commands run as a database would. */
+/** Wraps a command so that it runs as the database user. */
 const enter = (_built: BuiltItem, argv: readonly string[]) =>
   Promise.resolve({
     argv: ["setpriv", "--reuid=db", ...argv],
@@ -98,7 +98,7 @@ const bringing = [
   "write the start script of db-0",
 ];
 
-Deno.test("around() keeps a secret encrypted, replaces it with its value, and removes it with its instance", async () => {
+Deno.test("a secret is stored encrypted, rewritten if its value changes, and removed with its instance", async () => {
   const { newLife, apply, texts, secret } = host();
   const startFiles = newLife();
   assert.deepEqual(await apply(startFiles, [locked]), bringing);
@@ -118,7 +118,7 @@ Deno.test("around() keeps a secret encrypted, replaces it with its value, and re
   assert.deepEqual(texts(), {});
 });
 
-Deno.test("around() has any user in a container read its secrets after a boot too", async () => {
+Deno.test("the start script makes secrets readable for any user in a container", async () => {
   const { newLife, apply, texts } = host();
   const { properties } = locked.item;
   const types = ["org.khutulun:1.0::Container", "org.khutulun:1.0::Workload"];
@@ -128,7 +128,7 @@ Deno.test("around() has any user in a container read its secrets after a boot to
   assert.doesNotMatch(script, /999/);
 });
 
-Deno.test("around() keeps anew what the host cannot open any more, and looks once in a life", async () => {
+Deno.test("a stored secret that cannot be decrypted is rewritten, and is checked once per agent process", async () => {
   const { newLife, apply, texts, machine } = host();
   const startFiles = newLife();
   await apply(startFiles, [locked]);
@@ -140,14 +140,14 @@ Deno.test("around() keeps anew what the host cannot open any more, and looks onc
   assert.equal(texts()[`${own}/password.encrypted`], "regit");
 });
 
-Deno.test("around() keeps a secret as it is where the host cannot encrypt, for the agent's user alone", async () => {
+Deno.test("a host without encryption stores a secret in plain text with mode 0400", async () => {
   const { newLife, apply, texts, machine } = host({ canEncrypt: false });
   assert.deepEqual(await apply(newLife(), [locked]), bringing);
   assert.equal(texts()[`${own}/password.secret`], "tiger");
   assert.equal(machine.disk.stat(`${own}/password.secret`)!.mode, 0o400);
 });
 
-Deno.test("around() removes the form in which a secret was kept before", async () => {
+Deno.test("a plain-text secret file is removed once the secret is stored encrypted", async () => {
   const { newLife, apply, texts, machine } = host();
   machine.disk.makeDirectory(own, 0o700, true);
   machine.disk.writeNew(`${own}/password.secret`, new TextEncoder().encode("tiger"), 0o400);
@@ -158,7 +158,7 @@ Deno.test("around() removes the form in which a secret was kept before", async (
   assert.deepEqual(Object.keys(texts()).sort(), [`${own}/password.encrypted`, `${own}/start`]);
 });
 
-Deno.test("describe() says what a unit has to say: data and secrets wait for the agent, directories are mounted", () => {
+Deno.test("describe() makes units with data or secrets wait for the agent, and lists their mounts", () => {
   const startFiles = host().newLife();
   const using = (content?: string): Item["relations"] => [{
     side: "source",
@@ -190,7 +190,7 @@ Deno.test("describe() says what a unit has to say: data and secrets wait for the
   assert.equal(bootOf(locked, host({ systemd: "none" }).newLife()), undefined);
 });
 
-Deno.test("around() has a dependent wait at a boot for what has a health check", async () => {
+Deno.test("at boot, a dependent instance waits for the health check of its dependency", async () => {
   const { newLife, apply, texts } = host();
   const policies = [{
     types: ["org.khutulun:1.0::HealthCheck"],

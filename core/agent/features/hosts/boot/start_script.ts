@@ -2,50 +2,48 @@ import { visibleLine } from "../../../../base/mod.ts";
 import { valuesFile } from "../../../services/state/secret_values.ts";
 import { quote } from "../../../engine/execute/shell_quote.ts";
 
-/** What has to be done before a program is started by a service manager that knows nothing of Khutulun. */
+/** The work that a script does before systemd starts an instance. */
 export interface StartScript {
-  /** `redis-0 of shop` */
+  /** For example `redis-0 of shop`. */
   readonly title: string;
   readonly mode: "system" | "user";
   /** Mount points that must be mounted. */
   readonly mounts?: readonly string[];
   readonly secrets?: {
-    /** The directory where the program reads them, and those above it that are the agent's. */
+    /**
+     * The directory from which the instance reads its secrets. `above` lists the parent directories that the agent
+     * owns.
+     */
     readonly directory: string;
     readonly above: readonly string[];
-    /** Whose they are; the manager's own where absent. */
+    /** The owner of the secret files. The default is the user of the systemd manager. */
     readonly user?: string;
-    /** Their permission bits. */
     readonly mode: number;
     readonly each: readonly ScriptSecret[];
-    /** Variables that have the value of a secret themselves. */
+    /** Environment variables that contain a secret's value. */
     readonly values?: readonly (readonly [variable: string, secret: string])[];
   };
-  /** What is to be ready before, at a boot. */
+  /** Dependencies that must be ready first. The script waits for them only at boot. */
   readonly awaited: readonly { readonly item: string; readonly command: readonly string[] }[];
 }
 
 export interface ScriptSecret {
   readonly name: string;
-  /** When its value was set, so that the script tells which one is kept. */
+  /** When the value was set. Identifies the stored version of the secret. */
   readonly setAt: string;
-  /** Writes the value to standard output. */
+  /** The command that prints the value. */
   readonly open: readonly string[];
 }
 
-/** How long a boot waits for what is to be ready before: less than systemd leaves a start (`DefaultTimeoutStartSec=`). */
+/** The timeout for dependencies at boot. It is shorter than systemd's `DefaultTimeoutStartSec=`. */
 const awaitSecondsMax = 60;
 
-/**
- * How long a start lasts that fails for want of a secret or a disk. By then `systemctl status` shows why, and systemd starts it again
- * without ever counting that as too often (`StartLimitBurst=`).
- */
+/** A start that lacks a secret or a disk sleeps this long, so that systemd's retries never hit `StartLimitBurst=`. */
 const retrySeconds = 10;
 
 /**
- * Returns a shell script that does what the agent does before it starts a program: puts secrets where they are read, with the
- * same owner and mode, and waits for what has to be ready. It fails if a data disk is not mounted or a secret cannot be opened. What is there already is
- * left as it is, for the agent keeps it.
+ * Returns a shell script that prepares a start as the agent would: checks the data disks, installs the secrets with the
+ * same owner and mode, and waits for dependencies. Existing secret files are kept, because the agent maintains them.
  */
 export function renderStartScript(script: StartScript): string {
   return [
@@ -60,7 +58,7 @@ export function renderStartScript(script: StartScript): string {
   ].join("\n");
 }
 
-/** Returns the line by which a script opens a secret: one that differs opens another value. */
+/** Returns the script line that installs a secret. The line changes whenever the secret's value changes. */
 export function secretLine({ name, setAt, open }: ScriptSecret): string {
   return `give ${quote(name)} ${open.map(quote).join(" ")} # ${visibleLine(`set ${setAt}`)}`;
 }
@@ -107,10 +105,10 @@ function secretLines(
   ];
 }
 
-/** Has sed put a backslash before what has a meaning between double quotes. */
+/** A sed expression that escapes the characters that are special inside double quotes. */
 const escapeQuoted = 's/[\\\\"$`]/\\\\&/g';
 
-/** Makes the file that `valuesText` describes of the secrets that are in place. */
+/** Builds the environment file from the installed secrets, in the same format as `valuesText`. */
 function valueLines(
   values: NonNullable<NonNullable<StartScript["secrets"]>["values"]>,
 ): string[] {
@@ -131,7 +129,7 @@ function valueLines(
   ];
 }
 
-/** Ends a start that cannot succeed now, and leaves nothing half written: on a full disk that would keep it full. */
+/** Fails the start and removes the partial file, which would keep a full disk full. */
 function giveUpLines(why: string): string[] {
   return [
     `  rm -f "$new"`,

@@ -3,7 +3,7 @@ import { hardValues } from "../../../../../tests/support/fixtures/hard_values.ts
 import { valuesText } from "../../../services/state/secret_values.ts";
 import { renderStartScript, secretLine, type StartScript } from "./start_script.ts";
 
-/** Runs a script as systemd would; returns at its end, or once it has said something. */
+/** Runs a script until it exits or writes to stderr. */
 async function run(path: string): Promise<{ readonly code?: number; readonly said: string }> {
   const child = new Deno.Command("sh", { args: [path], stderr: "piped", stdout: "null" }).spawn();
   const reader = child.stderr.pipeThrough(new TextDecoderStream()).getReader();
@@ -42,7 +42,7 @@ const secretsIn = (folder: string): Partial<StartScript> => ({
   },
 });
 
-Deno.test("renderStartScript() puts secrets where they are read, for their user alone, and leaves what is there", async () => {
+Deno.test("the start script installs secrets with private permissions and keeps existing files", async () => {
   await withScript(secretsIn, async (folder, start) => {
     await Deno.writeTextFile(`${folder}/kept`, "tiger\n\0");
     assert.deepEqual(await start(), { code: 0, said: "" });
@@ -57,7 +57,7 @@ Deno.test("renderStartScript() puts secrets where they are read, for their user 
   });
 });
 
-Deno.test("renderStartScript() keeps a program from starting without its secret, and says so", async () => {
+Deno.test("the start script fails with a message if a secret cannot be opened", async () => {
   await withScript(secretsIn, async (folder, start) => {
     const { code, said } = await start();
     assert.equal(code, undefined);
@@ -66,7 +66,7 @@ Deno.test("renderStartScript() keeps a program from starting without its secret,
   });
 });
 
-Deno.test("renderStartScript() gives variables the values that the agent gives them", async () => {
+Deno.test("the start script sets variables to the same values as the agent", async () => {
   const values = [["PASSWORD", "password"], ["AGAIN", "password"]] as const;
   const withValues = (folder: string): Partial<StartScript> => ({
     secrets: { ...secretsIn(folder).secrets!, values },
@@ -80,12 +80,12 @@ Deno.test("renderStartScript() gives variables the values that the agent gives t
       const variables = values.map(([name, secret]) => ({ name, secret, value }));
       assert.equal(await Deno.readTextFile(`${directory}/values.env`), valuesText(variables));
       assert.equal(Deno.statSync(`${directory}/values.env`).mode! & 0o777, 0o400);
-      await Deno.remove(directory, { recursive: true }); // as a boot does
+      await Deno.remove(directory, { recursive: true }); // simulates a reboot
     }
   });
 });
 
-Deno.test("renderStartScript() lasts long enough for systemd to try again where variables cannot be written", async () => {
+Deno.test("the start script sleeps before failing if it cannot write the variables, so that systemd keeps retrying", async () => {
   const withoutSecret = (folder: string): Partial<StartScript> => ({
     secrets: { ...secretsIn(folder).secrets!, each: [], values: [["PASSWORD", "password"]] },
   });
@@ -97,14 +97,14 @@ Deno.test("renderStartScript() lasts long enough for systemd to try again where 
   });
 });
 
-Deno.test("renderStartScript() waits for nothing but at a boot", async () => {
+Deno.test("the start script waits for dependencies only at boot", async () => {
   const awaited = [{ item: "db-0", command: ["false"] }];
   await withScript(() => ({ awaited }), async (_folder, start) => {
     assert.equal((await start()).code, 0);
   });
 });
 
-Deno.test("secretLine() is one line, whatever the state says of when a secret was set", () => {
+Deno.test("secretLine() stays on one line even if the secret's timestamp contains a newline", () => {
   const line = secretLine({ name: "key", setAt: "now\nrm -rf /", open: ["cat", "/a b"] });
   assert.equal(line, "give key cat '/a b' # set now rm -rf /");
 });

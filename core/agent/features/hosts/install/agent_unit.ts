@@ -1,25 +1,18 @@
-/** What the unit of an agent says. */
 export interface AgentUnitOptions {
   readonly mode: "system" | "user";
-  /** Absolute path of the installed executable. */
   readonly executable: string;
-  /** Arguments after the executable: `seed --mode system …`. */
+  /** The arguments after the executable: `seed --mode system …`. */
   readonly args: readonly string[];
-  /** Mount point or directory of the shared state, absolute. */
+  /** The absolute path of shared storage. */
   readonly state: string;
 }
 
-/** The exit code of `khutulun seed` where the host has left its cluster: that of `AGENT_ALREADY_SEEDED`. */
+/** The exit code of `khutulun seed` if the host has left its cluster (`AGENT_ALREADY_SEEDED`). */
 const exitNotMember = 8;
 
 /**
- * Returns the text of the agent's unit.
- *
- * Short commands (`systemctl`, `podman image rm`) end with the agent. Workloads and long commands have units of their own, which a
- * stop or restart of the agent does not affect.
- *
- * systemd restarts an agent that crashes, however often. It does not restart one whose host was removed from its cluster: the
- * other hosts would refuse it.
+ * Returns the agent's unit. Short commands stop with the agent; workloads and long commands have their own units.
+ * systemd always restarts the agent, unless the host was removed from its cluster.
  */
 export function agentUnit(options: AgentUnitOptions): string {
   const isSystem = options.mode === "system";
@@ -43,9 +36,7 @@ export function agentUnit(options: AgentUnitOptions): string {
 }
 
 /**
- * Returns an installed unit with the lines on its mounts as they are written now, for what an upgrade leaves as it is otherwise.
- *
- * `RequiresMountsFor=` had the agent stop with the mount, and not start again where the file server was back late.
+ * Replaces `RequiresMountsFor=` in an installed unit: it stops the agent with the mount, and never restarts the agent.
  */
 export function renewMounts(
   text: string,
@@ -57,9 +48,8 @@ export function renewMounts(
 }
 
 /**
- * systemd tries to mount the state before it starts the agent, and starts the agent even if that fails. The agent then finds no
- * cluster and ends, and each restart makes systemd try the mount again. Every directory of the path is named, as any of them may
- * be the mount point.
+ * Makes systemd try to mount shared storage before each start of the agent, without requiring success. Every ancestor
+ * of the path is listed, because any of them may be the mount point.
  */
 function mountLines(state: string): string[] {
   const names = state.split("/").filter(Boolean);
@@ -67,7 +57,7 @@ function mountLines(state: string): string[] {
   return units === "" ? [] : [`Wants=${units}`, `After=${units}`];
 }
 
-/** Returns a path as the names of mount units have it (systemd.unit(5), "String escaping for inclusion in unit names"). */
+/** Escapes a path for use in a mount unit's name (systemd.unit(5)). */
 function escapePath(names: readonly string[]): string {
   const escaped = names.map((name) =>
     [...new TextEncoder().encode(name)].map((byte) => {
@@ -78,7 +68,7 @@ function escapePath(names: readonly string[]): string {
   return escaped.replace(/^\./, "\\x2e");
 }
 
-/** Quotes an argument of `ExecStart`, in which `$` begins a variable too (systemd.service(5)). */
+/** Quotes an argument of `ExecStart`, in which `$` also starts a variable (systemd.service(5)). */
 export function quoteArgument(text: string): string {
   return quoteForUnit(text.replaceAll("$", "$$$$"));
 }

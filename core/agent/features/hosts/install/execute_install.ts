@@ -3,19 +3,14 @@ import type { Step } from "../../../../plan/mod.ts";
 import type { Files, Processes } from "../../../../ports/mod.ts";
 import { runStep } from "../../../engine/execute/effects.ts";
 
-/** What carrying out needs of the host. */
 export interface InstallPorts {
   readonly files: Files;
   readonly processes: Processes;
-  /** The host's name, for problems. */
+  /** The host name for error messages. */
   readonly host: string;
 }
 
-/**
- * Carries out the steps of an installation in their order; `say` is told each, and what it does, before it is done.
- *
- * It stops at the first that fails, with a `ProblemError`. Doing it all again is harmless, and goes on from there.
- */
+/** Runs installation steps in order, and reports each step first. Throws at the first failure; a rerun is safe. */
 export async function executeInstall(
   steps: readonly Step[],
   ports: InstallPorts,
@@ -37,7 +32,7 @@ export async function executeInstall(
   }
 }
 
-/** Nobody tries an installation again by itself, as the agent does with the steps of services. */
+/** Replaces the default fix, which promises an automatic retry. Nothing retries an installation. */
 function withFix(error: unknown, step: Step): unknown {
   if (!(error instanceof ProblemError)) return error;
   const argv = "exec" in step.do ? step.do.exec.argv : [];

@@ -4,7 +4,7 @@ import { FakeMachine, FakeProcesses, MemoryFiles, VirtualClock } from "../../../
 import { executeInstall } from "./execute_install.ts";
 import { installSteps } from "./install_steps.ts";
 
-/** Installs for alice where one command is refused, and returns the fix that she is told. */
+/** Installs for alice with one failing command, and returns the suggested fix. */
 async function fixWhere(refused: "loginctl" | "mv"): Promise<string | undefined> {
   const machine = new FakeMachine({ clock: new VirtualClock(), systemd: "user" });
   const refuse = () => ({ exit: 1, stderr: "Access denied\n" });
@@ -33,13 +33,13 @@ async function fixWhere(refused: "loginctl" | "mv"): Promise<string | undefined>
   }
 }
 
-Deno.test("executeInstall() names the command for root where a user may not linger by the own word", async () => {
+Deno.test("executeInstall() suggests the command for root if the user may not enable lingering", async () => {
   assert.equal(
     await fixWhere("loginctl"),
     "Run, as root: loginctl enable-linger alice; then run this again",
   );
 });
 
-Deno.test("executeInstall() promises no agent that tries again", async () => {
+Deno.test("executeInstall() asks for a rerun instead of promising an automatic retry", async () => {
   assert.equal(await fixWhere("mv"), "Fix that, then run this again: it continues from there");
 });

@@ -8,34 +8,28 @@ import {
   unitName,
 } from "./installed_paths.ts";
 
-/** What is installed, and where. */
 export interface InstallOptions {
   readonly mode: "system" | "user";
-  /** Absolute path of the one file that runs now. */
+  /** The absolute path of the running executable. */
   readonly executable: string;
-  /** The user's home; for `user` mode. */
+  /** The user's home directory, for `user` mode. */
   readonly home: string;
-  /** Absolute path of the shared state. */
+  /** The absolute path of shared storage. */
   readonly state: string;
-  /** What `seed` was told besides mode and state. */
+  /** The arguments of `seed` other than the mode and the state. */
   readonly seedArgs: readonly string[];
-  /** Whether the user's manager outlives the last session; for `user` mode. */
+  /** Whether the user's systemd manager keeps running after logout, for `user` mode. */
   readonly isLingering: boolean;
-  /** Who installs it. */
   readonly userName: string;
-  /** What `systemctl` needs besides the usual environment. */
+  /** Extra environment variables for `systemctl`. */
   readonly environment: Readonly<Record<string, string>>;
-  /** The executable of the agent that is installed already, where there is one. */
+  /** The executable of the currently installed agent, if any. */
   readonly replaced?: string;
 }
 
 const stepMsMax = 60_000;
 
-/**
- * Returns the steps that install the agent and start it. Doing it again with other options changes the unit.
- *
- * Nothing here touches a unit of a service.
- */
+/** Returns the steps that install and start the agent. A rerun updates the agent's unit, and never touches services. */
 export function installSteps(options: InstallOptions): Step[] {
   const { mode, home, executable, state } = options;
   const paths = installedPaths(mode, home, executable);
@@ -49,7 +43,7 @@ export function installSteps(options: InstallOptions): Step[] {
   if (mode === "user" && !options.isLingering) {
     steps.push(
       step("linger", "keep the user's units running after logout", {
-        // Without a name it would be the user of the login session, who is another one after `su`.
+        // Without a name, loginctl uses the login session's user, which is the wrong user after `su`.
         argv: ["loginctl", "enable-linger", options.userName],
       }),
     );
@@ -69,8 +63,7 @@ export function installSteps(options: InstallOptions): Step[] {
 }
 
 /**
- * Returns the steps that put this executable in the place of the installed one and restart the agent, with its unit as it
- * is, or as `unit` says.
+ * Returns the steps that replace the executable and restart the agent. The unit is rewritten only if `unit` is given.
  */
 export function upgradeSteps(
   options: Pick<InstallOptions, "mode" | "home" | "environment" | "executable" | "replaced">,
@@ -87,10 +80,7 @@ export function upgradeSteps(
   ]);
 }
 
-/**
- * Once the agent runs a package's file, the copy that it ran before goes: shells would find it first, and no package upgrades
- * it.
- */
+/** Removes the old copy once the agent runs the packaged executable. The copy would shadow the package in `PATH`. */
 function replacedSteps(
   { mode, home, replaced }: Pick<InstallOptions, "mode" | "home" | "replaced">,
   { executable }: InstalledPaths,
@@ -100,7 +90,7 @@ function replacedSteps(
   return [removing("replaced", "remove the executable that the package replaces", copy)];
 }
 
-/** The file is replaced by a rename: who runs the old one keeps it. */
+/** Replaces the executable by a rename, so that running processes keep the old file. */
 function copySteps(from: string, to: string): Step[] {
   if (from === to) return [];
   const temporary = `${to}.new`;
@@ -112,10 +102,7 @@ function copySteps(from: string, to: string): Step[] {
   ];
 }
 
-/**
- * Returns the steps that take the agent away. Services, state and the host's own files stay as they are, and so does an
- * executable that belongs to a package.
- */
+/** Returns the steps that remove the agent. Services, shared storage, local files and a packaged executable stay. */
 export function uninstallSteps(
   options: Pick<InstallOptions, "mode" | "home" | "environment" | "replaced">,
 ): Step[] {
@@ -170,7 +157,7 @@ export function step(key: string, why: string, exec: ExecEffect): Step {
   };
 }
 
-/** Each step needs the one before. */
+/** Makes each step depend on the previous step. */
 export function inOrder(steps: readonly Step[]): Step[] {
   return steps.map((each, at) => at === 0 ? each : { ...each, needs: [steps[at - 1].key] });
 }

@@ -47,12 +47,12 @@ Deno.test("installSteps() copies the executable, writes the unit and starts the 
   ]);
 });
 
-Deno.test("installSteps() leaves the executable alone where it is in its place already", () => {
+Deno.test("installSteps() does not copy an executable that is already at the installation path", () => {
   const lines = linesOf(installSteps({ ...system, executable: "/usr/local/bin/khutulun" }));
   assert.equal(lines[0], "write /etc/systemd/system/khutulun.service");
 });
 
-Deno.test("installSteps() has the agent run a package's file where it is, and removes the copy that it ran before", () => {
+Deno.test("installSteps() runs a packaged executable in place and removes the old copy", () => {
   for (const options of [system, user]) {
     const packaged = { ...options, executable: "/usr/bin/khutulun" };
     const copy = installedPaths(options.mode, options.home).executable;
@@ -75,7 +75,7 @@ Deno.test("installSteps() has the agent run a package's file where it is, and re
   }
 });
 
-Deno.test("installSteps() makes a user linger who does not, and speaks to the user's manager", () => {
+Deno.test("installSteps() in user mode enables lingering and uses systemctl --user", () => {
   const lines = linesOf(installSteps(user));
   assert.deepEqual(lines.slice(2), [
     "loginctl enable-linger alice",
@@ -96,7 +96,7 @@ Deno.test("installSteps() orders each step after the one before", () => {
   ]);
 });
 
-Deno.test("uninstallSteps() takes away what installSteps() made, and nothing else", () => {
+Deno.test("uninstallSteps() removes exactly the files that installSteps() created", () => {
   assert.deepEqual(linesOf(uninstallSteps(system)), [
     "systemctl disable --now khutulun.service",
     "remove /etc/systemd/system/khutulun.service",
@@ -117,7 +117,7 @@ Deno.test("upgradeSteps() replaces the executable and leaves the agent's unit as
   ]);
 });
 
-Deno.test("agentUnit() is a unit that a person would have written", () => {
+Deno.test("agentUnit() renders the expected unit text", () => {
   const text = agentUnit({
     mode: "system",
     executable: "/usr/local/bin/khutulun",
@@ -146,7 +146,7 @@ WantedBy=multi-user.target
   );
 });
 
-Deno.test("agentUnit() names mounts as systemd does, and none to a manager that mounts nothing", () => {
+Deno.test("agentUnit() escapes mount unit names like systemd, and lists none in user mode", () => {
   const unit = { executable: "/khutulun", args: ["seed"], state: "/srv/.a b-ü%/x" } as const;
   const text = agentUnit({ ...unit, mode: "system" });
   // As systemd-escape --path prints them.
@@ -156,7 +156,7 @@ Deno.test("agentUnit() names mounts as systemd does, and none to a manager that 
   assert.doesNotMatch(agentUnit({ ...unit, mode: "user" }), /mount/i);
 });
 
-Deno.test("quoteArgument() keeps systemd from reading what is not meant for it", () => {
+Deno.test("quoteArgument() escapes the characters that systemd would interpret", () => {
   const cases: [string, string][] = [
     ["plain-1/2:3", "plain-1/2:3"],
     ["50%", "50%%"],

@@ -1,30 +1,24 @@
 import { gateUnitName } from "../boot/gate_unit.ts";
 import { quoteArgument } from "./agent_unit.ts";
 
-/** Where things are, once installed. */
 export interface InstalledPaths {
   readonly executable: string;
   readonly unit: string;
-  /** The unit that programs wait for at a boot. */
+  /** The unit of the boot gate. */
   readonly gate: string;
-  /** The link by which the agent starts at a boot. */
+  /** The symlink that enables the agent's unit at boot. */
   readonly enabled: string;
 }
 
-/** The unit of an installed agent, in whichever manager. */
+/** The name of the agent's unit, in both system and user mode. */
 export const unitName = "khutulun.service";
 
 /**
- * Where a package has the program. The agent runs it from there: a copy in another place would start the old version again
- * after an upgrade of the package.
+ * The agent runs a packaged executable in place, because a copy would stay at the old version after a package upgrade.
  */
 export const packagedExecutable = "/usr/bin/khutulun";
 
-/**
- * Returns where an agent of this mode is installed. A host, or a user, has one.
- *
- * @param program The file that installs the agent, or that its unit runs: one of a package stays where it is.
- */
+/** Returns the installation paths for a mode. If `program` is the packaged executable, it is used in place. */
 export function installedPaths(
   mode: "system" | "user",
   home: string,
@@ -41,12 +35,12 @@ export function installedPaths(
   };
 }
 
-/** Returns which of the places that an agent is installed in its unit names; nothing for any other. */
+/** Returns the executable that a unit starts, or `undefined` if it is not at a known installation path. */
 export function programOf(unit: string, mode: "system" | "user", home: string): string | undefined {
   return placesOf(mode, home).find((each) => unit.includes(startLine(each)));
 }
 
-/** Returns the text of a unit with the executable in its new place, where it names one of ours. */
+/** Replaces the executable in a unit's `ExecStart`, if the old executable is known. */
 export function renewProgram(unit: string, before: string | undefined, now: string): string {
   return before === undefined ? unit : unit.replace(startLine(before), () => startLine(now));
 }

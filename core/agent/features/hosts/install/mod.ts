@@ -1,8 +1,9 @@
 /**
- * Installing the agent on its host: one file, one unit.
+ * The installer: installs, upgrades and removes the agent's systemd unit, and configures the host's DNS resolver. It
+ * runs in the CLI process, and never touches a service.
  *
- * An installation is a list of the same steps that services are made of, so that it can be printed, and repeated. It never
- * touches a service: those have units of their own.
+ * `planInstall` turns an `InstallRequest` and `InstallFacts` into printable, repeatable steps, and `executeInstall`
+ * runs them.
  */
 export { agentUnit, type AgentUnitOptions } from "./agent_unit.ts";
 export { type InstallFacts, type InstallRequest, planInstall } from "./plan_install.ts";

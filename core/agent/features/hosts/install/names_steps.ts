@@ -1,22 +1,19 @@
 import type { Step } from "../../../../plan/mod.ts";
 import { inOrder, step, systemctl, writing } from "./install_steps.ts";
 
-/** The programs of a host that resolve names for all others, and can be told of one more zone. */
+/** The local DNS resolvers that can forward a zone to the agent. */
 export type HostResolver = "resolved" | "dnsmasq";
 
-/** What a host says of how its programs resolve names; a file that is not there is empty. */
+/** The host's DNS configuration. A missing file is an empty string. */
 export interface ResolverFacts {
-  /** `/etc/resolv.conf` */
   readonly resolvConf: string;
-  /** `/etc/nsswitch.conf` */
   readonly nsswitch: string;
-  /** Whether systemd-resolved runs. */
   readonly hasResolved: boolean;
-  /** Whether there is a directory for what dnsmasq is told. */
+  /** Whether dnsmasq's configuration directory exists. */
   readonly hasDnsmasq: boolean;
 }
 
-/** What is written so that a host resolves names of the cluster. */
+/** The file that makes each resolver forward the cluster's zone. */
 export const namesPaths: Readonly<Record<HostResolver, string>> = {
   resolved: "/etc/systemd/system/khutulun-names.service",
   dnsmasq: "/etc/dnsmasq.d/khutulun.conf",
@@ -24,15 +21,15 @@ export const namesPaths: Readonly<Record<HostResolver, string>> = {
 
 const unit = "khutulun-names.service";
 const link = "khutulun0";
-/** Of that link alone: a resolver passes over links without an address. Containers ask the host's resolver there. */
+/** systemd-resolved ignores a link without an address. Containers also send their DNS queries to this address. */
 const linkAddress = "169.254.53.53";
-/** Has systemd-resolved answer there too: its usual address is one that containers have themselves. */
+/** Makes systemd-resolved listen on `linkAddress`, because containers cannot reach the host's loopback address. */
 const resolvedPath = "/etc/systemd/resolved.conf.d/khutulun.conf";
-/** Where the agent answers. */
+/** The address of the agent's DNS server. */
 const agent = { host: "127.0.0.1", port: 7953 };
 const environment = { mode: "system", environment: {} } as const;
 
-/** Returns which resolver the programs of a host ask; nothing where that is another one, or one elsewhere. */
+/** Returns the resolver that the host uses, or `undefined` if it is unsupported or remote. */
 export function chooseResolver(facts: ResolverFacts): HostResolver | undefined {
   const servers = [...facts.resolvConf.matchAll(/^\s*nameserver\s+(\S+)/gm)].map(([, it]) => it);
   const isStub = servers.some((each) => each === "127.0.0.53" || each === "127.0.0.54");
@@ -42,17 +39,15 @@ export function chooseResolver(facts: ResolverFacts): HostResolver | undefined {
   return facts.hasDnsmasq && isLocal ? "dnsmasq" : undefined;
 }
 
-/** Whether a container of which this is the unit asks the resolver of its host, and so needs the link. */
+/** Whether a container's unit uses the host's resolver, and therefore needs the link address. */
 export function asksHost(unitText: string): boolean {
   return unitText.includes(`--dns=${linkAddress}`);
 }
 
 /**
- * Returns the steps after which a host asks its agent for the names of one zone, and for no others: those resolve as before,
- * also while the agent is down. The last one checks it.
+ * Returns the steps that forward one DNS zone to the agent and test it. Other names resolve even if the agent is down.
  *
- * @param host This host's own name.
- * @param isOpen Whether containers can ask the host: no firewall is known to keep them from it.
+ * @param isOpen No known firewall blocks DNS queries from containers to the host.
  */
 export function namesSteps(
   resolver: HostResolver,
@@ -102,10 +97,10 @@ const answerSteps = [
 ];
 
 /**
- * Returns the steps that take back what `namesSteps` did.
+ * Returns the steps that undo `dnsSteps`.
  *
- * @param isAsked Whether containers ask the host: then the link stays, and the host's resolver answers there. Without it they would
- * resolve no name at all until they are restarted.
+ * @param isAsked Containers use the host's resolver. The address then stays, or they could resolve no name until they
+ * restart.
  */
 export function noNamesSteps(resolver: HostResolver, isAsked: boolean): Step[] {
   const forget = (why: string): Step => ({
@@ -113,7 +108,7 @@ export function noNamesSteps(resolver: HostResolver, isAsked: boolean): Step[] {
     do: { remove: { path: namesPaths[resolver] } },
   });
   if (resolver === "dnsmasq") {
-    // One that was removed, or does not run, has nothing to forget.
+    // dnsmasq may be uninstalled or stopped, which is no error.
     const restart = { ...systemctl(environment, ["try-restart", "dnsmasq"]), okExit: [0, 5] };
     return inOrder([
       forget("remove that file of dnsmasq"),
@@ -143,14 +138,13 @@ export function noNamesSteps(resolver: HostResolver, isAsked: boolean): Step[] {
   ]);
 }
 
-/** Where dnsmasq is to drop private addresses that others answer (`stop-dns-rebind`), those of this zone are meant to be private. */
+/** `rebind-domain-ok` exempts the zone from `stop-dns-rebind`, which would drop its private addresses. */
 function dnsmasqConfig(zone: string): string {
   return `server=/${zone}/${agent.host}#${agent.port}\nrebind-domain-ok=/${zone}/\n`;
 }
 
 /**
- * A link of its own, as systemd-resolved asks the server of a link for the names of its domains alone. A server in its own
- * configuration would be asked for every name.
+ * Uses a dummy link, because systemd-resolved sends every query to a global server but only matching ones to a link's.
  */
 function zoneCommands(zone: string): string[] {
   return [
@@ -164,10 +158,10 @@ function zoneCommands(zone: string): string[] {
   ];
 }
 
-/** The address alone, which needs no link of its own: the kernel may have none of that type. */
+/** Adds the address to the loopback interface, because the kernel may not support dummy links. */
 const addressCommands = [`ExecStart=ip address replace ${linkAddress}/32 dev lo`];
 
-/** Returns the unit. A restart ends what another version of it has begun: systemd then goes by the new text. */
+/** The stop commands undo every variant of the unit, because a restart runs the stop commands of the new text. */
 function namesUnit(
   description: string,
   more: readonly string[],

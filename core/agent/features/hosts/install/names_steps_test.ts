@@ -20,7 +20,7 @@ function linesOf(steps: readonly Step[]): string[] {
   });
 }
 
-Deno.test("chooseResolver() finds the one that the host's programs ask, not one that is merely there", () => {
+Deno.test("chooseResolver() picks the resolver that the host uses, not one that is only installed", () => {
   const cases: [string, string, HostResolver | undefined][] = [
     [stub, usual, "resolved"],
     ["nameserver 10.0.0.1\n", "hosts: files resolve [!UNAVAIL=return] dns\n", "resolved"],
@@ -38,7 +38,7 @@ Deno.test("chooseResolver() finds the one that the host's programs ask, not one 
   }
 });
 
-Deno.test("namesSteps() tells the resolver of one zone, and checks that it answers", () => {
+Deno.test("dnsSteps() forwards one zone to the agent and tests a lookup", () => {
   const steps = namesSteps("resolved", zone, "alpha", true);
   assert.deepEqual(linesOf(steps), [
     "write /etc/systemd/resolved.conf.d/khutulun.conf",
@@ -91,7 +91,7 @@ WantedBy=multi-user.target
   ]);
 });
 
-Deno.test("noNamesSteps() takes back what namesSteps() did", () => {
+Deno.test("removeDnsSteps() undoes dnsSteps()", () => {
   assert.deepEqual(linesOf(noNamesSteps("resolved", false)), [
     "systemctl disable --now khutulun-names.service",
     "remove /etc/systemd/system/khutulun-names.service",
@@ -105,7 +105,7 @@ Deno.test("noNamesSteps() takes back what namesSteps() did", () => {
   ]);
 });
 
-Deno.test("noNamesSteps() leaves the address where containers ask", () => {
+Deno.test("removeDnsSteps() keeps the resolver address if containers use it", () => {
   const unit = "ExecStart=podman run --name web --dns=169.254.53.53 web:1";
   assert.equal(asksHost(unit), true);
   const steps = noNamesSteps("resolved", asksHost(unit));

@@ -7,53 +7,50 @@ import { type HostResolver, namesSteps, noNamesSteps } from "./names_steps.ts";
 import { installedPaths, programOf, renewProgram } from "./installed_paths.ts";
 import { installSteps, uninstallSteps, upgradeSteps } from "./install_steps.ts";
 
-/** What a person asked for. */
 export type InstallRequest =
   | {
     readonly kind: "install";
-    /** Absolute path of the shared state, where a person chose one. */
+    /** The absolute path of shared storage, if the user chose one. */
     readonly state?: string;
     readonly name?: string;
     readonly address?: string;
-    /** The command that runs the agent without installing it: what follows the program's name. */
+    /** The arguments that run the agent in the foreground instead. */
     readonly foreground?: string;
   }
   | { readonly kind: "upgrade" }
   | { readonly kind: "uninstall" }
-  /** Has the host resolve names of services. */
+  /** Makes the host resolve the DNS names of services. */
   | { readonly kind: "names"; readonly cluster: string; readonly host: string }
   | { readonly kind: "no-names" };
 
-/** What has to be known of the host and of the program that runs. */
 export interface InstallFacts {
   readonly mode: "system" | "user";
   readonly home: string;
-  /** Where the shared state is where nobody chose. */
+  /** The default path of shared storage. */
   readonly usualState: string;
-  /** The state of the cluster that the host is of already. */
+  /** The path of shared storage, if the host already belongs to a cluster. */
   readonly knownState?: string;
-  /** Where that is said of which cluster the host is, and where its keys are. */
+  /** The shell command that deletes the host's cluster membership and keys. */
   readonly places: { readonly config: string; readonly own: string };
-  /** Whether there is a cluster in a state. */
+  /** Whether a directory holds a cluster's state. */
   readonly isClusterIn: (state: string) => boolean;
-  /** What a person types to run this program. */
+  /** The command with which the user runs this program. */
   readonly program: string;
-  /** The one file that runs; absent in a checkout. */
+  /** The running executable. Absent in a source checkout. */
   readonly executable?: string;
-  /** The text of the agent's unit, where there is one already. */
+  /** The text of the installed unit, if any. */
   readonly installedUnit?: string;
   readonly isLingering: boolean;
-  /** What resolves names for the programs of the host, where it can be told of others. */
+  /** The host's DNS resolver, if it is supported. */
   readonly resolver?: HostResolver;
-  /** Whether containers can ask this host for names: no firewall is known to keep them from it. */
+  /** No known firewall blocks DNS queries from containers to this host. */
   readonly isOpenToContainers: boolean;
-  /** Whether containers here ask it. */
+  /** Whether containers use this host's resolver. */
   readonly isAskedByContainers: boolean;
-  /** What was told of the names of services. */
+  /** The resolvers that already forward the cluster's zone. */
   readonly named: readonly HostResolver[];
-  /** Who runs this. */
   readonly userName: string;
-  /** The manager that is to run the agent, or why there is none. */
+  /** The systemd manager that will run the agent, or the reason why there is none. */
   readonly manager:
     | { readonly kind: "none"; readonly problem: Problem }
     | {
@@ -62,7 +59,7 @@ export interface InstallFacts {
     };
 }
 
-/** Returns the steps that do what was asked; fails with `AGENT_INSTALL` where it cannot be done here. */
+/** Returns the steps for a request. Fails with `AGENT_INSTALL` if the request is impossible on this host. */
 export function planInstall(request: InstallRequest, facts: InstallFacts): Step[] {
   const { mode, home, manager } = facts;
   const paths = installedPaths(mode, home);
@@ -156,7 +153,7 @@ function planNames(
   return namesSteps(resolver, new Zone(cluster).name, host, isOpenToContainers);
 }
 
-/** Returns the installed unit with what has to be written otherwise now; nothing where it may stay as it is. */
+/** Returns the updated text of the installed unit, or `undefined` if the unit needs no change. */
 function renewedUnit(
   { mode, home, executable, installedUnit = "", knownState }: InstallFacts,
   replaced: string | undefined,

@@ -26,19 +26,19 @@ function unitOf(request: InstallRequest, differing: Partial<InstallFacts>): stri
     .map((step) => "write" in step.do ? step.do.write.text : "").join("");
 }
 
-Deno.test("planInstall() gives the unit what seed was told", () => {
+Deno.test("planInstall() passes the seed options to the unit", () => {
   const text = unitOf(install, { installedUnit: undefined });
   assert.match(text, /ExecStart=.* seed --mode system --state \/mnt\/khutulun --name shop\n/);
 });
 
-Deno.test("planInstall() keeps the state of the host's cluster, wherever that has moved to", () => {
+Deno.test("planInstall() uses the known state directory unless another is given", () => {
   const known = { knownState: "/srv/shop" };
   assert.match(unitOf(install, known), /--state \/srv\/shop /);
   const moved: InstallRequest = { kind: "install", state: "/srv/moved" };
   assert.match(unitOf(moved, known), /--state \/srv\/moved\n/);
 });
 
-Deno.test("planInstall() says why it cannot be done here, and what would mend it", () => {
+Deno.test("planInstall() reports the reason and the fix if the installation is impossible", () => {
   const noSystemd = problem("PLATFORM_NO_SYSTEMD", {
     what: "No",
     why: "systemd is not the init",
@@ -73,7 +73,7 @@ Deno.test("planInstall() says why it cannot be done here, and what would mend it
   }
 });
 
-Deno.test("planInstall() has an agent of an earlier version start without its mount too, at the next upgrade", () => {
+Deno.test("an upgrade replaces RequiresMountsFor= in the unit of an older agent", () => {
   const agent = { mode: "system", executable: "/khutulun", args: ["seed"] } as const;
   const now = agentUnit({ ...agent, state: "/mnt/khutulun" });
   const before = now.replace(/^Wants=mnt.*\nAfter=mnt.*$/m, "RequiresMountsFor=/mnt/khutulun") +
@@ -90,7 +90,7 @@ Deno.test("planInstall() has an agent of an earlier version start without its mo
   assert.deepEqual(upgraded(before, "/srv/other"), []);
 });
 
-Deno.test("planInstall() has the unit run the file that upgrades the agent: a package's, or a copy", () => {
+Deno.test("an upgrade points the unit at the new executable, whether packaged or copied", () => {
   const copied = agentUnit({
     mode: "system",
     executable: "/usr/local/bin/khutulun",
@@ -109,12 +109,12 @@ Deno.test("planInstall() has the unit run the file that upgrades the agent: a pa
   assert.equal(upgraded(edited, "/usr/bin/khutulun"), undefined);
 });
 
-Deno.test("planInstall() can take the agent away by a checkout too", () => {
+Deno.test("planInstall() can uninstall from a source checkout", () => {
   const steps = planInstall({ kind: "uninstall" }, { ...facts, executable: undefined });
   assert.equal(steps.length, 6);
 });
 
-Deno.test("planInstall() has names go with the agent, and asks for a resolver that can be told", () => {
+Deno.test("planInstall() removes the DNS setup on uninstall, and requires a supported resolver", () => {
   const names: InstallRequest = { kind: "names", cluster: "home", host: "alpha" };
   const count = (request: InstallRequest, differing: Partial<InstallFacts>) =>
     planInstall(request, { ...facts, ...differing }).length;

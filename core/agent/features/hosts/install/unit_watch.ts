@@ -2,41 +2,34 @@ import { type Problem, problem } from "../../../../base/mod.ts";
 import type { CommandResult, Processes } from "../../../../ports/mod.ts";
 import { unitName } from "./installed_paths.ts";
 
-/** Which agent's unit is looked at. */
 export interface UnitWatchOptions {
   readonly processes: Pick<Processes, "run">;
   readonly host: string;
   readonly mode: "system" | "user";
-  /** What `systemctl` needs besides the usual environment. */
+  /** Extra environment variables for `systemctl`. */
   readonly environment: Readonly<Record<string, string>>;
 }
 
-/** How the unit is, as `systemctl show` tells it. */
 interface UnitCondition {
   readonly active: string;
   readonly result: string;
-  /** How often systemd has started it again by itself. */
+  /** The number of automatic restarts. */
   readonly restarts: number;
-  /** The last main process: how it ended, and which it was. */
+  /** The exit reason and pid of the last main process. */
   readonly exitCode: number;
   readonly exitStatus: number;
   readonly pid: number;
 }
 
-/**
- * An agent that has ended this often since it was started does not come up by itself. Its unit never counts as failed, for
- * systemd is told to start it again however often it ends.
- */
+/** This many exits count as a failed start. The unit itself never fails, because systemd restarts it without limit. */
 const endsMax = 3;
 
 const linesShown = 10;
 const commandMsMax = 10_000;
 
 /**
- * Returns a function that looks at the agent's unit, right after it was started, and returns the problem as soon as it is
- * evident that it does not come up: with the last words of the agent. It returns nothing while it may yet.
- *
- * The unit goes on as it was: systemd tries again.
+ * Returns a poll function for a newly started agent. The function returns a problem with the agent's last log lines
+ * once the start has clearly failed. It does not stop the unit.
  */
 export function watchAgentUnit(options: UnitWatchOptions): () => Promise<Problem | undefined> {
   let first: UnitCondition | undefined;
@@ -46,7 +39,7 @@ export function watchAgentUnit(options: UnitWatchOptions): () => Promise<Problem
     if (now === undefined) return undefined;
     first ??= now;
     const isOver = now.active === "failed" || now.active === "inactive";
-    // While the next one runs, nothing is told of how the last one ended.
+    // Remember the exit status, because systemd clears it while the next process runs.
     if (now.exitCode !== 0 || isOver) ended = now;
     const ends = now.restarts - first.restarts;
     if (ended === undefined || !isOver && ends < endsMax) return undefined;
@@ -64,7 +57,7 @@ export function watchAgentUnit(options: UnitWatchOptions): () => Promise<Problem
   };
 }
 
-/** Tells whether the agent's unit runs, or is about to: after a boot it waits for the network and for the state. */
+/** Whether the agent's unit is running or about to start. After a boot it waits for the network and shared storage. */
 export async function isUnitStarting(options: UnitWatchOptions): Promise<boolean> {
   const argv = systemctl(options, ["show", "--property=ActiveState,Job", unitName]);
   const { exit, stdout } = await run(options, argv);
@@ -75,7 +68,7 @@ async function readCondition(options: UnitWatchOptions): Promise<UnitCondition |
   const properties = "ActiveState,Result,NRestarts,ExecMainCode,ExecMainStatus,ExecMainPID";
   const argv = systemctl(options, ["show", `--property=${properties}`, unitName]);
   const { exit, stdout } = await run(options, argv);
-  if (exit !== 0) return undefined; // whoever waits has a deadline of its own
+  if (exit !== 0) return undefined; // the caller has its own timeout
   const values = new Map(
     stdout.trim().split("\n").map((line) => {
       const [name, ...value] = line.split("=");
@@ -93,7 +86,7 @@ async function readCondition(options: UnitWatchOptions): Promise<UnitCondition |
   };
 }
 
-/** `ExecMainCode` is that of waitid(2): 1 for an exit, 2 and 3 for a signal. */
+/** `ExecMainCode` follows waitid(2): 1 for an exit, 2 and 3 for a signal. */
 function howItEnded({ result, exitCode, exitStatus }: UnitCondition, ends: number): string {
   const times = ends > 1 ? `${ends} times, the last time ` : "";
   if (exitCode === 1) return `It ended ${times}with exit code ${exitStatus}`;
@@ -101,10 +94,7 @@ function howItEnded({ result, exitCode, exitStatus }: UnitCondition, ends: numbe
   return `Its unit has stopped (${result || "no result"})`;
 }
 
-/**
- * Returns the end of what the last main process said. It is asked for by its pid: of a line whose process had ended before
- * it was taken in, the journal does not know the unit.
- */
+/** Returns the last log lines by pid, because the journal cannot attribute lines of an exited process to the unit. */
 async function lastWords(options: UnitWatchOptions, pid: number): Promise<string> {
   if (pid === 0) return "";
   const argv = ["journalctl", "--boot", "--output=cat", "--quiet", "--no-pager"];

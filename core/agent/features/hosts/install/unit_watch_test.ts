@@ -6,13 +6,13 @@ import { isUnitStarting, watchAgentUnit } from "./unit_watch.ts";
 interface Seen {
   readonly active?: string;
   readonly restarts?: number;
-  /** As waitid(2) has it: 1 for an exit, 2 for a signal. */
+  /** As in waitid(2): 1 for an exit, 2 for a signal. */
   readonly code?: number;
   readonly status?: number;
   readonly pid?: number;
 }
 
-/** Looks once for each condition, and returns what came of each look, and what was run. */
+/** Polls once per unit status, and returns the results and the commands that ran. */
 async function look(seen: readonly (Seen | "silent")[], mode: "system" | "user" = "system") {
   const lines: string[] = [];
   const left = [...seen];
@@ -39,9 +39,9 @@ function answer(stdout: string, exit = 0): Promise<CommandResult> {
   return Promise.resolve({ exit, stdout, stderr: "", truncated: false });
 }
 
-Deno.test("watchAgentUnit() waits while the agent may yet come up", async () => {
+Deno.test("watchAgentUnit() reports no problem while the agent may still start", async () => {
   const { problems, lines } = await look([
-    { active: "activating", restarts: 7 }, // of an earlier life
+    { active: "activating", restarts: 7 }, // restarts from before the installation
     { active: "active", restarts: 8 },
     "silent",
     { active: "activating", restarts: 9 },
@@ -50,7 +50,7 @@ Deno.test("watchAgentUnit() waits while the agent may yet come up", async () => 
   assert.ok(lines.every((line) => line.startsWith("systemctl show ")));
 });
 
-Deno.test("watchAgentUnit() tells of an agent that ends again and again, with its last words", async () => {
+Deno.test("watchAgentUnit() reports a crash-looping agent with its last log lines", async () => {
   const { problems: [, problem], lines } = await look([{ restarts: 1 }, { restarts: 4, pid: 99 }]);
   assert.equal(problem?.code, "AGENT_UNIT_FAILED");
   assert.equal(
@@ -62,7 +62,7 @@ Deno.test("watchAgentUnit() tells of an agent that ends again and again, with it
   assert.match(lines.at(-1)!, /^journalctl .* _PID=99$/);
 });
 
-Deno.test("watchAgentUnit() tells at once of a unit that nobody starts again", async () => {
+Deno.test("watchAgentUnit() reports a failed unit at once", async () => {
   const { problems: [problem], lines } = await look(
     [{ active: "failed", code: 2, status: 9 }],
     "user",
@@ -72,10 +72,10 @@ Deno.test("watchAgentUnit() tells at once of a unit that nobody starts again", a
   assert.match(lines[0], /^systemctl --user show /);
 });
 
-Deno.test("watchAgentUnit() tells how the last one ended while the next one runs", async () => {
+Deno.test("watchAgentUnit() reports the previous exit status while the next process runs", async () => {
   const { problems, lines } = await look([
     { restarts: 0, code: 0, pid: 7 },
-    { restarts: 3, code: 0, pid: 10 }, // none was seen that has ended
+    { restarts: 3, code: 0, pid: 10 }, // no exit has been observed yet
     { restarts: 3, status: 5, pid: 10 },
     { restarts: 4, code: 0, pid: 11 },
   ]);
@@ -85,20 +85,20 @@ Deno.test("watchAgentUnit() tells how the last one ended while the next one runs
   assert.match(lines.at(-1)!, /_PID=10$/);
 });
 
-Deno.test("watchAgentUnit() says nothing of words where no process has run", async () => {
+Deno.test("watchAgentUnit() reads no log if no process has run", async () => {
   const { problems: [problem], lines } = await look([{ active: "failed", code: 0, pid: 0 }]);
   assert.equal(problem?.why, "Its unit has stopped (exit-code)");
   assert.equal(lines.length, 1);
 });
 
-Deno.test("isUnitStarting() tells an agent that is coming from one that nobody has started", async () => {
+Deno.test("isUnitStarting() distinguishes a starting agent from a stopped agent", async () => {
   const isStarting = (stdout: string) => {
     const processes = { run: () => answer(stdout) };
     return isUnitStarting({ processes, host: "h1", mode: "system", environment: {} });
   };
   assert.equal(await isStarting("ActiveState=active\nJob=\n"), true);
-  assert.equal(await isStarting("ActiveState=activating\nJob=\n"), true); // it starts again by itself
-  assert.equal(await isStarting("ActiveState=inactive\nJob=212\n"), true); // a boot is under way
+  assert.equal(await isStarting("ActiveState=activating\nJob=\n"), true); // an automatic restart
+  assert.equal(await isStarting("ActiveState=inactive\nJob=212\n"), true); // a boot is in progress
   assert.equal(await isStarting("ActiveState=inactive\nJob=\n"), false);
   assert.equal(await isStarting("ActiveState=failed\nJob=\n"), false);
 });

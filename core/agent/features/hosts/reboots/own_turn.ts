@@ -18,17 +18,19 @@ export interface TurnParts {
   readonly control: HostControl;
 }
 
-/** How long all has to be well after a reboot: what the host has told before it is stale until it has looked again. */
+/**
+ * How long all services must be healthy after a reboot. The host's status is stale until it has observed its instances.
+ */
 const steadyMs = 10_000;
 
-/** What is to be different about a turn; or why the round has to stop. */
+/** An update of this host's turn, or the reason to stop the round. */
 export type TurnNews = Partial<RebootTurnSpec> | { readonly why: string };
 
-/** Does this host's turn in a round of reboots. Each step may be taken again: the agent ends in the middle of it. */
+/** Runs this host's turn in a rolling reboot. Every stage is idempotent, because the agent stops during the turn. */
 export class OwnTurn {
   readonly #context: EngineContext;
   readonly #parts: TurnParts;
-  /** The stage whose change this life of the agent has made. */
+  /** The last stage whose action this agent process has performed. */
   #begun: string | undefined;
   #wellSinceMs: number | undefined;
   /** The errors of the last drain, by service. */
@@ -39,7 +41,7 @@ export class OwnTurn {
     this.#parts = parts;
   }
 
-  /** Does what can be done now. */
+  /** Advances the turn as far as possible without waiting. */
   async step(round: RebootSpec, turn: RebootTurnSpec): Promise<TurnNews> {
     switch (turn.stage) {
       case "waiting":
@@ -57,7 +59,7 @@ export class OwnTurn {
     }
   }
 
-  /** Gives the host back what was wanted of it, with its copies of what is on each host. */
+  /** Restores the host's desired state from before the drain, and its `each_host` replicas. */
   async undoDrain({ by }: RebootSpec, { before }: RebootTurnSpec): Promise<void> {
     if (before === undefined || before.drained) return;
     const { admin, deployer } = this.#parts;

@@ -22,7 +22,7 @@ interface DeskParts {
   readonly random: Random;
 }
 
-/** Begins, shows and cancels rounds of reboots, as users ask. */
+/** Handles the requests that start, show and cancel a rolling reboot. */
 export class RebootDesk {
   readonly #context: EngineContext;
   readonly #parts: DeskParts;
@@ -84,7 +84,9 @@ export class RebootDesk {
     return viewOf(round);
   }
 
-  /** Each host is asked first: one that is down, or cannot reboot, keeps the round from beginning. This one comes last. */
+  /**
+   * Probes each host, so that a host that is down or cannot reboot rejects the round. This host goes last by default.
+   */
   async #turns(
     { hosts: named, ifNeeded, run, withData }: RebootRequest,
   ): Promise<RebootTurnSpec[]> {
@@ -106,7 +108,7 @@ export class RebootDesk {
   }
 }
 
-/** A host that the round before has left drained gets back what was wanted of it then. */
+/** Carries over the original desired state of a host that the previous round left drained. */
 function afterRound(round: RebootSpec, before: RebootSpec): RebootSpec {
   const left = turnNow(before);
   const hosts = round.hosts.map((each): RebootTurnSpec =>

@@ -9,11 +9,13 @@ import { noteFailure } from "../../../services/overview/failures.ts";
 import { OwnTurn, type TurnNews, type TurnParts } from "./own_turn.ts";
 import { failureKey, fixOf, hostsAround, turnNow } from "./round.ts";
 
-/** After how many heartbeats a host looks again: one that is near the turn, and any other. */
+/** Poll intervals in heartbeats: for the hosts next to the current turn, and for all other hosts. */
 const nearBeats = 1;
 const farBeats = 60;
 
-/** Takes part in rounds of reboots. No host leads: each does its own turn, and its neighbours stop the round where that does not end. */
+/**
+ * Rolling reboots have no leader: each host runs its own turn, and its neighbours stop the round if the turn times out.
+ */
 export class RebootKeeper {
   readonly #context: EngineContext;
   readonly #turn: OwnTurn;
@@ -53,7 +55,7 @@ export class RebootKeeper {
     };
   }
 
-  /** Returns whether this host is near the turn. */
+  /** Advances the round. Returns whether this host is next to the current turn. */
   async #look(): Promise<boolean> {
     const { host, store } = this.#context;
     this.#ages.sweep();
@@ -83,7 +85,7 @@ export class RebootKeeper {
     }
   }
 
-  /** Writes nothing where the round is not as it was when that was decided. */
+  /** Writes the update only if the stored round still equals `round`. */
   async #write(round: RebootSpec, turn: RebootTurnSpec, news: TurnNews): Promise<void> {
     let written: RebootSpec | undefined;
     await changeDocument(this.#context.store.maintenance.reboot(), (now) => {

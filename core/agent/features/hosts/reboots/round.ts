@@ -4,21 +4,21 @@ import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { CauseView } from "../../../services/overview/views.ts";
 import type { RebootView } from "./views.ts";
 
-/** Names a round that has stopped among the failures of the upkeep. */
+/** The key under which a stopped round is recorded among the maintenance failures. */
 export const failureKey = "reboot";
 
-/** Returns the turn that is under way, or comes next. */
+/** Returns the current or next turn. */
 export function turnNow({ hosts }: RebootSpec): RebootTurnSpec | undefined {
   return hosts.find(({ stage }) => stage !== "done");
 }
 
-/** Returns the host whose turn it is, and those that see to it that it ends: two before and two after it. */
+/** Returns the host of the current turn, and the two hosts on each side that watch the turn's timeout. */
 export function hostsAround(round: RebootSpec): string[] {
   const at = round.hosts.findIndex(({ stage }) => stage !== "done");
   return at < 0 ? [] : round.hosts.slice(Math.max(0, at - 2), at + 3).map(({ host }) => host);
 }
 
-/** Returns all that is not as it should be: `service shop`, `host beta`. */
+/** Returns the unhealthy hosts and services, such as `host beta` and `service shop`. */
 export async function findUnwell(
   { membership, store, summaries }: EngineContext,
 ): Promise<string[]> {
@@ -31,7 +31,7 @@ export async function findUnwell(
   ];
 }
 
-/** Leaves out that a host is down whose turn it is to reboot: the round tells if it does not come back. */
+/** Suppresses the "host is down" cause for the rebooting host. The round itself reports a host that does not return. */
 export async function withoutRebooting(
   { store }: EngineContext,
   causes: readonly CauseView[],

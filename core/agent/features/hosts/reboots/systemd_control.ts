@@ -21,7 +21,7 @@ type Inhibitor = readonly [
   pid: number,
 ];
 
-/** Patches and reboots a machine as its administrator would. */
+/** Patches and reboots the machine with systemd's commands. */
 export class SystemdControl implements HostControl {
   readonly #context: Pick<AgentContext, "files" | "processes" | "options" | "host">;
 
@@ -44,7 +44,7 @@ export class SystemdControl implements HostControl {
       if (await files.stat(flag)) return true;
     }
     if (await processes.which("needrestart")) {
-      // 2 and 3 say that a newer kernel is installed (needrestart, README.batch.md).
+      // The values 2 and 3 mean that a newer kernel is installed (needrestart, README.batch.md).
       const { stdout } = await this.#run(["needrestart", "-b", "-k"]);
       return /^NEEDRESTART-KSTA: [23]$/m.test(stdout);
     }
@@ -63,7 +63,7 @@ export class SystemdControl implements HostControl {
         ...["systemd-run", `--unit=${unit}`, "--remain-after-exit", "--quiet"],
         ...["--setenv=DEBIAN_FRONTEND=noninteractive", `--setenv=DPKG_FORCE=${dpkgForce}`],
         `--setenv=KHUTULUN_PATCH=${line}`,
-        // systemd puts values in place of $NAME in the words of a command, and leaves those of variables alone.
+        // The command is passed in a variable, because systemd would expand `$NAME` in an argument.
         ...["--", "/bin/sh", "-c", 'eval "$KHUTULUN_PATCH"'],
       ]);
       return "running";
@@ -92,7 +92,7 @@ export class SystemdControl implements HostControl {
   }
 
   async reboot(): Promise<void> {
-    // The shutdown that it has begun may end the command itself.
+    // The shutdown may kill the `systemctl` command itself.
     await this.#must(["systemctl", "reboot", "--no-block"], (exit) => exit === 0 || exit > 128);
   }
 

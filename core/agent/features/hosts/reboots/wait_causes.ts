@@ -17,7 +17,7 @@ import { findUnwell } from "./round.ts";
 /** The phases of instances that are not ready, ordered by how likely each is the root cause. */
 const phasesByCause = ["failed", "lost", "degraded", "starting"];
 
-/** Returns the wait for the instances that are still leaving a drained host; `undefined` if there are none. */
+/** Describes the instances that are still leaving a drained host. Returns `undefined` if there are none. */
 export function describeMoves(states: readonly ServiceState[], host: string): string | undefined {
   const leaving = states.flatMap((state) =>
     state.instances.filter((each) =>
@@ -37,7 +37,7 @@ export function describeMoves(states: readonly ServiceState[], host: string): st
   return `waits for ${listOf(names)} to move: ${cause}`;
 }
 
-/** Returns the wait for unhealthy hosts and services, except those in `ignored`; `undefined` if there are none. */
+/** Describes the unhealthy hosts and services, except those in `ignored`. Returns `undefined` if there are none. */
 export async function describeUnhealthy(
   context: EngineContext,
   ignored: readonly string[],
