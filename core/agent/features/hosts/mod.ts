@@ -11,12 +11,11 @@ import type { DataContext } from "../data/directories/data_context.ts";
 import { requiredMount } from "../data/directories/data_marks.ts";
 import type { DataFeature } from "../data/mod.ts";
 import type { SecurityFeature } from "../security/mod.ts";
-import { absenceController } from "./admin/absences.ts";
 import { failoverController } from "./admin/failover.ts";
 import { HostAdmin } from "./admin/host_admin.ts";
-import { listHosts } from "./admin/list_hosts.ts";
 import { memoryUsedHere } from "./admin/memory_used.ts";
-import { desiredStateController } from "./admin/own_wish.ts";
+import { desiredStateController } from "./admin/own_copies.ts";
+import { absenceController } from "./admin/tell_absence.ts";
 import { HostEncryption } from "./boot/host_encryption.ts";
 import { StartFiles } from "./boot/start_files.ts";
 import { hostHandlers } from "./operations.ts";
@@ -35,26 +34,23 @@ export async function hostsFeature(
   kernel: Kernel,
   { data, security, heartbeatBefore }: HostsParts,
 ) {
-  const { deployer, isolation, random } = kernel;
   const { hostControl: control = new SystemdControl(kernel) } = kernel.ports;
-  const admin = new HostAdmin({
-    context: kernel,
-    deployer,
+  const admin = new HostAdmin(kernel, {
     move: (ref, options) => data.moves.move(ref, options),
-    hosts: () => isolation.guard(() => listHosts(kernel)),
+
     evict: (host) => security.trust.evict(host),
   });
-  const keeper = new RebootKeeper(kernel, { admin, deployer, control });
-  const reboots = new RebootDesk(kernel, { keeper, control, random });
+  const keeper = new RebootKeeper(kernel, { admin, control });
+  const reboots = new RebootDesk(kernel, keeper, control);
   return {
     controllers: [
-      failoverController(kernel, deployer),
+      failoverController(kernel, kernel.deployer),
       absenceController(kernel, heartbeatBefore),
-      desiredStateController(kernel, deployer),
+      desiredStateController(kernel),
       keeper.controller(),
     ],
     hooks: await bootHooks(data.context),
-    handlers: hostHandlers(kernel, { admin, reboots }),
+    handlers: hostHandlers(kernel, admin, reboots),
     peerHandlers: { memoryUsed: () => memoryUsedHere(kernel) },
     peerRequests: {
       look: () => keeper.look(),

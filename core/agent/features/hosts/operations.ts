@@ -13,10 +13,7 @@ import { hostAnswer, hostChange, hostDetail, hostView } from "./admin/views.ts";
 import type { RebootDesk } from "./reboots/reboot_desk.ts";
 import { rebootRequest, rebootView } from "./reboots/views.ts";
 
-export function hostHandlers(
-  kernel: Kernel,
-  { admin, reboots }: { readonly admin: HostAdmin; readonly reboots: RebootDesk },
-) {
+export function hostHandlers(kernel: Kernel, admin: HostAdmin, reboots: RebootDesk) {
   return {
     hosts: kernel.isolation.guardAll({
       ...bindMethods(admin, "change", "lose", "remove"),
@@ -59,10 +56,7 @@ export const hostOperations = {
   removeHost: operation({
     path: hostPath,
     response: z.null(),
-    handle: async (agent, { path }, { by }) => {
-      await agent.hosts.remove(path.host, { by });
-      return null;
-    },
+    handle: (agent, { path }, { by }) => agent.hosts.remove(path.host, { by }).then(() => null),
   }),
   reboot: operation({
     response: rebootView,

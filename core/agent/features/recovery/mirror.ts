@@ -29,13 +29,7 @@ const lineageMax = 20;
 const deletedMax = 200;
 const templateBytesMax = 4 * 1024 * 1024;
 
-type MirrorContext = Pick<
-  AgentContext,
-  "bus" | "clock" | "cluster" | "host" | "isolation" | "logger" | "own" | "store"
->;
-
 export class Mirror {
-  readonly #context: MirrorContext;
   readonly #dirty = new Map<string, ServiceRef>();
   /** By mirrored service: the digest of its saved copy, once this process has read or written the entry. */
   readonly #saved = new Map<string, string | undefined>();
@@ -43,13 +37,12 @@ export class Mirror {
   #index: MirrorIndex;
   readonly #mutex = new Mutex();
 
-  private constructor(context: MirrorContext, index: MirrorIndex) {
-    this.#context = context;
+  private constructor(private readonly context: AgentContext, index: MirrorIndex) {
     this.#index = index;
     this.#queue = new WorkQueue(context.clock);
   }
 
-  static async open(context: MirrorContext): Promise<Mirror> {
+  static async open(context: AgentContext): Promise<Mirror> {
     const { cluster: { id }, own } = context;
     const found = await own.mirror.index().read();
     if (found !== undefined && found.cluster !== id) await own.mirror.clear();
@@ -70,7 +63,7 @@ export class Mirror {
   /** A service stays mirrored after its instances have left this host, because an older graph would start them here again. */
   includes({ ref, instances }: Pick<ServiceState, "ref" | "instances">): boolean {
     return this.#saved.has(formatServiceRef(ref)) ||
-      instances.some(({ host }) => host === this.#context.host);
+      instances.some(({ host }) => host === this.context.host);
   }
 
   /** Schedules a save of a service. */
@@ -84,13 +77,13 @@ export class Mirror {
 
   /** Returns the sequence number that the state has for this mirror, if any. */
   async publishedSequence(): Promise<number | undefined> {
-    const { host, store } = this.#context;
+    const { host, store } = this.context;
     return (await store.mirror.sequence(host).newest().catch(skipDamaged))?.spec.sequence;
   }
 
   /** Raises the sequence number in the state to the mirror's own, after the newer entries have been copied into the state. */
   async catchUp(): Promise<void> {
-    const { host, store } = this.#context;
+    const { host, store } = this.context;
     const { sequence } = this.#index;
     await changeDocument(
       store.mirror.sequence(host),
@@ -108,7 +101,7 @@ export class Mirror {
    * @param checkRestore Pauses the host if the state has been restored. The older documents must not overwrite the mirror.
    */
   controller(checkRestore: () => Promise<void>): Controller {
-    const { bus, isolation, logger } = this.#context;
+    const { bus, isolation, logger } = this.context;
     const isCurrent = async (): Promise<boolean> => {
       await checkRestore();
       return !isolation.problem;
@@ -159,7 +152,7 @@ export class Mirror {
 
   /** Returns false if the save has to be repeated. */
   async #save(ref: ServiceRef, isCurrent: () => Promise<boolean>): Promise<boolean> {
-    const { own, store } = this.#context;
+    const { own, store } = this.context;
     const name = formatServiceRef(ref);
     const graph = await store.graph(ref).listed() ?? await store.graph(ref).newest();
     if (graph === undefined) return await this.#saveDeletion(ref, isCurrent);
@@ -185,7 +178,7 @@ export class Mirror {
   }
 
   async #saveDeletion(ref: ServiceRef, isCurrent: () => Promise<boolean>): Promise<boolean> {
-    const { mirror } = this.#context.own;
+    const { mirror } = this.context.own;
     const before = await mirror.entry(ref).read();
     if (before !== undefined) {
       if (!await isCurrent()) return false;
@@ -200,7 +193,7 @@ export class Mirror {
   }
 
   async #saveTemplate(ref: ServiceRef, { template }: ServiceSpec): Promise<void> {
-    const { own, store } = this.#context;
+    const { own, store } = this.context;
     const document = own.mirror.template(ref);
     if ((await document.read())?.ref.digest === template.digest) return;
     const found = await store.packages.files(template).catch((error) => {
@@ -218,7 +211,7 @@ export class Mirror {
   }
 
   async #nextSequence(): Promise<number> {
-    const { host, store } = this.#context;
+    const { host, store } = this.context;
     const local = this.#index.sequence;
     const written = await changeDocument(store.mirror.sequence(host), (before) => {
       const published = before?.sequence ?? local;
@@ -231,7 +224,7 @@ export class Mirror {
 
   async #writeIndex(change: Partial<MirrorIndex>): Promise<void> {
     const index = { ...this.#index, ...change };
-    await this.#context.own.mirror.index().write(index);
+    await this.context.own.mirror.index().write(index);
     this.#index = index;
   }
 }

@@ -12,10 +12,10 @@ import { StateBackupController } from "./state_backup_controller.ts";
 
 /** @param publishHost Writes this host's own documents. */
 export async function recoveryFeature(kernel: Kernel, publishHost: () => Promise<void>) {
-  const { isolation, random } = kernel;
+  const { isolation } = kernel;
   const mirror = await Mirror.open(kernel);
-  const restore = new RestoreController(kernel, { mirror, isolation, random, publishHost });
-  const stateBackups = new StateBackupController(kernel, isolation);
+  const restore = new RestoreController(kernel, mirror, publishHost);
+  const stateBackups = new StateBackupController(kernel);
   const checkRestore = () => restore.check();
   isolation.beforeReconnect(checkRestore);
   await checkRestore();

@@ -14,15 +14,13 @@ import {
 import { type AgentContext, timeText } from "../../runtime/context/agent_context.ts";
 import { instancesOf } from "../../services/state/service_state.ts";
 
-type ReplayContext = Pick<AgentContext, "clock" | "host" | "logger" | "own" | "store">;
-
 /**
  * Returns the names of the services that this host has brought up to date. Repeating the call is harmless.
  *
  * @param backupSequence The mirror's sequence number in the restored state.
  */
 export async function replayMirror(
-  context: ReplayContext,
+  context: AgentContext,
   { deleted }: MirrorIndex,
   restore: RestoreSpec,
   backupSequence: number,
@@ -49,7 +47,7 @@ export async function replayMirror(
 }
 
 async function replayDeletion(
-  { store }: ReplayContext,
+  { store }: AgentContext,
   ref: ServiceRef,
   lineage: readonly string[],
 ): Promise<boolean> {
@@ -62,7 +60,7 @@ async function replayDeletion(
 }
 
 async function replayEntry(
-  context: ReplayContext,
+  context: AgentContext,
   ref: ServiceRef,
   entry: MirrorEntry,
   { graphs }: RestoreSpec,
@@ -106,7 +104,7 @@ export function outlineOf(graph: StateDocument<GraphSpec>): GraphOutline {
   return { generation: graph.generation, placement };
 }
 
-async function replayTemplate({ own, store }: ReplayContext, ref: ServiceRef): Promise<void> {
+async function replayTemplate({ own, store }: AgentContext, ref: ServiceRef): Promise<void> {
   const template = await own.mirror.template(ref).read();
   if (template?.files === undefined) return;
   const { namespace, kind, name, entry, digest } = template.ref;
@@ -121,7 +119,7 @@ async function replayTemplate({ own, store }: ReplayContext, ref: ServiceRef): P
 /**
  * Retakes the port and path claims of this host's instances, because the backup's claims may be missing or outdated.
  */
-export async function retakeClaims({ clock, host, store }: ReplayContext): Promise<void> {
+export async function retakeClaims({ clock, host, store }: AgentContext): Promise<void> {
   const claims = store.claims(host);
   for (const ref of await store.services()) {
     const instances = instancesOf(await store.graph(ref).newest().catch(skipDamaged))

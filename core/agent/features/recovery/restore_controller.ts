@@ -14,7 +14,6 @@ import {
   ProblemError,
   toProblem,
 } from "../../../base/mod.ts";
-import type { Random } from "../../../ports/mod.ts";
 import {
   changeDocument,
   type GraphOutline,
@@ -24,7 +23,6 @@ import {
 import type { AgentContext } from "../../runtime/context/agent_context.ts";
 import type { Controller } from "../../runtime/controllers/controller.ts";
 import { WorkQueue } from "../../runtime/controllers/work_queue.ts";
-import type { Isolation } from "../../runtime/fencing/isolation.ts";
 import { askToLook } from "../../runtime/members/ask_peer.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import type { Mirror } from "./mirror.ts";
@@ -36,49 +34,37 @@ const pollsPerNotification = 10;
 /** An agent that could not start without the state looks dead at first, so the restore waits this long for dead hosts. */
 const deadHostWaitMs = 60_000;
 
-type RestoreContext = Pick<
-  AgentContext,
-  "clock" | "host" | "logger" | "membership" | "options" | "own" | "peers" | "recorder" | "store"
->;
-
-export interface RestoreParts {
-  readonly mirror: Mirror;
-  readonly isolation: Pick<Isolation, "problem" | "isUnreachable" | "pause" | "resume">;
-  readonly random: Random;
-  /** Writes this host's own documents, because the backup may be older than the host. */
-  readonly publishHost: () => Promise<void>;
-}
-
 export class RestoreController {
-  readonly #context: RestoreContext;
-  readonly #parts: RestoreParts;
   readonly #queue: WorkQueue;
   /** By service: the graph that was last read from a state that had not been restored. */
   readonly #verified = new Map<string, string>();
   #isPending = false;
 
-  constructor(context: RestoreContext, parts: RestoreParts) {
-    this.#context = context;
-    this.#parts = parts;
+  /** @param publishHost Writes this host's own documents, because the backup may be older than the host. */
+  constructor(
+    private readonly context: AgentContext,
+    private readonly mirror: Mirror,
+    private readonly publishHost: () => Promise<void>,
+  ) {
     this.#queue = new WorkQueue(context.clock);
   }
 
   /** Pauses the host if the state has been restored. */
   async check(): Promise<void> {
     if (this.#isPending) return;
-    const { restores } = this.#parts.mirror.index;
+    const { restores } = this.mirror.index;
     const [isRolledBack, restore] = await Promise.all([this.#isRolledBack(), this.#latest()]);
     if (!isRolledBack && (restore === undefined || restores.includes(restore.id))) return;
     if (this.#isPending) return;
     this.#isPending = true;
-    this.#context.logger.log("warning", "The shared state was restored from a backup");
-    this.#parts.isolation.pause(paused("This host is adding its changes since the backup"));
+    this.context.logger.log("warning", "The shared state was restored from a backup");
+    this.context.isolation.pause(paused("This host is adding its changes since the backup"));
     this.#queue.add();
   }
 
   /** Called before the host acts on a service. Fails if the graph may come from a backup. */
   async verify(state: ServiceState): Promise<void> {
-    const { isolation, mirror } = this.#parts;
+    const { context: { isolation }, mirror } = this;
     const name = formatServiceRef(state.ref);
     const version = state.graph && `${state.graph.generation} ${state.graph.writer.boot}`;
     const isNew = mirror.includes(state) && (!version || this.#verified.get(name) !== version);
@@ -91,7 +77,7 @@ export class RestoreController {
   }
 
   controller(): Controller {
-    const { isolation } = this.#parts;
+    const { isolation } = this.context;
     const action = "recover from the restore of the state";
     return {
       name: "state-restore",
@@ -112,19 +98,19 @@ export class RestoreController {
   }
 
   async #recover(signal: AbortSignal): Promise<void> {
-    const { host, options, recorder, store } = this.#context;
-    const { mirror, publishHost } = this.#parts;
+    const { host, options, recorder, store } = this.context;
+    const { mirror, publishHost } = this;
     const restore = await this.#findOrDeclare();
     if (restore === undefined) return;
     // A host that joins later has no part in the restore.
     if (restore.graphs === undefined || mirror.index.sequence > 0) {
       await publishHost();
       const sequence = await mirror.publishedSequence() ?? 0;
-      const services = await replayMirror(this.#context, mirror.index, restore, sequence);
+      const services = await replayMirror(this.context, mirror.index, restore, sequence);
       await mirror.catchUp();
       await store.mirror.acknowledge(restore.id, host);
       await this.#awaitCompletion(restore.id, signal);
-      await retakeClaims(this.#context);
+      await retakeClaims(this.context);
       await recorder.record({ type: "state-restored", data: { host: options.hostName, services } });
     }
     await mirror.completeRestore(restore.id);
@@ -132,11 +118,11 @@ export class RestoreController {
 
   /** Returns the unfinished restore. Declares one if the state was restored without `cluster restore`, as from a snapshot. */
   async #findOrDeclare(): Promise<RestoreSpec | undefined> {
-    const { mirror, random } = this.#parts;
+    const { context: { random }, mirror } = this;
     const isUnfinished = (spec: RestoreSpec | undefined): boolean =>
       spec !== undefined && !mirror.index.restores.includes(spec.id);
     const found = await changeDocument(
-      this.#context.store.mirror.restore(),
+      this.context.store.mirror.restore(),
       async (before) =>
         isUnfinished(before) || !await this.#isRolledBack()
           ? undefined
@@ -146,8 +132,7 @@ export class RestoreController {
   }
 
   async #awaitCompletion(id: string, signal: AbortSignal): Promise<void> {
-    const { clock, store } = this.#context;
-    const { isolation } = this.#parts;
+    const { clock, isolation, store } = this.context;
     let startMs = clock.monotonicMs();
     let notified: string | undefined;
     for (let poll = 0;; poll++) {
@@ -159,7 +144,7 @@ export class RestoreController {
       if (missing === undefined) break;
       // A host that has seen no outage does not check for a restore by itself.
       if (missing !== notified || poll % pollsPerNotification === 0) {
-        askToLook(this.#context, [missing]);
+        askToLook(this.context, [missing]);
       }
       notified = missing;
       isolation.pause(paused(
@@ -181,7 +166,7 @@ export class RestoreController {
 
   /** Returns a host whose acknowledgement the restore has to wait for. */
   async #missingHost(id: string, includesDead: boolean): Promise<string | undefined> {
-    const { membership, store } = this.#context;
+    const { membership, store } = this.context;
     const acknowledged = new Set(await store.mirror.acknowledged(id));
     const hosts = new Set([...await store.hosts(), ...membership.list().map((each) => each.id)]);
     for (const host of hosts.difference(acknowledged)) {
@@ -194,7 +179,7 @@ export class RestoreController {
   }
 
   async #isRolledBack(): Promise<boolean> {
-    const { mirror } = this.#parts;
+    const { mirror } = this;
     // The local number is read first, because a concurrent save increases the published number first.
     const { sequence } = mirror.index;
     // The published number is missing after `host remove`, which is no restore.
@@ -202,7 +187,7 @@ export class RestoreController {
   }
 
   async #latest(): Promise<RestoreSpec | undefined> {
-    return (await this.#context.store.mirror.restore().newest().catch(skipDamaged))?.spec;
+    return (await this.context.store.mirror.restore().newest().catch(skipDamaged))?.spec;
   }
 }
 

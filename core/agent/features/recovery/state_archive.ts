@@ -1,9 +1,9 @@
 /** Backups of the shared state as archives: `DIRECTORY/CLUSTER.HOST.20261227T013000Z.tar.gz`. gzip adds a checksum. */
 import { isShared, mountAt } from "../../../store/mod.ts";
+import type { AgentContext } from "../../runtime/context/agent_context.ts";
 import { checkMounted } from "../data/backups/open_repository.ts";
 import { RepositoryCommands } from "../data/backups/repository.ts";
 import { backupNamed, isBackupName } from "../data/backups/series.ts";
-import type { AgentContext } from "../../runtime/context/agent_context.ts";
 
 const ending = ".tar.gz";
 
@@ -16,25 +16,19 @@ const attemptsMax = 3;
  */
 const excluded = ["./hosts/*/heartbeat", "./.?*", "./lost+found", "./#*", "./@*"];
 
-type ArchiveContext = Pick<
-  AgentContext,
-  "clock" | "cluster" | "files" | "host" | "options" | "processes"
->;
-
 export class StateArchives {
-  readonly #context: ArchiveContext;
-  readonly #commands: RepositoryCommands;
   readonly #prefix: string;
 
-  private constructor(context: ArchiveContext, commands: RepositoryCommands) {
-    this.#context = context;
-    this.#commands = commands;
+  private constructor(
+    private readonly context: AgentContext,
+    private readonly commands: RepositoryCommands,
+  ) {
     this.#prefix = `${context.cluster.name}.${context.host}.`.replaceAll(/[^\w.-]/g, "_");
   }
 
   /** Fails unless the directory can hold backups that survive the loss of the state. */
   static async open(
-    context: ArchiveContext,
+    context: AgentContext,
     directory: string,
     signal: AbortSignal,
   ): Promise<StateArchives> {
@@ -56,8 +50,8 @@ export class StateArchives {
 
   /** Returns the path of the new backup. */
   async create(): Promise<string> {
-    const { clock, options } = this.#context;
-    const commands = this.#commands;
+    const { clock, options } = this.context;
+    const commands = this.commands;
     const taken = await this.#list();
     const nextPath = (): string =>
       `${commands.to}/${this.#prefix}${backupNamed(clock.nowMs())}${ending}`;
@@ -96,12 +90,12 @@ export class StateArchives {
     const all = await this.#list();
     const byAge = [...all.filter((each) => each > newest), ...all.filter((each) => each <= newest)];
     const surplus = byAge.slice(0, -keep);
-    if (surplus.length > 0) await this.#commands.run(["rm", "-f", "--", ...surplus]);
+    if (surplus.length > 0) await this.commands.run(["rm", "-f", "--", ...surplus]);
   }
 
   async #list(): Promise<string[]> {
-    const { to } = this.#commands;
-    const names = (await this.#commands.run(["ls", "-A", "--", `${to}/`])).split("\n");
+    const { to } = this.commands;
+    const names = (await this.commands.run(["ls", "-A", "--", `${to}/`])).split("\n");
     return names.filter((name) =>
       name.startsWith(this.#prefix) && name.endsWith(ending) &&
       isBackupName(name.slice(this.#prefix.length, -ending.length))

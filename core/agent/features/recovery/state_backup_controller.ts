@@ -7,7 +7,6 @@ import { LongTasks } from "../../runtime/context/long_tasks.ts";
 import { afterMs, type Controller, onStart } from "../../runtime/controllers/controller.ts";
 import { Mutex } from "../../runtime/controllers/mutex.ts";
 import { WorkQueue } from "../../runtime/controllers/work_queue.ts";
-import type { Isolation } from "../../runtime/fencing/isolation.ts";
 import { noteFailure } from "../../services/overview/failures.ts";
 import { dueMs } from "../data/backups/series.ts";
 import { StateArchives } from "./state_archive.ts";
@@ -19,33 +18,29 @@ const retryMs = 5 * 60_000;
 const sleepMsMax = 15 * 60_000;
 
 export class StateBackupController {
-  readonly #context: AgentContext;
-  readonly #isolation: Pick<Isolation, "guard" | "onLifted">;
   readonly #tasks: LongTasks<string>;
   readonly #queue: WorkQueue;
   readonly #mutex = new Mutex();
 
-  constructor(context: AgentContext, isolation: Pick<Isolation, "guard" | "onLifted">) {
-    this.#context = context;
-    this.#isolation = isolation;
+  constructor(private readonly context: AgentContext) {
     this.#queue = new WorkQueue(context.clock);
     this.#tasks = new LongTasks(context.clock);
   }
 
   list(): Promise<StateBackupView[]> {
-    return this.#isolation.guard(async () =>
+    return this.context.isolation.guard(async () =>
       Object.entries(await this.#schedules()).map(([host, spec]) => this.#view(host, spec))
     );
   }
 
   async create({ id, to }: { id: string; to: string }): Promise<StateBackupOutcome> {
     const path = await this.#tasks.ask(id, { run: () => this.#backUp(to) });
-    return { host: this.#context.host, ...(path && { path }) };
+    return { host: this.context.host, ...(path && { path }) };
   }
 
   schedule(schedule: StateBackupSchedule): Promise<StateBackupView> {
-    return this.#isolation.guard(async () => {
-      const { clock, host } = this.#context;
+    return this.context.isolation.guard(async () => {
+      const { clock, host } = this.context;
       const calendar = parseCalendar(schedule.schedule);
       if (calendar === undefined || !isEverDue(calendar)) {
         fail("AGENT_BACKUP_FAILED", {
@@ -54,17 +49,17 @@ export class StateBackupController {
           fix: 'Use the syntax of systemd timers, such as "hourly" or "*-*-* 01:30"',
         });
       }
-      await StateArchives.open(this.#context, schedule.to, this.#context.shutdown.signal);
+      await StateArchives.open(this.context, schedule.to, this.context.shutdown.signal);
       const spec = { ...schedule, since: timeText(clock.nowMs()) };
       await this.#update(host, () => spec);
-      await noteFailure(this.#context, failureKey(host), undefined);
+      await noteFailure(this.context, failureKey(host), undefined);
       this.#queue.add();
       return this.#view(host, spec);
     });
   }
 
   unschedule(host: string): Promise<void> {
-    return this.#isolation.guard(async () => {
+    return this.context.isolation.guard(async () => {
       const hosts = Object.keys(await this.#schedules());
       if (!hosts.includes(host)) {
         fail("AGENT_HOST_UNKNOWN", {
@@ -73,7 +68,7 @@ export class StateBackupController {
         });
       }
       await this.#update(host, () => undefined);
-      await noteFailure(this.#context, failureKey(host), undefined);
+      await noteFailure(this.context, failureKey(host), undefined);
     });
   }
 
@@ -82,7 +77,7 @@ export class StateBackupController {
       name: "state-backups",
       action: "back up the state",
       queue: this.#queue,
-      triggers: [onStart, (enqueue) => this.#isolation.onLifted(() => enqueue())],
+      triggers: [onStart, (enqueue) => this.context.isolation.onLifted(() => enqueue())],
       retryDelay: { ms: retryMs },
       reconcile: async () => afterMs(await this.#runIfDue()),
       stop: () => this.#mutex.idle(),
@@ -91,7 +86,7 @@ export class StateBackupController {
 
   /** Returns the delay until the next check, or `undefined` if this host has no schedule. */
   async #runIfDue(): Promise<number | undefined> {
-    const { clock, host } = this.#context;
+    const { clock, host } = this.context;
     const spec = (await this.#schedules())[host];
     if (spec === undefined) return undefined;
     const leftMs = (dueMs(spec, spec.since, clock.nowMs()) ?? Infinity) - clock.nowMs();
@@ -100,21 +95,21 @@ export class StateBackupController {
       await this.#backUp(spec.to);
       return 0;
     } catch (error) {
-      if (this.#context.shutdown.signal.aborted) throw error;
+      if (this.context.shutdown.signal.aborted) throw error;
       const { what, why: cause, fix } = toProblem(error, "back up the state");
       const why = cause ? `${what}: ${cause}` : what;
       await this.#update(host, (before) => before && { ...before, why });
       const title = `The backup of the cluster's state has failed on ${host}`;
-      await noteFailure(this.#context, failureKey(host), { kind: "backup", title, why, fix });
+      await noteFailure(this.context, failureKey(host), { kind: "backup", title, why, fix });
       throw error;
     }
   }
 
   /** A backup into the directory of this host's schedule counts for that schedule, even if a person has requested it. */
   #backUp(to: string): Promise<string> {
-    const { clock, host } = this.#context;
+    const { clock, host } = this.context;
     const backUp = async (): Promise<string> => {
-      const archives = await StateArchives.open(this.#context, to, this.#context.shutdown.signal);
+      const archives = await StateArchives.open(this.context, to, this.context.shutdown.signal);
       const at = timeText(clock.nowMs());
       const path = await archives.create();
       const spec = (await this.#schedules())[host];
@@ -122,21 +117,21 @@ export class StateBackupController {
       await archives.prune(path, spec.keep);
       const done = { since: at, last: { path, at }, why: undefined };
       await this.#update(host, (before) => before && { ...before, ...done });
-      await noteFailure(this.#context, failureKey(host), undefined);
+      await noteFailure(this.context, failureKey(host), undefined);
       return path;
     };
-    return this.#mutex.run(() => this.#isolation.guard(backUp));
+    return this.#mutex.run(() => this.context.isolation.guard(backUp));
   }
 
   async #schedules(): Promise<Readonly<Record<string, StateBackupSpec>>> {
-    return (await this.#context.store.maintenance.stateBackups().newest())?.spec.hosts ?? {};
+    return (await this.context.store.maintenance.stateBackups().newest())?.spec.hosts ?? {};
   }
 
   async #update(
     host: string,
     change: (before: StateBackupSpec | undefined) => StateBackupSpec | undefined,
   ): Promise<void> {
-    await changeDocument(this.#context.store.maintenance.stateBackups(), (before) => {
+    await changeDocument(this.context.store.maintenance.stateBackups(), (before) => {
       const { [host]: own, ...others } = before?.hosts ?? {};
       const changed = change(own);
       return { hosts: { ...others, ...(changed && { [host]: changed }) } };
@@ -144,7 +139,7 @@ export class StateBackupController {
   }
 
   #view(host: string, { since, ...spec }: StateBackupSpec): StateBackupView {
-    const nextMs = dueMs(spec, since, this.#context.clock.nowMs());
+    const nextMs = dueMs(spec, since, this.context.clock.nowMs());
     return { host, ...spec, ...(nextMs !== undefined && { next: timeText(nextMs) }) };
   }
 }

@@ -7,6 +7,7 @@ import {
 } from "../../../../base/mod.ts";
 import type { Deployer } from "../../../engine/deploy/deployer.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
+import type { Kernel } from "../../../engine/mod.ts";
 import {
   isRemoved,
   readServiceStates,
@@ -25,8 +26,14 @@ export async function servicesOn(context: EngineContext, host: string): Promise<
   );
 }
 
-export function isWantedOn(state: ServiceState, host: string): boolean {
-  return state.instances.some((each) => each.host === host && each.want !== "absent");
+/** Returns the services that still have wanted instances on a host, except services that are being deleted. */
+export async function servicesToDrain(
+  context: EngineContext,
+  host: string,
+): Promise<ServiceState[]> {
+  return (await servicesOn(context, host)).filter(({ asked, instances }) =>
+    !asked?.spec.deleting && instances.some((each) => each.host === host && each.want !== "absent")
+  );
 }
 
 /**
@@ -61,14 +68,15 @@ export async function placeAnew(
   const answers: HostAnswer["services"][number][] = [];
   for (const ref of refs) {
     try {
-      const answer = await deployer.replan(ref, isLost ? [host] : []);
-      const { generation, changed } = answer;
-      const problems = answer.problems.map((each) => asSeenBy(host, each));
-      answers.push({ ref, generation, changed, problems });
+      const { generation, changed, problems } = await deployer.replan(ref, isLost ? [host] : []);
+      answers.push({
+        ref,
+        generation,
+        changed,
+        problems: problems.map((each) => asSeenBy(host, each)),
+      });
     } catch (error) {
-      const found = error instanceof ProblemError ? error.problem : undefined;
-      if (found === undefined || found.code === "STATE_UNREACHABLE") throw error;
-      answers.push({ ref, generation: 0, changed: false, problems: [found] });
+      answers.push(failedReplan(ref, error));
     }
   }
   return answers;
@@ -82,22 +90,23 @@ export function asSeenBy(host: string, found: Problem): Problem {
 }
 
 /** Resumes this host's drain: capacity may have become free, or the requesting host may have crashed. */
-export async function drainOwn(
-  context: EngineContext,
-  deployer: Pick<Deployer, "replan" | "isUnderway">,
-  said: Map<string, string>,
-): Promise<void> {
-  const { host, logger } = context;
-  const refs = (await servicesOn(context, host)).filter((state) =>
-    isWantedOn(state, host) && !state.asked?.spec.deleting && !deployer.isUnderway(state.ref)
-  ).map(({ ref }) => ref);
+export async function drainOwn(kernel: Kernel, reported: Map<string, string>): Promise<void> {
+  const { deployer, host, logger } = kernel;
+  const refs = (await servicesToDrain(kernel, host)).map(({ ref }) => ref)
+    .filter((ref) => !deployer.isUnderway(ref));
   for (const { ref, problems } of await placeAnew(deployer, refs, { host })) {
     const found = problems.find((each) => each.severity === "error");
     const name = formatServiceRef(ref);
     const why = found?.why ?? found?.what ?? "";
-    if (found && said.get(name) !== why) {
+    if (found && reported.get(name) !== why) {
       logger.log("warning", `"${name}" stays on a host that is being drained`, { why });
     }
-    said.set(name, why);
+    reported.set(name, why);
   }
+}
+
+/** Turns an error into one service's result. Rethrows bugs and storage outages, which affect all services. */
+export function failedReplan(ref: ServiceRef, error: unknown): HostAnswer["services"][number] {
+  if (!(error instanceof ProblemError) || error.problem.code === "STATE_UNREACHABLE") throw error;
+  return { ref, generation: 0, changed: false, problems: [error.problem] };
 }

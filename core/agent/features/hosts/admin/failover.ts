@@ -5,12 +5,7 @@ import {
   type ServiceRef,
   toProblem,
 } from "../../../../base/mod.ts";
-import {
-  failoverCandidates,
-  failoverDuty,
-  type Instance,
-  isPlacementFailure,
-} from "../../../../plan/mod.ts";
+import { failoverCandidates, failoverDuty, isPlacementFailure } from "../../../../plan/mod.ts";
 import type { Deployer } from "../../../engine/deploy/deployer.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import { because } from "../../../runtime/context/event_text.ts";
@@ -31,6 +26,8 @@ const retryEveryMs = 30_000;
 const lookEveryMs = 10_000;
 
 interface Memory {
+  readonly context: EngineContext;
+  readonly deployer: Pick<Deployer, "takeOver" | "isUnderway">;
   /** By host: the monotonic time at which this host first saw it dead or gone. */
   readonly goneSince: Map<string, number>;
   /** By service that could not be placed: the time of the next retry, and the last reported reason. */
@@ -42,7 +39,7 @@ export function failoverController(
   context: EngineContext,
   deployer: Pick<Deployer, "takeOver" | "isUnderway">,
 ): Controller {
-  const memory: Memory = { goneSince: new Map(), stranded: new Map() };
+  const memory: Memory = { context, deployer, goneSince: new Map(), stranded: new Map() };
   let hasMembershipChanged = false;
   const onChange: ControllerTrigger = (enqueue) =>
     context.membership.onChange(() => {
@@ -57,35 +54,33 @@ export function failoverController(
     async reconcile(_, signal) {
       if (hasMembershipChanged) memory.stranded.clear();
       hasMembershipChanged = false;
-      return afterMs(await lookOnce(context, deployer, memory, signal));
+      return afterMs(await lookOnce(memory, signal));
     },
   };
 }
 
 /** Checks all affected services. Returns the delay until the next check, or `undefined` if no host is down. */
-async function lookOnce(
-  context: EngineContext,
-  deployer: Pick<Deployer, "takeOver" | "isUnderway">,
-  memory: Memory,
-  signal: AbortSignal,
-): Promise<number | undefined> {
+async function lookOnce(memory: Memory, signal: AbortSignal): Promise<number | undefined> {
+  const { context, goneSince } = memory;
   const { clock, membership } = context;
-  noteGone(memory, membership.away(), clock.monotonicMs());
-  if (memory.goneSince.size === 0) return undefined;
+  const away = new Set(membership.away());
+  for (const id of goneSince.keys()) if (!away.has(id)) goneSince.delete(id);
+  for (const id of away) if (!goneSince.has(id)) goneSince.set(id, clock.monotonicMs());
+  if (goneSince.size === 0) return undefined;
   const members = membership.list();
   let waitMs = lookEveryMs;
-  const refs = await affected(context, memory.goneSince);
+  const refs = await affected(memory);
   const names = new Set(refs.map(formatServiceRef));
   for (const name of memory.stranded.keys()) if (!names.has(name)) memory.stranded.delete(name);
   for (const ref of refs) {
     if (signal.aborted) break;
     try {
-      const leftMs = await lookAt(context, deployer, memory, { ref, members });
+      const leftMs = await lookAt(memory, ref, members);
       if (leftMs !== undefined) waitMs = Math.min(waitMs, leftMs);
     } catch (error) {
       // A service that cannot be read or placed must not block the failover of other services.
       const found = toProblem(error, `place service "${formatServiceRef(ref)}" again`);
-      if (found.code !== "STATE_UNREACHABLE") await leave(context, memory, ref, found);
+      if (found.code !== "STATE_UNREACHABLE") await leave(memory, ref, found);
       else if (context.heartbeat.problem) throw error;
       else context.logger.log("warning", found.what, { ...ref, why: found.why });
     }
@@ -94,26 +89,23 @@ async function lookOnce(
 }
 
 /** Returns the services with instances on dead hosts. Falls back to all services if a summary cannot be read. */
-async function affected(
-  { store, summaries }: EngineContext,
-  gone: Memory["goneSince"],
-): Promise<ServiceRef[]> {
+async function affected({ context, goneSince }: Memory): Promise<ServiceRef[]> {
   try {
-    const all = await summaries.all();
-    return all.filter(({ hosts }) => hosts.some(({ host }) => gone.has(host)))
+    const all = await context.summaries.all();
+    return all.filter(({ hosts }) => hosts.some(({ host }) => goneSince.has(host)))
       .map(({ view }) => view.ref);
   } catch {
-    return await store.services();
+    return await context.store.services();
   }
 }
 
 /** Fails a service over if this host is responsible. Returns the remaining delay if the failover is not due yet. */
 async function lookAt(
-  context: EngineContext,
-  deployer: Pick<Deployer, "takeOver" | "isUnderway">,
   memory: Memory,
-  { ref, members }: { readonly ref: ServiceRef; readonly members: readonly MemberFacts[] },
+  ref: ServiceRef,
+  members: readonly MemberFacts[],
 ): Promise<number | undefined> {
+  const { context, deployer } = memory;
   const graph = await context.store.graph(ref).listed();
   const nowMs = context.clock.monotonicMs();
   const duty = failoverDuty({
@@ -127,29 +119,13 @@ async function lookAt(
   const heldMs = (memory.stranded.get(formatServiceRef(ref))?.untilMs ?? nowMs) - nowMs;
   const leftMs = Math.max(duty.waitMs, heldMs);
   if (leftMs > 0) return leftMs;
-  await takeOver(context, deployer, memory, { ref, lost: duty.lost });
-}
-
-function noteGone({ goneSince }: Memory, away: readonly string[], nowMs: number): void {
-  const ids = new Set(away);
-  for (const id of goneSince.keys()) if (!ids.has(id)) goneSince.delete(id);
-  for (const id of ids) if (!goneSince.has(id)) goneSince.set(id, nowMs);
-}
-
-async function takeOver(
-  context: EngineContext,
-  deployer: Pick<Deployer, "takeOver">,
-  memory: Memory,
-  { ref, lost }: { readonly ref: ServiceRef; readonly lost: readonly Instance[] },
-): Promise<void> {
-  const name = formatServiceRef(ref);
-  const hosts = [...new Set(lost.map((each) => each.host))];
+  const hosts = [...new Set(duty.lost.map((each) => each.host))];
   try {
     const { changed, problems } = await deployer.takeOver(ref, hosts);
-    const refused = problems.filter(isPlacementFailure);
-    const found = refused[0] ?? problems.find(({ severity }) => severity === "error");
-    if (changed && found === undefined) memory.stranded.delete(name);
-    else await leave(context, memory, ref, found);
+    const found = problems.find(isPlacementFailure) ??
+      problems.find(({ severity }) => severity === "error");
+    if (changed && found === undefined) memory.stranded.delete(formatServiceRef(ref));
+    else await leave(memory, ref, found);
   } catch (error) {
     // A service that is being deleted needs no placement.
     const code = error instanceof ProblemError ? error.problem.code : undefined;
@@ -159,10 +135,9 @@ async function takeOver(
 
 /** Delays the next failover attempt of a service, and reports each new reason once. */
 async function leave(
-  context: EngineContext,
-  { stranded }: Memory,
+  { context, stranded }: Memory,
   ref: ServiceRef,
-  found: Problem | undefined,
+  found?: Problem,
 ): Promise<void> {
   const name = formatServiceRef(ref);
   const why = found ? `${found.what}${because(found.why)}` : "";

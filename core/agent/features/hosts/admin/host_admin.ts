@@ -3,12 +3,12 @@ import {
   formatDurationMs,
   formatServiceRef,
   type Problem,
+  sameJson,
   type ServiceRef,
   toProblem,
 } from "../../../../base/mod.ts";
 import { changeDocument, type HostWantedSpec } from "../../../../store/mod.ts";
-import type { Deployer } from "../../../engine/deploy/deployer.ts";
-import type { EngineContext } from "../../../engine/engine_context.ts";
+import type { Kernel } from "../../../engine/mod.ts";
 import type { EventValues } from "../../../runtime/context/happenings.ts";
 import type { Asking } from "../../../runtime/context/progress.ts";
 import { askOwned } from "../../../runtime/members/owned_there.ts";
@@ -17,33 +17,27 @@ import { viewInstances } from "../../../services/state/make_views.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import type { InstanceView } from "../../../services/state/views.ts";
 import type { MoveDesk } from "../../data/moves/move_desk.ts";
-import { isWantedOn, placeAnew, refuseDeletion, servicesOn } from "./drain.ts";
-import { findHost } from "./find_host.ts";
+import { placeAnew, refuseDeletion, servicesOn, servicesToDrain } from "./drain.ts";
+import { findHost, listHosts } from "./list_hosts.ts";
+import { heartbeatChanges } from "./own_machine.ts";
 import { planHostChange, refuseStalePlans } from "./plan_host_change.ts";
 import type { HostAnswer, HostChange, HostDetail, HostView } from "./views.ts";
 
 /** A host counts as dead if its heartbeat, which is written every two seconds, does not change for this long. */
 const silenceMs = 7_000;
-const lookEveryMs = 500;
 
 const unasked: HostWantedSpec = { labels: {}, cordoned: false, drained: false };
 
-export interface HostAdminParts {
-  readonly context: EngineContext;
-  readonly deployer: Deployer;
+interface HostAdminParts {
   readonly move: MoveDesk["move"];
-  readonly hosts: () => Promise<HostView[]>;
+
   /** Revokes a host's access to the cluster. Returns a problem if manual work remains. */
   readonly evict: (host: string) => Promise<Problem | undefined>;
 }
 
 /** Handles the `host` commands: show, label, cordon, drain, mark as lost, and remove. */
 export class HostAdmin {
-  readonly #parts: HostAdminParts;
-
-  constructor(parts: HostAdminParts) {
-    this.#parts = parts;
-  }
+  constructor(private readonly kernel: Kernel, private readonly parts: HostAdminParts) {}
 
   async show(name: string): Promise<HostDetail> {
     const host = await this.#find(name);
@@ -54,7 +48,7 @@ export class HostAdmin {
   async change(name: string, { by, ...change }: HostChange & Asking): Promise<HostAnswer> {
     const host = await this.#find(name);
     const { id, name: called } = host;
-    if (change.drained) await refuseDeletion(this.#parts.context, host);
+    if (change.drained) await refuseDeletion(this.kernel, host);
     const planned = change.dryRun || change.plans ? await this.#plan(host, change) : undefined;
     if (change.plans) refuseStalePlans(host, change.plans, planned!.plans);
     if (change.dryRun) return { changed: false, host, ...planned! };
@@ -62,33 +56,21 @@ export class HostAdmin {
     const changed = before !== now;
     if (changed) {
       const data = { host: called, ...changesOf(before, now) };
-      await this.#parts.context.recorder.record({ type: "host", by, data });
+      await this.kernel.recorder.record({ type: "host", by, data });
     }
-    const refs = planned
-      ? planned.services.map(({ ref }) => ref)
-      : now.drained && change.drained
-      ? await this.#leaving(id)
-      : [];
-    const placed = await placeAnew(this.#parts.deployer, refs, { host: id });
+    const isDraining = now.drained && change.drained;
+    const affected = planned?.services ??
+      (isDraining ? await servicesToDrain(this.kernel, id) : []);
+    const refs = affected.map(({ ref }) => ref);
+    const placed = await placeAnew(this.kernel.deployer, refs, { host: id });
     const services = await Promise.all(placed.map((each) => this.#seeToData(each, change.data)));
     return { changed, host: await this.#find(id), services };
   }
 
-  async #leaving(host: string): Promise<ServiceRef[]> {
-    const states = await servicesOn(this.#parts.context, host);
-    return states.filter((state) => isWantedOn(state, host) && !state.asked?.spec.deleting)
-      .map(({ ref }) => ref);
-  }
-
   async #plan(host: HostView, change: HostChange) {
-    const { context, deployer } = this.#parts;
-    const before = (await context.store.wanted(host.id).newest())?.spec ?? unasked;
-    const { data } = change;
-    return await planHostChange(context, deployer, {
-      host,
-      wish: changedBy(before, change),
-      ...(data && { data }),
-    });
+    const before = (await this.kernel.store.wanted(host.id).newest())?.spec ?? unasked;
+    const wish = changedBy(before, change);
+    return await planHostChange(this.kernel, { host, wish, data: change.data });
   }
 
   /**
@@ -105,7 +87,7 @@ export class HostAdmin {
       if (instance === undefined) problems.push(each);
       else if (data === "leave") problems.push({ ...each, severity: "warning" });
       else {
-        const moved = await this.#parts.move(placed.ref, { instance }).catch((error) => ({
+        const moved = await this.parts.move(placed.ref, { instance }).catch((error) => ({
           problems: [toProblem(error, `move ${instance}`)],
         }));
         problems.push(...moved.problems.filter(({ severity }) => severity === "error"));
@@ -116,7 +98,6 @@ export class HostAdmin {
 
   /** Marks a host as permanently lost. Fails while the host's heartbeat changes, even if gossip reports it dead. */
   async lose(name: string, { by }: Asking = {}): Promise<HostAnswer> {
-    const { context, deployer } = this.#parts;
     const { id, name: called } = await this.#find(name);
     await this.#refuseLiving(id, called, `mark host "${called}" as lost`);
     const { before, now } = await this.#write(
@@ -124,12 +105,12 @@ export class HostAdmin {
       (spec) => ({ ...spec, cordoned: true, lost: true }),
     );
     if (before !== now) {
-      await context.recorder.record({ type: "host-lost", by, data: { host: called } });
+      await this.kernel.recorder.record({ type: "host-lost", by, data: { host: called } });
     }
-    const states = await servicesOn(context, id);
+    const states = await servicesOn(this.kernel, id);
     const refs = states.map(({ ref }) => ref);
-    const services = await placeAnew(deployer, refs, { host: id, isLost: true });
-    await freeLostClaims(context, id, await servicesOn(context, id));
+    const services = await placeAnew(this.kernel.deployer, refs, { host: id, isLost: true });
+    await freeLostClaims(this.kernel, id, await servicesOn(this.kernel, id));
     return { changed: before !== now, host: await this.#find(id), services };
   }
 
@@ -137,37 +118,32 @@ export class HostAdmin {
   async remove(name: string, { by }: Asking = {}): Promise<void> {
     const host = await this.#find(name);
     const { id, name: called } = host;
-    const states = await servicesOn(this.#parts.context, id);
+    const states = await servicesOn(this.kernel, id);
     if (states.length > 0) refuseUsed(host, states, await this.#stuckOn(id, states));
     await this.#refuseLiving(id, called, `remove host "${called}"`);
-    const unfinished = await this.#parts.evict(id);
-    await this.#parts.context.store.removeHost(id);
+    const unfinished = await this.parts.evict(id);
+    await this.kernel.store.removeHost(id);
     const why = unfinished && `${unfinished.what}. ${unfinished.fix}`;
-    await this.#parts.context.recorder.record({
-      type: "host-removed",
-      by,
-      data: { host: called, why },
-    });
+    await this.kernel.recorder.record({ type: "host-removed", by, data: { host: called, why } });
   }
 
   /** Returns the first service with an instance on `host` that cannot be placed on another host. */
   async #stuckOn(host: string, states: readonly ServiceState[]): Promise<ServiceRef | undefined> {
     for (const { ref } of states) {
-      const refused = await this.#parts.deployer.refusals(ref);
+      const refused = await this.kernel.deployer.refusals(ref);
       if (refused.some(({ where }) => where?.host === host)) return ref;
     }
     return undefined;
   }
 
   async #find(wanted: string): Promise<HostView> {
-    return findHost(wanted, await this.#parts.hosts());
+    return findHost(wanted, await this.kernel.isolation.guard(() => listHosts(this.kernel)));
   }
 
   async #placed(host: string): Promise<InstanceView[]> {
-    const { context } = this.#parts;
-    const owned = await askOwned(context, [host], {});
+    const owned = await askOwned(this.kernel, [host], {});
     const views: InstanceView[] = [];
-    for (const state of await servicesOn(context, host)) {
+    for (const state of await servicesOn(this.kernel, host)) {
       const service = formatServiceRef(state.ref);
       const all = viewInstances(state, (on, id) => on === host ? owned(host, service, id) : []);
       views.push(...all.filter((each) => each.host === host));
@@ -182,7 +158,7 @@ export class HostAdmin {
   ): Promise<{ readonly before: HostWantedSpec; readonly now: HostWantedSpec }> {
     let before = unasked;
     let now = before;
-    await changeDocument(this.#parts.context.store.wanted(host), (wanted) => {
+    await changeDocument(this.kernel.store.wanted(host), (wanted) => {
       before = wanted ?? before;
       const changed = change(before);
       now = sameWish(before, changed) ? before : changed;
@@ -192,15 +168,8 @@ export class HostAdmin {
   }
 
   async #refuseLiving(id: string, name: string, doing: string): Promise<void> {
-    const { store, clock, host } = this.#parts.context;
-    const first = await store.heartbeat(id);
-    const beginMs = clock.monotonicMs();
-    let isLiving = id === host;
-    while (!isLiving && first !== undefined && clock.monotonicMs() - beginMs < silenceMs) {
-      await clock.sleep(lookEveryMs, new AbortController().signal);
-      isLiving = await store.heartbeat(id) !== first;
-    }
-    if (!isLiving) return;
+    const { store, clock, host } = this.kernel;
+    if (id !== host && !await heartbeatChanges(store, clock, id, silenceMs)) return;
     fail("AGENT_HOST_ALIVE", {
       what: `Cannot ${doing}`,
       why: id === host
@@ -256,14 +225,8 @@ function changedBy(spec: HostWantedSpec, change: HostChange): HostWantedSpec {
 }
 
 function sameWish(a: HostWantedSpec, b: HostWantedSpec): boolean {
-  const text = ({ labels, ...rest }: HostWantedSpec) =>
-    JSON.stringify([
-      Object.entries(labels).sort(),
-      rest.cordoned,
-      rest.drained,
-      rest.lost ?? false,
-    ]);
-  return text(a) === text(b);
+  return sameJson(a.labels, b.labels) && a.cordoned === b.cordoned && a.drained === b.drained &&
+    !a.lost === !b.lost;
 }
 
 function changesOf(

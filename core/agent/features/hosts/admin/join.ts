@@ -7,16 +7,14 @@ import {
 } from "../../../../base/mod.ts";
 import {
   type ClusterSpec,
-  openLocalStore,
   openStore,
   type Store,
   type StoreOptions,
 } from "../../../../store/mod.ts";
 import type { AgentOptions, AgentPorts } from "../../../runtime/context/agent_ports.ts";
 import { forget } from "../../../runtime/context/forget.ts";
-import { checkMode } from "./check_mode.ts";
-import { checkMachine } from "./own_machine.ts";
-import { hostIdOf, type Seeded, seedingNote } from "./seed.ts";
+import { checkMachine, checkMode, heartbeatChanges } from "./own_machine.ts";
+import { type JoinPorts, openHostStores, type Seeded, seedingNote } from "./seed.ts";
 
 export interface JoinOptions {
   readonly address: string;
@@ -30,7 +28,7 @@ export interface JoinOptions {
   readonly say?: (doing: string) => void;
 }
 
-export interface JoinCheck extends Seeded {
+interface JoinCheck extends Seeded {
   /** An interrupted seed has left files on this host. */
   readonly isHalfSeeded: boolean;
   readonly commit: () => Promise<void>;
@@ -38,12 +36,6 @@ export interface JoinCheck extends Seeded {
 
 /** The heartbeat of a live host changes within this time: two intervals plus one write. */
 const beatWithinMs = 5_000;
-const lookEveryMs = 500;
-
-export type JoinPorts = Pick<
-  AgentPorts,
-  "clock" | "random" | "files" | "locks" | "stateFiles" | "stateLocks"
->;
 
 /**
  * Joins the cluster whose shared storage is mounted here, by writing `agent.yaml`. Does not handle certificates or
@@ -65,20 +57,14 @@ export async function checkJoin(
   options: AgentOptions,
   join: JoinOptions,
 ): Promise<JoinCheck> {
-  const host = hostIdOf(options);
-  const writer = { host, boot: options.boot };
-  const { clock, random, files, locks, stateFiles, stateLocks } = ports;
-  const own = openLocalStore({
-    ...{ clock, random, files, locks, writer },
-    configDirectory: options.config,
-    directory: options.own,
-  });
+  const { files } = ports;
+  const { host, own, storeOptions } = openHostStores(ports, options);
   const note = seedingNote(options);
   const isHalfSeeded = await files.stat(note) !== undefined;
   const before = isHalfSeeded ? undefined : await own.agent.read();
   if (before !== undefined) await checkMachine(files, options, before);
   const { store, cluster } = await openJoined(
-    { clock, random, files: stateFiles, locks: stateLocks, root: options.state, writer },
+    storeOptions,
     { client: join.address, server: join.peer ?? "THAT_HOST", mode: options.mode },
   );
   if (join.cluster !== undefined && cluster.id !== join.cluster) {
@@ -169,10 +155,10 @@ async function checkUser(
   { state, hostName }: AgentOptions,
   cluster: ClusterSpec,
 ): Promise<void> {
-  const name = Array.from(random.bytes(6), (byte) => byte.toString(16).padStart(2, "0")).join("");
-  const path = `${state}/.join.${name}.tmp`;
+  const path = `${state}/.join.${random.bytes(6).toHex()}.tmp`;
   await stateFiles.writeNew(path, "");
-  const [ours, theirs] = [await stateFiles.stat(path), await stateFiles.stat(clusterFile(state))];
+  const ours = await stateFiles.stat(path);
+  const theirs = await stateFiles.stat(`${state}/cluster.yaml`);
   await stateFiles.remove(path);
   if (ours === undefined || theirs === undefined || ours.uid === theirs.uid) return;
   fail("AGENT_OTHER_USER", {
@@ -183,10 +169,6 @@ async function checkUser(
     fix:
       "Run the agent as the same user id on every host, and export the share to all hosts with the same options",
   });
-}
-
-function clusterFile(state: string): string {
-  return `${state}/cluster.yaml`;
 }
 
 /** Rejects a host name that a live agent already uses. */
@@ -200,11 +182,7 @@ async function checkName(
   const known = await store.host(host).read();
   if (known === undefined) return;
   say?.(`check that no other host called "${host}" is alive (${formatDurationMs(beatWithinMs)})`);
-  const first = await store.heartbeat(host);
-  const endMs = clock.monotonicMs() + beatWithinMs;
-  while (first !== undefined && clock.monotonicMs() < endMs) {
-    await clock.sleep(lookEveryMs);
-    if (await store.heartbeat(host) === first) continue;
+  if (await heartbeatChanges(store, clock, host, beatWithinMs)) {
     fail("AGENT_NAME_ALIVE", {
       what: `Cannot join cluster "${cluster.name}" as host "${host}"`,
       where: { host },

@@ -10,11 +10,11 @@ import {
 import type { AgentOptions } from "../../../runtime/context/agent_ports.ts";
 import { forget } from "../../../runtime/context/forget.ts";
 import { HostTrust } from "../../security/trust/host_trust.ts";
-import type { TrustOwner } from "../../security/trust/trust_files.ts";
 import { proofPath, proofText } from "../../security/trust/proof.ts";
+import type { TrustOwner } from "../../security/trust/trust_files.ts";
 import type { JoinAnswer, JoinRequest } from "../../security/trust/views.ts";
-import { checkJoin, type JoinPorts } from "./join.ts";
-import type { Seeded } from "./seed.ts";
+import { checkJoin, type JoinOptions } from "./join.ts";
+import type { JoinPorts, Seeded } from "./seed.ts";
 
 /** The HTTPS client with which a joining host contacts a host of the cluster. */
 export interface JoinDoor {
@@ -29,15 +29,10 @@ export interface JoinDoor {
   ): Promise<JoinAnswer>;
 }
 
-export interface TokenJoin {
+export interface TokenJoin extends Pick<JoinOptions, "address" | "isAddressGiven" | "say"> {
   readonly token: string;
-  readonly address: string;
-  /** The user chose the address with `--address`. */
-  readonly isAddressGiven?: boolean;
   /** Succeed if the host has already joined. */
   readonly mayBeMember?: boolean;
-  /** Reports progress before a slow step. */
-  readonly say?: (doing: string) => void;
 }
 
 export interface TokenJoined extends Seeded {
@@ -68,7 +63,7 @@ export async function joinByToken(
     ports,
     options.state,
     (proof) =>
-      askAny(token, sayingWhom(door, say), {
+      askAny(token, door, say, {
         token: token.id,
         secret: token.secret,
         host,
@@ -137,23 +132,19 @@ async function withProof<T>(
   }
 }
 
-function sayingWhom(door: JoinDoor, say: TokenJoin["say"]): JoinDoor {
-  return {
-    ...door,
-    authorityOf(at, serverName) {
-      say?.(`ask ${formatEndpoint(at)} to let this host in`);
-      return door.authorityOf(at, serverName);
-    },
-  };
-}
-
 /** Tries the token's hosts until one responds. Fails at once if a host presents the wrong CA. */
-async function askAny(token: JoinToken, door: JoinDoor, request: JoinRequest): Promise<JoinAnswer> {
+async function askAny(
+  token: JoinToken,
+  door: JoinDoor,
+  say: TokenJoin["say"],
+  request: JoinRequest,
+): Promise<JoinAnswer> {
   const serverName = clusterServerName(token.cluster);
   const silent: string[] = [];
   for (const text of token.endpoints) {
     const at = parseEndpoint(text);
     if (!at) continue;
+    say?.(`ask ${formatEndpoint(at)} to let this host in`);
     let authority: Uint8Array;
     try {
       authority = await door.authorityOf(at, serverName);

@@ -1,4 +1,4 @@
-import { formatServiceRef } from "../../../../base/mod.ts";
+import { didYouMean, fail, formatServiceRef } from "../../../../base/mod.ts";
 import type { HostSpec } from "../../../../store/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { HostView } from "./views.ts";
@@ -38,9 +38,19 @@ export async function listHosts(
 }
 
 /** Removes the capability flags, which only other agents need. */
-function withoutAbilities(
-  host: HostSpec,
-) {
+function withoutAbilities(host: HostSpec) {
   const { brings: _b, contracts: _c, runs: _r, ejects: _e, mirrors: _m, ...spec } = host;
   return spec;
+}
+
+export function findHost<Host extends { readonly id: string; readonly name: string }>(
+  wanted: string,
+  hosts: readonly Host[],
+): Host {
+  const found = hosts.find(({ id }) => id === wanted) ?? hosts.find(({ name }) => name === wanted);
+  if (found) return found;
+  fail("AGENT_NO_SUCH_HOST", {
+    what: `There is no host "${wanted}"`,
+    fix: didYouMean(wanted, hosts.map(({ id }) => id)) ?? "See: khutulun host list",
+  });
 }

@@ -3,9 +3,11 @@ import { type EachHostCandidate, needsEachHostReplan } from "../../../../plan/mo
 import type { HostWantedSpec } from "../../../../store/mod.ts";
 import type { Deployer } from "../../../engine/deploy/deployer.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
+import type { Kernel } from "../../../engine/mod.ts";
 import { Backoff } from "../../../runtime/controllers/backoff.ts";
+import type { Controller } from "../../../runtime/controllers/controller.ts";
 import { instancesOf } from "../../../services/state/service_state.ts";
-import { placeAnew } from "./drain.ts";
+import { drainOwn, placeAnew } from "./drain.ts";
 
 /** Retries back off, because each placement reads the inventory of all hosts. */
 const backoff = new Backoff(60_000, 600_000);
@@ -18,20 +20,18 @@ const lookEveryMs = 3_600_000;
  * new hosts.
  */
 export class OwnCopies {
-  readonly #context: EngineContext;
-  readonly #deployer: Pick<Deployer, "replan" | "isUnderway">;
   #wish: HostWantedSpec | undefined;
   #nextMs = 0;
   #againMs = backoff.minMs;
 
-  constructor(context: EngineContext, deployer: Pick<Deployer, "replan" | "isUnderway">) {
-    this.#context = context;
-    this.#deployer = deployer;
-  }
+  constructor(
+    private readonly context: EngineContext,
+    private readonly deployer: Pick<Deployer, "replan" | "isUnderway">,
+  ) {}
 
   /** Replans services with a missing or surplus replica here. Rate-limited, unless the desired state has changed. */
   async look(wish: HostWantedSpec): Promise<void> {
-    const nowMs = this.#context.clock.monotonicMs();
+    const nowMs = this.context.clock.monotonicMs();
     const isNew = !sameJson(wish, this.#wish);
     if (!isNew && nowMs < this.#nextMs) return;
     // Schedule the retry first, so that an error backs off like a failed placement.
@@ -39,21 +39,21 @@ export class OwnCopies {
     this.#againMs = isNew ? backoff.minMs : backoff.nextMs(this.#againMs);
     this.#nextMs = nowMs + this.#againMs;
     const due = await this.#due(wish);
-    await placeAnew(this.#deployer, due, { host: this.#context.host });
+    await placeAnew(this.deployer, due, { host: this.context.host });
     if (isNew || due.length > 0) return;
     this.#againMs = backoff.minMs;
     this.#nextMs = nowMs + lookEveryMs;
   }
 
   async #due({ labels, cordoned, drained }: HostWantedSpec): Promise<ServiceRef[]> {
-    const { host: id, options, store } = this.#context;
+    const { host: id, options, store } = this.context;
     const host: EachHostCandidate = {
       ...{ id, name: options.hostName, labels, liveness: "alive" },
       ...{ isCordoned: cordoned, isDraining: drained },
     };
     const due: ServiceRef[] = [];
     for (const ref of await this.#candidates()) {
-      if (this.#deployer.isUnderway(ref)) continue;
+      if (this.deployer.isUnderway(ref)) continue;
       const graph = await store.graph(ref).listed().catch(unlessUnreachable);
       if (graph && needsEachHostReplan(graph.spec.clout, instancesOf(graph), host)) due.push(ref);
     }
@@ -62,7 +62,7 @@ export class OwnCopies {
 
   /** Returns the services with `each_host` nodes. Falls back to all services if a summary cannot be read. */
   async #candidates(): Promise<readonly ServiceRef[]> {
-    const { store, summaries } = this.#context;
+    const { store, summaries } = this.context;
     const all = await summaries.all().catch(unlessUnreachable);
     return all?.filter(({ view: { phase, eachHost } }) => eachHost && phase !== "deleting")
       .map(({ view }) => view.ref) ?? await store.services();
@@ -72,4 +72,24 @@ export class OwnCopies {
 /** Ignores a read error, unless shared storage is unreachable. */
 function unlessUnreachable(error: unknown): undefined {
   if (toProblem(error, "read the services").code === "STATE_UNREACHABLE") throw error;
+}
+
+const interval = { beats: 5 };
+
+/** Applies this host's desired state: drains the host, and adds or removes its replicas of the nodes that run on each host. */
+export function desiredStateController(kernel: Kernel): Controller {
+  const copies = new OwnCopies(kernel, kernel.deployer);
+  const reported = new Map<string, string>();
+  return {
+    name: "host-desired-state",
+    action: "see to what is wanted of this host",
+    initialDelay: interval,
+    interval,
+    async reconcile() {
+      const desired = (await kernel.store.wanted(kernel.host).listed())?.spec;
+      if (desired?.drained) await drainOwn(kernel, reported);
+      else reported.clear();
+      await copies.look(desired ?? { labels: {}, cordoned: false, drained: false });
+    },
+  };
 }

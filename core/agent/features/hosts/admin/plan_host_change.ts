@@ -3,7 +3,6 @@ import {
   formatServiceRef,
   type Problem,
   problem,
-  ProblemError,
   sameJson,
   type ServiceRef,
 } from "../../../../base/mod.ts";
@@ -14,10 +13,10 @@ import type { Deployer } from "../../../engine/deploy/deployer.ts";
 import type { Redraft } from "../../../engine/deploy/draft.ts";
 import { refuseStale, withProblems } from "../../../engine/deploy/plan_view.ts";
 import type { DeployAnswer, PlanView, SavedPlan } from "../../../engine/deploy/requests.ts";
-import type { EngineContext } from "../../../engine/engine_context.ts";
+import type { Kernel } from "../../../engine/mod.ts";
 import { readServiceState, type ServiceState } from "../../../services/state/service_state.ts";
 import { movedWith } from "../../data/directories/moved_data.ts";
-import { asSeenBy, isWantedOn, servicesOn } from "./drain.ts";
+import { asSeenBy, failedReplan, servicesToDrain } from "./drain.ts";
 import type { HostAnswer, HostChange, HostView } from "./views.ts";
 
 interface PlannedHost {
@@ -28,8 +27,7 @@ interface PlannedHost {
 
 /** Previews a host change, with one plan per affected service. Each plan sees the capacity that earlier plans use. */
 export async function planHostChange(
-  context: EngineContext,
-  deployer: Pick<Deployer, "change">,
+  context: Kernel,
   planned: PlannedHost,
 ): Promise<Required<Pick<HostAnswer, "services" | "plans">>> {
   const summaries = await context.summaries.all();
@@ -41,7 +39,12 @@ export async function planHostChange(
   for (const state of await concernedBy(context, planned)) {
     const { ref, graph } = state;
     try {
-      const { generation, plan, problems } = await planAgain(deployer, state, planned, world);
+      const { generation, plan, problems } = await planAgain(
+        context.deployer,
+        state,
+        planned,
+        world,
+      );
       services.push({
         ref,
         generation,
@@ -52,9 +55,7 @@ export async function planHostChange(
       plans.push(plan);
       world.put({ ref, clout: graph!.spec.clout, instances: plan.service.instances });
     } catch (error) {
-      const found = error instanceof ProblemError ? error.problem : undefined;
-      if (found === undefined || found.code === "STATE_UNREACHABLE") throw error;
-      services.push({ ref, generation: 0, changed: false, problems: [found] });
+      services.push(failedReplan(ref, error));
     }
   }
   return { services, plans };
@@ -130,12 +131,8 @@ function withWish(
 }
 
 /** Returns the services to replan: those that must leave the host, and those whose `each_host` replicas change. */
-async function concernedBy(
-  context: EngineContext,
-  { host, wish }: PlannedHost,
-): Promise<ServiceState[]> {
-  const leaving = wish.drained ? await servicesOn(context, host.id) : [];
-  const found = leaving.filter((each) => isWantedOn(each, host.id));
+async function concernedBy(context: Kernel, { host, wish }: PlannedHost): Promise<ServiceState[]> {
+  const found = wish.drained ? await servicesToDrain(context, host.id) : [];
   const isFound = (ref: ServiceRef) => found.some((each) => sameJson(each.ref, ref));
   for (const { view } of await context.summaries.all()) {
     if (!view.eachHost || isFound(view.ref)) continue;

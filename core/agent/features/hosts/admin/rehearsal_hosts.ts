@@ -7,7 +7,7 @@ import {
   sumUsage,
 } from "../../../../plan/mod.ts";
 import { type HostChanges, hostsAfter, type Played } from "../../../../rehearse/mod.ts";
-import { findHost } from "./find_host.ts";
+import { findHost } from "./list_hosts.ts";
 import type { AddedHost, RehearsalRequest, RehearsedHost } from "./rehearsal_views.ts";
 
 /** Resolves the hosts of a rehearsal request. Rejects unknown hosts, and new hosts whose name is taken. */

@@ -15,6 +15,14 @@ import {
 } from "../../../services/state/service_state.ts";
 import type { MeasuredMemory } from "./memory_used.ts";
 
+interface PreparerOptions {
+  /** Measured memory use, which applies if a template declares none. */
+  readonly memory?: MeasuredMemory;
+  readonly withData?: boolean;
+  /** Throws after the timeout. */
+  readonly checkTime: () => void;
+}
+
 export interface PreparedService {
   readonly prepared: Prepared;
   readonly state: ServiceState;
@@ -24,35 +32,19 @@ export interface PreparedService {
 /** Prepares services for a rehearsal as for their next plan. An unreadable service is reported and skipped. */
 export class ServicePreparer {
   readonly problems: Problem[] = [];
-  readonly #context: EngineContext;
   readonly #drafter: Drafter;
-  readonly #memory: MeasuredMemory | undefined;
-  readonly #withData: boolean;
-  readonly #checkTime: () => void;
 
-  /** `memory` applies if a template declares none. `withData` lets data move. `checkTime` throws after the timeout. */
-  constructor(
-    context: EngineContext,
-    { memory, withData = false, checkTime }: {
-      memory?: MeasuredMemory;
-      withData?: boolean;
-      checkTime: () => void;
-    },
-  ) {
-    this.#checkTime = checkTime;
-    this.#withData = withData;
-    this.#context = context;
+  constructor(private readonly context: EngineContext, private readonly options: PreparerOptions) {
     this.#drafter = new Drafter(context);
-    this.#memory = memory;
-    this.problems.push(...memory?.problems ?? []);
+    this.problems.push(...options.memory?.problems ?? []);
   }
 
   /** Returns the resource use on each host, by service name. */
   async shares(
     summaries: readonly ServiceSummary[],
   ): Promise<ReadonlyMap<string, readonly ServiceHostUsage[]>> {
-    const { membership, store } = this.#context;
-    const memory = this.#memory;
+    const { membership, store } = this.context;
+    const memory = this.options.memory;
     const shares = new Map(
       summaries.map(({ view, hosts }) => [formatServiceRef(view.ref), hosts] as const),
     );
@@ -88,10 +80,10 @@ export class ServicePreparer {
 
   /** Prepares the deployed services, except those being deleted. */
   async there(summaries: readonly ServiceSummary[]): Promise<readonly PreparedService[]> {
-    const { membership, store } = this.#context;
+    const { membership, store } = this.context;
     const found: PreparedService[] = [];
     for (const { view: { ref } } of summaries) {
-      this.#checkTime();
+      this.options.checkTime();
       try {
         const state = await readServiceState(store, ref, membership);
         if (!state.graph || !state.asked || state.asked.spec.deleting) continue;
@@ -114,14 +106,14 @@ export class ServicePreparer {
   ): Promise<PreparedService | undefined> {
     if (prepared.graph === undefined) return undefined;
     const { state } = prepared.graph;
-    const memory = this.#memory?.of(state) ?? new Map();
+    const memory = this.options.memory?.of(state) ?? new Map();
     const graph = { ...prepared.graph, clout: withMemory(prepared.graph.clout, memory) };
-    const { placing, inventory } = await askPlacing(this.#context, graph);
+    const { placing, inventory } = await askPlacing(this.context, graph);
     const { requests, ...known } = inventory;
-    const hosts = await takeInventory(this.#context, known);
+    const hosts = await takeInventory(this.context, known);
     const ids = state.instances.map(({ id }) => id);
     const rehearsed = {
-      placing: { ...placing, ...(this.#withData && { unbound: new Set(ids) }) },
+      placing: { ...placing, ...(this.options.withData && { unbound: new Set(ids) }) },
       hosts,
       countsRequests: requests !== undefined,
       ...options,

@@ -2,8 +2,8 @@ import { type Problem, type ProblemCode, ProblemError } from "../../../../base/m
 import type { AgentOptions } from "../../../runtime/context/agent_ports.ts";
 import { forget } from "../../../runtime/context/forget.ts";
 import { HostTrust } from "../../security/trust/host_trust.ts";
-import { checkJoin, type JoinOptions, type JoinPorts } from "./join.ts";
-import { hostIdOf, type Seeded } from "./seed.ts";
+import { joinCluster, type JoinOptions } from "./join.ts";
+import { hostIdOf, type JoinPorts, type Seeded } from "./seed.ts";
 
 /**
  * Recreates `agent.yaml` for a host that still has a cluster's keys, for example after a restore. Returns `undefined`
@@ -19,13 +19,7 @@ export async function rejoinWithKeys(
   if (belonging === undefined) return undefined;
   const { cluster: id, host: hostName = hostIdOf(options) } = belonging;
   try {
-    const { commit, cluster, host } = await checkJoin(
-      ports,
-      { ...options, hostName },
-      { ...place, cluster: id },
-    );
-    await commit();
-    return { cluster, host };
+    return await joinCluster(ports, { ...options, hostName }, { ...place, cluster: id });
   } catch (error) {
     if (!(error instanceof ProblemError)) throw error;
     throw new ProblemError(explain(error.problem, options, id));

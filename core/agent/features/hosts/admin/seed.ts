@@ -31,28 +31,10 @@ export async function seedCluster(
   seed: SeedOptions,
   embedded: Embedded,
 ): Promise<Seeded> {
-  const host = hostIdOf(options);
-  const writer = { host, boot: options.boot };
-  const own = openLocalStore({
-    clock: ports.clock,
-    random: ports.random,
-    files: ports.files,
-    locks: ports.locks,
-    configDirectory: options.config,
-    directory: options.own,
-    writer,
-  });
+  const { host, own, storeOptions } = openHostStores(ports, options);
   const agent = await own.agent.read();
-  const storeOptions = {
-    clock: ports.clock,
-    random: ports.random,
-    files: ports.stateFiles,
-    locks: ports.stateLocks,
-    root: options.state,
-    writer,
-  };
   const there = await openWhereOurs(storeOptions, agent, seed.name);
-  const id = agent?.state === options.state ? agent.cluster : newId(ports);
+  const id = agent?.state === options.state ? agent.cluster : ports.random.bytes(16).toHex();
   // `agent.yaml` is written first, so that a retry recognizes the shared storage of an interrupted seed.
   if (agent?.cluster !== id) {
     const { address, isAddressGiven } = seed;
@@ -75,14 +57,11 @@ export function seedingNote({ config }: Pick<AgentOptions, "config">): string {
 
 /** Fails, before anything is written, if shared storage holds a cluster that this host did not start to seed. */
 export async function checkSeed(
-  { clock, random, stateFiles, stateLocks, files, locks }: Omit<AgentPorts, "peers">,
+  ports: JoinPorts,
   options: AgentOptions,
   name: string,
 ): Promise<void> {
-  const writer = { host: hostIdOf(options), boot: options.boot };
-  const { config: configDirectory, own: directory, state: root } = options;
-  const own = openLocalStore({ clock, random, files, locks, configDirectory, directory, writer });
-  const storeOptions = { clock, random, files: stateFiles, locks: stateLocks, root, writer };
+  const { own, storeOptions } = openHostStores(ports, options);
   await openWhereOurs(storeOptions, await own.agent.read(), name);
 }
 
@@ -113,6 +92,18 @@ export function hostIdOf(options: Pick<AgentOptions, "hostName">): string {
   return isDnsLabel(label) ? label : "host";
 }
 
-function newId(ports: Pick<AgentPorts, "random">): string {
-  return Array.from(ports.random.bytes(16), (byte) => byte.toString(16).padStart(2, "0")).join("");
+export type JoinPorts = Pick<
+  AgentPorts,
+  "clock" | "random" | "files" | "locks" | "stateFiles" | "stateLocks"
+>;
+
+/** Opens the host's local store, and returns the options for opening shared storage. */
+export function openHostStores(ports: JoinPorts, options: AgentOptions) {
+  const { clock, random, files, locks, stateFiles, stateLocks } = ports;
+  const { boot, config: configDirectory, own: directory, state: root } = options;
+  const host = hostIdOf(options);
+  const writer = { host, boot };
+  const own = openLocalStore({ clock, random, files, locks, configDirectory, directory, writer });
+  const storeOptions = { clock, random, files: stateFiles, locks: stateLocks, root, writer };
+  return { host, own, storeOptions };
 }

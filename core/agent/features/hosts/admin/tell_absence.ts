@@ -1,25 +1,134 @@
+import { ProblemError } from "../../../../base/mod.ts";
+import { takeoverStepMs } from "../../../../plan/mod.ts";
 import { type AbsenceSpec, isConflict } from "../../../../store/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { Happening } from "../../../runtime/context/happenings.ts";
+import {
+  afterMs,
+  type Controller,
+  onMembership,
+  onStart,
+} from "../../../runtime/controllers/controller.ts";
+import { leaderRank, liveHosts } from "../../../runtime/controllers/leader_order.ts";
 import { writtenAt } from "../../../runtime/members/heartbeat_words.ts";
 
-type Told = Pick<EngineContext, "recorder" | "store">;
+/** The number of live hosts that try to record an absence, one after the other. */
+const tellersMax = 4;
+
+/** Permanent errors that affect the documents of a single host. */
+const damages: ReadonlySet<string> = new Set(["STATE_DAMAGED", "STATE_FORMAT_NEWER"]);
+
+interface Absence {
+  news: "dead" | "back";
+  /** The monotonic time of the last liveness change. */
+  sinceMs: number;
+  isDone: boolean;
+}
+
+/** Records one event when a host goes down and one when it returns, even if the recording host crashes. */
+export function absenceController(
+  context: EngineContext,
+  heartbeatBefore: string | undefined,
+): Controller {
+  const absences = new Map<string, Absence>();
+  let hasRecordedReturn = false;
+  return {
+    name: "absences",
+    action: "tell that a host is down or back",
+    triggers: [onStart, onMembership(context.membership)],
+    retryDelay: { ms: takeoverStepMs },
+    async reconcile(_, signal) {
+      if (!hasRecordedReturn) await attempt(context, () => tellOwnReturn(context, heartbeatBefore));
+      hasRecordedReturn = true;
+      return afterMs(await lookOnce(context, absences, signal));
+    },
+  };
+}
+
+/** Records the absences that are due on this host. Returns the delay until the next is due, if any. */
+async function lookOnce(
+  context: EngineContext,
+  absences: Map<string, Absence>,
+  signal: AbortSignal,
+): Promise<number | undefined> {
+  const { clock, membership } = context;
+  update(context, absences);
+  const alive = liveHosts(membership);
+  let waitMs: number | undefined;
+  for (const [host, absence] of absences) {
+    if (absence.isDone) continue;
+    const turnMs = turnOf(context.host, alive, host, absence);
+    const leftMs = turnMs + absence.sinceMs - clock.monotonicMs();
+    if (leftMs > 0) {
+      if (leftMs < Infinity) waitMs = Math.min(waitMs ?? Infinity, leftMs);
+      continue;
+    }
+    if (signal.aborted) break;
+    if (absence.news === "dead") {
+      // The host may have returned unnoticed, because the heartbeats of dead hosts are rarely read.
+      await membership.look(host);
+      if (membership.liveness(host) !== "dead") continue;
+    }
+    await attempt(
+      context,
+      () => absence.news === "dead" ? tellDead(context, host) : tellBack(context, host),
+    );
+    absence.isDone = true;
+    if (absence.news === "back") absences.delete(host);
+  }
+  return waitMs;
+}
+
+/** Logs a damaged document instead of throwing, so that the events of other hosts are still recorded. */
+async function attempt(context: EngineContext, work: () => Promise<void>): Promise<void> {
+  try {
+    await work();
+  } catch (error) {
+    if (!(error instanceof ProblemError) || !damages.has(error.problem.code)) throw error;
+    const { what, why } = error.problem;
+    context.logger.log("warning", what, { why });
+  }
+}
+
+/** Tracks dead and returned hosts. Hosts that left or were removed get other events, so they are dropped. */
+function update({ clock, membership }: EngineContext, absences: Map<string, Absence>): void {
+  const sinceMs = clock.monotonicMs();
+  const dead = new Set(membership.away().filter((id) => membership.liveness(id) === "dead"));
+  for (const id of dead) {
+    if (absences.get(id)?.news !== "dead") {
+      absences.set(id, { news: "dead", sinceMs, isDone: false });
+    }
+  }
+  const known = new Set(membership.list().map(({ id }) => id));
+  for (const [id, { news }] of absences) {
+    const liveness = membership.liveness(id);
+    if (!known.has(id) || liveness === "left") absences.delete(id);
+    else if (news === "dead" && liveness === "alive") {
+      absences.set(id, { news: "back", sinceMs, isDone: false });
+    }
+  }
+}
+
+/** Returns how long this host waits for hosts earlier in the leader order. A returning host goes first itself. */
+function turnOf(self: string, alive: readonly string[], host: string, { news }: Absence): number {
+  const others = alive.filter((id) => id !== host);
+  const rank = leaderRank(host, others, self) +
+    (news === "back" ? 1 : 0);
+  return rank < tellersMax ? rank * takeoverStepMs : Infinity;
+}
 
 /** Records the `host-dead` event, unless another host has recorded it. */
-export async function tellDead(context: Told, host: string): Promise<void> {
+async function tellDead(context: EngineContext, host: string): Promise<void> {
   const { store } = context;
   const spec = await store.host(host).read();
   const heartbeat = await store.heartbeat(host);
   // A host that was removed in the meantime gets a removal event instead.
   if (spec === undefined || heartbeat === undefined) return;
-  const isTold = (before: AbsenceSpec | undefined) =>
-    before?.heartbeat === heartbeat && !before.isBack && before.isTold === true;
-  const happening = { type: "host-dead", data: { host: spec.name } } as const;
-  await tellOnce(context, host, { heartbeat }, isTold, happening);
+  await tellOnce(context, host, { heartbeat }, { type: "host-dead", data: { host: spec.name } });
 }
 
 /** Records the `host-back` event if the host was recorded as down and its return is not recorded yet. */
-export async function tellBack(context: Told, host: string): Promise<void> {
+async function tellBack(context: EngineContext, host: string): Promise<void> {
   const { store } = context;
   const before = (await store.absence(host).newest())?.spec;
   if (before === undefined || before.isBack && before.isTold) return;
@@ -29,8 +138,8 @@ export async function tellBack(context: Told, host: string): Promise<void> {
 /**
  * Records this host's own return, even if all hosts were down. `heartbeat` is the previous agent process's last one.
  */
-export async function tellOwnReturn(
-  context: Told & Pick<EngineContext, "host" | "options">,
+async function tellOwnReturn(
+  context: EngineContext,
   heartbeat: string | undefined,
 ): Promise<void> {
   const { host, options } = context;
@@ -44,13 +153,12 @@ export async function tellOwnReturn(
 /** The length of the boot id prefix in the id of an agent process. */
 export const bootCharacters = 8;
 
-async function writeBack(context: Told, host: string, heartbeat: string): Promise<void> {
+async function writeBack(context: EngineContext, host: string, heartbeat: string): Promise<void> {
   const name = (await context.store.host(host).read())?.name ?? host;
   const since = writtenAt(heartbeat);
-  const isTold = (before: AbsenceSpec | undefined) =>
-    before?.heartbeat === heartbeat && before.isBack === true && before.isTold === true;
+
   const data = { host: name, ...(since !== undefined && { since }) };
-  await tellOnce(context, host, { heartbeat, isBack: true }, isTold, { type: "host-back", data });
+  await tellOnce(context, host, { heartbeat, isBack: true }, { type: "host-back", data });
 }
 
 /**
@@ -58,15 +166,15 @@ async function writeBack(context: Told, host: string, heartbeat: string): Promis
  * crashes in between, the next host records the event.
  */
 async function tellOnce(
-  { recorder, store }: Told,
+  { recorder, store }: EngineContext,
   host: string,
   spec: AbsenceSpec,
-  isTold: (before: AbsenceSpec | undefined) => boolean,
   happening: Happening,
 ): Promise<void> {
   const document = store.absence(host);
   const before = await document.newest();
-  if (isTold(before?.spec)) return;
+  const { heartbeat, isBack, isTold } = before?.spec ?? {};
+  if (isTold && heartbeat === spec.heartbeat && !isBack === !spec.isBack) return;
   try {
     const begun = await document.write(spec, before?.generation ?? 0, {
       isPart: true,

@@ -60,16 +60,15 @@ export async function tellOutcomes(
 }
 
 class Teller {
-  readonly #around: Surroundings;
   readonly #services: ReadonlyMap<string, PreparedService>;
   /** Hosts that are down or being drained. */
   readonly #left: ReadonlySet<string>;
   readonly #away: ReadonlySet<string>;
   readonly #nameOf: (host: string) => string;
 
-  constructor(around: Surroundings) {
+  constructor(private readonly around: Surroundings) {
     const { hosts, changes, services } = around;
-    this.#around = around;
+
     this.#services = new Map(
       services.map((each) => [formatServiceRef(each.rehearsed.placing.ref), each]),
     );
@@ -96,7 +95,7 @@ class Teller {
       to: to.map(this.#nameOf),
       fate: left ?? "moves",
       ...(absence.awayMs !== undefined && { awayMs: absence.awayMs }),
-      why: problem?.code === "PLAN_DATA_STAYS" && this.#around.rebooted
+      why: problem?.code === "PLAN_DATA_STAYS" && this.around.rebooted
         ? "its data is on this host"
         : whyOf(outcome, absence),
       ...(problem?.code === "PLAN_DATA_STAYS" && { isHeldByData: true }),
@@ -104,7 +103,7 @@ class Teller {
   }
 
   #absence(outcome: Outcome, startMs?: number): DowntimeEstimate {
-    const { hosts } = this.#around;
+    const { hosts } = this.around;
     const { state, rehearsed } = this.#services.get(formatServiceRef(outcome.ref))!;
     const { placing } = rehearsed;
     const { clout } = placing;
@@ -112,7 +111,7 @@ class Teller {
       outcome,
       clout: clout!,
       isLost: outcome.from !== undefined && this.#away.has(outcome.from),
-      isRebooted: this.#around.rebooted?.includes(outcome.from ?? ""),
+      isRebooted: this.around.rebooted?.includes(outcome.from ?? ""),
       movesData: placing.unbound !== undefined &&
         (placing.held ?? []).some(({ users }) => users.includes(outcome.instance.id)),
       others: this.#othersOf(outcome, clout!, state),

@@ -15,20 +15,13 @@ const trialMsMax = 30_000;
  * storage that survives a reboot.
  */
 export class HostEncryption {
-  readonly #processes: Pick<Processes, "run">;
-  readonly #logger: Logger;
-  readonly #commands: Encryption;
   #found: Promise<Encryption | undefined> | undefined;
 
   constructor(
-    processes: Pick<Processes, "run">,
-    logger: Logger,
-    { mode }: { readonly mode: "system" | "user" },
-  ) {
-    this.#processes = processes;
-    this.#logger = logger;
-    this.#commands = systemdCreds(mode);
-  }
+    private readonly processes: Pick<Processes, "run">,
+    private readonly logger: Logger,
+    private readonly options: { readonly mode: "system" | "user" },
+  ) {}
 
   /** Returns the commands, or `undefined` if this host cannot encrypt. */
   find(): Promise<Encryption | undefined> {
@@ -36,18 +29,19 @@ export class HostEncryption {
   }
 
   async #try(): Promise<Encryption | undefined> {
+    const commands = systemdCreds(this.options.mode);
     const word = "khutulun";
     let stdin = word;
-    for (const argv of [this.#commands.encrypt(word), this.#commands.decrypt(word, "-")]) {
-      const result = await this.#processes.run({ argv, stdin, timeoutMs: trialMsMax });
+    for (const argv of [commands.encrypt(word), commands.decrypt(word, "-")]) {
+      const result = await this.processes.run({ argv, stdin, timeoutMs: trialMsMax });
       if (result.exit !== 0) {
         const why = describeFailure(argv, result, trialMsMax);
-        this.#logger.log("info", "Secrets are stored on this host without encryption", { why });
+        this.logger.log("info", "Secrets are stored on this host without encryption", { why });
         return undefined;
       }
       stdin = result.stdout;
     }
-    return stdin === word ? this.#commands : undefined;
+    return stdin === word ? commands : undefined;
   }
 }
 

@@ -13,7 +13,7 @@ import {
   secretsDirectory,
   secretsOf,
 } from "../../../services/state/secrets_read.ts";
-import type { Encryption, HostEncryption } from "./host_encryption.ts";
+import type { HostEncryption } from "./host_encryption.ts";
 import {
   bootNeedsOf,
   dataPathsOf,
@@ -30,7 +30,7 @@ import {
 
 const stepMsMax = 60_000;
 
-export interface StartFilesParts {
+interface StartFilesParts {
   readonly files: Files;
   readonly processes: Pick<Processes, "run">;
   readonly host: HostFacts;
@@ -61,29 +61,26 @@ interface KeptSecret extends ScriptSecret {
  * agent starts every instance.
  */
 export class StartFiles {
-  readonly #parts: StartFilesParts;
   /** Stored secrets that were decrypted successfully. */
   readonly #opened = new Set<string>();
 
-  constructor(parts: StartFilesParts) {
-    this.#parts = parts;
-  }
+  constructor(private readonly parts: StartFilesParts) {}
 
   /** Returns a variant that plans for a host without start files. */
   onNewHost(): StartFiles {
-    return new StartFiles({ ...this.#parts, files: emptyFiles });
+    return new StartFiles({ ...this.parts, files: emptyFiles });
   }
 
   /** Adds the boot requirements to each item. */
   describe(items: readonly BuiltItem[], clout: Clout): readonly BuiltItem[] {
-    if (this.#parts.host.systemd === "none") return items;
+    if (this.parts.host.systemd === "none") return items;
     const checks = readHealthChecks(clout);
     const nodes = directoryNodes(clout);
     return items.map((built) => {
       const { item } = built;
       if (item.kind !== "instance" || item.want === "absent") return built;
       const preparation = preparationOf(built, items, checks);
-      const boot = bootNeedsOf(item, preparation, nodes, this.#parts.directory);
+      const boot = bootNeedsOf(item, preparation, nodes, this.parts.directory);
       return boot ? { ...built, item: { ...item, boot } } : built;
     });
   }
@@ -93,7 +90,7 @@ export class StartFiles {
     items: readonly BuiltItem[],
     { ref, clout }: { readonly ref: ServiceRef; readonly clout: Clout },
   ): Promise<readonly BuiltItem[]> {
-    const { host, requiredMount } = this.#parts;
+    const { host, requiredMount } = this.parts;
     if (host.systemd === "none" || requiredMount === undefined) return items;
     const checked = await Promise.all(items.map(async (built): Promise<BuiltItem> => {
       if (!built.item.boot?.isChecked) return built;
@@ -112,9 +109,9 @@ export class StartFiles {
     steps: readonly Step[],
     { asked, items, clout, enter }: PlannedItems,
   ): Promise<readonly Step[]> {
-    if (this.#parts.host.systemd === "none") return steps;
+    if (this.parts.host.systemd === "none") return steps;
     const checks = readHealthChecks(clout);
-    const there = new Set(await this.#list(this.#parts.directory));
+    const there = new Set(await this.#list(this.parts.directory));
     const prepared = asked.filter(({ item }) => item.boot?.script !== undefined);
     const frames = new Map<string, Frame>();
     for (const built of prepared) {
@@ -149,12 +146,12 @@ export class StartFiles {
   }
 
   has(path: string): boolean {
-    return path.startsWith(`${this.#parts.directory}/`);
+    return path.startsWith(`${this.parts.directory}/`);
   }
 
   /** Removes an item's start files, if there are any. */
   async remove(name: string): Promise<void> {
-    const { files } = this.#parts;
+    const { files } = this.parts;
     const path = this.#directoryOf({ name });
     if (!await files.stat(path)) return;
     for (const each of await files.list(path)) await files.remove(`${path}/${each}`);
@@ -171,7 +168,7 @@ export class StartFiles {
     const there = await this.#list(own);
     const kept = await this.#keptSecrets(item, secrets);
     const known = there.includes(scriptName)
-      ? await this.#parts.files.readText(`${own}/${scriptName}`)
+      ? await this.parts.files.readText(`${own}/${scriptName}`)
       : "";
     const lines = new Set(known.split("\n"));
     const before: Step[] = [];
@@ -205,27 +202,22 @@ export class StartFiles {
   async #canOpen({ open, through, setAt }: KeptSecret): Promise<boolean> {
     const key = `${open.join(" ")} ${setAt}`;
     if (through === undefined || this.#opened.has(key)) return true;
-    const result = await this.#parts.processes.run({ argv: open, timeoutMs: stepMsMax });
+    const result = await this.parts.processes.run({ argv: open, timeoutMs: stepMsMax });
     if (result.exit === 0) this.#opened.add(key);
     return result.exit === 0;
   }
 
   async #keptSecrets(item: Item, names: readonly string[]): Promise<readonly KeptSecret[]> {
     if (names.length === 0) return [];
-    const { encryption, secretSetAt } = this.#parts;
+    const { encryption, secretSetAt } = this.parts;
     const commands = await encryption.find();
     return await Promise.all(names.map(async (name) => {
       const setAt = await secretSetAt({ namespace: item.namespace, name }) ?? "";
-      return { name, setAt, ...this.#formOf(item, name, commands) };
+      const file = `${name}.${commands ? "encrypted" : "secret"}`;
+      const path = `${this.#directoryOf(item)}/${file}`;
+      const open = commands?.decrypt(name, path) ?? ["cat", path];
+      return { name, setAt, file, open, through: commands?.encrypt(name) };
     }));
-  }
-
-  #formOf(item: Item, name: string, commands: Encryption | undefined) {
-    const file = `${name}.${commands ? "encrypted" : "secret"}`;
-    const path = `${this.#directoryOf(item)}/${file}`;
-    return commands
-      ? { file, open: commands.decrypt(name, path), through: commands.encrypt(name) }
-      : { file, open: ["cat", path] };
   }
 
   #scriptOf(
@@ -233,7 +225,7 @@ export class StartFiles {
     secrets: readonly ScriptSecret[],
     conditions: Pick<StartScript, "awaited" | "mounts">,
   ): string {
-    const { paths: { runtime }, systemd } = this.#parts.host;
+    const { paths: { runtime }, systemd } = this.parts.host;
     return renderStartScript({
       title: `${item.id} of ${item.service}`,
       mode: systemd === "user" ? "user" : "system",
@@ -251,12 +243,12 @@ export class StartFiles {
   }
 
   #directoryOf({ name }: Pick<Item, "name">): string {
-    return `${this.#parts.directory}/${name}`;
+    return `${this.parts.directory}/${name}`;
   }
 
   async #list(path: string): Promise<readonly string[]> {
     try {
-      return await this.#parts.files.list(path);
+      return await this.parts.files.list(path);
     } catch (error) {
       if (error instanceof FileError && error.code === "ENOENT") return [];
       throw error;

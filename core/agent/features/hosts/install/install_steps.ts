@@ -52,13 +52,11 @@ export function installSteps(options: InstallOptions): Step[] {
     writing("unit", "write the agent's unit", paths.unit, text),
     gateStep(paths),
   );
-  for (
-    const [key, why, words] of [
-      ["reload", "reload systemd", ["daemon-reload"]],
-      ["enable", "start the agent at boot", ["enable", unitName]],
-      ["start", "start the agent", ["restart", unitName]],
-    ] as const
-  ) steps.push(step(key, why, systemctl(options, words)));
+  steps.push(
+    step("reload", "reload systemd", systemctl(options, ["daemon-reload"])),
+    step("enable", "start the agent at boot", systemctl(options, ["enable", unitName])),
+    step("start", "start the agent", systemctl(options, ["restart", unitName])),
+  );
   return inOrder([...steps, ...replacedSteps(options, paths)]);
 }
 
@@ -133,7 +131,7 @@ export function writing(key: string, why: string, path: string, text: string): S
   return { ...step(key, why, { argv: [] }), do: { write: { path, mode: "0644", text } } };
 }
 
-function removing(key: string, why: string, path: string): Step {
+export function removing(key: string, why: string, path: string): Step {
   return { ...step(key, why, { argv: [] }), do: { remove: { path } } };
 }
 

@@ -37,16 +37,13 @@ export function installedPaths(
 
 /** Returns the executable that a unit starts, or `undefined` if it is not at a known installation path. */
 export function programOf(unit: string, mode: "system" | "user", home: string): string | undefined {
-  return placesOf(mode, home).find((each) => unit.includes(startLine(each)));
+  const places = [installedPaths(mode, home).executable, packagedExecutable];
+  return places.find((each) => unit.includes(startLine(each)));
 }
 
 /** Replaces the executable in a unit's `ExecStart`, if the old executable is known. */
 export function renewProgram(unit: string, before: string | undefined, now: string): string {
   return before === undefined ? unit : unit.replace(startLine(before), () => startLine(now));
-}
-
-function placesOf(mode: "system" | "user", home: string): string[] {
-  return [installedPaths(mode, home).executable, packagedExecutable];
 }
 
 function startLine(executable: string): string {

@@ -5,28 +5,10 @@
  * `planInstall` turns an `InstallRequest` and `InstallFacts` into printable, repeatable steps, and `executeInstall`
  * runs them.
  */
-export { agentUnit, type AgentUnitOptions } from "./agent_unit.ts";
+export { agentUnit } from "./agent_unit.ts";
 export { type InstallFacts, type InstallRequest, planInstall } from "./plan_install.ts";
-export {
-  asksHost,
-  chooseResolver,
-  type HostResolver,
-  namesPaths,
-  namesSteps,
-  noNamesSteps,
-  type ResolverFacts,
-} from "./names_steps.ts";
-export { executeInstall, type InstallPorts } from "./execute_install.ts";
-export {
-  type InstalledPaths,
-  installedPaths,
-  packagedExecutable,
-  programOf,
-} from "./installed_paths.ts";
-export {
-  type InstallOptions,
-  installSteps,
-  uninstallSteps,
-  upgradeSteps,
-} from "./install_steps.ts";
+export { asksHost, chooseResolver, namesPaths } from "./names_steps.ts";
+export { executeInstall } from "./execute_install.ts";
+export { installedPaths, packagedExecutable, programOf } from "./installed_paths.ts";
+
 export { isUnitStarting, type UnitWatchOptions, watchAgentUnit } from "./unit_watch.ts";

@@ -1,5 +1,5 @@
 import type { Step } from "../../../../plan/mod.ts";
-import { inOrder, step, systemctl, writing } from "./install_steps.ts";
+import { inOrder, removing, step, systemctl, writing } from "./install_steps.ts";
 
 /** The local DNS resolvers that can forward a zone to the agent. */
 export type HostResolver = "resolved" | "dnsmasq";
@@ -91,9 +91,11 @@ const answerSteps = [
     resolvedPath,
     `[Resolve]\nDNSStubListenerExtra=${linkAddress}\n`,
   ),
-  step("answering", "restart systemd-resolved", {
-    ...systemctl(environment, ["restart", "systemd-resolved"]),
-  }),
+  step(
+    "answering",
+    "restart systemd-resolved",
+    systemctl(environment, ["restart", "systemd-resolved"]),
+  ),
 ];
 
 /**
@@ -103,10 +105,7 @@ const answerSteps = [
  * restart.
  */
 export function noNamesSteps(resolver: HostResolver, isAsked: boolean): Step[] {
-  const forget = (why: string): Step => ({
-    ...step("names", why, { argv: [] }),
-    do: { remove: { path: namesPaths[resolver] } },
-  });
+  const forget = (why: string): Step => removing("names", why, namesPaths[resolver]);
   if (resolver === "dnsmasq") {
     // dnsmasq may be uninstalled or stopped, which is no error.
     const restart = { ...systemctl(environment, ["try-restart", "dnsmasq"]), okExit: [0, 5] };
@@ -127,10 +126,7 @@ export function noNamesSteps(resolver: HostResolver, isAsked: boolean): Step[] {
     }),
     forget("remove its unit"),
     step("forgotten", "reload systemd", systemctl(environment, ["daemon-reload"])),
-    {
-      ...step("silent", "have systemd-resolved answer this host alone", { argv: [] }),
-      do: { remove: { path: resolvedPath } },
-    },
+    removing("silent", "have systemd-resolved answer this host alone", resolvedPath),
     step("restarted", "restart systemd-resolved", {
       ...systemctl(environment, ["try-restart", "systemd-resolved"]),
       okExit: [0, 5],

@@ -1,7 +1,6 @@
 import { formatDurationMs, formatServiceRef, type Problem } from "../../../../base/mod.ts";
 import type { RebootSpec, RebootTurnSpec } from "../../../../store/mod.ts";
-import type { Deployer } from "../../../engine/deploy/deployer.ts";
-import type { EngineContext } from "../../../engine/engine_context.ts";
+import type { Kernel } from "../../../engine/mod.ts";
 import type { HostControl } from "../../../runtime/context/host_control.ts";
 import { listOf } from "../../../services/overview/cause_text.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
@@ -14,7 +13,7 @@ import { describeMoves, describeUnhealthy } from "./wait_causes.ts";
 
 export interface TurnParts {
   readonly admin: Pick<HostAdmin, "change">;
-  readonly deployer: Pick<Deployer, "replan" | "isUnderway">;
+
   readonly control: HostControl;
 }
 
@@ -28,18 +27,13 @@ export type TurnNews = Partial<RebootTurnSpec> | { readonly why: string };
 
 /** Runs this host's turn in a rolling reboot. Every stage is idempotent, because the agent stops during the turn. */
 export class OwnTurn {
-  readonly #context: EngineContext;
-  readonly #parts: TurnParts;
   /** The last stage whose action this agent process has performed. */
   #begun: string | undefined;
   #wellSinceMs: number | undefined;
   /** The errors of the last drain, by service. */
   #drainErrors: ReadonlyMap<string, Problem | undefined> = new Map();
 
-  constructor(context: EngineContext, parts: TurnParts) {
-    this.#context = context;
-    this.#parts = parts;
-  }
+  constructor(private readonly context: Kernel, private readonly parts: TurnParts) {}
 
   /** Advances the turn as far as possible without waiting. */
   async step(round: RebootSpec, turn: RebootTurnSpec): Promise<TurnNews> {
@@ -62,39 +56,36 @@ export class OwnTurn {
   /** Restores the host's desired state from before the drain, and its `each_host` replicas. */
   async undoDrain({ by }: RebootSpec, { before }: RebootTurnSpec): Promise<void> {
     if (before === undefined || before.drained) return;
-    const { admin, deployer } = this.#parts;
+
     const change = before.cordoned ? { drained: false } : { cordoned: false };
-    const { host } = await admin.change(this.#context.host, { ...change, by });
-    await new OwnCopies(this.#context, deployer).look(host);
+    const { host } = await this.parts.admin.change(this.context.host, { ...change, by });
+    await new OwnCopies(this.context, this.context.deployer).look(host);
   }
 
   async #begin(round: RebootSpec, turn: RebootTurnSpec): Promise<TurnNews> {
-    const { host, store } = this.#context;
-    if (round.ifNeeded && !round.run && !await this.#parts.control.needsReboot()) {
+    const { host, store } = this.context;
+    if (round.ifNeeded && !round.run && !await this.parts.control.needsReboot()) {
       return turn.before ? { stage: "returning" } : { stage: "done", note: "needs no reboot" };
     }
-    const note = await this.#waitsFor(round);
+    const note = await describeUnhealthy(this.context, round.unwell);
     if (note) return { note };
     const { cordoned = false, drained = false } = (await store.wanted(host).newest())?.spec ?? {};
     return { stage: "draining", before: turn.before ?? { cordoned, drained } };
   }
 
   async #drain(round: RebootSpec, turn: RebootTurnSpec): Promise<TurnNews> {
-    const { host } = this.#context;
+    const { host } = this.context;
     await this.#once(round, turn, async () => {
       const data = round.withData ? "move" : "leave";
-      const { services } = await this.#parts.admin.change(host, {
-        drained: true,
-        data,
-        by: round.by,
-      });
+      const change = { drained: true, data, by: round.by } as const;
+      const { services } = await this.parts.admin.change(host, change);
       this.#drainErrors = new Map(services.map(({ ref, problems }) => [
         formatServiceRef(ref),
         problems.find(({ severity }) => severity === "error"),
       ]));
     });
-    const states = await servicesOn(this.#context, host);
-    const note = describeMoves(states, host) ?? await this.#waitsFor(round);
+    const states = await servicesOn(this.context, host);
+    const note = describeMoves(states, host) ?? await describeUnhealthy(this.context, round.unwell);
     if (note) return { note };
     const why = round.withData && await this.#whyDataStayed(states);
     if (why) return { why };
@@ -103,8 +94,8 @@ export class OwnTurn {
 
   /** Detects a failed move of data. Rebooting anyway would cause downtime that the preview did not show. */
   async #whyDataStayed(states: readonly ServiceState[]): Promise<string | undefined> {
-    const { host } = this.#context;
-    const { instances } = await rehearse(this.#context, { drain: [host], withData: true });
+    const { host } = this.context;
+    const { instances } = await rehearse(this.context, { drain: [host], withData: true });
     for (const state of states) {
       const service = formatServiceRef(state.ref);
       const stayed = state.instances.find((each) =>
@@ -124,24 +115,24 @@ export class OwnTurn {
   }
 
   async #run({ id, run, ifNeeded }: RebootSpec): Promise<TurnNews> {
-    const { control } = this.#parts;
+    const { control } = this.parts;
     const ran = await control.run(id, run!);
     if (ran === "running") {
       return { note: `waits for the command. Its output: journalctl -u khutulun-patch-${id}` };
     }
-    if (ran !== "done") return { why: `The command failed on "${this.#context.host}": ${ran.why}` };
+    if (ran !== "done") return { why: `The command failed on "${this.context.host}": ${ran.why}` };
     return ifNeeded && !await control.needsReboot() ? { stage: "returning" } : this.#toReboot();
   }
 
   #toReboot(): TurnNews {
-    return { stage: "rebooting", boot: this.#context.options.boot };
+    return { stage: "rebooting", boot: this.context.options.boot };
   }
 
   async #reboot(round: RebootSpec, turn: RebootTurnSpec): Promise<TurnNews> {
-    const { options, recorder } = this.#context;
+    const { options, recorder } = this.context;
     if (turn.boot !== options.boot) return { stage: "returning" };
     if (!this.#hasBegun(round, turn)) {
-      const holders = await this.#parts.control.inhibitors();
+      const holders = await this.parts.control.inhibitors();
       if (holders.length > 0) return { note: `waits for the inhibitor lock of ${listOf(holders)}` };
       // The note has to be cleared before the host goes down.
       if (turn.note) return { note: undefined };
@@ -149,25 +140,21 @@ export class OwnTurn {
     await this.#once(round, turn, async () => {
       const data = { host: options.hostName };
       await recorder.record({ type: "host-rebooting", by: round.by, data });
-      await this.#parts.control.reboot();
+      await this.parts.control.reboot();
     });
     return {};
   }
 
   async #return(round: RebootSpec, turn: RebootTurnSpec): Promise<TurnNews> {
-    const { clock } = this.#context;
+    const { clock } = this.context;
     await this.#once(round, turn, () => this.undoDrain(round, turn));
-    const note = await this.#waitsFor(round);
+    const note = await describeUnhealthy(this.context, round.unwell);
     this.#wellSinceMs = note ? undefined : this.#wellSinceMs ?? clock.monotonicMs();
     if (note) return { note };
     if (clock.monotonicMs() - this.#wellSinceMs! < steadyMs) {
       return { note: `waits until all services have been ready for ${formatDurationMs(steadyMs)}` };
     }
     return { stage: "done", note: turn.boot ? "rebooted" : "needs no reboot" };
-  }
-
-  #waitsFor({ unwell }: RebootSpec): Promise<string | undefined> {
-    return describeUnhealthy(this.#context, unwell);
   }
 
   #hasBegun({ id }: RebootSpec, { stage }: RebootTurnSpec): boolean {

@@ -1,5 +1,4 @@
 import { compareStrings, fail, mapConcurrently } from "../../../../base/mod.ts";
-import type { Random } from "../../../../ports/mod.ts";
 import { changeDocument, type RebootSpec, type RebootTurnSpec } from "../../../../store/mod.ts";
 import { askedNow } from "../../../engine/deploy/write_draft.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
@@ -7,44 +6,35 @@ import type { HostControl } from "../../../runtime/context/host_control.ts";
 import type { Asking } from "../../../runtime/context/progress.ts";
 import { askToLook, askUpkeep } from "../../../runtime/members/ask_peer.ts";
 import { noteFailure } from "../../../services/overview/failures.ts";
-import { findHost } from "../admin/find_host.ts";
-import { listHosts } from "../admin/list_hosts.ts";
+import { findHost, listHosts } from "../admin/list_hosts.ts";
 import type { RebootKeeper } from "./reboot_keeper.ts";
-import type { RebootRequest, RebootView } from "./views.ts";
 import { failureKey, findUnwell, hostsAround, turnNow, viewOf } from "./round.ts";
+import type { RebootRequest, RebootView } from "./views.ts";
 
 const waitMsDefault = 20 * 60_000;
 const askedMax = 16;
 
-interface DeskParts {
-  readonly keeper: Pick<RebootKeeper, "look">;
-  readonly control: HostControl;
-  readonly random: Random;
-}
-
 /** Handles the requests that start, show and cancel a rolling reboot. */
 export class RebootDesk {
-  readonly #context: EngineContext;
-  readonly #parts: DeskParts;
-
-  constructor(context: EngineContext, parts: DeskParts) {
-    this.#context = context;
-    this.#parts = parts;
-  }
+  constructor(
+    private readonly context: EngineContext,
+    private readonly keeper: RebootKeeper,
+    private readonly control: HostControl,
+  ) {}
 
   async begin(request: RebootRequest & Asking): Promise<RebootView> {
     const { run, ifNeeded, withData, waitMs = waitMsDefault, dryRun, by } = request;
-    const document = this.#context.store.maintenance.reboot();
+    const document = this.context.store.maintenance.reboot();
     refuseRunning((await document.newest())?.spec);
     const hosts = await this.#turns(request);
     const round: RebootSpec = {
-      id: this.#parts.random.bytes(4).toHex(),
-      ...askedNow(this.#context, by),
+      id: this.context.random.bytes(4).toHex(),
+      ...askedNow(this.context, by),
       ...(run !== undefined && { run }),
       ...(ifNeeded && { ifNeeded }),
       ...(withData && { withData }),
       waitMs,
-      unwell: await findUnwell(this.#context),
+      unwell: await findUnwell(this.context),
       hosts,
       state: "running",
     };
@@ -57,7 +47,7 @@ export class RebootDesk {
   }
 
   async get(): Promise<RebootView> {
-    const { membership, store } = this.#context;
+    const { membership, store } = this.context;
     const round = (await store.maintenance.reboot().newest())?.spec ?? refuseNone();
     const turn = round.state === "running" ? turnNow(round) : undefined;
     // A host that is down cannot record the cause of the wait itself.
@@ -69,18 +59,18 @@ export class RebootDesk {
   }
 
   async cancel({ by }: Asking): Promise<RebootView> {
-    const written = await changeDocument(this.#context.store.maintenance.reboot(), (before) => {
+    const written = await changeDocument(this.context.store.maintenance.reboot(), (before) => {
       const isOpen = before?.state === "running" || before?.state === "stopped";
       return isOpen ? { ...before, state: "canceled" as const } : refuseNone();
     });
-    await this.#context.recorder.record({ type: "reboots-ended", by, data: { state: "canceled" } });
+    await this.context.recorder.record({ type: "reboots-ended", by, data: { state: "canceled" } });
     return await this.#tell(written!.spec);
   }
 
   async #tell(round: RebootSpec): Promise<RebootView> {
-    await noteFailure(this.#context, failureKey, undefined);
-    this.#parts.keeper.look();
-    askToLook(this.#context, hostsAround(round));
+    await noteFailure(this.context, failureKey, undefined);
+    this.keeper.look();
+    askToLook(this.context, hostsAround(round));
     return viewOf(round);
   }
 
@@ -90,16 +80,16 @@ export class RebootDesk {
   async #turns(
     { hosts: named, ifNeeded, run, withData }: RebootRequest,
   ): Promise<RebootTurnSpec[]> {
-    const { host: self } = this.#context;
-    const all = await listHosts(this.#context);
+    const { host: self } = this.context;
+    const all = await listHosts(this.context);
     const ids = named?.map((each) => findHost(each, all).id) ??
       all.filter(({ lost, liveness }) => !lost && liveness !== "left").map(({ id }) => id)
         .sort((a, b) => Number(a === self) - Number(b === self) || compareStrings(a, b));
     const probe = { ask: "reboot", ...(withData && { withData }) } as const;
     return await mapConcurrently([...new Set(ids)], askedMax, async (host) => {
       const needsReboot = host === self
-        ? await this.#parts.control.needsReboot()
-        : (await askUpkeep(this.#context, host, probe, "begin a reboot")).needsReboot;
+        ? await this.control.needsReboot()
+        : (await askUpkeep(this.context, host, probe, "begin a reboot")).needsReboot;
       const isSpared = ifNeeded && run === undefined && !needsReboot;
       return isSpared
         ? { host, stage: "done", note: "needs no reboot" }

@@ -1,6 +1,6 @@
 import { formatDurationMs, ProblemError, sameJson, toProblem } from "../../../../base/mod.ts";
 import { changeDocument, type RebootSpec, type RebootTurnSpec } from "../../../../store/mod.ts";
-import type { EngineContext } from "../../../engine/engine_context.ts";
+import type { Kernel } from "../../../engine/mod.ts";
 import { Ages } from "../../../runtime/context/ages.ts";
 import type { Controller } from "../../../runtime/controllers/controller.ts";
 import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
@@ -17,16 +17,14 @@ const farBeats = 60;
  * Rolling reboots have no leader: each host runs its own turn, and its neighbours stop the round if the turn times out.
  */
 export class RebootKeeper {
-  readonly #context: EngineContext;
   readonly #turn: OwnTurn;
   readonly #queue: WorkQueue;
   readonly #ages: Ages;
 
   constructor(
-    context: EngineContext,
+    private readonly context: Kernel,
     parts: TurnParts,
   ) {
-    this.#context = context;
     this.#queue = new WorkQueue(context.clock);
     this.#turn = new OwnTurn(context, parts);
     this.#ages = new Ages(context.clock);
@@ -48,7 +46,7 @@ export class RebootKeeper {
             throw error;
           }
           // A damaged document is not repaired soon, so a fast retry would only flood the log.
-          this.#context.logger.log("warning", error.problem.what, { why: error.problem.why });
+          this.context.logger.log("warning", error.problem.what, { why: error.problem.why });
         });
         return { beats: isNear ? nearBeats : farBeats };
       },
@@ -57,7 +55,7 @@ export class RebootKeeper {
 
   /** Advances the round. Returns whether this host is next to the current turn. */
   async #look(): Promise<boolean> {
-    const { host, store } = this.#context;
+    const { host, store } = this.context;
     this.#ages.sweep();
     const document = store.maintenance.reboot();
     if (await document.listed() === undefined) return false;
@@ -88,25 +86,21 @@ export class RebootKeeper {
   /** Writes the update only if the stored round still equals `round`. */
   async #write(round: RebootSpec, turn: RebootTurnSpec, news: TurnNews): Promise<void> {
     let written: RebootSpec | undefined;
-    await changeDocument(this.#context.store.maintenance.reboot(), (now) => {
+    await changeDocument(this.context.store.maintenance.reboot(), (now) => {
       const next = JSON.parse(JSON.stringify(withNews(round, turn, news)));
       written = sameJson(now, round) && !sameJson(next, round) ? next : undefined;
       return written;
     });
     if (written === undefined || sameJson(Object.keys(news), ["note"])) return;
     this.look();
-    askToLook(this.#context, hostsAround(written));
+    askToLook(this.context, hostsAround(written));
     const { state, why } = written;
     if (state === round.state) return;
-    await this.#context.recorder.record({ type: "reboots-ended", data: { state, why } });
+    await this.context.recorder.record({ type: "reboots-ended", data: { state, why } });
     if (why === undefined) return;
     const title = `The round of reboots has stopped at ${turn.host}`;
-    await noteFailure(this.#context, failureKey, {
-      kind: "reboot",
-      title,
-      why,
-      fix: fixOf(written),
-    });
+    const fix = fixOf(written);
+    await noteFailure(this.context, failureKey, { kind: "reboot", title, why, fix });
   }
 }
 

@@ -23,14 +23,12 @@ type Inhibitor = readonly [
 
 /** Patches and reboots the machine with systemd's commands. */
 export class SystemdControl implements HostControl {
-  readonly #context: Pick<AgentContext, "files" | "processes" | "options" | "host">;
-
-  constructor(context: Pick<AgentContext, "files" | "processes" | "options" | "host">) {
-    this.#context = context;
-  }
+  constructor(
+    private readonly context: Pick<AgentContext, "files" | "processes" | "options" | "host">,
+  ) {}
 
   async needsReboot(): Promise<boolean> {
-    const { files, host, options, processes } = this.#context;
+    const { files, host, options, processes } = this.context;
     if (options.mode !== "system" || options.systemd !== "system") {
       fail("AGENT_REBOOT", {
         what: `Cannot reboot host "${host}"`,
@@ -109,6 +107,6 @@ export class SystemdControl implements HostControl {
   }
 
   #run(argv: readonly string[]): Promise<CommandResult> {
-    return this.#context.processes.run({ argv, env: { LC_ALL: "C" }, timeoutMs });
+    return this.context.processes.run({ argv, env: { LC_ALL: "C" }, timeoutMs });
   }
 }
