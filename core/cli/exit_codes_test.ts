@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { agentUnit } from "../agent/features/hosts/install/mod.ts";
+import { agentUnit } from "../install/mod.ts";
 import { exitCodeOf } from "../api/mod.ts";
 import { problem } from "../base/mod.ts";
 import { exitCodeMeanings, exitCodes } from "./exit_codes.ts";

@@ -13,7 +13,7 @@ import {
   programOf,
   type UnitWatchOptions,
   watchAgentUnit,
-} from "../agent/features/hosts/install/mod.ts";
+} from "../install/mod.ts";
 import { checkShare } from "../agent/mod.ts";
 import { type Problem, ProblemError } from "../base/mod.ts";
 import type { InstalledAgent, SeedOptions } from "../cli/mod.ts";

@@ -1,7 +1,7 @@
 /** Tests of what systemd starts at boot, and when. Uses the real plugins on a simulated machine. */
 import assert from "node:assert/strict";
 import { bootChecks } from "../../core/agent/engine/reconcile/boot_gate.ts";
-import { gateUnit, gateUnitName } from "../../core/agent/features/hosts/boot/gate_unit.ts";
+import { gateUnit, gateUnitName } from "../../core/install/gate_unit.ts";
 import { IncludedPluginsHost } from "../support/simulation/included_plugins_host.ts";
 import { unitDirectory } from "../support/simulation/service_lifecycle.ts";
 import type { SimulatedHost } from "../support/simulation/simulated_host.ts";

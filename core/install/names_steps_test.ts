@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { Step } from "../../../../plan/mod.ts";
+import type { Step } from "../plan/mod.ts";
 import {
   asksHost,
   chooseResolver,

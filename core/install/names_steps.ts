@@ -1,4 +1,4 @@
-import type { Step } from "../../../../plan/mod.ts";
+import type { Step } from "../plan/mod.ts";
 import { inOrder, removing, step, systemctl, writing } from "./install_steps.ts";
 
 /** The local DNS resolvers that can forward a zone to the agent. */

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { Step } from "../../../../plan/mod.ts";
+import type { Step } from "../plan/mod.ts";
 import { agentUnit, quoteArgument } from "./agent_unit.ts";
 import { installedPaths } from "./installed_paths.ts";
 import {

@@ -1,7 +1,7 @@
-import { assert, problem, ProblemError } from "../../../../base/mod.ts";
-import type { Step } from "../../../../plan/mod.ts";
-import type { Files, Processes } from "../../../../ports/mod.ts";
-import { runStep } from "../../../engine/execute/effects.ts";
+import { assert, problem, ProblemError } from "../base/mod.ts";
+import type { Step } from "../plan/mod.ts";
+import type { Files, Processes } from "../ports/mod.ts";
+import { runStep } from "../agent/engine/execute/effects.ts";
 
 export interface InstallPorts {
   readonly files: Files;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import type { Problem } from "../../../../base/mod.ts";
-import type { Command, CommandResult } from "../../../../ports/mod.ts";
+import type { Problem } from "../base/mod.ts";
+import type { Command, CommandResult } from "../ports/mod.ts";
 import { isUnitStarting, watchAgentUnit } from "./unit_watch.ts";
 
 interface Seen {

@@ -1,5 +1,5 @@
-import type { ExecEffect, Step } from "../../../../plan/mod.ts";
-import { gateUnit, gateUnitName } from "../boot/gate_unit.ts";
+import type { ExecEffect, Step } from "../plan/mod.ts";
+import { gateUnit, gateUnitName } from "./gate_unit.ts";
 import { agentUnit } from "./agent_unit.ts";
 import {
   type InstalledPaths,

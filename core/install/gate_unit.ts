@@ -1,4 +1,4 @@
-import { wordName } from "../../../engine/reconcile/boot_gate.ts";
+import { wordName } from "../agent/engine/reconcile/boot_gate.ts";
 
 /** The boot gate: instances with data or secrets start after this unit. */
 export const gateUnitName = "khutulun-boot.service";

@@ -1,7 +1,7 @@
-import { fail, type Problem } from "../../../../base/mod.ts";
-import { Zone } from "../../../../mesh/mod.ts";
-import type { Step } from "../../../../plan/mod.ts";
-import { forget } from "../../../runtime/context/forget.ts";
+import { fail, type Problem } from "../base/mod.ts";
+import { Zone } from "../mesh/mod.ts";
+import type { Step } from "../plan/mod.ts";
+import { forget } from "../agent/runtime/context/forget.ts";
 import { renewMounts } from "./agent_unit.ts";
 import { type HostResolver, namesSteps, noNamesSteps } from "./names_steps.ts";
 import { installedPaths, programOf, renewProgram } from "./installed_paths.ts";

@@ -1,4 +1,4 @@
-import { gateUnitName } from "../boot/gate_unit.ts";
+import { gateUnitName } from "./gate_unit.ts";
 import { quoteArgument } from "./agent_unit.ts";
 
 export interface InstalledPaths {

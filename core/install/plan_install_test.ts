@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { problem, ProblemError } from "../../../../base/mod.ts";
+import { problem, ProblemError } from "../base/mod.ts";
 import { agentUnit } from "./agent_unit.ts";
 import { type InstallFacts, type InstallRequest, planInstall } from "./plan_install.ts";
 

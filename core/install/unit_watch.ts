@@ -1,5 +1,5 @@
-import { type Problem, problem } from "../../../../base/mod.ts";
-import type { CommandResult, Processes } from "../../../../ports/mod.ts";
+import { type Problem, problem } from "../base/mod.ts";
+import type { CommandResult, Processes } from "../ports/mod.ts";
 import { unitName } from "./installed_paths.ts";
 
 export interface UnitWatchOptions {

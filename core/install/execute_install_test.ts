@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { ProblemError } from "../../../../base/mod.ts";
-import { FakeMachine, FakeProcesses, MemoryFiles, VirtualClock } from "../../../../sim/mod.ts";
+import { ProblemError } from "../base/mod.ts";
+import { FakeMachine, FakeProcesses, MemoryFiles, VirtualClock } from "../sim/mod.ts";
 import { executeInstall } from "./execute_install.ts";
 import { installSteps } from "./install_steps.ts";
 
