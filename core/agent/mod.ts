@@ -101,3 +101,5 @@ export type { AnyOperation, CallContext, RequestOf } from "./runtime/api/operati
 export { refOf } from "./runtime/api/operation.ts";
 export { failure, type Infer, jsonObject } from "./runtime/api/schemas.ts";
 export { copyRequest } from "./features/data/moves/requests.ts";
+export { runStep } from "./engine/execute/effects.ts";
+export { forget } from "./runtime/context/forget.ts";

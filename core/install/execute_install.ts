@@ -1,32 +1,15 @@
-import { assert, problem, ProblemError } from "../base/mod.ts";
+import { problem, ProblemError } from "../base/mod.ts";
 import type { Step } from "../plan/mod.ts";
-import type { Files, Processes } from "../ports/mod.ts";
-import { runStep } from "../agent/engine/execute/effects.ts";
-
-export interface InstallPorts {
-  readonly files: Files;
-  readonly processes: Processes;
-  /** The host name for error messages. */
-  readonly host: string;
-}
 
 /** Runs installation steps in order, and reports each step first. Throws at the first failure; a rerun is safe. */
 export async function executeInstall(
   steps: readonly Step[],
-  ports: InstallPorts,
+  runStep: (step: Step) => Promise<void>,
   say: (why: string, step: Step) => void,
 ): Promise<void> {
-  const effectPorts = {
-    ...ports,
-    artifacts: {
-      readPart: (): Promise<Uint8Array> => {
-        assert(false, "an installation copies no artifact");
-      },
-    },
-  };
   for (const step of steps) {
     say(step.why, step);
-    await runStep(step, effectPorts).catch((error) => {
+    await runStep(step).catch((error) => {
       throw withFix(error, step);
     });
   }

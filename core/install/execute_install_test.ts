@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { runStep } from "../agent/mod.ts";
 import { ProblemError } from "../base/mod.ts";
 import { FakeMachine, FakeProcesses, MemoryFiles, VirtualClock } from "../sim/mod.ts";
 import { executeInstall } from "./execute_install.ts";
@@ -24,8 +25,9 @@ async function fixWhere(refused: "loginctl" | "mv"): Promise<string | undefined>
     environment: {},
   });
   const ports = { files: new MemoryFiles(machine.disk), processes, host: "h1" };
+  const artifacts = { readPart: () => assert.fail("an installation copies no artifact") };
   try {
-    await executeInstall(steps, ports, () => {});
+    await executeInstall(steps, (step) => runStep(step, { ...ports, artifacts }), () => {});
   } catch (error) {
     assert(error instanceof ProblemError);
     assert.match(error.problem.why!, /Access denied/);

@@ -1,4 +1,5 @@
-import { wordName } from "../agent/engine/reconcile/boot_gate.ts";
+/** The file that the agent creates to open the gate. */
+const checkedFileName = "checked";
 
 /** The boot gate: instances with data or secrets start after this unit. */
 export const gateUnitName = "khutulun-boot.service";
@@ -13,9 +14,10 @@ const waitSecondsMax = 60;
  * @param enabled The symlink that enables the agent's unit. Without it, the gate is skipped.
  */
 export function gateUnit(enabled: string): string {
-  const word = `%t/khutulun/${wordName}`;
+  const checkedFile = `%t/khutulun/${checkedFileName}`;
   const late = `No word from the agent within ${waitSecondsMax} seconds: what waited starts`;
-  const script = `timeout ${waitSecondsMax} sh -c "until test -e ${word}; do sleep 0.1; done"`;
+  const script =
+    `timeout ${waitSecondsMax} sh -c "until test -e ${checkedFile}; do sleep 0.1; done"`;
   return [
     "[Unit]",
     "Description=Wait until the Khutulun agent has checked what may run on this host",
@@ -29,7 +31,7 @@ export function gateUnit(enabled: string): string {
     "RemainAfterExit=yes",
     // The sleep lets the journal attribute the line to this unit before the process exits.
     `ExecStart=/bin/sh -c '${script} || { echo "${late}"; sleep 1; }'`,
-    `ExecStop=/bin/rm -f ${word}`,
+    `ExecStop=/bin/rm -f ${checkedFile}`,
     "",
   ].join("\n");
 }

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { wordName } from "../agent/engine/reconcile/boot_gate.ts";
 import { gateUnit } from "./gate_unit.ts";
 
 Deno.test("gateUnit() renders the expected unit text", () => {
@@ -18,4 +19,8 @@ ExecStart=/bin/sh -c 'timeout 60 sh -c "until test -e %t/khutulun/checked; do sl
 ExecStop=/bin/rm -f %t/khutulun/checked
 `,
   );
+});
+
+Deno.test("the gate waits for the file that the agent creates", () => {
+  assert.ok(gateUnit("/enabled").includes(`test -e %t/khutulun/${wordName};`));
 });

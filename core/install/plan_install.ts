@@ -1,7 +1,7 @@
 import { fail, type Problem } from "../base/mod.ts";
 import { Zone } from "../mesh/mod.ts";
 import type { Step } from "../plan/mod.ts";
-import { forget } from "../agent/runtime/context/forget.ts";
+
 import { renewMounts } from "./agent_unit.ts";
 import { type HostResolver, namesSteps, noNamesSteps } from "./names_steps.ts";
 import { installedPaths, programOf, renewProgram } from "./installed_paths.ts";
@@ -31,7 +31,7 @@ export interface InstallFacts {
   /** The path of shared storage, if the host already belongs to a cluster. */
   readonly knownState?: string;
   /** The shell command that deletes the host's cluster membership and keys. */
-  readonly places: { readonly config: string; readonly own: string };
+  readonly forgetCommand: string;
   /** Whether a directory holds a cluster's state. */
   readonly isClusterIn: (state: string) => boolean;
   /** The command with which the user runs this program. */
@@ -114,7 +114,7 @@ export function planInstall(request: InstallRequest, facts: InstallFacts): Step[
       why: `The host is of a cluster that has its state in "${known}", and there is none in ` +
         `"${state}"`,
       fix: `${better}. If that cluster no longer exists, let the host forget it: ` +
-        forget(facts.places),
+        facts.forgetCommand,
     });
   }
   return installSteps({

@@ -14,8 +14,8 @@ import {
   type UnitWatchOptions,
   watchAgentUnit,
 } from "../install/mod.ts";
-import { checkShare } from "../agent/mod.ts";
-import { type Problem, ProblemError } from "../base/mod.ts";
+import { checkShare, forget, runStep } from "../agent/mod.ts";
+import { assert, type Problem, ProblemError } from "../base/mod.ts";
 import type { InstalledAgent, SeedOptions } from "../cli/mod.ts";
 import type { Step } from "../plan/mod.ts";
 import { readBuildFacts } from "../platform/embedded/mod.ts";
@@ -99,11 +99,16 @@ async function execute(
   onProgress: (why: string, step: Step) => void,
 ): Promise<void> {
   const processes = new SystemProcesses(systemClock, {});
-  await executeInstall(
-    steps,
-    { files: new LocalFiles(), processes, host: Deno.hostname() },
-    onProgress,
-  );
+  const readPart = (): never => {
+    assert(false, "an installation copies no artifact");
+  };
+  const ports = {
+    files: new LocalFiles(),
+    processes,
+    host: Deno.hostname(),
+    artifacts: { readPart },
+  };
+  await executeInstall(steps, (step) => runStep(step, ports), onProgress);
 }
 
 /** Returns why the agent cannot be installed on this host, or `undefined` if it can. */
@@ -156,7 +161,7 @@ async function readInstallFacts(source: URL, mode: "system" | "user"): Promise<I
     home,
     usualState: paths.state,
     knownState: known?.state,
-    places: paths,
+    forgetCommand: forget(paths),
     isClusterIn: (state) => exists(`${state}/cluster.yaml`),
     program: programName(),
     executable: executable && await canonicalExecutable(executable),

@@ -22,6 +22,7 @@ export const modules: ImportTable = {
   rehearse: ["base", "clout", "plan"],
   plugin: ["base", "clout", "plan"],
   mesh: ["base", "clout", "plan", "plugin"],
+  install: ["base", "ports", "plan", "mesh"],
   agent: [
     "base",
     "ports",
@@ -37,6 +38,7 @@ export const modules: ImportTable = {
     "mesh",
     "copy",
     "backup",
+    "install",
   ],
   api: ["base", "ports", "agent"],
   author: ["base", "ports", "yaml", "store", "plugin", "agent", "api"],
@@ -47,6 +49,7 @@ export const modules: ImportTable = {
   wiring: [
     ...["base", "ports", "trust", "store", "plan", "agent", "api", "author", "lsp", "cli"],
     "platform",
+    "install",
   ],
   demo: ["base", "cli"],
 };

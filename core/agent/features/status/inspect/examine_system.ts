@@ -1,6 +1,6 @@
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { DoctorFinding } from "../../../services/overview/views.ts";
-import { installedPaths } from "../../../../install/installed_paths.ts";
+import { installedPaths } from "../../../../install/mod.ts";
 
 type Parts = Pick<EngineContext, "files" | "options" | "processes">;
 
