@@ -63,14 +63,19 @@ export function namesSteps(
     writing(
       "names",
       isResolved
-        ? "write the unit that names this agent to systemd-resolved"
-        : "write the unit that has an address for containers",
+        ? "write the unit that makes systemd-resolved forward to this agent"
+        : "write the unit that adds a DNS address for containers",
       namesPaths.resolved,
       namesUnit(`DNS names in ${zone}`, told, isResolved ? zoneCommands(zone) : addressCommands),
     ),
     ...startSteps,
     ...(isResolved ? [] : [
-      writing("dnsmasq", "name this agent to dnsmasq", namesPaths.dnsmasq, dnsmasqConfig(zone)),
+      writing(
+        "dnsmasq",
+        "make dnsmasq forward to this agent",
+        namesPaths.dnsmasq,
+        dnsmasqConfig(zone),
+      ),
       step("resolver", "restart dnsmasq", systemctl(environment, ["restart", "dnsmasq"])),
     ]),
   ];
@@ -87,7 +92,7 @@ const startSteps = [
 const answerSteps = [
   writing(
     "answer",
-    "have systemd-resolved answer containers",
+    "make systemd-resolved answer queries from containers",
     resolvedPath,
     `[Resolve]\nDNSStubListenerExtra=${linkAddress}\n`,
   ),
@@ -110,23 +115,23 @@ export function noNamesSteps(resolver: HostResolver, isAsked: boolean): Step[] {
     // dnsmasq may be uninstalled or stopped, which is no error.
     const restart = { ...systemctl(environment, ["try-restart", "dnsmasq"]), okExit: [0, 5] };
     return inOrder([
-      forget("remove that file of dnsmasq"),
+      forget("remove the forwarding rule from dnsmasq"),
       step("resolver", "restart dnsmasq", restart),
     ]);
   }
   if (isAsked) {
     const text = namesUnit("Address at which containers ask for names", [], addressCommands);
-    const why = "keep the address for containers that ask there until they restart";
+    const why = "keep the DNS address that running containers use";
     return inOrder([writing("names", why, namesPaths.resolved, text), ...startSteps]);
   }
   return inOrder([
-    step("resolver", "remove the link that has the names", {
+    step("resolver", "remove the network link for the cluster's DNS zone", {
       ...systemctl(environment, ["disable", "--now", unit]),
       okExit: [0, 1, 5],
     }),
     forget("remove its unit"),
     step("forgotten", "reload systemd", systemctl(environment, ["daemon-reload"])),
-    removing("silent", "have systemd-resolved answer this host alone", resolvedPath),
+    removing("silent", "make systemd-resolved answer only local queries", resolvedPath),
     step("restarted", "restart systemd-resolved", {
       ...systemctl(environment, ["try-restart", "systemd-resolved"]),
       okExit: [0, 5],

@@ -111,7 +111,7 @@ export function planInstall(request: InstallRequest, facts: InstallFacts): Step[
     const better = state === known ? "Mount it" : "Leave out --state";
     fail("AGENT_INSTALL", {
       what,
-      why: `The host is of a cluster that has its state in "${known}", and there is none in ` +
+      why: `The host belongs to a cluster that has its state in "${known}", and there is none in ` +
         `"${state}"`,
       fix: `${better}. If that cluster no longer exists, let the host forget it: ` +
         facts.forgetCommand,
@@ -134,7 +134,7 @@ function planNames(
   { cluster, host }: Extract<InstallRequest, { kind: "names" }>,
   { isOpenToContainers, mode, resolver }: InstallFacts,
 ): Step[] {
-  const what = "Cannot have this host resolve names of services";
+  const what = "Cannot set up DNS for service names on this host";
   if (mode === "user") {
     return fail("AGENT_INSTALL", {
       what,
@@ -145,8 +145,8 @@ function planNames(
   if (resolver === undefined) {
     return fail("AGENT_INSTALL", {
       what,
-      why: "Its programs ask neither systemd-resolved nor dnsmasq for names (see /etc/resolv.conf)",
-      fix: "Install systemd-resolved; or tell the resolver that they ask to forward " +
+      why: "The host uses neither systemd-resolved nor dnsmasq for DNS (see /etc/resolv.conf)",
+      fix: "Install systemd-resolved; or configure the host's resolver to forward " +
         `"${new Zone(cluster).name}" to 127.0.0.1, port 7953`,
     });
   }

@@ -47,7 +47,7 @@ export function watchAgentUnit(options: UnitWatchOptions): () => Promise<Problem
     return problem("AGENT_UNIT_FAILED", {
       what: "The agent does not start",
       where: { host: options.host, subject: unitName },
-      why: howItEnded(ended, isOver ? 1 : ends) + (words && `, and said:\n${words}`),
+      why: howItEnded(ended, isOver ? 1 : ends) + (words && `. Its last log lines:\n${words}`),
       fix: `Fix that; ${
         isOver
           ? `then start it: ${systemctl(options, ["restart", unitName]).join(" ")}`

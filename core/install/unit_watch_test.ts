@@ -55,7 +55,7 @@ Deno.test("watchAgentUnit() reports a crash-looping agent with its last log line
   assert.equal(problem?.code, "AGENT_UNIT_FAILED");
   assert.equal(
     problem.why,
-    "It ended 3 times, the last time with exit code 1, and said:\n" +
+    "It ended 3 times, the last time with exit code 1. Its last log lines:\n" +
       "GOSSIP_PORT_TAKEN\n  what: Cannot listen",
   );
   assert.match(problem.fix ?? "", /systemd keeps restarting it.*journalctl -u khutulun\.service/);

@@ -52,7 +52,7 @@ export async function refuseDeletion(context: EngineContext, host: HostView): Pr
   fail("AGENT_HOST_OLDER", {
     what: `Cannot drain host "${host.name}"`,
     where: { host: host.id },
-    why: `Its agent is of an older version, which would delete the directories of ${names}`,
+    why: `Its agent runs an older version, which would delete the directories of ${names}`,
     fix: `Upgrade it first: run khutulun install on that host. Services keep running`,
   });
 }

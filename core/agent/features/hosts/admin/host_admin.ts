@@ -192,7 +192,7 @@ function refuseUsed(
   const refs = states.map(({ ref }) => `"${formatServiceRef(ref)}"`).join(", ");
   fail("AGENT_HOST_USED", {
     what: `Cannot remove host "${name}"`,
-    why: `It has instances of ${refs}${stuck ? ", and no other host takes all of them" : ""}`,
+    why: `It has instances of ${refs}${stuck ? ", and some cannot be placed on another host" : ""}`,
     fix: stuck ? wayOfStuck(host, formatServiceRef(stuck)) : wayOut(host),
   });
 }

@@ -130,7 +130,7 @@ function refuseOther(
   wanted: string,
 ): never {
   fail("STATE_OTHER_CLUSTER", {
-    what: `Cannot join: the state in "${state}" is of cluster "${name}"`,
+    what: `Cannot join: the state in "${state}" belongs to cluster "${name}"`,
     where: { host: hostName, subject: state },
     why: `Its id is ${id}; the requested cluster is ${wanted}`,
     fix:
@@ -142,7 +142,7 @@ function refuseTwice(options: AgentOptions, cluster: ClusterSpec): never {
   fail("AGENT_ALREADY_JOINED", {
     what: `Cannot join cluster "${cluster.name}"`,
     where: { host: options.hostName },
-    why: `"${options.config}/agent.yaml" says that this host belongs to another one`,
+    why: `"${options.config}/agent.yaml" says that this host belongs to another cluster`,
     fix:
       "Leave that cluster first: khutulun leave. If that cluster no longer exists, and the agent cannot start: " +
       forget(options),
@@ -165,7 +165,7 @@ async function checkUser(
     what: `Cannot join cluster "${cluster.name}"`,
     where: { host: hostName, subject: state },
     why:
-      `What this host writes there belongs to user ${ours.uid}, the cluster's files to user ${theirs.uid}`,
+      `Files that this host writes there belong to user ${ours.uid}, the cluster's files to user ${theirs.uid}`,
     fix:
       "Run the agent as the same user id on every host, and export the share to all hosts with the same options",
   });

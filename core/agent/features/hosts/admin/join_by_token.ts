@@ -111,8 +111,8 @@ function refuseMember(
   }
   fail("TRUST_HOST_BELONGS", {
     what: `Cannot join: host "${host}" has the keys of another cluster`,
-    why: `Those in "${own}/trust" are of cluster ${theirs}; the token is of ${cluster}`,
-    fix: `To let this host forget that cluster: ${forget({ own, config })}`,
+    why: `The keys in "${own}/trust" belong to cluster ${theirs}; the token belongs to ${cluster}`,
+    fix: `To remove this host's membership of that cluster: ${forget({ own, config })}`,
   });
 }
 
@@ -163,17 +163,17 @@ async function askAny(
   }
   return fail("API_UNREACHABLE", {
     what: "Cannot join: no host of the cluster answers",
-    why: silent.join("; ") || "The token names none",
+    why: silent.join("; ") || "The token lists no hosts",
     fix:
-      "Check that its agents run and that no firewall stands between (TCP, by default port 7947); " +
+      "Check that its agents run and that no firewall blocks the connection (TCP, by default port 7947); " +
       "if the hosts have new addresses, create a new token",
   });
 }
 
 function refuseAuthority(endpoint: string): never {
   fail("TRUST_WRONG_AUTHORITY", {
-    what: `Cannot join: the host at ${endpoint} is not of the token's cluster`,
-    why: "The authority that it shows has another fingerprint than the token says",
+    what: `Cannot join: the host at ${endpoint} does not belong to the token's cluster`,
+    why: "The fingerprint of its certificate authority differs from the one in the token",
     fix:
       "Check that no other machine uses that address; create a new token on a host of the cluster",
   });

@@ -85,7 +85,7 @@ Deno.test("joinCluster() rejects a host that writes to shared storage as a diffe
     });
   assert.match(
     await attempt({ stateFiles: squashed }),
-    /^AGENT_OTHER_USER: What this host writes there belongs to user 65534/,
+    /^AGENT_OTHER_USER: Files that this host writes there belong to user 65534/,
   );
 });
 

@@ -17,6 +17,6 @@ export async function lockHost(
   fail("AGENT_ALREADY_RUNNING", {
     what: `Cannot start an agent on host "${options.hostName}"`,
     why: `Another agent runs for this host: it holds "${path}"`,
-    fix: "Use that one, or stop it first",
+    fix: "Use the running agent, or stop it first",
   });
 }

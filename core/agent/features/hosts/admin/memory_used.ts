@@ -111,8 +111,8 @@ export async function measureMemory(context: EngineContext): Promise<MeasuredMem
 /** systemd measures no memory use without the kernel's memory controller. */
 const nothingMeasured = problem("AGENT_HOST_UNKNOWN", {
   severity: "warning",
-  what: "Cannot tell how much memory programs have used",
-  why: "systemd measures it on no host",
+  what: "Cannot measure how much memory the instances have used",
+  why: "No host has systemd memory accounting",
   fix:
     "Set the property memory in templates, or turn memory accounting on: DefaultMemoryAccounting=yes",
 });

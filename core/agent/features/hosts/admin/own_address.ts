@@ -27,7 +27,9 @@ export function chooseOwnAddress({ known, isGiven, local, usual }: AddressFacts)
     return {
       waits: problem("AGENT_ADDRESS_GONE", {
         what: `Cannot listen on ${known}: no interface of this host has that address`,
-        why: `It was chosen by --address; now there are: ${local.join(", ") || "none"}`,
+        why: `It was chosen with --address. The current addresses are: ${
+          local.join(", ") || "none"
+        }`,
         fix: "Bring the interface up; or write another address into agent.yaml",
       }),
     };
@@ -36,7 +38,8 @@ export function chooseOwnAddress({ known, isGiven, local, usual }: AddressFacts)
     return {
       waits: problem("AGENT_ADDRESS_GONE", {
         what: `Cannot listen on ${known}: no interface of this host has that address`,
-        why: `There is no default route of IPv${isIpv6(known) ? 6 : 4} to take another one from: ` +
+        why:
+          `There is no default route of IPv${isIpv6(known) ? 6 : 4} to take a new address from: ` +
           "the network is not up",
         fix:
           "Start the network; the agent then continues automatically. To use another address, change it in agent.yaml",
@@ -47,8 +50,8 @@ export function chooseOwnAddress({ known, isGiven, local, usual }: AddressFacts)
     address: usual,
     moved: problem("AGENT_ADDRESS_GONE", {
       severity: "warning",
-      what: `This host is reached at ${usual} now: it had ${known} before`,
-      why: "No interface has the address from before, so that of the default route is taken",
+      what: `This host changed its address from ${known} to ${usual}`,
+      why: "No interface has the previous address, so the address of the default route is used",
       fix:
         "Nothing to do. To prevent this, give the host a fixed address, or choose one: --address",
     }),

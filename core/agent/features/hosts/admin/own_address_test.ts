@@ -24,20 +24,20 @@ Deno.test("chooseOwnAddress() keeps an existing address, a loopback address and 
 });
 
 Deno.test("chooseOwnAddress() replaces a vanished address with the default route's address, and warns", () => {
-  check({}, "10.0.0.9, warning: This host is reached at 10.0.0.9 now: it had 10.0.0.5 before");
+  check({}, "10.0.0.9, warning: This host changed its address from 10.0.0.5 to 10.0.0.9");
 });
 
 Deno.test("chooseOwnAddress() waits if a user-chosen address is missing or the network is down", () => {
   check(
     { isGiven: true },
-    "waits: It was chosen by --address; now there are: 127.0.0.1, 10.0.0.9",
+    "waits: It was chosen with --address. The current addresses are: 127.0.0.1, 10.0.0.9",
   );
   check(
     { usual: "127.0.0.1", local: ["127.0.0.1"] },
-    "waits: There is no default route of IPv4 to take another one from: the network is not up",
+    "waits: There is no default route of IPv4 to take a new address from: the network is not up",
   );
   check(
     { usual: "2001:db8::9", local: ["127.0.0.1", "2001:db8::9"] },
-    "waits: There is no default route of IPv4 to take another one from: the network is not up",
+    "waits: There is no default route of IPv4 to take a new address from: the network is not up",
   );
 });

@@ -82,7 +82,7 @@ export function desiredStateController(kernel: Kernel): Controller {
   const reported = new Map<string, string>();
   return {
     name: "host-desired-state",
-    action: "see to what is wanted of this host",
+    action: "apply this host's desired state",
     initialDelay: interval,
     interval,
     async reconcile() {

@@ -26,7 +26,7 @@ export async function checkMachine(
   const mount = mountOf(await readMounts(files), await files.realPath(config));
   if (!mount || !isShared(mount)) return;
   fail("AGENT_OTHER_MACHINE", {
-    what: `Cannot be host "${known.host}": another machine is`,
+    what: `Cannot run as host "${known.host}": another machine uses that identity`,
     where: { subject: `${config}/agent.yaml` },
     why: `Both machines have this file from "${mount.source}"`,
     fix: "Run the agent as root, in system mode: its files are then on the machine's own disk. " +
@@ -59,7 +59,8 @@ export function underOwnName(
   if (machine === host) return { ...options, hostName: host };
   const renamed = problem("AGENT_RENAMED", {
     severity: "warning",
-    what: `This machine is called "${machine}" now, and is host "${host}" of its cluster as before`,
+    what:
+      `This machine was renamed to "${machine}", but its cluster still knows it as host "${host}"`,
     why:
       "A host keeps the name with which it joined: its certificate and its instances use that name",
     fix:

@@ -157,10 +157,10 @@ export function refuseStalePlans(
   for (const each of saved) {
     const found = now.find(({ service }) => sameJson(service.ref, each.ref));
     if (found) refuseStale(each, found);
-    else refuseOther(host, each.ref, "is no longer changed by it");
+    else refuseOther(host, each.ref, "is no longer affected by this change");
   }
   const added = now.find(({ service }) => !saved.some(({ ref }) => sameJson(ref, service.ref)));
-  if (added) refuseOther(host, added.service.ref, "is changed by it too now");
+  if (added) refuseOther(host, added.service.ref, "is now also affected by this change");
 }
 
 function refuseOther({ name }: HostView, ref: ServiceRef, why: string): never {

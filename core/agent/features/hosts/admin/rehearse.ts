@@ -58,7 +58,9 @@ export async function rehearse(
     if (!(error instanceof TakesTooLong)) throw error;
     return nothingRehearsed([problem("AGENT_REHEARSAL_LONG", {
       severity: "warning",
-      what: `It takes longer than ${formatDurationMs(withinMs)} to tell where instances would go`,
+      what: `It takes longer than ${
+        formatDurationMs(withinMs)
+      } to predict where instances would go`,
       fix: "To wait for it: khutulun rehearse",
     })]);
   }

@@ -46,10 +46,11 @@ function explain(problem: Problem, options: AgentOptions, cluster: string): Prob
   return {
     ...problem,
     code: "TRUST_HOST_BELONGS",
-    what: "Cannot seed a cluster: the host has the keys of one already",
-    why: `Those in "${own}/trust" are of cluster ${cluster}, whose state is not in "${state}"`,
+    what: "Cannot seed a cluster: the host already has the keys of a cluster",
+    why:
+      `The keys in "${own}/trust" belong to cluster ${cluster}, whose state is not in "${state}"`,
     fix:
-      "Name the directory of that cluster's state: khutulun seed --state DIR. Where the host is to " +
+      "Name the directory of that cluster's state: khutulun seed --state DIR. To make the host " +
       `forget that cluster: ${forget(options)}`,
   };
 }

@@ -34,7 +34,7 @@ export function absenceController(
   let hasRecordedReturn = false;
   return {
     name: "absences",
-    action: "tell that a host is down or back",
+    action: "record that a host is down or back",
     triggers: [onStart, onMembership(context.membership)],
     retryDelay: { ms: takeoverStepMs },
     async reconcile(_, signal) {

@@ -134,32 +134,34 @@ class Teller {
 }
 
 function whyOf({ to, left, problem }: Outcome, absence: DowntimeEstimate): string {
-  const refusal = problem?.why ?? "no other host takes it";
+  const refusal = problem?.why ?? "it cannot be placed on another host";
   if (left === "spare") {
     return problem
-      ? `one copy less, which the service can do without: ${refusal}`
+      ? `the service can run with one replica fewer: ${refusal}`
       : "its node has one instance on each host";
   }
   if (left === "waits") {
-    if (to.length > 0) return `it may find no place: ${refusal}`;
+    if (to.length > 0) return `it may not fit on any host: ${refusal}`;
     return absence.reason === "runs-on" ? `it keeps running there: ${refusal}` : refusal;
   }
   const start = absence.startMs === undefined
-    ? "and its start, of which no event tells how long it takes"
+    ? "plus an unknown start time"
     : `${formatDurationMs(absence.startMs)} to start, as last time`;
   switch (absence.reason) {
     case "others":
-      return absence.others === 1 ? "1 other serves" : `${absence.others} others serve`;
+      return absence.others === 1
+        ? "1 other replica serves"
+        : `${absence.others} other replicas serve`;
     case "runs-on":
       return "it serves until its replacement is ready";
     case "stopped":
       return "it is stopped";
     case "job":
-      return "it is a job: its next runs are there, and a run that is cut off is repeated";
+      return "it is a job: future runs use the new host, and an interrupted run is repeated";
     case "new":
       return "it is new";
     case "data":
-      return `its data moves with it: it stops for the last of it, ${start}`;
+      return `its data moves with it: it stops while the last changes are copied, ${start}`;
     case "exclusive":
       return absence.waitMs === undefined
         ? `it may not run twice: it stops first; ${start}`

@@ -118,7 +118,7 @@ function whyLate({ waitMs }: RebootSpec, { host, stage, note }: RebootTurnSpec):
     draining: "is not drained",
     running: "still runs the command",
     rebooting: note ? "has not rebooted" : "has not come back",
-    returning: "is back, and not all is well",
+    returning: "is back, but the cluster is not healthy",
     done: "",
   }[stage];
   return `Host "${host}" ${late} after ${formatDurationMs(waitMs)}${note ? `: it ${note}` : ""}`;
