@@ -38,7 +38,7 @@ export function agentUnit(options: AgentUnitOptions): string {
 /**
  * Replaces `RequiresMountsFor=` in an installed unit: it stops the agent with the mount, and never restarts the agent.
  */
-export function renewMounts(
+export function updateMountLines(
   text: string,
   { mode, state }: Pick<AgentUnitOptions, "mode" | "state">,
 ) {

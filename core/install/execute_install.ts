@@ -5,10 +5,10 @@ import type { Step } from "../plan/mod.ts";
 export async function executeInstall(
   steps: readonly Step[],
   runStep: (step: Step) => Promise<void>,
-  say: (why: string, step: Step) => void,
+  onProgress: (why: string, step: Step) => void,
 ): Promise<void> {
   for (const step of steps) {
-    say(step.why, step);
+    onProgress(step.why, step);
     await runStep(step).catch((error) => {
       throw withFix(error, step);
     });

@@ -49,7 +49,7 @@ export function installSteps(options: InstallOptions): Step[] {
     );
   }
   steps.push(
-    writing("unit", "write the agent's unit", paths.unit, text),
+    writeStep("unit", "write the agent's unit", paths.unit, text),
     gateStep(paths),
   );
   steps.push(
@@ -70,7 +70,7 @@ export function upgradeSteps(
   const paths = installedPaths(options.mode, options.home, options.executable);
   return inOrder([
     ...copySteps(options.executable, paths.executable),
-    ...unit === undefined ? [] : [writing("unit", "write the agent's unit", paths.unit, unit)],
+    ...unit === undefined ? [] : [writeStep("unit", "write the agent's unit", paths.unit, unit)],
     gateStep(paths),
     step("reload", "reload systemd", systemctl(options, ["daemon-reload"])),
     step("start", "restart the agent", systemctl(options, ["restart", unitName])),
@@ -85,7 +85,7 @@ function replacedSteps(
 ): Step[] {
   const copy = installedPaths(mode, home).executable;
   if (replaced !== copy || executable === copy) return [];
-  return [removing("replaced", "remove the executable that the package replaces", copy)];
+  return [removeStep("replaced", "remove the executable that the package replaces", copy)];
 }
 
 /** Replaces the executable by a rename, so that running processes keep the old file. */
@@ -110,8 +110,8 @@ export function uninstallSteps(
       ...systemctl(options, ["disable", "--now", unitName]),
       okExit: [0, 1, 5],
     }),
-    removing("unit", "remove the agent's unit", paths.unit),
-    removing("gate", "let services start at boot without the agent", paths.gate),
+    removeStep("unit", "remove the agent's unit", paths.unit),
+    removeStep("gate", "let services start at boot without the agent", paths.gate),
     step("reload", "reload systemd", systemctl(options, ["daemon-reload"])),
     step("opened", "release the services that wait for the agent", {
       ...systemctl(options, ["stop", gateUnitName]),
@@ -119,19 +119,19 @@ export function uninstallSteps(
     }),
     ...paths.executable === packagedExecutable
       ? []
-      : [removing("executable", "remove the executable", paths.executable)],
+      : [removeStep("executable", "remove the executable", paths.executable)],
   ]);
 }
 
 function gateStep({ gate, enabled }: InstalledPaths): Step {
-  return writing("gate", "let services wait for the agent at boot", gate, gateUnit(enabled));
+  return writeStep("gate", "let services wait for the agent at boot", gate, gateUnit(enabled));
 }
 
-export function writing(key: string, why: string, path: string, text: string): Step {
+export function writeStep(key: string, why: string, path: string, text: string): Step {
   return { ...step(key, why, { argv: [] }), do: { write: { path, mode: "0644", text } } };
 }
 
-export function removing(key: string, why: string, path: string): Step {
+export function removeStep(key: string, why: string, path: string): Step {
   return { ...step(key, why, { argv: [] }), do: { remove: { path } } };
 }
 

@@ -42,7 +42,7 @@ export function programOf(unit: string, mode: "system" | "user", home: string): 
 }
 
 /** Replaces the executable in a unit's `ExecStart`, if the old executable is known. */
-export function renewProgram(unit: string, before: string | undefined, now: string): string {
+export function updateExecutable(unit: string, before: string | undefined, now: string): string {
   return before === undefined ? unit : unit.replace(startLine(before), () => startLine(now));
 }
 

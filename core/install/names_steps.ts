@@ -1,5 +1,5 @@
 import type { Step } from "../plan/mod.ts";
-import { inOrder, removing, step, systemctl, writing } from "./install_steps.ts";
+import { inOrder, removeStep, step, systemctl, writeStep } from "./install_steps.ts";
 
 /** The local DNS resolvers that can forward a zone to the agent. */
 export type HostResolver = "resolved" | "dnsmasq";
@@ -49,7 +49,7 @@ export function asksHost(unitText: string): boolean {
  *
  * @param isOpen No known firewall blocks DNS queries from containers to the host.
  */
-export function namesSteps(
+export function dnsSteps(
   resolver: HostResolver,
   zone: string,
   host: string,
@@ -57,20 +57,24 @@ export function namesSteps(
 ): Step[] {
   const containers = isOpen ? [`X-Containers=${linkAddress}`] : [];
   const isResolved = resolver === "resolved";
-  const told = isResolved ? [`After=systemd-resolved.service`, ...containers] : containers;
+  const unitOptions = isResolved ? [`After=systemd-resolved.service`, ...containers] : containers;
   const steps = [
     ...(isResolved ? answerSteps : []),
-    writing(
+    writeStep(
       "names",
       isResolved
         ? "write the unit that makes systemd-resolved forward to this agent"
         : "write the unit that adds a DNS address for containers",
       namesPaths.resolved,
-      namesUnit(`DNS names in ${zone}`, told, isResolved ? zoneCommands(zone) : addressCommands),
+      dnsUnit(
+        `DNS names in ${zone}`,
+        unitOptions,
+        isResolved ? zoneCommands(zone) : addressCommands,
+      ),
     ),
     ...startSteps,
     ...(isResolved ? [] : [
-      writing(
+      writeStep(
         "dnsmasq",
         "make dnsmasq forward to this agent",
         namesPaths.dnsmasq,
@@ -90,7 +94,7 @@ const startSteps = [
 ];
 
 const answerSteps = [
-  writing(
+  writeStep(
     "answer",
     "make systemd-resolved answer queries from containers",
     resolvedPath,
@@ -109,8 +113,8 @@ const answerSteps = [
  * @param isAsked Containers use the host's resolver. The address then stays, or they could resolve no name until they
  * restart.
  */
-export function noNamesSteps(resolver: HostResolver, isAsked: boolean): Step[] {
-  const forget = (why: string): Step => removing("names", why, namesPaths[resolver]);
+export function removeDnsSteps(resolver: HostResolver, isAsked: boolean): Step[] {
+  const forget = (why: string): Step => removeStep("names", why, namesPaths[resolver]);
   if (resolver === "dnsmasq") {
     // dnsmasq may be uninstalled or stopped, which is no error.
     const restart = { ...systemctl(environment, ["try-restart", "dnsmasq"]), okExit: [0, 5] };
@@ -120,9 +124,9 @@ export function noNamesSteps(resolver: HostResolver, isAsked: boolean): Step[] {
     ]);
   }
   if (isAsked) {
-    const text = namesUnit("Address at which containers ask for names", [], addressCommands);
+    const text = dnsUnit("Address at which containers ask for names", [], addressCommands);
     const why = "keep the DNS address that running containers use";
-    return inOrder([writing("names", why, namesPaths.resolved, text), ...startSteps]);
+    return inOrder([writeStep("names", why, namesPaths.resolved, text), ...startSteps]);
   }
   return inOrder([
     step("resolver", "remove the network link for the cluster's DNS zone", {
@@ -131,7 +135,7 @@ export function noNamesSteps(resolver: HostResolver, isAsked: boolean): Step[] {
     }),
     forget("remove its unit"),
     step("forgotten", "reload systemd", systemctl(environment, ["daemon-reload"])),
-    removing("silent", "make systemd-resolved answer only local queries", resolvedPath),
+    removeStep("silent", "make systemd-resolved answer only local queries", resolvedPath),
     step("restarted", "restart systemd-resolved", {
       ...systemctl(environment, ["try-restart", "systemd-resolved"]),
       okExit: [0, 5],
@@ -163,7 +167,7 @@ function zoneCommands(zone: string): string[] {
 const addressCommands = [`ExecStart=ip address replace ${linkAddress}/32 dev lo`];
 
 /** The stop commands undo every variant of the unit, because a restart runs the stop commands of the new text. */
-function namesUnit(
+function dnsUnit(
   description: string,
   more: readonly string[],
   commands: readonly string[],

@@ -3,9 +3,9 @@ import type { Step } from "../plan/mod.ts";
 import {
   asksHost,
   chooseResolver,
+  dnsSteps,
   type HostResolver,
-  namesSteps,
-  noNamesSteps,
+  removeDnsSteps,
 } from "./names_steps.ts";
 
 const zone = "home.khutulun.internal";
@@ -39,7 +39,7 @@ Deno.test("chooseResolver() picks the resolver that the host uses, not one that 
 });
 
 Deno.test("dnsSteps() forwards one zone to the agent and tests a lookup", () => {
-  const steps = namesSteps("resolved", zone, "alpha", true);
+  const steps = dnsSteps("resolved", zone, "alpha", true);
   assert.deepEqual(linesOf(steps), [
     "write /etc/systemd/resolved.conf.d/khutulun.conf",
     "systemctl restart systemd-resolved",
@@ -74,7 +74,7 @@ ExecStopPost=-ip address delete 169.254.53.53/32 dev lo
 WantedBy=multi-user.target
 `,
   );
-  const others = namesSteps("dnsmasq", zone, "alpha", false);
+  const others = dnsSteps("dnsmasq", zone, "alpha", false);
   const [{ do: link }, , , , told, ...rest] = others;
   assert.doesNotMatch(JSON.stringify(link), /resolve|X-Containers/);
   assert.deepEqual(told.do, {
@@ -92,14 +92,14 @@ WantedBy=multi-user.target
 });
 
 Deno.test("removeDnsSteps() undoes dnsSteps()", () => {
-  assert.deepEqual(linesOf(noNamesSteps("resolved", false)), [
+  assert.deepEqual(linesOf(removeDnsSteps("resolved", false)), [
     "systemctl disable --now khutulun-names.service",
     "remove /etc/systemd/system/khutulun-names.service",
     "systemctl daemon-reload",
     "remove /etc/systemd/resolved.conf.d/khutulun.conf",
     "systemctl try-restart systemd-resolved",
   ]);
-  assert.deepEqual(linesOf(noNamesSteps("dnsmasq", true)), [
+  assert.deepEqual(linesOf(removeDnsSteps("dnsmasq", true)), [
     "remove /etc/dnsmasq.d/khutulun.conf",
     "systemctl try-restart dnsmasq",
   ]);
@@ -108,7 +108,7 @@ Deno.test("removeDnsSteps() undoes dnsSteps()", () => {
 Deno.test("removeDnsSteps() keeps the resolver address if containers use it", () => {
   const unit = "ExecStart=podman run --name web --dns=169.254.53.53 web:1";
   assert.equal(asksHost(unit), true);
-  const steps = noNamesSteps("resolved", asksHost(unit));
+  const steps = removeDnsSteps("resolved", asksHost(unit));
   assert.deepEqual(linesOf(steps), [
     "write /etc/systemd/system/khutulun-names.service",
     "systemctl daemon-reload",

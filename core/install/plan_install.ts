@@ -2,9 +2,9 @@ import { fail, type Problem } from "../base/mod.ts";
 import { Zone } from "../mesh/mod.ts";
 import type { Step } from "../plan/mod.ts";
 
-import { renewMounts } from "./agent_unit.ts";
-import { type HostResolver, namesSteps, noNamesSteps } from "./names_steps.ts";
-import { installedPaths, programOf, renewProgram } from "./installed_paths.ts";
+import { updateMountLines } from "./agent_unit.ts";
+import { dnsSteps, type HostResolver, removeDnsSteps } from "./names_steps.ts";
+import { installedPaths, programOf, updateExecutable } from "./installed_paths.ts";
 import { installSteps, uninstallSteps, upgradeSteps } from "./install_steps.ts";
 
 export type InstallRequest =
@@ -65,10 +65,10 @@ export function planInstall(request: InstallRequest, facts: InstallFacts): Step[
   const paths = installedPaths(mode, home);
   const replaced = programOf(facts.installedUnit ?? "", mode, home);
   const noNames = mode === "system"
-    ? facts.named.flatMap((each) => noNamesSteps(each, facts.isAskedByContainers))
+    ? facts.named.flatMap((each) => removeDnsSteps(each, facts.isAskedByContainers))
     : [];
   if (request.kind === "no-names") return noNames;
-  if (request.kind === "names") return planNames(request, facts);
+  if (request.kind === "names") return planDns(request, facts);
   const what = `Cannot ${request.kind} the agent`;
   if (manager.kind === "none") {
     const { why, fix } = manager.problem;
@@ -102,7 +102,7 @@ export function planInstall(request: InstallRequest, facts: InstallFacts): Step[
   }
   if (request.kind === "upgrade") {
     const options = { mode, home, environment, executable, replaced };
-    return upgradeSteps(options, renewedUnit(facts, replaced));
+    return upgradeSteps(options, updatedUnit(facts, replaced));
   }
   const { name, address } = request;
   const state = request.state ?? facts.knownState ?? facts.usualState;
@@ -130,7 +130,7 @@ export function planInstall(request: InstallRequest, facts: InstallFacts): Step[
   });
 }
 
-function planNames(
+function planDns(
   { cluster, host }: Extract<InstallRequest, { kind: "names" }>,
   { isOpenToContainers, mode, resolver }: InstallFacts,
 ): Step[] {
@@ -150,18 +150,18 @@ function planNames(
         `"${new Zone(cluster).name}" to 127.0.0.1, port 7953`,
     });
   }
-  return namesSteps(resolver, new Zone(cluster).name, host, isOpenToContainers);
+  return dnsSteps(resolver, new Zone(cluster).name, host, isOpenToContainers);
 }
 
 /** Returns the updated text of the installed unit, or `undefined` if the unit needs no change. */
-function renewedUnit(
+function updatedUnit(
   { mode, home, executable, installedUnit = "", knownState }: InstallFacts,
   replaced: string | undefined,
 ): string | undefined {
   const now = installedPaths(mode, home, executable).executable;
-  const started = renewProgram(installedUnit, replaced, now);
+  const started = updateExecutable(installedUnit, replaced, now);
   const text = knownState === undefined
     ? started
-    : renewMounts(started, { mode, state: knownState });
+    : updateMountLines(started, { mode, state: knownState });
   return text === installedUnit ? undefined : text;
 }

@@ -10,7 +10,7 @@ export interface UnitWatchOptions {
   readonly environment: Readonly<Record<string, string>>;
 }
 
-interface UnitCondition {
+interface UnitStatus {
   readonly active: string;
   readonly result: string;
   /** The number of automatic restarts. */
@@ -22,7 +22,7 @@ interface UnitCondition {
 }
 
 /** This many exits count as a failed start. The unit itself never fails, because systemd restarts it without limit. */
-const endsMax = 3;
+const exitsMax = 3;
 
 const linesShown = 10;
 const commandMsMax = 10_000;
@@ -32,22 +32,22 @@ const commandMsMax = 10_000;
  * once the start has clearly failed. It does not stop the unit.
  */
 export function watchAgentUnit(options: UnitWatchOptions): () => Promise<Problem | undefined> {
-  let first: UnitCondition | undefined;
-  let ended: UnitCondition | undefined;
+  let first: UnitStatus | undefined;
+  let ended: UnitStatus | undefined;
   return async () => {
-    const now = await readCondition(options);
+    const now = await readStatus(options);
     if (now === undefined) return undefined;
     first ??= now;
     const isOver = now.active === "failed" || now.active === "inactive";
     // Remember the exit status, because systemd clears it while the next process runs.
     if (now.exitCode !== 0 || isOver) ended = now;
     const ends = now.restarts - first.restarts;
-    if (ended === undefined || !isOver && ends < endsMax) return undefined;
-    const words = await lastWords(options, ended.pid);
+    if (ended === undefined || !isOver && ends < exitsMax) return undefined;
+    const words = await lastLogLines(options, ended.pid);
     return problem("AGENT_UNIT_FAILED", {
       what: "The agent does not start",
       where: { host: options.host, subject: unitName },
-      why: howItEnded(ended, isOver ? 1 : ends) + (words && `. Its last log lines:\n${words}`),
+      why: describeExit(ended, isOver ? 1 : ends) + (words && `. Its last log lines:\n${words}`),
       fix: `Fix that; ${
         isOver
           ? `then start it: ${systemctl(options, ["restart", unitName]).join(" ")}`
@@ -64,7 +64,7 @@ export async function isUnitStarting(options: UnitWatchOptions): Promise<boolean
   return exit === 0 && /^(ActiveState=(active|activating|reloading)|Job=\d+)$/m.test(stdout);
 }
 
-async function readCondition(options: UnitWatchOptions): Promise<UnitCondition | undefined> {
+async function readStatus(options: UnitWatchOptions): Promise<UnitStatus | undefined> {
   const properties = "ActiveState,Result,NRestarts,ExecMainCode,ExecMainStatus,ExecMainPID";
   const argv = systemctl(options, ["show", `--property=${properties}`, unitName]);
   const { exit, stdout } = await run(options, argv);
@@ -87,7 +87,7 @@ async function readCondition(options: UnitWatchOptions): Promise<UnitCondition |
 }
 
 /** `ExecMainCode` follows waitid(2): 1 for an exit, 2 and 3 for a signal. */
-function howItEnded({ result, exitCode, exitStatus }: UnitCondition, ends: number): string {
+function describeExit({ result, exitCode, exitStatus }: UnitStatus, ends: number): string {
   const times = ends > 1 ? `${ends} times, the last time ` : "";
   if (exitCode === 1) return `It ended ${times}with exit code ${exitStatus}`;
   if (exitCode > 1) return `It ended ${times}by signal ${exitStatus}`;
@@ -95,7 +95,7 @@ function howItEnded({ result, exitCode, exitStatus }: UnitCondition, ends: numbe
 }
 
 /** Returns the last log lines by pid, because the journal cannot attribute lines of an exited process to the unit. */
-async function lastWords(options: UnitWatchOptions, pid: number): Promise<string> {
+async function lastLogLines(options: UnitWatchOptions, pid: number): Promise<string> {
   if (pid === 0) return "";
   const argv = ["journalctl", "--boot", "--output=cat", "--quiet", "--no-pager"];
   const { exit, stdout } = await run(options, [...argv, `--lines=${linesShown}`, `_PID=${pid}`]);

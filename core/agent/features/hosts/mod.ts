@@ -12,15 +12,15 @@ import { requiredMount } from "../data/directories/data_marks.ts";
 import type { DataFeature } from "../data/mod.ts";
 import type { SecurityFeature } from "../security/mod.ts";
 import { failoverController } from "./admin/failover.ts";
-import { HostAdmin } from "./admin/host_admin.ts";
-import { memoryUsedHere } from "./admin/memory_used.ts";
+import { HostHandler } from "./admin/host_admin.ts";
+import { localMemoryUse } from "./admin/memory_used.ts";
 import { desiredStateController } from "./admin/own_copies.ts";
 import { absenceController } from "./admin/tell_absence.ts";
 import { HostEncryption } from "./boot/host_encryption.ts";
 import { StartFiles } from "./boot/start_files.ts";
 import { hostHandlers } from "./operations.ts";
-import { RebootDesk } from "./reboots/reboot_desk.ts";
-import { RebootKeeper } from "./reboots/reboot_keeper.ts";
+import { RebootHandler } from "./reboots/reboot_desk.ts";
+import { RebootController } from "./reboots/reboot_keeper.ts";
 import { SystemdControl } from "./reboots/systemd_control.ts";
 
 interface HostsParts {
@@ -35,25 +35,25 @@ export async function hostsFeature(
   { data, security, heartbeatBefore }: HostsParts,
 ) {
   const { hostControl: control = new SystemdControl(kernel) } = kernel.ports;
-  const admin = new HostAdmin(kernel, {
+  const admin = new HostHandler(kernel, {
     move: (ref, options) => data.moves.move(ref, options),
 
     evict: (host) => security.trust.evict(host),
   });
-  const keeper = new RebootKeeper(kernel, { admin, control });
-  const reboots = new RebootDesk(kernel, keeper, control);
+  const rebootController = new RebootController(kernel, { admin, control });
+  const reboots = new RebootHandler(kernel, rebootController, control);
   return {
     controllers: [
       failoverController(kernel, kernel.deployer),
       absenceController(kernel, heartbeatBefore),
       desiredStateController(kernel),
-      keeper.controller(),
+      rebootController.controller(),
     ],
     hooks: await bootHooks(data.context),
     handlers: hostHandlers(kernel, admin, reboots),
-    peerHandlers: { memoryUsed: () => memoryUsedHere(kernel) },
+    peerHandlers: { memoryUsed: () => localMemoryUse(kernel) },
     peerRequests: {
-      look: () => keeper.look(),
+      look: () => rebootController.wake(),
       reboot: async () => ({ needsReboot: await control.needsReboot() }),
     },
   } satisfies Feature & Record<string, unknown>;
@@ -78,7 +78,7 @@ async function bootHooks(context: DataContext): Promise<ReconcileHooks> {
   const planHooks = (each: StartFiles): PlanHooks => ({
     describeItems: (items, clout) => each.describe(items, clout),
     beforePlan: (items, snapshot) => each.withMountChecks(items, snapshot),
-    wrapSteps: (steps, planned) => each.around(steps, planned),
+    wrapSteps: (steps, planned) => each.wrapSteps(steps, planned),
   });
   return {
     ...planHooks(startFiles),

@@ -39,7 +39,7 @@ export async function servicesToDrain(
 /**
  * Rejects the drain of a host whose agent is from the first release, which deletes the directories of moved instances.
  */
-export async function refuseDeletion(context: EngineContext, host: HostView): Promise<void> {
+export async function checkDrainKeepsData(context: EngineContext, host: HostView): Promise<void> {
   const spec = await context.store.host(host.id).read();
   if (!context.options.builtIn || spec === undefined || spec.brings !== undefined) return;
   const losing = (await servicesOn(context, host.id)).filter(({ instances }) =>
@@ -60,7 +60,7 @@ export async function refuseDeletion(context: EngineContext, host: HostView): Pr
 /**
  * Replans services sequentially, so each sees the capacity that earlier ones took. A failure does not stop the rest.
  */
-export async function placeAnew(
+export async function replanServices(
   deployer: Pick<Deployer, "replan">,
   refs: readonly ServiceRef[],
   { host, isLost = false }: { readonly host: string; readonly isLost?: boolean },
@@ -73,7 +73,7 @@ export async function placeAnew(
         ref,
         generation,
         changed,
-        problems: problems.map((each) => asSeenBy(host, each)),
+        problems: problems.map((each) => escalateIfStuckOn(host, each)),
       });
     } catch (error) {
       answers.push(failedReplan(ref, error));
@@ -83,18 +83,21 @@ export async function placeAnew(
 }
 
 /** Raises the warning that an instance stays on `host` to an error, because the caller wants that host empty. */
-export function asSeenBy(host: string, found: Problem): Problem {
+export function escalateIfStuckOn(host: string, found: Problem): Problem {
   const isInTheWay = (found.code === "PLAN_STAYS" || found.code === "PLAN_DATA_STAYS") &&
     found.where?.host === host;
   return isInTheWay ? { ...found, severity: "error" } : found;
 }
 
 /** Resumes this host's drain: capacity may have become free, or the requesting host may have crashed. */
-export async function drainOwn(kernel: Kernel, reported: Map<string, string>): Promise<void> {
+export async function resumeLocalDrain(
+  kernel: Kernel,
+  reported: Map<string, string>,
+): Promise<void> {
   const { deployer, host, logger } = kernel;
   const refs = (await servicesToDrain(kernel, host)).map(({ ref }) => ref)
     .filter((ref) => !deployer.isUnderway(ref));
-  for (const { ref, problems } of await placeAnew(deployer, refs, { host })) {
+  for (const { ref, problems } of await replanServices(deployer, refs, { host })) {
     const found = problems.find((each) => each.severity === "error");
     const name = formatServiceRef(ref);
     const why = found?.why ?? found?.what ?? "";

@@ -20,12 +20,12 @@ import type { MemberFacts } from "../../../runtime/members/membership.ts";
 import { instancesOf } from "../../../services/state/service_state.ts";
 
 /** The retry delay for a service that could not be placed. A membership change retries at once. */
-const retryEveryMs = 30_000;
+const retryDelayMs = 30_000;
 
 /** While hosts are dead, poll for services that were placed on them in the meantime. */
-const lookEveryMs = 10_000;
+const pollIntervalMs = 10_000;
 
-interface Memory {
+interface FailoverState {
   readonly context: EngineContext;
   readonly deployer: Pick<Deployer, "takeOver" | "isUnderway">;
   /** By host: the monotonic time at which this host first saw it dead or gone. */
@@ -39,7 +39,7 @@ export function failoverController(
   context: EngineContext,
   deployer: Pick<Deployer, "takeOver" | "isUnderway">,
 ): Controller {
-  const memory: Memory = { context, deployer, goneSince: new Map(), stranded: new Map() };
+  const failover: FailoverState = { context, deployer, goneSince: new Map(), stranded: new Map() };
   let hasMembershipChanged = false;
   const onChange: ControllerTrigger = (enqueue) =>
     context.membership.onChange(() => {
@@ -50,37 +50,40 @@ export function failoverController(
     name: "failover",
     action: "move the instances of a host that is down",
     triggers: [onStart, onChange],
-    retryDelay: { ms: lookEveryMs },
+    retryDelay: { ms: pollIntervalMs },
     async reconcile(_, signal) {
-      if (hasMembershipChanged) memory.stranded.clear();
+      if (hasMembershipChanged) failover.stranded.clear();
       hasMembershipChanged = false;
-      return afterMs(await lookOnce(memory, signal));
+      return afterMs(await failOverAll(failover, signal));
     },
   };
 }
 
 /** Checks all affected services. Returns the delay until the next check, or `undefined` if no host is down. */
-async function lookOnce(memory: Memory, signal: AbortSignal): Promise<number | undefined> {
-  const { context, goneSince } = memory;
+async function failOverAll(
+  failover: FailoverState,
+  signal: AbortSignal,
+): Promise<number | undefined> {
+  const { context, goneSince } = failover;
   const { clock, membership } = context;
   const away = new Set(membership.away());
   for (const id of goneSince.keys()) if (!away.has(id)) goneSince.delete(id);
   for (const id of away) if (!goneSince.has(id)) goneSince.set(id, clock.monotonicMs());
   if (goneSince.size === 0) return undefined;
   const members = membership.list();
-  let waitMs = lookEveryMs;
-  const refs = await affected(memory);
+  let waitMs = pollIntervalMs;
+  const refs = await affected(failover);
   const names = new Set(refs.map(formatServiceRef));
-  for (const name of memory.stranded.keys()) if (!names.has(name)) memory.stranded.delete(name);
+  for (const name of failover.stranded.keys()) if (!names.has(name)) failover.stranded.delete(name);
   for (const ref of refs) {
     if (signal.aborted) break;
     try {
-      const leftMs = await lookAt(memory, ref, members);
+      const leftMs = await failOverService(failover, ref, members);
       if (leftMs !== undefined) waitMs = Math.min(waitMs, leftMs);
     } catch (error) {
       // A service that cannot be read or placed must not block the failover of other services.
       const found = toProblem(error, `place service "${formatServiceRef(ref)}" again`);
-      if (found.code !== "STATE_UNREACHABLE") await leave(memory, ref, found);
+      if (found.code !== "STATE_UNREACHABLE") await deferService(failover, ref, found);
       else if (context.heartbeat.problem) throw error;
       else context.logger.log("warning", found.what, { ...ref, why: found.why });
     }
@@ -89,7 +92,7 @@ async function lookOnce(memory: Memory, signal: AbortSignal): Promise<number | u
 }
 
 /** Returns the services with instances on dead hosts. Falls back to all services if a summary cannot be read. */
-async function affected({ context, goneSince }: Memory): Promise<ServiceRef[]> {
+async function affected({ context, goneSince }: FailoverState): Promise<ServiceRef[]> {
   try {
     const all = await context.summaries.all();
     return all.filter(({ hosts }) => hosts.some(({ host }) => goneSince.has(host)))
@@ -100,12 +103,12 @@ async function affected({ context, goneSince }: Memory): Promise<ServiceRef[]> {
 }
 
 /** Fails a service over if this host is responsible. Returns the remaining delay if the failover is not due yet. */
-async function lookAt(
-  memory: Memory,
+async function failOverService(
+  failover: FailoverState,
   ref: ServiceRef,
   members: readonly MemberFacts[],
 ): Promise<number | undefined> {
-  const { context, deployer } = memory;
+  const { context, deployer } = failover;
   const graph = await context.store.graph(ref).listed();
   const nowMs = context.clock.monotonicMs();
   const duty = failoverDuty({
@@ -113,10 +116,10 @@ async function lookAt(
     instances: graph ? failoverCandidates(graph.spec.clout, instancesOf(graph)) : [],
     hosts: members,
     self: context.host,
-    goneMs: new Map([...memory.goneSince].map(([id, sinceMs]) => [id, nowMs - sinceMs])),
+    goneMs: new Map([...failover.goneSince].map(([id, sinceMs]) => [id, nowMs - sinceMs])),
   });
   if (duty === undefined || deployer.isUnderway(ref)) return undefined;
-  const heldMs = (memory.stranded.get(formatServiceRef(ref))?.untilMs ?? nowMs) - nowMs;
+  const heldMs = (failover.stranded.get(formatServiceRef(ref))?.untilMs ?? nowMs) - nowMs;
   const leftMs = Math.max(duty.waitMs, heldMs);
   if (leftMs > 0) return leftMs;
   const hosts = [...new Set(duty.lost.map((each) => each.host))];
@@ -124,8 +127,8 @@ async function lookAt(
     const { changed, problems } = await deployer.takeOver(ref, hosts);
     const found = problems.find(isPlacementFailure) ??
       problems.find(({ severity }) => severity === "error");
-    if (changed && found === undefined) memory.stranded.delete(formatServiceRef(ref));
-    else await leave(memory, ref, found);
+    if (changed && found === undefined) failover.stranded.delete(formatServiceRef(ref));
+    else await deferService(failover, ref, found);
   } catch (error) {
     // A service that is being deleted needs no placement.
     const code = error instanceof ProblemError ? error.problem.code : undefined;
@@ -134,15 +137,15 @@ async function lookAt(
 }
 
 /** Delays the next failover attempt of a service, and reports each new reason once. */
-async function leave(
-  { context, stranded }: Memory,
+async function deferService(
+  { context, stranded }: FailoverState,
   ref: ServiceRef,
   found?: Problem,
 ): Promise<void> {
   const name = formatServiceRef(ref);
   const why = found ? `${found.what}${because(found.why)}` : "";
   const before = stranded.get(name);
-  stranded.set(name, { untilMs: context.clock.monotonicMs() + retryEveryMs, why });
+  stranded.set(name, { untilMs: context.clock.monotonicMs() + retryDelayMs, why });
   if (found === undefined || before?.why === why) return;
   context.logger.log("warning", found.what, { ...ref, why: found.why });
   // All hosts hit the same failure, so only the service's leader records the event.

@@ -17,18 +17,18 @@ import { viewInstances } from "../../../services/state/make_views.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import type { InstanceView } from "../../../services/state/views.ts";
 import type { MoveDesk } from "../../data/moves/move_desk.ts";
-import { placeAnew, refuseDeletion, servicesOn, servicesToDrain } from "./drain.ts";
+import { checkDrainKeepsData, replanServices, servicesOn, servicesToDrain } from "./drain.ts";
 import { findHost, listHosts } from "./list_hosts.ts";
 import { heartbeatChanges } from "./own_machine.ts";
 import { planHostChange, refuseStalePlans } from "./plan_host_change.ts";
 import type { HostAnswer, HostChange, HostDetail, HostView } from "./views.ts";
 
 /** A host counts as dead if its heartbeat, which is written every two seconds, does not change for this long. */
-const silenceMs = 7_000;
+const heartbeatTimeoutMs = 7_000;
 
-const unasked: HostWantedSpec = { labels: {}, cordoned: false, drained: false };
+const defaultDesiredState: HostWantedSpec = { labels: {}, cordoned: false, drained: false };
 
-interface HostAdminParts {
+interface HostHandlerParts {
   readonly move: MoveDesk["move"];
 
   /** Revokes a host's access to the cluster. Returns a problem if manual work remains. */
@@ -36,8 +36,8 @@ interface HostAdminParts {
 }
 
 /** Handles the `host` commands: show, label, cordon, drain, mark as lost, and remove. */
-export class HostAdmin {
-  constructor(private readonly kernel: Kernel, private readonly parts: HostAdminParts) {}
+export class HostHandler {
+  constructor(private readonly kernel: Kernel, private readonly parts: HostHandlerParts) {}
 
   async show(name: string): Promise<HostDetail> {
     const host = await this.#find(name);
@@ -47,36 +47,38 @@ export class HostAdmin {
   /** Updates a host's desired state, and replans the affected services. */
   async change(name: string, { by, ...change }: HostChange & Asking): Promise<HostAnswer> {
     const host = await this.#find(name);
-    const { id, name: called } = host;
-    if (change.drained) await refuseDeletion(this.kernel, host);
+    const { id, name: hostName } = host;
+    if (change.drained) await checkDrainKeepsData(this.kernel, host);
     const planned = change.dryRun || change.plans ? await this.#plan(host, change) : undefined;
     if (change.plans) refuseStalePlans(host, change.plans, planned!.plans);
     if (change.dryRun) return { changed: false, host, ...planned! };
-    const { before, now } = await this.#write(id, (spec) => changedBy(spec, change));
+    const { before, now } = await this.#write(id, (spec) => applyChange(spec, change));
     const changed = before !== now;
     if (changed) {
-      const data = { host: called, ...changesOf(before, now) };
+      const data = { host: hostName, ...changesOf(before, now) };
       await this.kernel.recorder.record({ type: "host", by, data });
     }
     const isDraining = now.drained && change.drained;
     const affected = planned?.services ??
       (isDraining ? await servicesToDrain(this.kernel, id) : []);
     const refs = affected.map(({ ref }) => ref);
-    const placed = await placeAnew(this.kernel.deployer, refs, { host: id });
-    const services = await Promise.all(placed.map((each) => this.#seeToData(each, change.data)));
+    const placed = await replanServices(this.kernel.deployer, refs, { host: id });
+    const services = await Promise.all(
+      placed.map((each) => this.#handlePinnedData(each, change.data)),
+    );
     return { changed, host: await this.#find(id), services };
   }
 
   async #plan(host: HostView, change: HostChange) {
-    const before = (await this.kernel.store.wanted(host.id).newest())?.spec ?? unasked;
-    const wish = changedBy(before, change);
-    return await planHostChange(this.kernel, { host, wish, data: change.data });
+    const before = (await this.kernel.store.wanted(host.id).newest())?.spec ?? defaultDesiredState;
+    const desired = applyChange(before, change);
+    return await planHostChange(this.kernel, { host, desired, data: change.data });
   }
 
   /**
    * Handles instances that data pins to the host: `move` moves the data, and `leave` downgrades the error to a warning.
    */
-  async #seeToData(
+  async #handlePinnedData(
     placed: HostAnswer["services"][number],
     data: HostChange["data"],
   ): Promise<HostAnswer["services"][number]> {
@@ -98,18 +100,18 @@ export class HostAdmin {
 
   /** Marks a host as permanently lost. Fails while the host's heartbeat changes, even if gossip reports it dead. */
   async lose(name: string, { by }: Asking = {}): Promise<HostAnswer> {
-    const { id, name: called } = await this.#find(name);
-    await this.#refuseLiving(id, called, `mark host "${called}" as lost`);
+    const { id, name: hostName } = await this.#find(name);
+    await this.#checkHostIsDead(id, hostName, `mark host "${hostName}" as lost`);
     const { before, now } = await this.#write(
       id,
       (spec) => ({ ...spec, cordoned: true, lost: true }),
     );
     if (before !== now) {
-      await this.kernel.recorder.record({ type: "host-lost", by, data: { host: called } });
+      await this.kernel.recorder.record({ type: "host-lost", by, data: { host: hostName } });
     }
     const states = await servicesOn(this.kernel, id);
     const refs = states.map(({ ref }) => ref);
-    const services = await placeAnew(this.kernel.deployer, refs, { host: id, isLost: true });
+    const services = await replanServices(this.kernel.deployer, refs, { host: id, isLost: true });
     await freeLostClaims(this.kernel, id, await servicesOn(this.kernel, id));
     return { changed: before !== now, host: await this.#find(id), services };
   }
@@ -117,18 +119,21 @@ export class HostAdmin {
   /** Deletes a host's directory from shared storage. */
   async remove(name: string, { by }: Asking = {}): Promise<void> {
     const host = await this.#find(name);
-    const { id, name: called } = host;
+    const { id, name: hostName } = host;
     const states = await servicesOn(this.kernel, id);
-    if (states.length > 0) refuseUsed(host, states, await this.#stuckOn(id, states));
-    await this.#refuseLiving(id, called, `remove host "${called}"`);
+    if (states.length > 0) refuseUsed(host, states, await this.#findStuckService(id, states));
+    await this.#checkHostIsDead(id, hostName, `remove host "${hostName}"`);
     const unfinished = await this.parts.evict(id);
     await this.kernel.store.removeHost(id);
     const why = unfinished && `${unfinished.what}. ${unfinished.fix}`;
-    await this.kernel.recorder.record({ type: "host-removed", by, data: { host: called, why } });
+    await this.kernel.recorder.record({ type: "host-removed", by, data: { host: hostName, why } });
   }
 
   /** Returns the first service with an instance on `host` that cannot be placed on another host. */
-  async #stuckOn(host: string, states: readonly ServiceState[]): Promise<ServiceRef | undefined> {
+  async #findStuckService(
+    host: string,
+    states: readonly ServiceState[],
+  ): Promise<ServiceRef | undefined> {
     for (const { ref } of states) {
       const refused = await this.kernel.deployer.refusals(ref);
       if (refused.some(({ where }) => where?.host === host)) return ref;
@@ -156,26 +161,26 @@ export class HostAdmin {
     host: string,
     change: (spec: HostWantedSpec) => HostWantedSpec,
   ): Promise<{ readonly before: HostWantedSpec; readonly now: HostWantedSpec }> {
-    let before = unasked;
+    let before = defaultDesiredState;
     let now = before;
     await changeDocument(this.kernel.store.wanted(host), (wanted) => {
       before = wanted ?? before;
       const changed = change(before);
-      now = sameWish(before, changed) ? before : changed;
+      now = sameDesiredState(before, changed) ? before : changed;
       return now === before ? undefined : now;
     });
     return { before, now };
   }
 
-  async #refuseLiving(id: string, name: string, doing: string): Promise<void> {
+  async #checkHostIsDead(id: string, name: string, doing: string): Promise<void> {
     const { store, clock, host } = this.kernel;
-    if (id !== host && !await heartbeatChanges(store, clock, id, silenceMs)) return;
+    if (id !== host && !await heartbeatChanges(store, clock, id, heartbeatTimeoutMs)) return;
     fail("AGENT_HOST_ALIVE", {
       what: `Cannot ${doing}`,
       why: id === host
         ? "It is the host whose agent runs this command"
         : `Its agent is alive: its heartbeat changed within the last ${
-          formatDurationMs(silenceMs)
+          formatDurationMs(heartbeatTimeoutMs)
         }`,
       fix: `Drain it: khutulun host drain ${name}; then stop its agent`,
     });
@@ -193,17 +198,17 @@ function refuseUsed(
   fail("AGENT_HOST_USED", {
     what: `Cannot remove host "${name}"`,
     why: `It has instances of ${refs}${stuck ? ", and some cannot be placed on another host" : ""}`,
-    fix: stuck ? wayOfStuck(host, formatServiceRef(stuck)) : wayOut(host),
+    fix: stuck ? fixForStuckService(host, formatServiceRef(stuck)) : fixForUsedHost(host),
   });
 }
 
-function wayOfStuck({ id, liveness, lost }: HostView, service: string): string {
+function fixForStuckService({ id, liveness, lost }: HostView, service: string): string {
   const forget = liveness === "alive" || lost ? "" : ` --forget ${id}`;
   return `Add a host that can run them, or deploy a template that asks for less: khutulun why ` +
     `${service}; or delete the service: khutulun service delete ${service}${forget}`;
 }
 
-function wayOut({ name, drained, lost }: HostView): string {
+function fixForUsedHost({ name, drained, lost }: HostView): string {
   if (lost) return `Wait until they have moved: khutulun host show ${name}`;
   const giveUp = `if the host will not return: khutulun host lost ${name} --confirm`;
   return drained
@@ -212,7 +217,7 @@ function wayOut({ name, drained, lost }: HostView): string {
 }
 
 /** Uncordoning a host also clears its `drained` and `lost` flags. */
-function changedBy(spec: HostWantedSpec, change: HostChange): HostWantedSpec {
+function applyChange(spec: HostWantedSpec, change: HostChange): HostWantedSpec {
   const labels = { ...spec.labels };
   for (const [label, value] of Object.entries(change.labels ?? {})) {
     if (value === null) delete labels[label];
@@ -224,7 +229,7 @@ function changedBy(spec: HostWantedSpec, change: HostChange): HostWantedSpec {
   return { labels, cordoned, drained, ...(spec.lost && !isOpened && { lost: true }) };
 }
 
-function sameWish(a: HostWantedSpec, b: HostWantedSpec): boolean {
+function sameDesiredState(a: HostWantedSpec, b: HostWantedSpec): boolean {
   return sameJson(a.labels, b.labels) && a.cordoned === b.cordoned && a.drained === b.drained &&
     !a.lost === !b.lost;
 }

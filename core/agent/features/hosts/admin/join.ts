@@ -35,7 +35,7 @@ interface JoinCheck extends Seeded {
 }
 
 /** The heartbeat of a live host changes within this time: two intervals plus one write. */
-const beatWithinMs = 5_000;
+const heartbeatTimeoutMs = 5_000;
 
 /**
  * Joins the cluster whose shared storage is mounted here, by writing `agent.yaml`. Does not handle certificates or
@@ -71,7 +71,7 @@ export async function checkJoin(
     refuseOther(options, cluster, join.cluster);
   }
   checkMode(cluster, options);
-  if (before !== undefined && before.cluster !== cluster.id) refuseTwice(options, cluster);
+  if (before !== undefined && before.cluster !== cluster.id) refuseSecondCluster(options, cluster);
   if (before === undefined) {
     await checkUser(ports, options, cluster);
     await checkName(ports, store, host, cluster, join.say);
@@ -138,7 +138,7 @@ function refuseOther(
   });
 }
 
-function refuseTwice(options: AgentOptions, cluster: ClusterSpec): never {
+function refuseSecondCluster(options: AgentOptions, cluster: ClusterSpec): never {
   fail("AGENT_ALREADY_JOINED", {
     what: `Cannot join cluster "${cluster.name}"`,
     where: { host: options.hostName },
@@ -181,13 +181,15 @@ async function checkName(
 ): Promise<void> {
   const known = await store.host(host).read();
   if (known === undefined) return;
-  say?.(`check that no other host called "${host}" is alive (${formatDurationMs(beatWithinMs)})`);
-  if (await heartbeatChanges(store, clock, host, beatWithinMs)) {
+  say?.(
+    `check that no other host called "${host}" is alive (${formatDurationMs(heartbeatTimeoutMs)})`,
+  );
+  if (await heartbeatChanges(store, clock, host, heartbeatTimeoutMs)) {
     fail("AGENT_NAME_ALIVE", {
       what: `Cannot join cluster "${cluster.name}" as host "${host}"`,
       where: { host },
       why: `A host of that name is alive at ${known.address}: its heartbeat has changed within ${
-        formatDurationMs(beatWithinMs)
+        formatDurationMs(heartbeatTimeoutMs)
       }`,
       fix: "Give this host another name: hostnamectl hostname NAME",
     });

@@ -48,14 +48,14 @@ export async function joinByToken(
   ports: JoinPorts,
   options: AgentOptions,
   { token: word, address, isAddressGiven, mayBeMember = false, say }: TokenJoin,
-  door: JoinDoor,
+  client: JoinDoor,
 ): Promise<TokenJoined> {
   const token = parseToken(word, ports.clock.nowMs());
   const peer = parseEndpoint(token.endpoints[0] ?? "")?.host;
   const join = { address, isAddressGiven, cluster: token.cluster, peer, say };
   const { commit, host, cluster, isHalfSeeded } = await checkJoin(ports, options, join);
   const owner = { own: options.own, cluster: cluster.id, host, address };
-  const before = isHalfSeeded ? undefined : await openWhereWhole(ports, owner);
+  const before = isHalfSeeded ? undefined : await openTrustIfIntact(ports, owner);
   const isMember = before?.authority.facts.name === cluster.id;
   if (isMember && mayBeMember) return { host, cluster };
   if (before) refuseMember(before, options, owner);
@@ -63,7 +63,7 @@ export async function joinByToken(
     ports,
     options.state,
     (proof) =>
-      askAny(token, door, say, {
+      askAny(token, client, say, {
         token: token.id,
         secret: token.secret,
         host,
@@ -84,7 +84,7 @@ export async function joinByToken(
 }
 
 /** Returns `undefined` if the CA certificate is lost or damaged. The keys are useless then, so the host may rejoin. */
-async function openWhereWhole(
+async function openTrustIfIntact(
   ports: JoinPorts,
   owner: TrustOwner,
 ): Promise<HostTrust | undefined> {
@@ -135,7 +135,7 @@ async function withProof<T>(
 /** Tries the token's hosts until one responds. Fails at once if a host presents the wrong CA. */
 async function askAny(
   token: JoinToken,
-  door: JoinDoor,
+  client: JoinDoor,
   say: TokenJoin["say"],
   request: JoinRequest,
 ): Promise<JoinAnswer> {
@@ -147,14 +147,14 @@ async function askAny(
     say?.(`ask ${formatEndpoint(at)} to let this host in`);
     let authority: Uint8Array;
     try {
-      authority = await door.authorityOf(at, serverName);
+      authority = await client.authorityOf(at, serverName);
     } catch (error) {
       silent.push(`${text}: ${(error as Error).message}`);
       continue;
     }
     if (await fingerprintOf(authority) !== token.authority) refuseAuthority(text);
     try {
-      return await door.ask(at, serverName, authority, request);
+      return await client.ask(at, serverName, authority, request);
     } catch (error) {
       const isGone = error instanceof ProblemError && error.problem.code === "API_UNREACHABLE";
       if (!isGone) throw error;

@@ -10,15 +10,15 @@ export async function listHosts(
   const shares = (await summaries.all()).flatMap(({ hosts }) => hosts);
   const views: HostView[] = [];
   const ids = await store.hosts();
-  const told = await loads.of(ids);
+  const hostLoads = await loads.of(ids);
   for (const id of ids) {
     const spec = await store.host(id).read();
     if (spec === undefined) continue;
     const claims = await store.claims(id).list();
     const wanted = (await store.wanted(id).listed())?.spec;
-    const load = told.get(id);
+    const load = hostLoads.get(id);
     views.push({
-      ...withoutAbilities(spec),
+      ...withoutCapabilities(spec),
       liveness: membership.liveness(id),
       ...(membership.isRestarting(id) && { restarting: true }),
       instances: shares.filter(({ host }) => host === id)
@@ -38,7 +38,7 @@ export async function listHosts(
 }
 
 /** Removes the capability flags, which only other agents need. */
-function withoutAbilities(host: HostSpec) {
+function withoutCapabilities(host: HostSpec) {
   const { brings: _b, contracts: _c, runs: _r, ejects: _e, mirrors: _m, ...spec } = host;
   return spec;
 }

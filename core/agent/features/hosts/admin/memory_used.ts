@@ -17,7 +17,7 @@ const hostsAtOnceMax = 16;
 const unitsMax = 500;
 
 /** Returns the peak (or else current) memory use of this host's instances, as measured by systemd. */
-export async function memoryUsedHere(
+export async function localMemoryUse(
   { options: { systemd }, own, processes }: Pick<EngineContext, "options" | "own" | "processes">,
 ): Promise<readonly UsedMemory[]> {
   if (systemd === "none") return [];
@@ -82,7 +82,7 @@ export async function measureMemory(context: EngineContext): Promise<MeasuredMem
     !isDownOrLeft({ liveness: membership.liveness(id) })
   );
   const all = await mapConcurrently(ids, hostsAtOnceMax, async (id) => {
-    if (id === here) return await memoryUsedHere(context);
+    if (id === here) return await localMemoryUse(context);
     const spec = await store.host(id).read();
     const api = parseEndpoint(spec?.api ?? "");
     try {

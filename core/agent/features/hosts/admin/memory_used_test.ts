@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { memoryUsedHere, readMemory } from "./memory_used.ts";
+import { localMemoryUse, readMemory } from "./memory_used.ts";
 
 const shown = `Id=khutulun.shop.web-0.service
 MemoryPeak=2000
@@ -20,7 +20,7 @@ Deno.test("readMemory() prefers peak over current memory, and skips units with n
   ]);
 });
 
-Deno.test("memoryUsedHere() asks systemd for the units of all services", async () => {
+Deno.test("localMemoryUse() asks systemd for the units of all services", async () => {
   const ref = { namespace: "default", service: "shop" };
   const asked: string[][] = [];
   const owned = new Map([
@@ -35,7 +35,7 @@ Deno.test("memoryUsedHere() asks systemd for the units of all services", async (
     },
   };
   const context = { options: { systemd: "user" }, own: { ledger }, processes };
-  const found = await memoryUsedHere(context as unknown as Parameters<typeof memoryUsedHere>[0]);
+  const found = await localMemoryUse(context as unknown as Parameters<typeof localMemoryUse>[0]);
   assert.deepEqual(found, [{ ref, instance: "web-0", bytes: 2_000 }]);
   assert.deepEqual(asked.map((each) => each.slice(0, 2)), [["systemctl", "--user"]]);
   assert.deepEqual(asked[0].slice(-2), ["--", "khutulun.shop.web-0.service"]);

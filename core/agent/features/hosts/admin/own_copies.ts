@@ -7,22 +7,22 @@ import type { Kernel } from "../../../engine/mod.ts";
 import { Backoff } from "../../../runtime/controllers/backoff.ts";
 import type { Controller } from "../../../runtime/controllers/controller.ts";
 import { instancesOf } from "../../../services/state/service_state.ts";
-import { drainOwn, placeAnew } from "./drain.ts";
+import { replanServices, resumeLocalDrain } from "./drain.ts";
 
 /** Retries back off, because each placement reads the inventory of all hosts. */
 const backoff = new Backoff(60_000, 600_000);
 
 /** The periodic resync: a placement may have skipped this host while it was unresponsive. */
-const lookEveryMs = 3_600_000;
+const resyncIntervalMs = 3_600_000;
 
 /**
  * Adds and removes this host's replicas of `each_host` nodes. Each host does this for itself, so no host has to detect
  * new hosts.
  */
-export class OwnCopies {
-  #wish: HostWantedSpec | undefined;
+export class EachHostReplicas {
+  #desired: HostWantedSpec | undefined;
   #nextMs = 0;
-  #againMs = backoff.minMs;
+  #retryMs = backoff.minMs;
 
   constructor(
     private readonly context: EngineContext,
@@ -30,19 +30,19 @@ export class OwnCopies {
   ) {}
 
   /** Replans services with a missing or surplus replica here. Rate-limited, unless the desired state has changed. */
-  async look(wish: HostWantedSpec): Promise<void> {
+  async reconcile(desired: HostWantedSpec): Promise<void> {
     const nowMs = this.context.clock.monotonicMs();
-    const isNew = !sameJson(wish, this.#wish);
+    const isNew = !sameJson(desired, this.#desired);
     if (!isNew && nowMs < this.#nextMs) return;
     // Schedule the retry first, so that an error backs off like a failed placement.
-    this.#wish = wish;
-    this.#againMs = isNew ? backoff.minMs : backoff.nextMs(this.#againMs);
-    this.#nextMs = nowMs + this.#againMs;
-    const due = await this.#due(wish);
-    await placeAnew(this.deployer, due, { host: this.context.host });
+    this.#desired = desired;
+    this.#retryMs = isNew ? backoff.minMs : backoff.nextMs(this.#retryMs);
+    this.#nextMs = nowMs + this.#retryMs;
+    const due = await this.#due(desired);
+    await replanServices(this.deployer, due, { host: this.context.host });
     if (isNew || due.length > 0) return;
-    this.#againMs = backoff.minMs;
-    this.#nextMs = nowMs + lookEveryMs;
+    this.#retryMs = backoff.minMs;
+    this.#nextMs = nowMs + resyncIntervalMs;
   }
 
   async #due({ labels, cordoned, drained }: HostWantedSpec): Promise<ServiceRef[]> {
@@ -54,7 +54,7 @@ export class OwnCopies {
     const due: ServiceRef[] = [];
     for (const ref of await this.#candidates()) {
       if (this.deployer.isUnderway(ref)) continue;
-      const graph = await store.graph(ref).listed().catch(unlessUnreachable);
+      const graph = await store.graph(ref).listed().catch(ignoreUnlessUnreachable);
       if (graph && needsEachHostReplan(graph.spec.clout, instancesOf(graph), host)) due.push(ref);
     }
     return due;
@@ -63,14 +63,14 @@ export class OwnCopies {
   /** Returns the services with `each_host` nodes. Falls back to all services if a summary cannot be read. */
   async #candidates(): Promise<readonly ServiceRef[]> {
     const { store, summaries } = this.context;
-    const all = await summaries.all().catch(unlessUnreachable);
+    const all = await summaries.all().catch(ignoreUnlessUnreachable);
     return all?.filter(({ view: { phase, eachHost } }) => eachHost && phase !== "deleting")
       .map(({ view }) => view.ref) ?? await store.services();
   }
 }
 
 /** Ignores a read error, unless shared storage is unreachable. */
-function unlessUnreachable(error: unknown): undefined {
+function ignoreUnlessUnreachable(error: unknown): undefined {
   if (toProblem(error, "read the services").code === "STATE_UNREACHABLE") throw error;
 }
 
@@ -78,7 +78,7 @@ const interval = { beats: 5 };
 
 /** Applies this host's desired state: drains the host, and adds or removes its replicas of the nodes that run on each host. */
 export function desiredStateController(kernel: Kernel): Controller {
-  const copies = new OwnCopies(kernel, kernel.deployer);
+  const replicas = new EachHostReplicas(kernel, kernel.deployer);
   const reported = new Map<string, string>();
   return {
     name: "host-desired-state",
@@ -87,9 +87,9 @@ export function desiredStateController(kernel: Kernel): Controller {
     interval,
     async reconcile() {
       const desired = (await kernel.store.wanted(kernel.host).listed())?.spec;
-      if (desired?.drained) await drainOwn(kernel, reported);
+      if (desired?.drained) await resumeLocalDrain(kernel, reported);
       else reported.clear();
-      await copies.look(desired ?? { labels: {}, cordoned: false, drained: false });
+      await replicas.reconcile(desired ?? { labels: {}, cordoned: false, drained: false });
     },
   };
 }

@@ -3,7 +3,7 @@ import { helloGraph } from "../../../../../tests/support/fixtures/hello_graph.ts
 import { jsonToClout } from "../../../../clout/mod.ts";
 import { VirtualClock } from "../../../../sim/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
-import { OwnCopies } from "./own_copies.ts";
+import { EachHostReplicas } from "./own_copies.ts";
 
 const policies = [{
   name: "here",
@@ -24,21 +24,21 @@ Deno.test("an each_host service that does not fit on this host is replanned with
     summaries: { all: () => Promise.resolve([{ view: { ref, phase: "ready", eachHost: [{}] } }]) },
   } as unknown as EngineContext;
   const minutes: number[] = [];
-  const copies = new OwnCopies(context, {
+  const replicas = new EachHostReplicas(context, {
     isUnderway: () => false,
     replan: () => {
       minutes.push(clock.monotonicMs() / 60_000);
       return Promise.resolve({ generation: 1, changed: false, problems: [] });
     },
   });
-  const look = async (until: number, labels = {}) => {
+  const reconcile = async (until: number, labels = {}) => {
     while (clock.monotonicMs() < until * 60_000) {
-      await copies.look({ labels, cordoned: false, drained: false });
+      await replicas.reconcile({ labels, cordoned: false, drained: false });
       await clock.advance(10_000);
     }
   };
-  await look(30);
+  await reconcile(30);
   deepEqual(minutes.splice(0), [0, 1, 3, 7, 15, 25]);
-  await look(32, { disk: "ssd" });
+  await reconcile(32, { disk: "ssd" });
   deepEqual(minutes, [30, 31]);
 });

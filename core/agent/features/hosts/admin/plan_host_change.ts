@@ -16,12 +16,12 @@ import type { DeployAnswer, PlanView, SavedPlan } from "../../../engine/deploy/r
 import type { Kernel } from "../../../engine/mod.ts";
 import { readServiceState, type ServiceState } from "../../../services/state/service_state.ts";
 import { movedWith } from "../../data/directories/moved_data.ts";
-import { asSeenBy, failedReplan, servicesToDrain } from "./drain.ts";
+import { escalateIfStuckOn, failedReplan, servicesToDrain } from "./drain.ts";
 import type { HostAnswer, HostChange, HostView } from "./views.ts";
 
 interface PlannedHost {
   readonly host: HostView;
-  readonly wish: HostWantedSpec;
+  readonly desired: HostWantedSpec;
   readonly data?: HostChange["data"];
 }
 
@@ -36,7 +36,7 @@ export async function planHostChange(
   );
   const services: HostAnswer["services"][number][] = [];
   const plans: PlanView[] = [];
-  for (const state of await concernedBy(context, planned)) {
+  for (const state of await affectedServices(context, planned)) {
     const { ref, graph } = state;
     try {
       const { generation, plan, problems } = await planAgain(
@@ -49,7 +49,7 @@ export async function planHostChange(
         ref,
         generation,
         changed: false,
-        problems: problems.map((each) => asSeenBy(planned.host.id, each)),
+        problems: problems.map((each) => escalateIfStuckOn(planned.host.id, each)),
       });
       if (plan === undefined) continue;
       plans.push(plan);
@@ -65,11 +65,12 @@ export async function planHostChange(
 async function planAgain(
   deployer: Pick<Deployer, "change">,
   state: ServiceState,
-  { host, wish, data }: PlannedHost,
+  { host, desired, data }: PlannedHost,
   world: World,
 ): Promise<DeployAnswer> {
   const { ref } = state;
-  const after = (each: HostInventory) => each.id === host.id ? withWish(each, host, wish) : each;
+  const after = (each: HostInventory) =>
+    each.id === host.id ? withDesiredState(each, host, desired) : each;
   const suppose: Redraft["suppose"] = (hosts, countsRequests) =>
     world.hostsFor(ref, hosts.map(after), countsRequests);
   const plan = (moved: readonly string[]) =>
@@ -90,11 +91,11 @@ async function planAgain(
     ...moved.flatMap(({ instances }) => instances.map(({ id }) => id)),
     ...directories,
   ]);
-  return toldOfCopies(answer, host, directories);
+  return withDataCopyNotices(answer, host, directories);
 }
 
 /** Replaces each warning that data is left behind with a notice that the data is copied first. */
-function toldOfCopies(
+function withDataCopyNotices(
   answer: DeployAnswer,
   host: HostView,
   directories: readonly string[],
@@ -116,7 +117,7 @@ function toldOfCopies(
 }
 
 /** Applies a desired state to a host's inventory. A host that is not marked as lost gets its real liveness. */
-function withWish(
+function withDesiredState(
   { isLost: _, ...inventory }: HostInventory,
   { liveness }: HostView,
   { labels, cordoned, drained, lost }: HostWantedSpec,
@@ -131,15 +132,18 @@ function withWish(
 }
 
 /** Returns the services to replan: those that must leave the host, and those whose `each_host` replicas change. */
-async function concernedBy(context: Kernel, { host, wish }: PlannedHost): Promise<ServiceState[]> {
-  const found = wish.drained ? await servicesToDrain(context, host.id) : [];
+async function affectedServices(
+  context: Kernel,
+  { host, desired }: PlannedHost,
+): Promise<ServiceState[]> {
+  const found = desired.drained ? await servicesToDrain(context, host.id) : [];
   const isFound = (ref: ServiceRef) => found.some((each) => sameJson(each.ref, ref));
   for (const { view } of await context.summaries.all()) {
     if (!view.eachHost || isFound(view.ref)) continue;
     const state = await readServiceState(context.store, view.ref, context.membership);
     const copyHost = {
-      ...{ id: host.id, name: host.name, labels: wish.labels, liveness: host.liveness },
-      ...{ isCordoned: wish.cordoned, isDraining: wish.drained },
+      ...{ id: host.id, name: host.name, labels: desired.labels, liveness: host.liveness },
+      ...{ isCordoned: desired.cordoned, isDraining: desired.drained },
     };
     if (state.graph && needsEachHostReplan(state.graph.spec.clout, state.instances, copyHost)) {
       found.push(state);

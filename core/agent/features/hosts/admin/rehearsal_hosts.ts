@@ -50,7 +50,7 @@ function inventoryOf({ name, labels = {}, cpus, memoryBytes }: AddedHost): HostI
   return { id: name, labels, liveness: "alive", capacity, claims: [], listeners: [] };
 }
 
-export function nameIn(
+export function hostNameLookup(
   hosts: readonly HostInventory[],
   changes: HostChanges,
 ): (id: string) => string {
@@ -59,7 +59,7 @@ export function nameIn(
 }
 
 /** Returns the requested resources on each host, before and after the changes. */
-export function roomOf(
+export function hostUsage(
   hosts: readonly HostInventory[],
   changes: HostChanges,
   shares: ReadonlyMap<string, readonly ServiceHostUsage[]>,

@@ -28,19 +28,19 @@ import { skipDamaged, type Store } from "../../../../store/mod.ts";
 import { takeInventory } from "../../../engine/deploy/inventory.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import { measureMemory } from "./memory_used.ts";
-import { changesOf, nameIn, roomOf } from "./rehearsal_hosts.ts";
+import { changesOf, hostNameLookup, hostUsage } from "./rehearsal_hosts.ts";
 import type { RehearsalRequest, RehearsalView, RehearsedInstance } from "./rehearsal_views.ts";
-import { concerned, type PreparedService, ServicePreparer } from "./rehearsed_services.ts";
-import { tellOutcomes } from "./tell_outcomes.ts";
+import { affectedSummaries, type PreparedService, ServicePreparer } from "./rehearsed_services.ts";
+import { describeOutcomes } from "./tell_outcomes.ts";
 
 const readsMax = 16;
 /** The maximum number of failover orders to simulate. */
 const ordersMax = 12;
 /** The total number of plans, unless the services need more for two orders. */
 const plansMax = 5_000;
-const breathEveryMs = 50;
+const yieldIntervalMs = 50;
 
-class TakesTooLong extends Error {}
+class RehearsalTimeout extends Error {}
 
 /** Predicts the effect on services of losing, draining or adding hosts. Changes nothing. */
 export async function rehearse(
@@ -52,11 +52,11 @@ export async function rehearse(
   const endMs = clock.monotonicMs() + withinMs;
   try {
     return await rehearseAll(context, request, () => {
-      if (clock.monotonicMs() >= endMs) throw new TakesTooLong();
+      if (clock.monotonicMs() >= endMs) throw new RehearsalTimeout();
     });
   } catch (error) {
-    if (!(error instanceof TakesTooLong)) throw error;
-    return nothingRehearsed([problem("AGENT_REHEARSAL_LONG", {
+    if (!(error instanceof RehearsalTimeout)) throw error;
+    return emptyRehearsal([problem("AGENT_REHEARSAL_LONG", {
       severity: "warning",
       what: `It takes longer than ${
         formatDurationMs(withinMs)
@@ -77,27 +77,32 @@ async function rehearseAll(
   const preparer = new ServicePreparer(context, { memory, withData: request.withData, checkTime });
   const { service } = request;
   const deployed = service && await preparer.deployed(service);
-  if (service && !deployed) return nothingRehearsed(preparer.problems);
+  if (service && !deployed) return emptyRehearsal(preparer.problems);
   const summaries = await context.summaries.all();
   const closed = hostsAfter(hosts, changes).filter((each) => isDownOrLeft(each) || each.isDraining);
-  const affected = concerned(
+  const affected = affectedSummaries(
     summaries.filter(({ view }) => !sameJson(view.ref, service?.ref)),
     new Set(closed.map(({ id }) => id)),
     changes.add !== undefined,
   );
-  const services = [...deployed ? [deployed] : [], ...await preparer.there(affected)];
+  const services = [...deployed ? [deployed] : [], ...await preparer.existing(affected)];
   const shares = await preparer.shares(summaries);
   const input = { changes, services: services.map(({ rehearsed }) => rehearsed), shares };
   const plays = await playAll(context, input, checkTime);
   const refused = deployed ? plays[0].services[0].problems : [];
-  if (hasErrors(refused)) return nothingRehearsed([...preparer.problems, ...refused]);
+  if (hasErrors(refused)) return emptyRehearsal([...preparer.problems, ...refused]);
   if (request.ask) await askHosts(preparer, services, plays[0], changes);
   const outcomes = outcomesOf(plays, hosts, changes);
   const rebooted = request.reboot ? changes.drain : undefined;
-  const instances = await tellOutcomes(context, outcomes, { hosts, changes, services, rebooted });
+  const instances = await describeOutcomes(context, outcomes, {
+    hosts,
+    changes,
+    services,
+    rebooted,
+  });
   return {
     instances: await addDependents(context.store, instances, services, checkTime),
-    hosts: roomOf(hosts, changes, shares, plays[0]),
+    hosts: hostUsage(hosts, changes, shares, plays[0]),
     shortages: shortagesOf(input, plays[0], outcomes, hosts),
     problems: preparer.problems,
   };
@@ -123,7 +128,7 @@ async function askHosts(
   }
 }
 
-function nothingRehearsed(problems: readonly Problem[]): RehearsalView {
+function emptyRehearsal(problems: readonly Problem[]): RehearsalView {
   return { instances: [], hosts: [], shortages: [], problems };
 }
 
@@ -142,7 +147,7 @@ async function playAll(
     const steps = play(input, order);
     let step = steps.next();
     for (; !step.done; step = steps.next()) {
-      if (clock.monotonicMs() - beganMs < breathEveryMs) continue;
+      if (clock.monotonicMs() - beganMs < yieldIntervalMs) continue;
       await clock.sleep(0);
       checkTime();
       beganMs = clock.monotonicMs();
@@ -165,7 +170,7 @@ function shortagesOf(
     const { ref } = service.placing;
     if (!waiting.has(formatServiceRef(ref))) return [];
     const found = shortageOf(service, played.services[at], played, changes);
-    return found ? [{ ref, ...found, host: nameIn(hosts, changes)(found.host) }] : [];
+    return found ? [{ ref, ...found, host: hostNameLookup(hosts, changes)(found.host) }] : [];
   });
 }
 

@@ -79,7 +79,7 @@ export class ServicePreparer {
   }
 
   /** Prepares the deployed services, except those being deleted. */
-  async there(summaries: readonly ServiceSummary[]): Promise<readonly PreparedService[]> {
+  async existing(summaries: readonly ServiceSummary[]): Promise<readonly PreparedService[]> {
     const { membership, store } = this.context;
     const found: PreparedService[] = [];
     for (const { view: { ref } } of summaries) {
@@ -123,7 +123,7 @@ export class ServicePreparer {
 }
 
 /** Returns the services with instances on `hosts`, plus the `each_host` services if a host is added. */
-export function concerned(
+export function affectedSummaries(
   summaries: readonly ServiceSummary[],
   hosts: ReadonlySet<string>,
   isHostAdded: boolean,

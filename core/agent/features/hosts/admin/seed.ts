@@ -33,7 +33,7 @@ export async function seedCluster(
 ): Promise<Seeded> {
   const { host, own, storeOptions } = openHostStores(ports, options);
   const agent = await own.agent.read();
-  const there = await openWhereOurs(storeOptions, agent, seed.name);
+  const there = await openInterruptedSeed(storeOptions, agent, seed.name);
   const id = agent?.state === options.state ? agent.cluster : ports.random.bytes(16).toHex();
   // `agent.yaml` is written first, so that a retry recognizes the shared storage of an interrupted seed.
   if (agent?.cluster !== id) {
@@ -62,11 +62,11 @@ export async function checkSeed(
   name: string,
 ): Promise<void> {
   const { own, storeOptions } = openHostStores(ports, options);
-  await openWhereOurs(storeOptions, await own.agent.read(), name);
+  await openInterruptedSeed(storeOptions, await own.agent.read(), name);
 }
 
 /** Opens the shared storage that an interrupted seed created. Returns `undefined` if there is no cluster yet. */
-async function openWhereOurs(
+async function openInterruptedSeed(
   options: StoreOptions,
   agent: AgentSpec | undefined,
   wanted: string,

@@ -13,13 +13,13 @@ import { leaderRank, liveHosts } from "../../../runtime/controllers/leader_order
 import { writtenAt } from "../../../runtime/members/heartbeat_words.ts";
 
 /** The number of live hosts that try to record an absence, one after the other. */
-const tellersMax = 4;
+const recordersMax = 4;
 
 /** Permanent errors that affect the documents of a single host. */
-const damages: ReadonlySet<string> = new Set(["STATE_DAMAGED", "STATE_FORMAT_NEWER"]);
+const damageCodes: ReadonlySet<string> = new Set(["STATE_DAMAGED", "STATE_FORMAT_NEWER"]);
 
 interface Absence {
-  news: "dead" | "back";
+  change: "dead" | "back";
   /** The monotonic time of the last liveness change. */
   sinceMs: number;
   isDone: boolean;
@@ -38,15 +38,17 @@ export function absenceController(
     triggers: [onStart, onMembership(context.membership)],
     retryDelay: { ms: takeoverStepMs },
     async reconcile(_, signal) {
-      if (!hasRecordedReturn) await attempt(context, () => tellOwnReturn(context, heartbeatBefore));
+      if (!hasRecordedReturn) {
+        await ignoringDamage(context, () => recordOwnReturn(context, heartbeatBefore));
+      }
       hasRecordedReturn = true;
-      return afterMs(await lookOnce(context, absences, signal));
+      return afterMs(await recordDueAbsences(context, absences, signal));
     },
   };
 }
 
 /** Records the absences that are due on this host. Returns the delay until the next is due, if any. */
-async function lookOnce(
+async function recordDueAbsences(
   context: EngineContext,
   absences: Map<string, Absence>,
   signal: AbortSignal,
@@ -57,34 +59,35 @@ async function lookOnce(
   let waitMs: number | undefined;
   for (const [host, absence] of absences) {
     if (absence.isDone) continue;
-    const turnMs = turnOf(context.host, alive, host, absence);
+    const turnMs = takeoverDelayMs(context.host, alive, host, absence);
     const leftMs = turnMs + absence.sinceMs - clock.monotonicMs();
     if (leftMs > 0) {
       if (leftMs < Infinity) waitMs = Math.min(waitMs ?? Infinity, leftMs);
       continue;
     }
     if (signal.aborted) break;
-    if (absence.news === "dead") {
+    if (absence.change === "dead") {
       // The host may have returned unnoticed, because the heartbeats of dead hosts are rarely read.
       await membership.look(host);
       if (membership.liveness(host) !== "dead") continue;
     }
-    await attempt(
+    await ignoringDamage(
       context,
-      () => absence.news === "dead" ? tellDead(context, host) : tellBack(context, host),
+      () =>
+        absence.change === "dead" ? recordHostDead(context, host) : recordHostBack(context, host),
     );
     absence.isDone = true;
-    if (absence.news === "back") absences.delete(host);
+    if (absence.change === "back") absences.delete(host);
   }
   return waitMs;
 }
 
 /** Logs a damaged document instead of throwing, so that the events of other hosts are still recorded. */
-async function attempt(context: EngineContext, work: () => Promise<void>): Promise<void> {
+async function ignoringDamage(context: EngineContext, work: () => Promise<void>): Promise<void> {
   try {
     await work();
   } catch (error) {
-    if (!(error instanceof ProblemError) || !damages.has(error.problem.code)) throw error;
+    if (!(error instanceof ProblemError) || !damageCodes.has(error.problem.code)) throw error;
     const { what, why } = error.problem;
     context.logger.log("warning", what, { why });
   }
@@ -95,77 +98,86 @@ function update({ clock, membership }: EngineContext, absences: Map<string, Abse
   const sinceMs = clock.monotonicMs();
   const dead = new Set(membership.away().filter((id) => membership.liveness(id) === "dead"));
   for (const id of dead) {
-    if (absences.get(id)?.news !== "dead") {
-      absences.set(id, { news: "dead", sinceMs, isDone: false });
+    if (absences.get(id)?.change !== "dead") {
+      absences.set(id, { change: "dead", sinceMs, isDone: false });
     }
   }
   const known = new Set(membership.list().map(({ id }) => id));
-  for (const [id, { news }] of absences) {
+  for (const [id, { change }] of absences) {
     const liveness = membership.liveness(id);
     if (!known.has(id) || liveness === "left") absences.delete(id);
-    else if (news === "dead" && liveness === "alive") {
-      absences.set(id, { news: "back", sinceMs, isDone: false });
+    else if (change === "dead" && liveness === "alive") {
+      absences.set(id, { change: "back", sinceMs, isDone: false });
     }
   }
 }
 
 /** Returns how long this host waits for hosts earlier in the leader order. A returning host goes first itself. */
-function turnOf(self: string, alive: readonly string[], host: string, { news }: Absence): number {
+function takeoverDelayMs(
+  self: string,
+  alive: readonly string[],
+  host: string,
+  { change }: Absence,
+): number {
   const others = alive.filter((id) => id !== host);
   const rank = leaderRank(host, others, self) +
-    (news === "back" ? 1 : 0);
-  return rank < tellersMax ? rank * takeoverStepMs : Infinity;
+    (change === "back" ? 1 : 0);
+  return rank < recordersMax ? rank * takeoverStepMs : Infinity;
 }
 
 /** Records the `host-dead` event, unless another host has recorded it. */
-async function tellDead(context: EngineContext, host: string): Promise<void> {
+async function recordHostDead(context: EngineContext, host: string): Promise<void> {
   const { store } = context;
   const spec = await store.host(host).read();
   const heartbeat = await store.heartbeat(host);
   // A host that was removed in the meantime gets a removal event instead.
   if (spec === undefined || heartbeat === undefined) return;
-  await tellOnce(context, host, { heartbeat }, { type: "host-dead", data: { host: spec.name } });
+  await recordOnce(context, host, { heartbeat }, { type: "host-dead", data: { host: spec.name } });
 }
 
 /** Records the `host-back` event if the host was recorded as down and its return is not recorded yet. */
-async function tellBack(context: EngineContext, host: string): Promise<void> {
+async function recordHostBack(context: EngineContext, host: string): Promise<void> {
   const { store } = context;
   const before = (await store.absence(host).newest())?.spec;
   if (before === undefined || before.isBack && before.isTold) return;
-  await writeBack(context, host, before.heartbeat);
+  await recordReturn(context, host, before.heartbeat);
 }
 
 /**
  * Records this host's own return, even if all hosts were down. `heartbeat` is the previous agent process's last one.
  */
-async function tellOwnReturn(
+async function recordOwnReturn(
   context: EngineContext,
   heartbeat: string | undefined,
 ): Promise<void> {
   const { host, options } = context;
   // A heartbeat starts with the boot id. The same boot id means that only the agent restarted.
   if (heartbeat === undefined || heartbeat.startsWith(options.boot.slice(0, bootCharacters))) {
-    return await tellBack(context, host);
+    return await recordHostBack(context, host);
   }
-  await writeBack(context, host, heartbeat);
+  await recordReturn(context, host, heartbeat);
 }
 
 /** The length of the boot id prefix in the id of an agent process. */
 export const bootCharacters = 8;
 
-async function writeBack(context: EngineContext, host: string, heartbeat: string): Promise<void> {
+async function recordReturn(
+  context: EngineContext,
+  host: string,
+  heartbeat: string,
+): Promise<void> {
   const name = (await context.store.host(host).read())?.name ?? host;
   const since = writtenAt(heartbeat);
 
   const data = { host: name, ...(since !== undefined && { since }) };
-  await tellOnce(context, host, { heartbeat, isBack: true }, { type: "host-back", data });
+  await recordOnce(context, host, { heartbeat, isBack: true }, { type: "host-back", data });
 }
 
 /**
  * Records an event on only one host: claims it by compare-and-swap, records it, then marks it as done. If the host
  * crashes in between, the next host records the event.
  */
-async function tellOnce(
+async function recordOnce(
   { recorder, store }: EngineContext,
   host: string,
   spec: AbsenceSpec,

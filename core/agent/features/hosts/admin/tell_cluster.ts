@@ -22,15 +22,15 @@ export async function tellCluster(
   const otherVersions = await hostsOfOtherVersions(context);
   const versions = otherVersions.length > 0 ? [otherVersionsText(otherVersions)] : [];
   const away = hosts.filter(({ liveness, lost }) => liveness !== "alive" || lost);
-  const wished = hosts.filter(({ drained, cordoned, lost }) => (drained || cordoned) && !lost)
+  const closed = hosts.filter(({ drained, cordoned, lost }) => (drained || cordoned) && !lost)
     .map((host) => `Host "${host.name}" is ${host.drained ? "drained" : "cordoned"}`);
   const stopped = services.flatMap(stoppedNote);
   const notes = [
     ...(unwritten ? [`Nothing can be changed: ${unwritten.why ?? unwritten.what}`] : []),
     ...away.map(awayNote),
-    ...wished,
+    ...closed,
     ...versions,
-    ...services.filter((each) => !isInOrder(each)).map((service) =>
+    ...services.filter((each) => !isHealthy(each)).map((service) =>
       `Service "${formatServiceRef(service.ref)}" is ${service.phase}: ` +
       `${service.ready} of ${service.wanted} instances are ready`
     ),
@@ -40,7 +40,7 @@ export async function tellCluster(
   const others = away.filter(({ liveness, lost }) => liveness !== "dead" || lost).map(awayNote);
   const isReady = unwritten === undefined &&
     hosts.every(({ liveness }) => liveness === "alive") &&
-    services.every(isInOrder);
+    services.every(isHealthy);
   return {
     ...{ id, name, mode, created },
     phase: isReady ? "ready" : "degraded",
@@ -48,7 +48,7 @@ export async function tellCluster(
     services,
     notes,
     causes,
-    remarks: [...others, ...wished, ...versions, ...stopped],
+    remarks: [...others, ...closed, ...versions, ...stopped],
   };
 }
 
@@ -59,7 +59,7 @@ function awayNote({ name, liveness, lost, restarting }: HostView): string {
 }
 
 /** A service that a user has stopped counts as healthy. */
-function isInOrder({ phase }: ServiceView): boolean {
+function isHealthy({ phase }: ServiceView): boolean {
   return phase === "ready" || phase === "stopped";
 }
 

@@ -17,14 +17,14 @@ import type { StateEvent } from "../../../../store/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import { lossKnownMs } from "../../../runtime/members/loss_known.ts";
 import { phaseOf, type ServiceState } from "../../../services/state/service_state.ts";
-import { nameIn } from "./rehearsal_hosts.ts";
+import { hostNameLookup } from "./rehearsal_hosts.ts";
 import type { RehearsedInstance } from "./rehearsal_views.ts";
 import type { PreparedService } from "./rehearsed_services.ts";
 
 /** Event types that precede the start of an instance: events of the instance, and events of its whole service. */
-const ownBegins = ["starting", "restarted", "moved", "changed"];
-const serviceBegins = ["deployed", "changed", "failed-over", "rolled-back"];
-interface Surroundings {
+const instanceStartEvents = ["starting", "restarted", "moved", "changed"];
+const serviceStartEvents = ["deployed", "changed", "failed-over", "rolled-back"];
+interface RehearsalScope {
   readonly hosts: readonly HostInventory[];
   readonly changes: HostChanges;
   readonly services: readonly PreparedService[];
@@ -38,13 +38,13 @@ const readsAtOnceMax = 4;
 const eventsMax = 500;
 
 /** Describes each instance's destination, its expected downtime, and the reason. */
-export async function tellOutcomes(
+export async function describeOutcomes(
   context: EngineContext,
   outcomes: readonly Outcome[],
-  around: Surroundings,
+  scope: RehearsalScope,
 ): Promise<readonly RehearsedInstance[]> {
-  const teller = new Teller(around);
-  const starting = outcomes.filter((each) => teller.hasToStart(each));
+  const describer = new OutcomeDescriber(scope);
+  const starting = outcomes.filter((each) => describer.hasToStart(each));
   const services = new Map(starting.map(({ ref }) => [formatServiceRef(ref), ref]));
   const read = await mapConcurrently(
     [...services].slice(0, servicesReadMax),
@@ -55,19 +55,19 @@ export async function tellOutcomes(
   const events = new Map(read);
   return outcomes.map((each) => {
     const known = events.get(formatServiceRef(each.ref)) ?? [];
-    return teller.tell(each, lastStartMs(known, each.instance.id));
+    return describer.describe(each, lastStartMs(known, each.instance.id));
   });
 }
 
-class Teller {
+class OutcomeDescriber {
   readonly #services: ReadonlyMap<string, PreparedService>;
   /** Hosts that are down or being drained. */
   readonly #left: ReadonlySet<string>;
   readonly #away: ReadonlySet<string>;
   readonly #nameOf: (host: string) => string;
 
-  constructor(private readonly around: Surroundings) {
-    const { hosts, changes, services } = around;
+  constructor(private readonly scope: RehearsalScope) {
+    const { hosts, changes, services } = scope;
 
     this.#services = new Map(
       services.map((each) => [formatServiceRef(each.rehearsed.placing.ref), each]),
@@ -77,33 +77,33 @@ class Teller {
       after.filter((each) => isDownOrLeft(each) || each.isDraining).map(({ id }) => id),
     );
     this.#away = new Set(after.filter(isDownOrLeft).map(({ id }) => id));
-    this.#nameOf = nameIn(hosts, changes);
+    this.#nameOf = hostNameLookup(hosts, changes);
   }
 
   hasToStart(outcome: Outcome): boolean {
-    const { reason } = this.#absence(outcome);
+    const { reason } = this.#downtime(outcome);
     return reason === "lost" || reason === "exclusive" || reason === "data";
   }
 
-  tell(outcome: Outcome, startMs: number | undefined): RehearsedInstance {
+  describe(outcome: Outcome, startMs: number | undefined): RehearsedInstance {
     const { ref, instance, from, to, left, problem } = outcome;
-    const absence = this.#absence(outcome, startMs);
+    const downtime = this.#downtime(outcome, startMs);
     return {
       ref,
       instance: instance.id,
       ...(from !== undefined && { from: this.#nameOf(from) }),
       to: to.map(this.#nameOf),
       fate: left ?? "moves",
-      ...(absence.awayMs !== undefined && { awayMs: absence.awayMs }),
-      why: problem?.code === "PLAN_DATA_STAYS" && this.around.rebooted
+      ...(downtime.awayMs !== undefined && { awayMs: downtime.awayMs }),
+      why: problem?.code === "PLAN_DATA_STAYS" && this.scope.rebooted
         ? "its data is on this host"
-        : whyOf(outcome, absence),
+        : explainOutcome(outcome, downtime),
       ...(problem?.code === "PLAN_DATA_STAYS" && { isHeldByData: true }),
     };
   }
 
-  #absence(outcome: Outcome, startMs?: number): DowntimeEstimate {
-    const { hosts } = this.around;
+  #downtime(outcome: Outcome, startMs?: number): DowntimeEstimate {
+    const { hosts } = this.scope;
     const { state, rehearsed } = this.#services.get(formatServiceRef(outcome.ref))!;
     const { placing } = rehearsed;
     const { clout } = placing;
@@ -111,17 +111,17 @@ class Teller {
       outcome,
       clout: clout!,
       isLost: outcome.from !== undefined && this.#away.has(outcome.from),
-      isRebooted: this.around.rebooted?.includes(outcome.from ?? ""),
+      isRebooted: this.scope.rebooted?.includes(outcome.from ?? ""),
       movesData: placing.unbound !== undefined &&
         (placing.held ?? []).some(({ users }) => users.includes(outcome.instance.id)),
-      others: this.#othersOf(outcome, clout!, state),
+      others: this.#countOtherReplicas(outcome, clout!, state),
       startMs,
       knownMs: lossKnownMs(hosts.length),
     });
   }
 
   /** Counts the other ready replicas of the instance's node that stay on their hosts. */
-  #othersOf({ instance }: Outcome, clout: Clout, state: ServiceState): number {
+  #countOtherReplicas({ instance }: Outcome, clout: Clout, state: ServiceState): number {
     const nodeOf = ({ vertex: id }: Instance) => {
       const vertex = clout.vertexes.get(id);
       return vertex && outermost(clout, vertex).name;
@@ -133,7 +133,7 @@ class Teller {
   }
 }
 
-function whyOf({ to, left, problem }: Outcome, absence: DowntimeEstimate): string {
+function explainOutcome({ to, left, problem }: Outcome, downtime: DowntimeEstimate): string {
   const refusal = problem?.why ?? "it cannot be placed on another host";
   if (left === "spare") {
     return problem
@@ -142,16 +142,16 @@ function whyOf({ to, left, problem }: Outcome, absence: DowntimeEstimate): strin
   }
   if (left === "waits") {
     if (to.length > 0) return `it may not fit on any host: ${refusal}`;
-    return absence.reason === "runs-on" ? `it keeps running there: ${refusal}` : refusal;
+    return downtime.reason === "runs-on" ? `it keeps running there: ${refusal}` : refusal;
   }
-  const start = absence.startMs === undefined
+  const start = downtime.startMs === undefined
     ? "plus an unknown start time"
-    : `${formatDurationMs(absence.startMs)} to start, as last time`;
-  switch (absence.reason) {
+    : `${formatDurationMs(downtime.startMs)} to start, as last time`;
+  switch (downtime.reason) {
     case "others":
-      return absence.others === 1
+      return downtime.others === 1
         ? "1 other replica serves"
-        : `${absence.others} other replicas serve`;
+        : `${downtime.others} other replicas serve`;
     case "runs-on":
       return "it serves until its replacement is ready";
     case "stopped":
@@ -163,25 +163,25 @@ function whyOf({ to, left, problem }: Outcome, absence: DowntimeEstimate): strin
     case "data":
       return `its data moves with it: it stops while the last changes are copied, ${start}`;
     case "exclusive":
-      return absence.waitMs === undefined
+      return downtime.waitMs === undefined
         ? `it may not run twice: it stops first; ${start}`
         : `it may not run twice: ${
-          formatDurationMs(absence.waitMs)
+          formatDurationMs(downtime.waitMs)
         } until it has stopped, ${start}`;
     default:
-      return `${formatDurationMs(absence.waitMs ?? 0)} until the loss is known, ${start}`;
+      return `${formatDurationMs(downtime.waitMs ?? 0)} until the loss is known, ${start}`;
   }
 }
 
 /** Returns the duration of an instance's last start, or `undefined` if the events do not show it. */
 function lastStartMs(events: readonly StateEvent[], instance: string): number | undefined {
   const known = events.filter(({ item, type }) =>
-    item === instance || item === undefined && serviceBegins.includes(type)
+    item === instance || item === undefined && serviceStartEvents.includes(type)
   );
   for (let at = known.length - 1; at > 0; at--) {
     if (known[at].item !== instance || known[at].type !== "ready") continue;
     const begin = known[at - 1];
-    if (begin.item === undefined || ownBegins.includes(begin.type)) {
+    if (begin.item === undefined || instanceStartEvents.includes(begin.type)) {
       return Math.max(0, Date.parse(known[at].at) - Date.parse(begin.at));
     }
   }

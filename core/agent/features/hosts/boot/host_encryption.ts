@@ -8,7 +8,7 @@ export interface Encryption {
 }
 
 /** A TPM may take several seconds. */
-const trialMsMax = 30_000;
+const probeTimeoutMs = 30_000;
 
 /**
  * Probes once per agent process whether systemd-creds(1) works. It needs systemd 250 (256 for non-root users), and
@@ -33,9 +33,9 @@ export class HostEncryption {
     const word = "khutulun";
     let stdin = word;
     for (const argv of [commands.encrypt(word), commands.decrypt(word, "-")]) {
-      const result = await this.processes.run({ argv, stdin, timeoutMs: trialMsMax });
+      const result = await this.processes.run({ argv, stdin, timeoutMs: probeTimeoutMs });
       if (result.exit !== 0) {
-        const why = describeFailure(argv, result, trialMsMax);
+        const why = describeFailure(argv, result, probeTimeoutMs);
         this.logger.log("info", "Secrets are stored on this host without encryption", { why });
         return undefined;
       }

@@ -44,13 +44,13 @@ interface StartFilesParts {
 }
 
 /** Steps that run before and after the steps of an item's plugin. */
-interface Frame {
+interface SurroundingSteps {
   readonly before: readonly Step[];
   readonly after: readonly Step[];
 }
 
 /** A secret that is stored on disk for a start script. */
-interface KeptSecret extends ScriptSecret {
+interface StoredSecret extends ScriptSecret {
   readonly file: string;
   readonly through?: readonly string[];
 }
@@ -105,7 +105,7 @@ export class StartFiles {
   /**
    * Adds the steps that write and remove start files. The files are written before their unit, and removed after it.
    */
-  async around(
+  async wrapSteps(
     steps: readonly Step[],
     { asked, items, clout, enter }: PlannedItems,
   ): Promise<readonly Step[]> {
@@ -113,7 +113,7 @@ export class StartFiles {
     const checks = readHealthChecks(clout);
     const there = new Set(await this.#list(this.parts.directory));
     const prepared = asked.filter(({ item }) => item.boot?.script !== undefined);
-    const frames = new Map<string, Frame>();
+    const frames = new Map<string, SurroundingSteps>();
     for (const built of prepared) {
       const { secrets, awaited, mounts } = preparationOf(built, items, checks);
       const commands = await Promise.all(awaited.map(async ({ built, check }) => {
@@ -163,10 +163,10 @@ export class StartFiles {
     item: Item,
     secrets: readonly string[],
     conditions: Pick<StartScript, "awaited" | "mounts">,
-  ): Promise<Frame> {
+  ): Promise<SurroundingSteps> {
     const own = this.#directoryOf(item);
     const there = await this.#list(own);
-    const kept = await this.#keptSecrets(item, secrets);
+    const kept = await this.#storedSecrets(item, secrets);
     const known = there.includes(scriptName)
       ? await this.parts.files.readText(`${own}/${scriptName}`)
       : "";
@@ -199,7 +199,7 @@ export class StartFiles {
   }
 
   /** Tests decryption once per agent process, because the host key or the machine may have changed. */
-  async #canOpen({ open, through, setAt }: KeptSecret): Promise<boolean> {
+  async #canOpen({ open, through, setAt }: StoredSecret): Promise<boolean> {
     const key = `${open.join(" ")} ${setAt}`;
     if (through === undefined || this.#opened.has(key)) return true;
     const result = await this.parts.processes.run({ argv: open, timeoutMs: stepMsMax });
@@ -207,7 +207,7 @@ export class StartFiles {
     return result.exit === 0;
   }
 
-  async #keptSecrets(item: Item, names: readonly string[]): Promise<readonly KeptSecret[]> {
+  async #storedSecrets(item: Item, names: readonly string[]): Promise<readonly StoredSecret[]> {
     if (names.length === 0) return [];
     const { encryption, secretSetAt } = this.parts;
     const commands = await encryption.find();

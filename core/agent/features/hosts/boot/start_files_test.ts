@@ -70,7 +70,7 @@ function host({ canEncrypt = true, systemd = "system" as HostFacts["systemd"] } 
   const apply = async (startFiles: StartFiles, items: readonly BuiltItem[], policies = []) => {
     const clout = cloutWith(policies);
     const asked = startFiles.describe(items, clout);
-    const steps = await startFiles.around([], { asked, items: asked, clout, enter });
+    const steps = await startFiles.wrapSteps([], { asked, items: asked, clout, enter });
     const ports = {
       files,
       processes,

@@ -98,7 +98,7 @@ function secretLines(
     `  (umask 077 && "$@" > "$new")${own} && chmod ${
       octal(mode)
     } "$new" && mv -f "$new" "$directory/$name" && return`,
-    ...giveUpLines('its secret \\"$name\\" cannot be opened'),
+    ...failStartLines('its secret \\"$name\\" cannot be opened'),
     "}",
     ...each.map(secretLine),
     ...values.length > 0 ? valueLines(values) : [],
@@ -124,13 +124,13 @@ function valueLines(
       each.join(" && ")
     }; } > "$new") && chmod 0400 "$new" && mv -f "$new" "$values"`,
     "} || {",
-    ...giveUpLines("its secrets cannot be written into variables"),
+    ...failStartLines("its secrets cannot be written into variables"),
     "}",
   ];
 }
 
 /** Fails the start and removes the partial file, which would keep a full disk full. */
-function giveUpLines(why: string): string[] {
+function failStartLines(why: string): string[] {
   return [
     `  rm -f "$new"`,
     `  echo "Not started: ${why}. Tries again in ${retrySeconds} seconds" >&2`,

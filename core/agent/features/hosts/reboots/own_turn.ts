@@ -6,13 +6,13 @@ import { listOf } from "../../../services/overview/cause_text.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import { hasData } from "../../../services/state/why_not_ready.ts";
 import { servicesOn } from "../admin/drain.ts";
-import type { HostAdmin } from "../admin/host_admin.ts";
-import { OwnCopies } from "../admin/own_copies.ts";
+import type { HostHandler } from "../admin/host_admin.ts";
+import { EachHostReplicas } from "../admin/own_copies.ts";
 import { rehearse } from "../admin/rehearse.ts";
 import { describeMoves, describeUnhealthy } from "./wait_causes.ts";
 
 export interface TurnParts {
-  readonly admin: Pick<HostAdmin, "change">;
+  readonly admin: Pick<HostHandler, "change">;
 
   readonly control: HostControl;
 }
@@ -20,23 +20,23 @@ export interface TurnParts {
 /**
  * How long all services must be healthy after a reboot. The host's status is stale until it has observed its instances.
  */
-const steadyMs = 10_000;
+const healthyPeriodMs = 10_000;
 
 /** An update of this host's turn, or the reason to stop the round. */
-export type TurnNews = Partial<RebootTurnSpec> | { readonly why: string };
+export type TurnUpdate = Partial<RebootTurnSpec> | { readonly why: string };
 
 /** Runs this host's turn in a rolling reboot. Every stage is idempotent, because the agent stops during the turn. */
-export class OwnTurn {
+export class LocalTurn {
   /** The last stage whose action this agent process has performed. */
   #begun: string | undefined;
-  #wellSinceMs: number | undefined;
+  #healthySinceMs: number | undefined;
   /** The errors of the last drain, by service. */
   #drainErrors: ReadonlyMap<string, Problem | undefined> = new Map();
 
   constructor(private readonly context: Kernel, private readonly parts: TurnParts) {}
 
   /** Advances the turn as far as possible without waiting. */
-  async step(round: RebootSpec, turn: RebootTurnSpec): Promise<TurnNews> {
+  async step(round: RebootSpec, turn: RebootTurnSpec): Promise<TurnUpdate> {
     switch (turn.stage) {
       case "waiting":
         return await this.#begin(round, turn);
@@ -59,10 +59,10 @@ export class OwnTurn {
 
     const change = before.cordoned ? { drained: false } : { cordoned: false };
     const { host } = await this.parts.admin.change(this.context.host, { ...change, by });
-    await new OwnCopies(this.context, this.context.deployer).look(host);
+    await new EachHostReplicas(this.context, this.context.deployer).reconcile(host);
   }
 
-  async #begin(round: RebootSpec, turn: RebootTurnSpec): Promise<TurnNews> {
+  async #begin(round: RebootSpec, turn: RebootTurnSpec): Promise<TurnUpdate> {
     const { host, store } = this.context;
     if (round.ifNeeded && !round.run && !await this.parts.control.needsReboot()) {
       return turn.before ? { stage: "returning" } : { stage: "done", note: "needs no reboot" };
@@ -73,7 +73,7 @@ export class OwnTurn {
     return { stage: "draining", before: turn.before ?? { cordoned, drained } };
   }
 
-  async #drain(round: RebootSpec, turn: RebootTurnSpec): Promise<TurnNews> {
+  async #drain(round: RebootSpec, turn: RebootTurnSpec): Promise<TurnUpdate> {
     const { host } = this.context;
     await this.#once(round, turn, async () => {
       const data = round.withData ? "move" : "leave";
@@ -114,7 +114,7 @@ export class OwnTurn {
     return undefined;
   }
 
-  async #run({ id, run, ifNeeded }: RebootSpec): Promise<TurnNews> {
+  async #run({ id, run, ifNeeded }: RebootSpec): Promise<TurnUpdate> {
     const { control } = this.parts;
     const ran = await control.run(id, run!);
     if (ran === "running") {
@@ -124,11 +124,11 @@ export class OwnTurn {
     return ifNeeded && !await control.needsReboot() ? { stage: "returning" } : this.#toReboot();
   }
 
-  #toReboot(): TurnNews {
+  #toReboot(): TurnUpdate {
     return { stage: "rebooting", boot: this.context.options.boot };
   }
 
-  async #reboot(round: RebootSpec, turn: RebootTurnSpec): Promise<TurnNews> {
+  async #reboot(round: RebootSpec, turn: RebootTurnSpec): Promise<TurnUpdate> {
     const { options, recorder } = this.context;
     if (turn.boot !== options.boot) return { stage: "returning" };
     if (!this.#hasBegun(round, turn)) {
@@ -145,14 +145,16 @@ export class OwnTurn {
     return {};
   }
 
-  async #return(round: RebootSpec, turn: RebootTurnSpec): Promise<TurnNews> {
+  async #return(round: RebootSpec, turn: RebootTurnSpec): Promise<TurnUpdate> {
     const { clock } = this.context;
     await this.#once(round, turn, () => this.undoDrain(round, turn));
     const note = await describeUnhealthy(this.context, round.unwell);
-    this.#wellSinceMs = note ? undefined : this.#wellSinceMs ?? clock.monotonicMs();
+    this.#healthySinceMs = note ? undefined : this.#healthySinceMs ?? clock.monotonicMs();
     if (note) return { note };
-    if (clock.monotonicMs() - this.#wellSinceMs! < steadyMs) {
-      return { note: `waits until all services have been ready for ${formatDurationMs(steadyMs)}` };
+    if (clock.monotonicMs() - this.#healthySinceMs! < healthyPeriodMs) {
+      return {
+        note: `waits until all services have been ready for ${formatDurationMs(healthyPeriodMs)}`,
+      };
     }
     return { stage: "done", note: turn.boot ? "rebooted" : "needs no reboot" };
   }
@@ -165,6 +167,6 @@ export class OwnTurn {
     if (this.#hasBegun(round, turn)) return;
     await act();
     this.#begun = `${round.id} ${turn.stage}`;
-    this.#wellSinceMs = undefined;
+    this.#healthySinceMs = undefined;
   }
 }

@@ -7,26 +7,26 @@ import type { Asking } from "../../../runtime/context/progress.ts";
 import { askToLook, askUpkeep } from "../../../runtime/members/ask_peer.ts";
 import { noteFailure } from "../../../services/overview/failures.ts";
 import { findHost, listHosts } from "../admin/list_hosts.ts";
-import type { RebootKeeper } from "./reboot_keeper.ts";
-import { failureKey, findUnwell, hostsAround, turnNow, viewOf } from "./round.ts";
+import type { RebootController } from "./reboot_keeper.ts";
+import { currentTurn, failureKey, findUnhealthy, hostsNearTurn, viewOf } from "./round.ts";
 import type { RebootRequest, RebootView } from "./views.ts";
 
-const waitMsDefault = 20 * 60_000;
-const askedMax = 16;
+const defaultStageTimeoutMs = 20 * 60_000;
+const probeConcurrency = 16;
 
 /** Handles the requests that start, show and cancel a rolling reboot. */
-export class RebootDesk {
+export class RebootHandler {
   constructor(
     private readonly context: EngineContext,
-    private readonly keeper: RebootKeeper,
+    private readonly controller: RebootController,
     private readonly control: HostControl,
   ) {}
 
   async begin(request: RebootRequest & Asking): Promise<RebootView> {
-    const { run, ifNeeded, withData, waitMs = waitMsDefault, dryRun, by } = request;
+    const { run, ifNeeded, withData, waitMs = defaultStageTimeoutMs, dryRun, by } = request;
     const document = this.context.store.maintenance.reboot();
     refuseRunning((await document.newest())?.spec);
-    const hosts = await this.#turns(request);
+    const hosts = await this.#planTurns(request);
     const round: RebootSpec = {
       id: this.context.random.bytes(4).toHex(),
       ...askedNow(this.context, by),
@@ -34,22 +34,22 @@ export class RebootDesk {
       ...(ifNeeded && { ifNeeded }),
       ...(withData && { withData }),
       waitMs,
-      unwell: await findUnwell(this.context),
+      unwell: await findUnhealthy(this.context),
       hosts,
       state: "running",
     };
     if (dryRun) return viewOf(settled(round));
     const written = await changeDocument(document, (before) => {
       refuseRunning(before);
-      return settled(before ? afterRound(round, before) : round);
+      return settled(before ? carryOverDrain(round, before) : round);
     });
-    return await this.#tell(written!.spec);
+    return await this.#announce(written!.spec);
   }
 
   async get(): Promise<RebootView> {
     const { membership, store } = this.context;
     const round = (await store.maintenance.reboot().newest())?.spec ?? refuseNone();
-    const turn = round.state === "running" ? turnNow(round) : undefined;
+    const turn = round.state === "running" ? currentTurn(round) : undefined;
     // A host that is down cannot record the cause of the wait itself.
     if (!turn || turn.stage === "rebooting" || membership.liveness(turn.host) === "alive") {
       return viewOf(round);
@@ -64,20 +64,20 @@ export class RebootDesk {
       return isOpen ? { ...before, state: "canceled" as const } : refuseNone();
     });
     await this.context.recorder.record({ type: "reboots-ended", by, data: { state: "canceled" } });
-    return await this.#tell(written!.spec);
+    return await this.#announce(written!.spec);
   }
 
-  async #tell(round: RebootSpec): Promise<RebootView> {
+  async #announce(round: RebootSpec): Promise<RebootView> {
     await noteFailure(this.context, failureKey, undefined);
-    this.keeper.look();
-    askToLook(this.context, hostsAround(round));
+    this.controller.wake();
+    askToLook(this.context, hostsNearTurn(round));
     return viewOf(round);
   }
 
   /**
    * Probes each host, so that a host that is down or cannot reboot rejects the round. This host goes last by default.
    */
-  async #turns(
+  async #planTurns(
     { hosts: named, ifNeeded, run, withData }: RebootRequest,
   ): Promise<RebootTurnSpec[]> {
     const { host: self } = this.context;
@@ -86,7 +86,7 @@ export class RebootDesk {
       all.filter(({ lost, liveness }) => !lost && liveness !== "left").map(({ id }) => id)
         .sort((a, b) => Number(a === self) - Number(b === self) || compareStrings(a, b));
     const probe = { ask: "reboot", ...(withData && { withData }) } as const;
-    return await mapConcurrently([...new Set(ids)], askedMax, async (host) => {
+    return await mapConcurrently([...new Set(ids)], probeConcurrency, async (host) => {
       const needsReboot = host === self
         ? await this.control.needsReboot()
         : (await askUpkeep(this.context, host, probe, "begin a reboot")).needsReboot;
@@ -99,8 +99,8 @@ export class RebootDesk {
 }
 
 /** Carries over the original desired state of a host that the previous round left drained. */
-function afterRound(round: RebootSpec, before: RebootSpec): RebootSpec {
-  const left = turnNow(before);
+function carryOverDrain(round: RebootSpec, before: RebootSpec): RebootSpec {
+  const left = currentTurn(before);
   const hosts = round.hosts.map((each): RebootTurnSpec =>
     each.host === left?.host && left.before
       ? { host: each.host, stage: "waiting", before: left.before }
@@ -110,14 +110,14 @@ function afterRound(round: RebootSpec, before: RebootSpec): RebootSpec {
 }
 
 function settled(round: RebootSpec): RebootSpec {
-  return turnNow(round) ? round : { ...round, state: "done" };
+  return currentTurn(round) ? round : { ...round, state: "done" };
 }
 
 function refuseRunning(round: RebootSpec | undefined): void {
   if (round?.state !== "running") return;
   fail("AGENT_REBOOT_CONFLICT", {
     what: "Cannot begin a round of reboots: one is under way",
-    why: `${round.by} began it at ${round.at}, and it is at host "${turnNow(round)?.host}"`,
+    why: `${round.by} began it at ${round.at}, and it is at host "${currentTurn(round)?.host}"`,
     fix: "Follow it: khutulun host reboot --status; or end it: khutulun host reboot --cancel",
   });
 }

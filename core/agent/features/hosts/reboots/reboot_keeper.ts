@@ -6,8 +6,8 @@ import type { Controller } from "../../../runtime/controllers/controller.ts";
 import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
 import { askToLook } from "../../../runtime/members/ask_peer.ts";
 import { noteFailure } from "../../../services/overview/failures.ts";
-import { OwnTurn, type TurnNews, type TurnParts } from "./own_turn.ts";
-import { failureKey, fixOf, hostsAround, turnNow } from "./round.ts";
+import { LocalTurn, type TurnParts, type TurnUpdate } from "./own_turn.ts";
+import { currentTurn, failureKey, fixOf, hostsNearTurn } from "./round.ts";
 
 /** Poll intervals in heartbeats: for the hosts next to the current turn, and for all other hosts. */
 const nearBeats = 1;
@@ -16,8 +16,8 @@ const farBeats = 60;
 /**
  * Rolling reboots have no leader: each host runs its own turn, and its neighbours stop the round if the turn times out.
  */
-export class RebootKeeper {
-  readonly #turn: OwnTurn;
+export class RebootController {
+  readonly #turn: LocalTurn;
   readonly #queue: WorkQueue;
   readonly #ages: Ages;
 
@@ -26,11 +26,11 @@ export class RebootKeeper {
     parts: TurnParts,
   ) {
     this.#queue = new WorkQueue(context.clock);
-    this.#turn = new OwnTurn(context, parts);
+    this.#turn = new LocalTurn(context, parts);
     this.#ages = new Ages(context.clock);
   }
 
-  look(): void {
+  wake(): void {
     this.#queue.add();
   }
 
@@ -41,7 +41,7 @@ export class RebootKeeper {
       queue: this.#queue,
       interval: { beats: nearBeats },
       reconcile: async () => {
-        const isNear = await this.#look().catch((error) => {
+        const isNear = await this.#advance().catch((error) => {
           if (!(error instanceof ProblemError) || error.problem.code !== "STATE_DAMAGED") {
             throw error;
           }
@@ -54,13 +54,13 @@ export class RebootKeeper {
   }
 
   /** Advances the round. Returns whether this host is next to the current turn. */
-  async #look(): Promise<boolean> {
+  async #advance(): Promise<boolean> {
     const { host, store } = this.context;
     this.#ages.sweep();
     const document = store.maintenance.reboot();
     if (await document.listed() === undefined) return false;
     const round = (await document.newest())?.spec;
-    const turn = round && turnNow(round);
+    const turn = round && currentTurn(round);
     if (round === undefined || turn === undefined) return false;
     if (round.state === "canceled" && turn.host === host && turn.before) {
       await this.#turn.undoDrain(round, turn);
@@ -68,12 +68,12 @@ export class RebootKeeper {
     }
     if (round.state !== "running") return false;
     const isLate = this.#ages.ageMs(`${round.id} ${turn.host} ${turn.stage}`) > round.waitMs;
-    if (isLate) await this.#write(round, turn, { why: whyLate(round, turn) });
+    if (isLate) await this.#write(round, turn, { why: describeTimeout(round, turn) });
     else if (turn.host === host) await this.#write(round, turn, await this.#step(round, turn));
-    return hostsAround(round).includes(host);
+    return hostsNearTurn(round).includes(host);
   }
 
-  async #step(round: RebootSpec, turn: RebootTurnSpec): Promise<TurnNews> {
+  async #step(round: RebootSpec, turn: RebootTurnSpec): Promise<TurnUpdate> {
     try {
       return await this.#turn.step(round, turn);
     } catch (error) {
@@ -84,16 +84,16 @@ export class RebootKeeper {
   }
 
   /** Writes the update only if the stored round still equals `round`. */
-  async #write(round: RebootSpec, turn: RebootTurnSpec, news: TurnNews): Promise<void> {
+  async #write(round: RebootSpec, turn: RebootTurnSpec, update: TurnUpdate): Promise<void> {
     let written: RebootSpec | undefined;
     await changeDocument(this.context.store.maintenance.reboot(), (now) => {
-      const next = JSON.parse(JSON.stringify(withNews(round, turn, news)));
+      const next = JSON.parse(JSON.stringify(applyUpdate(round, turn, update)));
       written = sameJson(now, round) && !sameJson(next, round) ? next : undefined;
       return written;
     });
-    if (written === undefined || sameJson(Object.keys(news), ["note"])) return;
-    this.look();
-    askToLook(this.context, hostsAround(written));
+    if (written === undefined || sameJson(Object.keys(update), ["note"])) return;
+    this.wake();
+    askToLook(this.context, hostsNearTurn(written));
     const { state, why } = written;
     if (state === round.state) return;
     await this.context.recorder.record({ type: "reboots-ended", data: { state, why } });
@@ -104,15 +104,15 @@ export class RebootKeeper {
   }
 }
 
-function withNews(round: RebootSpec, turn: RebootTurnSpec, news: TurnNews): RebootSpec {
-  if ("why" in news) return { ...round, state: "stopped", why: news.why };
-  const next = { ...turn, ...(news.stage && { note: undefined }), ...news };
+function applyUpdate(round: RebootSpec, turn: RebootTurnSpec, update: TurnUpdate): RebootSpec {
+  if ("why" in update) return { ...round, state: "stopped", why: update.why };
+  const next = { ...turn, ...(update.stage && { note: undefined }), ...update };
   const hosts = round.hosts.map((each) => each === turn ? next : each);
   const isOver = round.state === "running" && hosts.every(({ stage }) => stage === "done");
   return { ...round, hosts, ...(isOver && { state: "done" }) };
 }
 
-function whyLate({ waitMs }: RebootSpec, { host, stage, note }: RebootTurnSpec): string {
+function describeTimeout({ waitMs }: RebootSpec, { host, stage, note }: RebootTurnSpec): string {
   const late = {
     waiting: "has not begun its turn",
     draining: "is not drained",

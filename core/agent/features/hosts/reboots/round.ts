@@ -8,18 +8,18 @@ import type { RebootView } from "./views.ts";
 export const failureKey = "reboot";
 
 /** Returns the current or next turn. */
-export function turnNow({ hosts }: RebootSpec): RebootTurnSpec | undefined {
+export function currentTurn({ hosts }: RebootSpec): RebootTurnSpec | undefined {
   return hosts.find(({ stage }) => stage !== "done");
 }
 
 /** Returns the host of the current turn, and the two hosts on each side that watch the turn's timeout. */
-export function hostsAround(round: RebootSpec): string[] {
+export function hostsNearTurn(round: RebootSpec): string[] {
   const at = round.hosts.findIndex(({ stage }) => stage !== "done");
   return at < 0 ? [] : round.hosts.slice(Math.max(0, at - 2), at + 3).map(({ host }) => host);
 }
 
 /** Returns the unhealthy hosts and services, such as `host beta` and `service shop`. */
-export async function findUnwell(
+export async function findUnhealthy(
   { membership, store, summaries }: EngineContext,
 ): Promise<string[]> {
   const services = (await summaries.all()).map(({ view }) => view)
@@ -38,14 +38,14 @@ export async function withoutRebooting(
 ): Promise<readonly CauseView[]> {
   if (!causes.some(({ kind }) => kind === "host")) return causes;
   const round = (await store.maintenance.reboot().newest())?.spec;
-  const turn = round?.state === "running" ? turnNow(round) : undefined;
+  const turn = round?.state === "running" ? currentTurn(round) : undefined;
   if (turn?.boot === undefined) return causes;
   const name = (await store.host(turn.host).read())?.name;
   return causes.filter(({ kind, host }) => kind !== "host" || host !== name);
 }
 
 export function fixOf(round: RebootSpec): string {
-  const turn = turnNow(round);
+  const turn = currentTurn(round);
   const left = round.hosts.filter(({ stage }) => stage !== "done").map(({ host }) => host);
   return `${
     turn?.before ? `Host "${turn.host}" may still be drained. ` : ""

@@ -12,7 +12,7 @@ import {
   readServiceState,
   type ServiceState,
 } from "../../../services/state/service_state.ts";
-import { findUnwell } from "./round.ts";
+import { findUnhealthy } from "./round.ts";
 
 /** The phases of instances that are not ready, ordered by how likely each is the root cause. */
 const phasesByCause = ["failed", "lost", "degraded", "starting"];
@@ -43,7 +43,7 @@ export async function describeUnhealthy(
   ignored: readonly string[],
 ): Promise<string | undefined> {
   const { membership, store } = context;
-  const unhealthy = (await findUnwell(context)).filter((each) => !ignored.includes(each));
+  const unhealthy = (await findUnhealthy(context)).filter((each) => !ignored.includes(each));
   if (unhealthy.length === 0) return undefined;
   const [first] = unhealthy;
   const ref = (await store.services()).find((each) =>
