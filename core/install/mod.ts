@@ -7,7 +7,7 @@
  */
 export { agentUnit } from "./agent_unit.ts";
 export { type InstallFacts, type InstallRequest, planInstall } from "./plan_install.ts";
-export { asksHost, chooseResolver, namesPaths } from "./names_steps.ts";
+export { asksHost, chooseResolver, namesPaths } from "./dns_steps.ts";
 export { executeInstall } from "./execute_install.ts";
 export { installedPaths, packagedExecutable, programOf } from "./installed_paths.ts";
 

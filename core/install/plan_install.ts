@@ -3,7 +3,7 @@ import { Zone } from "../mesh/mod.ts";
 import type { Step } from "../plan/mod.ts";
 
 import { updateMountLines } from "./agent_unit.ts";
-import { dnsSteps, type HostResolver, removeDnsSteps } from "./names_steps.ts";
+import { dnsSteps, type HostResolver, removeDnsSteps } from "./dns_steps.ts";
 import { installedPaths, programOf, updateExecutable } from "./installed_paths.ts";
 import { installSteps, uninstallSteps, upgradeSteps } from "./install_steps.ts";
 

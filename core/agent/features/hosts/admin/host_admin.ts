@@ -1,3 +1,8 @@
+/**
+ * Host administration. `HostHandler` changes a host's desired state; this folder's controllers apply that state, fail
+ * over from dead hosts, and record absences.
+ */
+
 import {
   fail,
   formatDurationMs,

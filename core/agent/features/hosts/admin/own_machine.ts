@@ -1,3 +1,5 @@
+/** Checks of a host's identity: its machine, mode and name, and whether an agent with that name is alive. */
+
 import { fail, problem } from "../../../../base/mod.ts";
 import type { Clock, Files, Logger } from "../../../../ports/mod.ts";
 import {

@@ -1,3 +1,8 @@
+/**
+ * Rehearsals: `ServicePreparer` loads the services, `core/rehearse` simulates the change, and `describeOutcomes`
+ * explains the result.
+ */
+
 import {
   formatDurationMs,
   formatServiceRef,

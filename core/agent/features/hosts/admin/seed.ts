@@ -1,3 +1,8 @@
+/**
+ * Enrollment: a host creates a cluster (`seedCluster`) or joins one (`joinCluster`, `joinByToken`) before its agent
+ * starts.
+ */
+
 import { fail, isDnsLabel } from "../../../../base/mod.ts";
 import {
   type AgentSpec,

@@ -1,3 +1,8 @@
+/**
+ * Booting without the agent: `StartFiles` turns each instance's `Preparation` into a start script and encrypted
+ * secrets.
+ */
+
 import type { ServiceRef } from "../../../../base/mod.ts";
 import type { Clout } from "../../../../clout/mod.ts";
 import type { Step } from "../../../../plan/mod.ts";

@@ -1,3 +1,8 @@
+/**
+ * Rolling reboots. A round (`RebootSpec`) in shared storage has one turn per host. `RebootHandler` starts the round,
+ * and each host's `RebootController` runs its `LocalTurn`.
+ */
+
 import { formatServiceRef } from "../../../../base/mod.ts";
 import type { RebootSpec, RebootTurnSpec } from "../../../../store/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";

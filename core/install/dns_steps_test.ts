@@ -6,7 +6,7 @@ import {
   dnsSteps,
   type HostResolver,
   removeDnsSteps,
-} from "./names_steps.ts";
+} from "./dns_steps.ts";
 
 const zone = "home.khutulun.internal";
 const stub = "# made by systemd-resolved\nnameserver 127.0.0.53\noptions edns0\n";
