@@ -67,7 +67,7 @@ Deno.test("watchAgentUnit() reports a failed unit at once", async () => {
     [{ active: "failed", code: 2, status: 9 }],
     "user",
   );
-  assert.match(problem?.why ?? "", /^It ended by signal 9, and said/);
+  assert.match(problem?.why ?? "", /^It ended by signal 9\. Its last log lines/);
   assert.match(problem?.fix ?? "", /start it: systemctl --user restart.*journalctl --user -u/);
   assert.match(lines[0], /^systemctl --user show /);
 });

@@ -108,7 +108,10 @@ Deno.test("a drain moves the placeable instances, explains the rest, and moves t
     told.lines.some((line) => /^Cannot move .* away from host/.test(line)),
     told.lines.join(),
   );
-  assert.match((await problemOf(cluster, useCases.hosts.remove(busy))).why!, /no other host takes/);
+  assert.match(
+    (await problemOf(cluster, useCases.hosts.remove(busy))).why!,
+    /some cannot be placed on another host/,
+  );
 
   await cluster.clock.run(
     useCases.hosts.change("charlie", { cordoned: false, labels: { web: "yes" } }),
