@@ -14,19 +14,24 @@ export type Content = Pick<Notification, "news" | "dropped" | "firing">;
 export interface BookParts {
   readonly clock: Clock;
   readonly host: string;
-  /** Changes what is written, unless `decide` returns nothing. It may be asked more than once. */
+  /**
+   * Updates the stored alerts, unless `decide` returns `undefined`. `decide` is called again after a write conflict.
+   */
   readonly change: (decide: (before: AlertsSpec) => AlertsSpec | undefined) => Promise<void>;
-  /** Returns why it has failed. */
+  /** Returns the reason if the delivery fails. */
   readonly send: (receiver: ReceiverSpec, content: Content) => Promise<string | undefined>;
 }
 
-/** Turns causes into news, and news into messages. Each step is written before the next, so that another host can go on. */
+/**
+ * Turns causes into notifications and delivers them. Each step is persisted before the next, so that another host can
+ * take over.
+ */
 export class AlertBook {
   readonly #parts: BookParts;
   readonly #ages: Ages;
-  /** What was written when this host last left a change to another. */
+  /** The stored alerts at the time when this standby host last skipped a write to let the leader make it. */
   #leftAt: AlertsSpec | undefined;
-  /** The reported causes that have not ended, as of the last call of `note`. */
+  /** The reported causes that are not resolved, as of the last call of `record`. */
   #firing: readonly AlertCause[] = [];
 
   constructor(parts: BookParts) {
@@ -34,7 +39,10 @@ export class AlertBook {
     this.#ages = new Ages(parts.clock);
   }
 
-  /** @param isStandby Writes only what another host has not written since the last call. */
+  /**
+   * Updates the causes and queues notifications. A standby host writes only if no other host has written since the last
+   * call.
+   */
   async note(
     causes: readonly AlertCause[],
     receivers: readonly ReceiverSpec[],
@@ -60,7 +68,7 @@ export class AlertBook {
     this.#ages.sweep();
   }
 
-  /** Sends what is due. `hasOthers`: other hosts send from this book too. */
+  /** Sends the due notifications. `hasOthers` is true if other hosts share these outboxes. */
   async deliver(receivers: readonly ReceiverSpec[], hasOthers: boolean): Promise<void> {
     const { clock, host, send } = this.#parts;
     await Promise.all(receivers.map(async (receiver) => {

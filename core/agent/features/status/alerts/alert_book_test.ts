@@ -3,7 +3,7 @@ import type { Clock } from "../../../../ports/mod.ts";
 import type { ReceiverSpec } from "../../../../store/mod.ts";
 import { AlertBook, type Content, noAlerts } from "./alert_book.ts";
 
-/** Returns a function that lets minutes pass while one cause affects the given nodes, and returns the deliveries. */
+/** Returns a function that advances the clock while one cause affects the given nodes, and returns the deliveries. */
 function bookFor(receiver: ReceiverSpec) {
   let [nowMs, alerts] = [0, noAlerts];
   const sent: Content[] = [];
@@ -23,7 +23,7 @@ function bookFor(receiver: ReceiverSpec) {
   };
 }
 
-Deno.test("a node that joins a reported cause is reported, and again if it had recovered", async () => {
+Deno.test("a newly affected node is reported, and is reported again if it fails after a recovery", async () => {
   const pass = bookFor({ name: "ops" });
   const lines = async (minutes: number, ...nodes: string[]) =>
     (await pass(minutes, ...nodes)).flatMap(({ news }) =>

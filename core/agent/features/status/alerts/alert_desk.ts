@@ -7,7 +7,7 @@ import type { Receiver, ReceiverView } from "./views.ts";
 
 const receiversMax = 32;
 
-/** Keeps the receivers of alerts, as users ask. */
+/** API operations that list, add, remove and test alert receivers. */
 export class AlertDesk {
   readonly #context: AgentContext;
   readonly #keeper: Pick<AlertKeeper, "changed" | "send">;

@@ -1,3 +1,7 @@
+/**
+ * Alerts. `AlertController` polls the overview's causes, `AlertDispatcher` turns changes into notifications in a
+ * per-receiver outbox, and `send` delivers them by command, mail or webhook.
+ */
 import { defaultNamespace, type Problem, toProblem } from "../../../../base/mod.ts";
 import type { HttpClient } from "../../../../ports/mod.ts";
 import { changeDocument, type ReceiverSpec, type SecretRef } from "../../../../store/mod.ts";
@@ -24,28 +28,33 @@ export interface KeeperParts {
   readonly openSecret: (ref: SecretRef) => Promise<Uint8Array>;
 }
 
-/** The first of the live hosts tells; the next ones stand by for it. */
+/** The leader sends alerts, and the next two live hosts are its standbys. */
 const tellersMax = 3;
 
 const lookEveryMs = 10_000;
-/** Where a look takes long, it takes no more than a hundredth of the time. */
+/** After a slow check, pause 100 times as long, so that checks use at most 1 % of the time. */
 const restsPerLook = 100;
 const restMaxMs = 60_000;
-/** Hosts that come and go cause no more looks than one in this time. */
+/** Rate limit for checks that are triggered by membership changes. */
 const restMinMs = 1_000;
 
-/** How often receivers are read, and a host that stands by looks; in heartbeats while there are no receivers. */
+/**
+ * Interval for reloading receivers and for checks on a standby host. Without receivers, it is counted in heartbeats.
+ */
 const rarelyMs = 60_000;
 const rarelyBeats = 30;
 
-/** An agent that has just started may take for down whom it has not heard yet. */
+/** Startup grace period: a new agent may consider a host down because it has not heard from that host yet. */
 const settlesMs = 20_000;
 
-/** How many lines of a log go with a cause, and how long a line may be. */
+/** Limits for the log excerpt in an alert. */
 const logLinesMax = 5;
 const lineCharactersMax = 400;
 
-/** Tells receivers of causes. What they know is in the state; that the state is lost, one host tells from its memory. */
+/**
+ * Sends alerts. Their state is in shared storage, except for the alert about a storage outage, which one host tracks in
+ * memory.
+ */
 export class AlertKeeper {
   readonly #context: AgentContext;
   readonly #parts: KeeperParts;
@@ -121,26 +130,26 @@ export class AlertKeeper {
     else this.#queue.add();
   }
 
-  /** Reads the receivers again at once. */
+  /** Reloads the receivers and checks for alerts as soon as the rate limit allows. */
   look(): void {
     this.#rarelyAtMs = 0;
     this.#requestCheck();
   }
 
-  /** Has this host, and those that tell, read the receivers again. */
+  /** Makes this host, the leader and its standbys reload the receivers. */
   changed(): void {
     this.look();
     askToLook(this.#context, this.#tellers());
   }
 
-  /** Answers another host that has lost the state. */
+  /** Reports to a peer whether this host has also lost shared storage, and whether its deliveries fail. */
   standing(): UpkeepAnswer {
     const outboxes = Object.values(this.#ownAlerts.outboxes);
     const cannotSend = outboxes.every(({ attempts }) => attempts?.why !== undefined);
     return { hasLostState: this.#lost() !== undefined, cannotSend };
   }
 
-  /** Sends a message now. Returns why that has failed. */
+  /** Sends a message immediately. Returns the reason if the delivery fails. */
   async send(
     receiver: OpenReceiver,
     content: Omit<Notification, "cluster" | "host">,
@@ -174,12 +183,12 @@ export class AlertKeeper {
     await this.#shared.deliver(awake, tellers.length > 1);
   }
 
-  /** Quiet hours do not hold this back: nothing fails over meanwhile. */
+  /** Reports a storage outage. This alert ignores quiet hours, because failover does not work during the outage. */
   async #lookAtOwn(lost: Problem | undefined): Promise<void> {
     if (this.#receivers.length === 0) return;
     const known = this.#ownAlerts.causes.state;
     const cause = lost && await tellLostState(this.#context, lost);
-    // Who has told of the begin tells of the end.
+    // The host that reported the outage also reports the recovery.
     const own = lost && known?.told ? [{ id: "state", title: known.title, lines: [] }] : [];
     await this.#own.note(cause ? [cause] : own, this.#receivers);
     await this.#own.deliver(this.#receivers, false);
@@ -189,11 +198,11 @@ export class AlertKeeper {
     const { receivers = [] } = (await this.#context.store.maintenance.receivers().listed())?.spec ??
       {};
     this.#receivers = await Promise.all(
-      receivers.map((each) => this.#opened(each).catch(() => each)), // sending says why
+      receivers.map((each) => this.#opened(each).catch(() => each)), // `send` reports the error
     );
   }
 
-  /** Opens the receiver's secrets that are not open yet. */
+  /** Decrypts the receiver's secrets, unless they are already cached. */
   async #opened(receiver: OpenReceiver): Promise<OpenReceiver> {
     const open = async (name: string | undefined) => {
       if (name === undefined) return undefined;

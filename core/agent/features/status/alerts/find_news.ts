@@ -1,6 +1,6 @@
 import type { AlertsSpec, KnownCauseSpec, NotificationSpec } from "../../../../store/mod.ts";
 
-/** A cause as receivers are told of it. */
+/** The root cause of a problem, formatted for alert receivers. */
 export interface AlertCause {
   readonly id: string;
   readonly title: string;
@@ -9,11 +9,10 @@ export interface AlertCause {
   readonly nodes?: readonly string[];
 }
 
-/** When it is decided. */
 export interface Moment {
-  /** RFC 3339, for people. */
+  /** The current time in RFC 3339, for display only. */
   readonly at: string;
-  /** Returns for how long a key has been asked for. */
+  /** Returns the time since the key was first passed to this function. */
   readonly ageMs: (key: string) => number;
 }
 
@@ -24,19 +23,25 @@ const beginsAfterMs = 30_000;
 const firstReminderMs = 60 * minuteMs;
 const nextReminderMs = 24 * 60 * minuteMs;
 
-/** A cause that has come back so often flaps: it is told however short it is, and has to stay away longer to have ended. */
+/**
+ * Flap damping: a cause that returns this often is reported without delay, and must stay absent longer to count as
+ * resolved.
+ */
 const flappingReturns = 2;
 const endsAfterMs = 2 * minuteMs;
 const flappingEndsAfterMs = 10 * minuteMs;
 const forgottenAfterMs = 30 * minuteMs;
 
-/** How many nodes a notification names that have joined a cause. */
+/** The maximum number of newly affected nodes that a notification lists. */
 const joinedNamedMax = 20;
 
-/** How many causes are followed; further ones wait until there is room. */
+/** The maximum number of tracked causes. Further causes are ignored until a tracked cause expires. */
 const causesMax = 200;
 
-/** Compares the causes that there are with those that are known. Returns what is known then, and what is to be told. */
+/**
+ * Compares the current causes with the tracked causes. Returns the updated tracked causes and the notifications to
+ * send.
+ */
 export function findNews(
   known: AlertsSpec["causes"],
   causes: readonly AlertCause[],
@@ -102,7 +107,7 @@ function whileGone(before: KnownCauseSpec, id: string, { ageMs }: Moment): Step 
   const { title, since, returns } = untold;
   const goneMs = ageMs(`${id} ${since} gone ${returns}`);
   if (told === undefined) return goneMs < forgottenAfterMs ? { next } : {};
-  ageMs(toldKey(id, next)); // a cause that flaps lasts too
+  ageMs(toldKey(id, next)); // keeps the reminder timer running while the cause flaps
   if (goneMs < (returns >= flappingReturns ? flappingEndsAfterMs : endsAfterMs)) return { next };
   const times = returns === 0 ? "" : `, and was there ${returns + 1} times`;
   return { next: untold, news: { kind: "ended", title, lines: [`It began at ${since}${times}`] } };

@@ -5,17 +5,16 @@ import type { MembersContext } from "../../../runtime/members/members_context.ts
 import { listOf } from "../../../services/overview/cause_text.ts";
 import type { AlertCause } from "./find_news.ts";
 
-/** So many hosts before this one are asked at a time: mostly the first of them has the answer. */
+/** Peers are queried in batches of this size, because the first batch usually decides who sends the alert. */
 const askedMax = 3;
 
-/** Returns hosts in the order in which they tell receivers. */
 export function tellersAmong(hosts: readonly string[]): string[] {
   return leaderOrder("alerts", hosts);
 }
 
 /**
- * Returns the cause that this host cannot write the state; nothing where a host before it has the same, and tells of it. Without the
- * state, hosts can only ask each other.
+ * Returns the alert for a storage outage on this host, or `undefined` if a host earlier in the leader order has the
+ * same outage and can send the alert. Hosts query each other directly, because they cannot coordinate through storage.
  */
 export async function tellLostState(
   context: MembersContext,

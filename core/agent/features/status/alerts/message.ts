@@ -5,7 +5,6 @@ import type { AlertCause } from "./find_news.ts";
 /** The content of one delivery, before it is formatted for a receiver. */
 export interface Notification extends Pick<OutboxSpec, "news" | "dropped"> {
   readonly cluster: string;
-  /** The sending host. */
   readonly host: string;
   /** All causes that were reported and have not ended. */
   readonly firing: readonly AlertCause[];
@@ -16,25 +15,24 @@ export interface Notification extends Pick<OutboxSpec, "news" | "dropped"> {
 /** A notification as text. Its fields are the body of the `json` form. */
 export interface Message {
   readonly cluster: string;
-  /** One line. */
   readonly subject: string;
   readonly text: string;
   readonly news: readonly NotificationSpec[];
 }
 
 export interface MessageLimits {
-  /** Of the text, in UTF-8. */
+  /** The maximum size of the text in UTF-8. */
   readonly bytesMax?: number;
   readonly titlesOnly?: boolean;
 }
 
-/** At most this many news have their details in the text. */
+/** The maximum number of notifications whose details appear in the text. */
 const detailedMax = 20;
 const subjectCharactersMax = 200;
 
 const words = { begun: "New", lasts: "Still", ended: "Resolved" } as const;
 
-/** Formats a notification. To fit the limits, it drops details first, and then the oldest news. */
+/** Formats a delivery as text. To fit the limits, it drops details first, and then the oldest notifications. */
 export function messageOf(
   notification: Notification,
   { bytesMax = Infinity, titlesOnly = false }: MessageLimits = {},
@@ -72,7 +70,7 @@ function headingOf({ kind, title, at }: NotificationSpec): string {
   return `${words[kind]}: ${title} (${at})`;
 }
 
-/** Names the first cause that has not ended by the last news. */
+/** Builds the subject line from the first unresolved cause, or from the first cause if all are resolved. */
 function subjectOf({ cluster, news }: Notification): string {
   const last = [...new Map(news.map((each) => [each.cause, each])).values()];
   const { kind, title } = last.find((each) => each.kind !== "ended") ?? last[0];

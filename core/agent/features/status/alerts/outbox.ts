@@ -4,25 +4,25 @@ import { Backoff } from "../../../runtime/controllers/backoff.ts";
 
 const minuteMs = 60_000;
 
-/** The pause after a message doubles while messages follow each other, and is gone after a calm. */
+/** Rate limit: the pause doubles after each message, and is reset after `calmMs` without a message. */
 const pauseBackoff = new Backoff(minuteMs, 15 * minuteMs);
 const calmMs = 30 * minuteMs;
 
-/** The first is longer than an attempt may take, so that two hosts do not send the same. */
+/** The first retry delay exceeds the delivery timeout, so that two hosts do not send the same message. */
 const retryBackoff = new Backoff(minuteMs, 10 * minuteMs);
 
-/** For so long a host that has failed leaves the next attempt to others: they may have what it lacks. */
+/** Extra retry delay for the host whose delivery failed, so that a host with a working route or mailer tries first. */
 const othersFirstMs = 130_000;
 
 /** Alertmanager needs firing alerts to be repeated, within its `resolve_timeout` of 5 minutes. */
 const repeatEveryMs = minuteMs;
 
-/** How many news wait for a receiver; of older ones it is told the number. */
+/** The outbox capacity. Older notifications are dropped, and the receiver gets only their count. */
 const newsMax = 500;
 
 export const emptyOutbox: OutboxSpec = { news: [], passed: 0, serial: 0, pauseMs: 0 };
 
-/** Returns an outbox with more news. `ageMs` is how long ago its `serial` has changed. */
+/** Appends notifications to an outbox. `ageMs` is the time since the outbox's `serial` last changed. */
 export function withNews(
   outbox: OutboxSpec,
   news: readonly NotificationSpec[],
@@ -39,7 +39,7 @@ export function withNews(
   };
 }
 
-/** Whether a host is to send what an outbox has. */
+/** Whether this host should deliver the outbox now. */
 export function isDue(
   { news, pauseMs, attempts }: OutboxSpec,
   { ageMs, host, hasOthers, repeats }: {
@@ -56,14 +56,14 @@ export function isDue(
   return ageMs >= retryMs + (hasOthers && attempts.host === host ? othersFirstMs : 0);
 }
 
-/** Returns the outbox while a host sends it. Should that host die, the attempt counts as failed. */
+/** Records a delivery attempt before it starts, so that the attempt counts as failed if the host crashes. */
 export function attempted(outbox: OutboxSpec, host: string): OutboxSpec {
   const { attempts, serial } = outbox;
   const count = (attempts?.count ?? 0) + 1;
   return { ...outbox, serial: serial + 1, attempts: { ...attempts, count, host } };
 }
 
-/** Returns an outbox without what was sent of it: more may have come meanwhile. */
+/** Removes the delivered notifications from the outbox, and keeps those that were queued during the delivery. */
 export function delivered(now: OutboxSpec, sent: OutboxSpec, at: string): OutboxSpec {
   const { attempts: _, dropped: __, ...rest } = now;
   const passed = Math.max(now.passed, sent.passed + sent.news.length);

@@ -80,7 +80,6 @@ async function post(
   return `${url.host} answered ${answer.status}${body && `: ${body}`}`;
 }
 
-/** Returns the headers that authenticate a request. */
 function credentialsOf(
   { username, password }: URL,
   { token, tokenHeader }: OpenReceiver,

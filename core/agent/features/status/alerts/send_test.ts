@@ -40,7 +40,7 @@ async function sent(receiver: object, answer: HttpAnswer = { status: 200, body: 
   return { ...asked, why };
 }
 
-Deno.test("send() posts in the form that the address has", async () => {
+Deno.test("send() chooses the webhook format from the URL", async () => {
   const slack = await sent({ webhook: "https://hooks.slack.com/services/KEY" });
   match(JSON.parse(slack.body).text, /^\*\[home\] wéb failed\*\n[^]*&lt;!channel&gt;/);
   const ntfy = await sent({ webhook: "https://me:p%40ss@ntfy.example.org/topic" });
@@ -50,7 +50,7 @@ Deno.test("send() posts in the form that the address has", async () => {
   deepEqual(JSON.parse((await sent({ webhook: "http://example.org/" })).body).news, [news]);
 });
 
-Deno.test("send() says why it has failed, without the path of a webhook", async () => {
+Deno.test("send() reports a failure without revealing the webhook's path", async () => {
   const webhook = "https://example.org/KEY";
   equal((await sent({ webhook }, { status: 302, body: "" })).why, "example.org answered 302");
   equal((await sent({ webhook }, { failure: `no ${webhook}` })).why, "example.org: no …");
@@ -69,7 +69,10 @@ Deno.test("send() authenticates with a token, and reports the response without s
   });
 });
 
-/** Sends `count` news with long log lines to a server that rejects a body of `bytesMax` or more. Returns the bodies. */
+/**
+ * Sends `count` notifications with long log lines to a server that rejects a body of `bytesMax` or more. Returns the
+ * bodies.
+ */
 async function sendLong(form: "ntfy" | "slack" | "json", count: number, bytesMax: number) {
   const bodies: string[] = [];
   const request = ({ body = "" }: HttpRequest): Promise<HttpAnswer> => {
@@ -88,7 +91,7 @@ async function sendLong(form: "ntfy" | "slack" | "json", count: number, bytesMax
   return bodies;
 }
 
-Deno.test("send() cuts a message to the limit of its form, details first", async () => {
+Deno.test("send() truncates a message to its format's size limit, dropping details first", async () => {
   const [ten, ...retries] = await sendLong("ntfy", 10, 4_096);
   deepEqual([ten.match(/^New: /gm)!.length, retries], [10, []]);
   ok(ten.includes("éé"));
@@ -106,13 +109,13 @@ Deno.test("send() retries a rejected message with titles only", async () => {
   }
 });
 
-Deno.test("send() gives sendmail its addresses as arguments", async () => {
+Deno.test("send() passes the recipients to sendmail as arguments", async () => {
   const { argv, stdin } = await sent({ mail: ["a@x", "b@x"], from: "c@x" });
   deepEqual(argv, ["/usr/sbin/sendmail", "-oi", "-f", "c@x", "--", "a@x", "b@x"]);
   match(stdin, /^From: c@x\nTo: a@x, b@x\nSubject: =\?UTF-8[^]*\n\nNew: wéb failed/);
 });
 
-Deno.test("an outbox keeps what came while it was sent, and counts what it has no room for", () => {
+Deno.test("an outbox keeps notifications that arrive during a delivery, and counts those dropped on overflow", () => {
   const some = (count: number) =>
     Array.from({ length: count }, (_, at) => ({ ...news, cause: `${at}` }));
   const taken = withNews(emptyOutbox, some(499), 0);

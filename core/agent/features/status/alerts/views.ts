@@ -1,4 +1,3 @@
-/** Schemas of alert receivers. */
 
 import { z } from "zod";
 import type { ReceiverSpec } from "../../../../store/mod.ts";
@@ -30,5 +29,4 @@ export const receiverView = receiverFields.extend({
 }).meta({ id: "Receiver", description: "Who gets alerts, and how" });
 export type ReceiverView = Infer<typeof receiverView>;
 
-/** Who is told of causes, and how. */
 export type Receiver = ReceiverSpec;

@@ -5,25 +5,24 @@ import { type ChangeTitles, continuing, titlesOf } from "./change_titles.ts";
 import { isSoonAfter, timesText } from "./span_text.ts";
 import { numberIn, refOf, StoryDraft, textIn } from "./story_draft.ts";
 
-/** A new generation of a service, and what became of its instances. */
+/** A new generation of a service, and the progress of its instances. */
 interface Change {
   readonly draft: StoryDraft;
   readonly titles: ChangeTitles;
   readonly action: string | undefined;
-  /** Those that are not as wanted yet, and those that have been since. */
+  /** Instances that have not reached the desired state yet. */
   readonly waiting: Set<string>;
   readonly done: Set<string>;
   readonly failed: Set<string>;
-  /** Whether any of its instances has been heard of. */
   isHeard: boolean;
   isMove: boolean;
   times: number;
 }
 
-/** Stories of what was asked of services: a deploy and its ready are one. */
+/** Summarises requested changes. A deploy and the resulting instance events form one summary. */
 export class ChangeStories {
   readonly #begun: (draft: StoryDraft) => void;
-  /** The newest of each service: what is heard of instances later belongs to none. */
+  /** The newest change of each service. Instance events are never attributed to an older change. */
   readonly #newest = new Map<string, Change>();
   readonly #deleted = new Set<string>();
 
@@ -67,7 +66,10 @@ export class ChangeStories {
     }
   }
 
-  /** Ends the telling: what nothing was heard of is as its service is. */
+  /**
+   * Marks changes that are still waiting as ready if their service is ready, because some changes emit no completion
+   * event.
+   */
   finish(isReady: (ref: ServiceRef) => boolean): void {
     for (const { draft } of this.#newest.values()) {
       if (draft.state === "waits" && isReady(draft.ref!)) draft.state = "ready";
@@ -77,7 +79,7 @@ export class ChangeStories {
   #begin(event: StateEvent, ref: ServiceRef, data: JsonObject): void {
     const key = formatServiceRef(ref);
     const before = this.#newest.get(key);
-    // Hosts of the first version say it by the type alone.
+    // Events from the first release have no `action` field.
     const action = textIn(data, "action") ?? (event.type === "deployed" ? "deploy" : "delete");
     const isUndone = action === "roll-back" && numberIn(data, "to") === undefined;
     if (before && (isUndone || continuing.has(action ?? ""))) {
@@ -91,7 +93,7 @@ export class ChangeStories {
       before.draft.title = `${before.titles.then}${timesText(before.times)}`;
       return;
     }
-    // What a later change has overtaken says no more of how the service is.
+    // A superseded change does not reflect the service's current state.
     if (before && before.draft.state !== "ready") before.draft.state = "stopped";
     const isNew = numberIn(data, "generation") === 1 || this.#deleted.delete(key);
     const draft = new StoryDraft(event);
@@ -117,7 +119,7 @@ export class ChangeStories {
     }
   }
 
-  /** Adds what belongs to the newest change of a service; tells it by itself where that is not known. */
+  /** Adds the event to the service's newest change, or creates a separate summary if no change is known. */
   #add(event: StateEvent, ref: ServiceRef, change: Change | undefined, text: string): void {
     const { type, item = "" } = event;
     const isFailure = type !== "moved";
@@ -143,7 +145,10 @@ export class ChangeStories {
   }
 }
 
-/** Takes what was heard of an instance, as long as the change has not made it as wanted: what comes later has another cause. */
+/**
+ * Applies an instance event to a change. Events after the instance has reached the desired state have another cause and
+ * are ignored.
+ */
 function hear(change: Change, event: StateEvent, item: string): void {
   const { waiting, done, failed, draft } = change;
   if (done.has(item)) return;
@@ -193,7 +198,7 @@ function settle(
   draft.until = isOver ? at : undefined;
 }
 
-/** Whether the same program changes the same again: those that count copies do so all day. */
+/** Whether the same program changes the same inputs again, as an autoscaler does all day. */
 function isRepeated({ draft, action }: Change, { at }: StateEvent, data: JsonObject): boolean {
   const { first, lastAt } = draft;
   return action === "propose" && isSoonAfter(lastAt, at) && first.data?.by === data.by &&

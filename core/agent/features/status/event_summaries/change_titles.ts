@@ -4,20 +4,19 @@ import { numberIn, textIn } from "./story_draft.ts";
 
 type Action = GenerationCause["action"];
 
-/** What a change is called: while it is under way, and afterwards. */
+/** The title of a change while it is in progress (`now`) and after it has finished (`then`). */
 export interface ChangeTitles {
   readonly now: string;
   readonly then: string;
 }
 
-/** What continues the change before it, instead of being one of its own. */
+/** Actions that continue the previous change instead of starting a new summary. */
 export const continuing: ReadonlySet<string> = new Set<Action>([
   "finish-move",
   "cancel-move",
   "start-after-export",
 ]);
 
-/** Returns what a new generation of a service is called. `subject` is the service, or the one instance that changes. */
 export function titlesOf(
   ref: ServiceRef,
   data: JsonObject,

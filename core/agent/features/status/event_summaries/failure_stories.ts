@@ -5,12 +5,12 @@ import type { EventType } from "../../../runtime/context/happenings.ts";
 import { isSoonAfter, spanText, timesText } from "./span_text.ts";
 import { refOf, StoryDraft, textIn } from "./story_draft.ts";
 
-/** What is wrong with the instances of a node. */
+/** The failures of one node's instances. */
 interface Failure {
   readonly draft: StoryDraft;
   readonly name: string;
   readonly items: Set<string>;
-  /** Those of them that are not well now. */
+  /** The instances that are still unhealthy. */
   readonly failing: Set<string>;
   readonly hosts: Set<string>;
   phase: "failed" | "degraded" | "restarted";
@@ -19,10 +19,10 @@ interface Failure {
   restarts: number;
 }
 
-/** Stories of programs that fail: one that fails again and again is one, with how often. */
+/** Summarises instance failures. Repeated failures of a node form one summary with a count. */
 export class FailureStories {
   readonly #begun: (draft: StoryDraft) => void;
-  /** The latest of each node, by service. */
+  /** The latest failure, by service and node. */
   readonly #failures = new Map<string, Map<string, Failure>>();
 
   constructor(begun: (draft: StoryDraft) => void) {
@@ -106,7 +106,7 @@ export class FailureStories {
   }
 }
 
-/** Says how it is with a node while something of it fails, or after something of it has ended and was started again. */
+/** Updates the summary of a node that has a failing or restarted instance. */
 function tell(failure: Failure, { at }: StateEvent): void {
   const { draft, name, items, failing, hosts, phase, restarts } = failure;
   const isOne = (all: ReadonlySet<string>) => all.size === 1 ? [...all][0] : undefined;
@@ -134,7 +134,7 @@ function end(failure: Failure, { at }: StateEvent, state: StoryDraft["state"]): 
     : `${name} ${phase === "failed" ? "was down" : what} for ${spanText(since, at)}`;
 }
 
-/** What a program said last is at the end of what tells of its failure. */
+/** A failure message ends with the program's last log line. */
 function lastLineOf(message: string): string {
   return message.trimEnd().split("\n").at(-1)!.trim();
 }

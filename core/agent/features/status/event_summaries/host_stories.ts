@@ -4,35 +4,35 @@ import type { EventType } from "../../../runtime/context/happenings.ts";
 import { isSoonAfter, spanText, timesText } from "./span_text.ts";
 import { refOf, StoryDraft, textIn } from "./story_draft.ts";
 
-/** From the least to the weightiest: a story is called by the weightiest that was true in it. */
+/** In ascending severity. A summary's title uses the most severe kind that occurred. */
 const kinds = ["cordoned", "away", "drained", "lost"] as const;
 
-/** What is out of the ordinary about a host, from when that began until it is over. */
+/** A period in which a host is down, cordoned, drained or lost. */
 interface HostStory {
   readonly draft: StoryDraft;
   readonly name: string;
   kind: typeof kinds[number];
-  /** How often it was down. */
+  /** The number of times that the host went down. */
   times: number;
   downSince?: string;
   hasMoves: boolean;
-  /** What no other host took, by service and item. */
+  /** Instances that could not be placed on another host, by service and instance. */
   readonly stranded: Map<string, { readonly item: string; readonly ref: ServiceRef }>;
 }
 
-/** Stories of hosts: one that was down, and all that moved for it until it was back, are one. */
+/** Summarises host events. An outage and the instance moves that it caused form one summary. */
 export class HostStories {
   readonly #begun: (draft: StoryDraft) => void;
-  /** The latest of each host. */
+  /** The latest summary of each host. */
   readonly #stories = new Map<string, HostStory>();
-  /** The generations that place services again because of a host, by service. */
+  /** For each service, the generation that rescheduled its instances because of a host. */
   readonly #placements = new Map<string, unknown>();
 
   constructor(begun: (draft: StoryDraft) => void) {
     this.#begun = begun;
   }
 
-  /** Takes an event where it belongs to such a story. Returns whether that is all there is to tell of it. */
+  /** Adds the event to a host summary if it belongs to one. Returns true if no other summariser needs the event. */
   take(event: StateEvent): boolean {
     const { type, data = {} } = event;
     const host = textIn(data, "host");
@@ -101,7 +101,7 @@ export class HostStories {
       const story = this.#open(host);
       if (story === undefined) return this.#say(event, host, "accepts instances again");
       story.draft.add(event);
-      // One that is down is still so.
+      // Uncordoning does not end the summary of a host that is still down.
       if (story.downSince !== undefined) story.kind = "away";
       else end(story, event, ` for ${spanText(story.draft.first.at, event.at)}`);
     } else this.#say(event, host, "has other labels");
@@ -116,11 +116,11 @@ export class HostStories {
   #failOver(event: StateEvent, data: JsonObject): void {
     this.#note(event);
     const lost = Array.isArray(data.lost) ? data.lost as readonly JsonObject[] : [];
-    // Versions before hosts had events of their own told by this alone that one is down.
+    // Older releases have no `host-dead` event, so a failover is the only record of the outage.
     for (const each of lost) this.#down(event, textIn(each, "host"));
   }
 
-  /** Takes a service that is placed again while something is up with a host: what moves from there is told with the host. */
+  /** Records a rescheduling during a host incident, so that its moves appear in the host's summary. */
   #place(event: StateEvent): boolean {
     if (![...this.#stories.values()].some(isOpen)) return false;
     this.#note(event);
@@ -144,7 +144,7 @@ export class HostStories {
     return true;
   }
 
-  /** Tells of instances that no other host takes with the host that they wait for. */
+  /** Adds an instance that cannot be placed to the summary of the host that the instance waits for. */
   #strand(event: StateEvent, host: string | undefined): boolean {
     const ref = refOf(event);
     const story = host === undefined
@@ -159,13 +159,16 @@ export class HostStories {
     return true;
   }
 
-  /** Returns the story of a host that is not over. */
+  /** Returns the host's summary if the incident is ongoing. */
   #open(host: string | undefined): HostStory | undefined {
     const story = this.#stories.get(idOf(host ?? ""));
     return story && isOpen(story) ? story : undefined;
   }
 
-  /** Adds an event to the story of a host; begins one where there is none, or it has been over for long. */
+  /**
+   * Adds the event to the host's summary. Starts a new summary unless an incident is ongoing or an outage ended
+   * recently.
+   */
   #of(event: StateEvent, name = event.host, kind: HostStory["kind"]): HostStory {
     const known = this.#stories.get(idOf(name));
     const isSame = known && (isOpen(known) ||
@@ -193,7 +196,7 @@ export class HostStories {
     return draft;
   }
 
-  /** Tells of what is over as it is told. */
+  /** Creates a summary that consists of a single event. */
   #say(event: StateEvent, name = event.host, what: string): void {
     this.#begin(event, name).title = `${name} ${what}`;
   }
@@ -203,7 +206,7 @@ function isOpen({ draft }: HostStory): boolean {
   return draft.until === undefined;
 }
 
-/** Says how it is with a host whose story is not over. */
+/** Updates the title and state of an ongoing host incident. */
 function tell({ draft, name, kind, downSince }: HostStory): void {
   draft.state = kind === "away" ? "failed" : "stopped";
   draft.title = `${name} is ${{ away: "down", lost: "marked as lost" }[kind as string] ?? kind}`;
@@ -217,7 +220,7 @@ function end(story: HostStory, { at }: StateEvent, span: string): void {
   draft.title = `${name} was ${kind}${kind === "away" && times > 1 ? timesText(times) : span}`;
 }
 
-/** Events name a host by its name or id: the id is the first part of the name. */
+/** Events identify a host by name or by id. The id is the first label of the name. */
 function idOf(name: string): string {
   return name.split(".")[0].toLowerCase();
 }

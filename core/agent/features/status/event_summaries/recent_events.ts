@@ -2,14 +2,14 @@ import type { Clock } from "../../../../ports/mod.ts";
 import type { EventTail, StateEvent, Store } from "../../../../store/mod.ts";
 import { Mutex } from "../../../runtime/controllers/mutex.ts";
 
-/** Of how many of the newest events stories are made. */
+/** The number of recent events that are summarised. */
 const eventsMax = 2_000;
-/** So much is read of the logs of all hosts at first. */
+/** The size limit for the initial read of all hosts' event logs. */
 const bytesMax = 8 * 1024 * 1024;
-/** They are forgotten where nobody has asked for so long. */
+/** The cache is reloaded if it has not been used for this long. */
 const keptMs = 10 * 60_000;
 
-/** The newest events of all hosts, for those who ask again and again: only what is new is read. */
+/** Caches the newest events of all hosts, so that a polling client causes only incremental reads. */
 export class RecentEvents {
   readonly #store: Pick<Store, "events">;
   readonly #clock: Pick<Clock, "monotonicMs">;
@@ -23,7 +23,7 @@ export class RecentEvents {
     this.#clock = clock;
   }
 
-  /** Returns them, oldest first. In turns: each reads on where the one before has ended. */
+  /** Returns the events, oldest first. Reads are serialised, because each continues at the previous read's position. */
   read(): Promise<readonly StateEvent[]> {
     return this.#mutex.run(() => this.#read());
   }

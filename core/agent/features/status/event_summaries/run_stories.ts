@@ -4,14 +4,14 @@ import type { EventType } from "../../../runtime/context/happenings.ts";
 import { timesText } from "./span_text.ts";
 import { refOf, StoryDraft, textIn } from "./story_draft.ts";
 
-/** An operation or workflow that is carried out again and again: one story a day, as long as all goes well. */
+/** Runs of one operation or workflow. The successful runs of one day share a summary. */
 interface RunStory {
   readonly draft: StoryDraft;
   readonly name: string;
   readonly runs: Set<string>;
 }
 
-/** Stories of what is carried out once, and of triggers that are held. */
+/** Summarises runs of operations and workflows, and triggers that are held. */
 export class RunStories {
   readonly #begun: (draft: StoryDraft) => void;
   readonly #stories = new Map<string, RunStory>();

@@ -2,7 +2,7 @@ const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
 const dayMs = 24 * hourMs;
 
-/** Returns the time between two times (RFC 3339) as a sentence has it: `26 min`, `2 h 10 min`, `3 days`. */
+/** Formats the duration between two RFC 3339 times: `26 min`, `2 h 10 min`, `3 days`. */
 export function spanText(from: string, to: string): string {
   const spanMs = Math.max(0, Date.parse(to) - Date.parse(from));
   if (spanMs < minuteMs) return `${Math.max(1, Math.round(spanMs / 1_000))} s`;
@@ -14,12 +14,12 @@ export function spanText(from: string, to: string): string {
   return `${Math.floor(spanMs / dayMs)} days`;
 }
 
-/** Returns how often something was, as a sentence has it; nothing for once. */
+/** Formats a count as " 3 times". Returns an empty string for a single occurrence. */
 export function timesText(times: number): string {
   return times > 1 ? ` ${times} times` : "";
 }
 
-/** Whether what begins again so soon after it was over is the same story. */
+/** Whether an event follows the end of a summary closely enough to continue that summary. */
 export function isSoonAfter(until: string, at: string): boolean {
   return Date.parse(at) - Date.parse(until) < hourMs;
 }

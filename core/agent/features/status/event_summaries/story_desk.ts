@@ -9,7 +9,7 @@ import { tellStories } from "./tell_stories.ts";
 import type { StoryFilter, StoryView } from "./views.ts";
 
 const storiesDefault = 50;
-/** Of how many events of a service, and of hosts, its stories are made; and how much is read for that. */
+/** Limits for reading one service's events, including host events. */
 const ofServiceMax = 1_000;
 const ofServiceBytesMax = 32 * 1024 * 1024;
 
@@ -19,7 +19,7 @@ interface StoryParts {
   readonly summaries: Pick<ServiceSummaries, "all">;
 }
 
-/** Tells what has happened in a few sentences, newest first. */
+/** Returns event summaries for the API, newest first. */
 export class StoryDesk {
   readonly #parts: StoryParts;
   readonly #recent: RecentEvents;
@@ -32,11 +32,11 @@ export class StoryDesk {
   async read(filter: StoryFilter): Promise<StoryView[]> {
     const { ref, limit = storiesDefault } = filter;
     const events = await this.#events(ref);
-    // One that is gone still has its events; a name that was mistyped has nothing.
+    // A deleted service still has events, so a name without events is probably mistyped.
     const isUnknown = ref && !events.some(({ service }) => service !== undefined);
     if (isUnknown) await requireService(this.#parts.store, ref);
     let drafts = tellStories(events);
-    // What changes nothing that runs has no events of its end.
+    // A change that affects no running instance emits no completion event, so check the service's status.
     if (drafts.some(({ state }) => state === "waits")) {
       const ready = await this.#ready(ref?.namespace);
       drafts = tellStories(events, (each) => ready.has(formatServiceRef(each)));
@@ -47,7 +47,7 @@ export class StoryDesk {
       .map((draft) => draft.view(ref));
   }
 
-  /** Returns the services that are as wanted. */
+  /** Returns the services that are in their desired state. */
   async #ready(namespace: string | undefined): Promise<ReadonlySet<string>> {
     const all = await this.#parts.summaries.all(namespace);
     return new Set(

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { SimulatedCluster } from "../../../../../tests/support/simulation/simulated_cluster.ts";
 import { helloRef } from "../../../../../tests/support/simulation/simulated_service.ts";
 
-Deno.test("what happened to hosts is told as it goes on, by any of them", async () => {
+Deno.test("an agent's event summaries follow hosts that join, go down and return", async () => {
   const cluster = await SimulatedCluster.started(3);
   const titles = async (filter: { host?: string; after?: string } = {}) => {
     const { stories } = cluster.agent("alpha").useCases;

@@ -3,23 +3,23 @@ import type { StateEvent } from "../../../../store/mod.ts";
 import type { State } from "../../../services/state/views.ts";
 import type { StoryView } from "./views.ts";
 
-/** How many of the things that belong to a story are named. */
+/** The maximum number of detail lines in a summary. */
 const linesMax = 12;
 const lineCharactersMax = 300;
 
-/** One of the things that belong to a story; where it is of a service, its text names only what is in that. */
+/** A detail line of a summary. If `ref` is set, `text` omits the service's name. */
 interface Line {
   readonly text: string;
   readonly ref?: ServiceRef;
 }
 
-/** A story to which events are still added. */
+/** An event summary under construction. */
 export class StoryDraft {
   readonly first: StateEvent;
   readonly ref: ServiceRef | undefined;
   readonly #events: string[] = [];
   readonly #lines = new Map<string, Line>();
-  /** Of the newest event: whoever has seen all until then knows the story. */
+  /** The time of the newest event, which the `after` filter compares with. */
   lastAt: string;
   until?: string;
   state: State = "ready";
@@ -32,13 +32,13 @@ export class StoryDraft {
     this.first = first;
     this.ref = ref;
     this.lastAt = first.at;
-    // Before `by` was recorded, only who had asked from far away was.
-    const isAsked = first.data?.action !== "fail-over"; // by a host, of its own accord
+    // Older events have no `by`, and have `askedBy` only for remote requests.
+    const isAsked = first.data?.action !== "fail-over"; // no user requests a failover
     if (isAsked) this.by = textIn(first.data, "by") ?? textIn(first.data, "askedBy");
     this.add(first);
   }
 
-  /** The ids of the events that it tells. */
+  /** The ids of the summarised events. */
   get events(): readonly string[] {
     return this.#events;
   }
@@ -48,7 +48,7 @@ export class StoryDraft {
     if (event.at > this.lastAt) this.lastAt = event.at;
   }
 
-  /** Adds a line, or puts another in its place where one of that key is there. */
+  /** Adds a detail line, or replaces the line with the same key. */
   say(key: string, text: string, ref?: ServiceRef): void {
     this.#lines.set(key, { text: shortened(text), ...(ref && { ref }) });
   }
@@ -62,7 +62,7 @@ export class StoryDraft {
     return [...this.#lines.values()].some(({ ref }) => ref !== undefined && isOurs(ref));
   }
 
-  /** Returns it as it is told to who asks for everything, or for one service: then only what belongs to that. */
+  /** Returns the API view. With `only`, detail lines about other services are omitted. */
   view(only?: ServiceRef): StoryView {
     const { first, until, state, title, ref, item, host, by } = this;
     const isTold = ({ ref }: Line) =>
@@ -90,7 +90,7 @@ export function refOf({ namespace, service }: StateEvent): ServiceRef | undefine
   return namespace !== undefined && service !== undefined ? { namespace, service } : undefined;
 }
 
-/** Returns a value of an event where it is a text: other versions may have written something else. */
+/** Returns a field of the event data if it is a string. Other releases may have written another type. */
 export function textIn(data: JsonObject | undefined, name: string): string | undefined {
   const value = data?.[name];
   return typeof value === "string" ? value : undefined;

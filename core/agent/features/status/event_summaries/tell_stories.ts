@@ -1,3 +1,6 @@
+/**
+ * Event summaries: each summariser groups related events (a deploy, a crash loop, a host outage) into a `SummaryDraft`.
+ */
 import type { ServiceRef } from "../../../../base/mod.ts";
 import type { StateEvent } from "../../../../store/mod.ts";
 import { ChangeStories } from "./change_stories.ts";
@@ -8,10 +11,11 @@ import type { StoryDraft } from "./story_draft.ts";
 import { WordedStories } from "./worded_stories.ts";
 
 /**
- * Makes a few stories of many events (oldest first): those of one cause are one. What went well without anybody asking for it is
- * silent; no failure is.
+ * Groups events (oldest first) into one summary per cause. Successful automatic actions are omitted, but failures never
+ * are.
  *
- * @param isReady Whether all of a service is as wanted now: says how a change ended of which no event tells.
+ * @param isReady Whether a service is in its desired state. Decides the result of a change that has no completion
+ * event.
  */
 export function tellStories(
   events: readonly StateEvent[],

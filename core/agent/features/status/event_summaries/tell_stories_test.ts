@@ -7,7 +7,7 @@ import { tellStories } from "./tell_stories.ts";
 
 const begin = Date.parse("2026-01-02T03:00:00.000Z");
 
-/** Makes events of lines: `MINUTE [SERVICE[/ITEM]] TYPE`, with their data. */
+/** Builds events from lines of the form `MINUTE [SERVICE[/ITEM]] TYPE` and their data. */
 function events(...lines: readonly (readonly [string, JsonObject?])[]): StateEvent[] {
   return lines.map(([line, data], index) => {
     const [minute, ...words] = line.split(" ");
@@ -25,7 +25,7 @@ function events(...lines: readonly (readonly [string, JsonObject?])[]): StateEve
   });
 }
 
-/** What is told, oldest first: `STATE TITLE: MORE`. */
+/** Returns the summaries, oldest first, as `STATE TITLE: MORE`. */
 function told(found: readonly StateEvent[]): string[] {
   return tellStories(found).map((draft) => {
     const { state, title, more } = draft.view();
@@ -40,7 +40,7 @@ const deploy = (generation: number) => ({
   instances: 4,
 });
 
-Deno.test("a host that was down and all that moved for it are one story", () => {
+Deno.test("a host outage and the instance moves that it caused form one summary", () => {
   const lost = [{ host: "charlie", hasLeft: false }];
   const found = events(
     ["0 host-dead", { host: "charlie" }],
@@ -64,7 +64,7 @@ Deno.test("a host that was down and all that moved for it are one story", () => 
   assert.deepEqual(of("shop"), ["web-0 moved to alpha"]);
 });
 
-Deno.test("a host that is drained, down and opened again is one story; so is one that goes down again and again", () => {
+Deno.test("draining, rebooting and uncordoning a host form one summary, as do repeated outages", () => {
   assert.deepEqual(
     told(events(
       ["0 host", { host: "charlie", drained: true, cordoned: true, labels: {}, by: "admin:ann" }],
@@ -83,7 +83,7 @@ Deno.test("a host that is drained, down and opened again is one story; so is one
   assert.deepEqual(told(events(...flaps)), ["ready charlie was away 3 times"]);
 });
 
-Deno.test("a deploy and its ready are one story, and what comes later of its instances is none of it", () => {
+Deno.test("a deploy and its instances becoming ready form one summary, which excludes later instance events", () => {
   const found = events(
     ["0 shop deployed", deploy(1)],
     ["0 shop/web-0 starting"],
@@ -100,7 +100,7 @@ Deno.test("a deploy and its ready are one story, and what comes later of its ins
   assert.equal(ready(found), "ready", "its service says so");
 });
 
-Deno.test("a process that fails again and again is one story with how often", () => {
+Deno.test("repeated failures of a process form one summary with a count", () => {
   const found = events(
     ["0 shop/mailer-0 failed", { code: "AGENT_PROCESS_DIED" }],
     ["1 shop/mailer-0 restarted"],
@@ -123,7 +123,7 @@ Deno.test("a process that fails again and again is one story with how often", ()
   assert.match(told([...found, ...rest])[0], /^ready mailer of shop failed 3 times; /);
 });
 
-Deno.test("a program that was killed has not said why", () => {
+Deno.test("the summary of a killed program shows the signal instead of its last log line", () => {
   const found = events(
     ["0 shop/web-0 failed", { ended: "It was ended by signal SIGKILL" }],
     ["1 shop/web-0 restarted"],
@@ -134,7 +134,7 @@ Deno.test("a program that was killed has not said why", () => {
   ]);
 });
 
-Deno.test("what hosts of the first version have written is told in their own words", () => {
+Deno.test("events from the first release are summarised with their original message", () => {
   const say = (message: string, index: number): StateEvent => {
     const [type, text] = message.split(": ", 2);
     const isOfHost = type.startsWith("host");
@@ -164,13 +164,13 @@ Deno.test("what hosts of the first version have written is told in their own wor
   assert.deepEqual(tellStories(found).map(({ host }) => host).slice(1, 3), ["bravo", "bravo"]);
 });
 
-/** What no story may leave out. */
+/** Event types that must always appear in a summary. */
 const failures: ReadonlySet<string> = new Set([
   ...["failed", "degraded", "restarted", "stranded", "rolled-back", "move-failed", "trigger-held"],
   ...["host-dead", "host-lost", "failed-over"],
 ]);
 
-Deno.test("every event of a failure is in a story, whatever comes in whatever order; ids and times hold", () => {
+Deno.test("for random event sequences, every failure appears in a summary, and ids and times are consistent", () => {
   for (let seed = 1; seed <= 300; seed++) {
     const random = new SeededRandom(`stories ${seed}`);
     const pick = <T>(from: readonly T[]): T => from[Math.floor(random.next() * from.length)];

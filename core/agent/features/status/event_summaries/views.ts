@@ -1,4 +1,3 @@
-/** Schemas of event summaries. */
 
 import { z } from "zod";
 import type { ServiceRef } from "../../../../base/mod.ts";
@@ -22,10 +21,10 @@ export type StoryView = Infer<typeof story>;
 
 export interface StoryFilter {
   readonly namespace?: string;
-  /** Also what became of it where a host was away. */
+  /** Also matches host summaries that affected this service. */
   readonly ref?: ServiceRef;
   readonly host?: string;
-  /** RFC 3339: only what has begun, gone on or ended since. */
+  /** An RFC 3339 time. Matches summaries that have an event after this time. */
   readonly after?: string;
   readonly limit?: number;
 }

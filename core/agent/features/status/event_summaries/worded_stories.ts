@@ -4,12 +4,11 @@ import type { EventType } from "../../../runtime/context/happenings.ts";
 import { refOf, StoryDraft, textIn } from "./story_draft.ts";
 
 /**
- * Stories of events that say in a sentence alone what has happened, as hosts of the first version write them: each is told in its own
- * words. Logs have such events for long after an upgrade.
+ * Summarises events from the first release, which have a message but no structured data. Such events stay in the logs
+ * after an upgrade.
  */
 export class WordedStories {
   readonly #begun: (draft: StoryDraft) => void;
-  /** The newest change of each service, with its generation. */
   readonly #changes = new Map<
     string,
     { readonly draft: StoryDraft; readonly generation: unknown }
@@ -19,7 +18,7 @@ export class WordedStories {
     this.#begun = begun;
   }
 
-  /** Takes an event that only its words tell of. Returns whether it is one. */
+  /** Adds the event if it has the legacy format, and returns whether it has. */
   take(event: StateEvent): boolean {
     const { data, item, message, type } = event;
     switch (type as EventType) {

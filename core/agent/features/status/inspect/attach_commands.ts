@@ -13,7 +13,7 @@ import { currentSnapshot } from "../../../services/items/current_snapshot.ts";
 import { requireService, type ServiceState } from "../../../services/state/service_state.ts";
 import { findElsewhere } from "./elsewhere.ts";
 
-/** Returns the command that runs another one inside an instance. */
+/** Returns the command line that executes `argv` inside an instance. */
 export async function findExec(
   context: EngineContext,
   ref: ServiceRef,
@@ -28,7 +28,10 @@ export async function findExec(
   return command;
 }
 
-/** Asks the plugins of instances on this host: once for each instance if their options differ. */
+/**
+ * Asks plugins for the log or exec commands of local instances. If `options` is a function, each instance gets a
+ * separate call.
+ */
 export async function findHere(
   context: EngineContext,
   ref: ServiceRef,

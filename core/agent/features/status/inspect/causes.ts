@@ -9,20 +9,20 @@ import { whyUnreached } from "../../../services/state/open_ports.ts";
 import { awaitedLinks, placeOf, type Wiring } from "../../../services/state/wiring.ts";
 import { seenThere, tell } from "./tell_instance.ts";
 
-/** How many causes behind one another are followed. */
+/** The maximum length of a dependency chain. A longer chain is reported as a cycle. */
 const depthMax = 16;
 
-/** From what is seen of an instance to its cause. */
+/** The dependency chain from an instance to the root cause of its status. */
 export interface Chain {
   readonly lines: readonly string[];
   readonly fix?: string;
-  /** What the first instance waits for, the nearest first. */
+  /** The instances that the first instance waits for, nearest first. */
   readonly waitsFor: readonly string[];
-  /** Whether something in it is on a host that does not live. */
+  /** Whether an instance in the chain is on a host that is down. */
   readonly isLost: boolean;
 }
 
-/** Follows what an instance waits for to its cause. */
+/** Follows the dependencies that an instance waits for to the root cause. */
 export function causes(state: ServiceState, wiring: Wiring, instance: Instance): Chain {
   const lines: string[] = [];
   const waitsFor: string[] = [];
@@ -34,7 +34,7 @@ export function causes(state: ServiceState, wiring: Wiring, instance: Instance):
     lines.push(line);
     isLost ||= at.want !== "absent" && phase === "lost";
     if (isAsWanted(state, at)) return { lines, waitsFor, isLost, ...(stoppedBy(at) && { fix }) };
-    // What is on a host that is down needs that host first.
+    // The chain ends at a lost instance, because its host must return first.
     const behind: Instance | undefined = phase === "failed"
       ? undefined
       : at.want === "absent"
@@ -56,20 +56,20 @@ export function causes(state: ServiceState, wiring: Wiring, instance: Instance):
   };
 }
 
-/** Returns what an instance needs and does not have yet. */
+/** Returns the first dependency of an instance that is not available yet. */
 function awaitedBy(state: ServiceState, wiring: Wiring, at: Instance): Instance | undefined {
   const links = awaitedLinks(wiring.outgoing.get(placeOf(at)) ?? [], (each) => isOut(state, each));
   return links.find(({ target }) => !isAsWanted(state, target) || stoppedBy(target))?.target;
 }
 
-/** Says which ports an instance waits for that its host cannot reach yet. */
+/** Describes the ports that a pending instance needs and that its host cannot reach yet. */
 function closedPorts(state: ServiceState, wiring: Wiring, at: Instance): string[] {
   if (phaseOf(state, at) !== "pending") return [];
   const links = awaitedLinks(wiring.outgoing.get(placeOf(at)) ?? [], (each) => isOut(state, each));
   return [...new Set(links.flatMap((link) => whyUnreached(state, wiring, link) ?? []))];
 }
 
-/** Returns the copy that an instance serves for until it is ready, while it is not. */
+/** During a handover, returns the replacement instance if the replacement is not ready yet. */
 function successorOf(
   state: ServiceState,
   { id, epoch, handsOver }: Instance,

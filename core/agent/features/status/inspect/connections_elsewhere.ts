@@ -12,7 +12,7 @@ import { sentenceOf } from "./explain.ts";
 import { isNamedSo } from "./explain_connection.ts";
 import type { Explanation } from "./views.ts";
 
-/** Returns all relationships of a service's instances as rows: those to nodes of other services come last. */
+/** Returns all connections of a service's instances. Connections to other services come last. */
 export async function readConnections(
   { snapshots }: { readonly snapshots: Pick<SnapshotMaker, "elsewhere"> },
   state: ServiceState,
@@ -23,12 +23,12 @@ export async function readConnections(
   return [...viewConnections(state), ...viewElsewhere(state, found)];
 }
 
-/** Returns the relationships of a service's instances to nodes of other services as rows. */
+/** Returns the connections from a service's instances to nodes of other services. */
 export function viewElsewhere(state: ServiceState, found: FoundElsewhere): ConnectionView[] {
   return rowsOf(state, found).map(({ view }) => view);
 }
 
-/** A row, and what helps where it is not ready. */
+/** A connection, with a suggested fix if the connection is not ready. */
 interface Row {
   readonly view: ConnectionView;
   readonly fix?: string;
@@ -57,7 +57,7 @@ function rowsOf(state: ServiceState, found: FoundElsewhere): Row[] {
   );
 }
 
-/** Explains a relationship to a node of another service; nothing where the name is of no such thing. */
+/** Explains a connection to another service. Returns `undefined` if no such connection has this name. */
 export function explainElsewhere(
   name: string,
   state: ServiceState,
@@ -78,7 +78,10 @@ export function explainElsewhere(
   };
 }
 
-/** Returns what a relationship leads to in the other service: the node as a whole where no copy is known. */
+/**
+ * Returns the replicas that an edge targets in the other service, or a pending entry for the node if no replica is
+ * known.
+ */
 function endsOf(
   edge: Edge,
   { service, node }: ExternalNode,

@@ -37,7 +37,7 @@ function found(phase: Replica["phase"]): FoundElsewhere {
   return { copies, openedBy: new Map(), problems: [] };
 }
 
-Deno.test("viewElsewhere() has a row for what connects to another service, and says why it is not ready", () => {
+Deno.test("a connection to another service is listed, with the reason if it is not ready", () => {
   const row = (found: FoundElsewhere) => {
     const [{ id, source, target, phase, why }, ...others] = viewElsewhere(state, found);
     assert.deepEqual([id, source, others], ["report-0.connection.0", "report-0", []]);
@@ -61,7 +61,7 @@ Deno.test("viewElsewhere() has a row for what connects to another service, and s
   assert.equal(explainElsewhere("report-0.connection", state, absent)?.fix, "Deploy that service");
 });
 
-Deno.test("explainElsewhere() leads to the other service", () => {
+Deno.test("the explanation of a connection to another service points to that service", () => {
   const explained = explainElsewhere("office/report-0.connection", state, found("failed"));
   assert.deepEqual(explained?.lines, [
     "report-0 uses warehouse/db-0, at 10.0.0.2:5432",

@@ -3,20 +3,19 @@ import type { Instance } from "../../../../plan/mod.ts";
 import type { DataView } from "../../data/moves/requests.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 
-/** What is to be said of data that a service has written and does not use now. */
+/** The lines of `why` about data that a service has written but does not use. */
 export interface DataNotes {
-  /** Whether instances began without data that they had elsewhere, and nobody has chosen that. */
+  /** Whether an instance started without its previous data, although no user chose that. */
   readonly isMissed: boolean;
   readonly lines: readonly string[];
   readonly fix?: string;
 }
 
-/** How many directories are told of. */
+/** The maximum number of unused directories that `why` lists. */
 const linesMax = 5;
 
 /**
- * Tells of data that a service has left elsewhere: on a host that is down, or set aside. With `instance`, of what that one is or
- * uses alone.
+ * Describes data that is being moved, set aside, or on a host that is down. With `instance`, only that instance's data.
  */
 export function dataNotes(
   state: ServiceState,
@@ -48,7 +47,7 @@ export function dataNotes(
   return { isMissed: missed.length > 0, lines, ...(fix !== undefined && { fix }) };
 }
 
-/** Whether a directory is in use, and what is in it is not what somebody has restored. */
+/** Whether a directory is in use and was not restored by a user. */
 function isMissed({ instances }: ServiceState, directory: string): boolean {
   const now = instances.find(({ id, want }) => id === directory && want !== "absent");
   return now !== undefined && now.restores === undefined;

@@ -16,8 +16,8 @@ import { examineSystem } from "./examine_system.ts";
 import { examineTrust } from "./examine_trust.ts";
 
 /**
- * Looks at everything that has to be right for the agent to do its work, and says of each thing how it is and what would
- * mend it. It changes nothing but for a probe of the mount, which leaves nothing behind.
+ * Runs the `doctor` checks, which verify the agent's prerequisites and suggest fixes. The only write is a probe of the
+ * shared mount, which cleans up after itself.
  */
 export async function examine(context: DataContext, { isolation, ports, trust }: {
   readonly isolation: Isolation;
@@ -66,7 +66,7 @@ export async function examine(context: DataContext, { isolation, ports, trust }:
   return findings;
 }
 
-/** Data that is kept on this host though nothing uses it: it takes room. */
+/** Reports the disk space that set-aside data uses on this host. */
 async function examineData({ copies }: DataContext): Promise<DoctorFinding> {
   const kept = await copies.list();
   const check = "data set aside";
@@ -89,7 +89,7 @@ function examineMachine({ options }: EngineContext): DoctorFinding[] {
         "The agent supervises processes without systemd; while the agent is down, nothing is restarted",
     }
     : { check: "systemd", status: "ok", message: `Units run under the ${options.systemd} manager` };
-  // What the agent found at its start may be old: whether the user has linger is checked below, at each call.
+  // The linger result from the agent's start may be stale. `examineLinger` checks it on every call.
   const problems = options.machineProblems?.filter(({ code }) => code !== "PLATFORM_NO_LINGER");
   const machine = (problems ?? []).map((each): DoctorFinding => ({
     check: "machine",
@@ -100,7 +100,7 @@ function examineMachine({ options }: EngineContext): DoctorFinding[] {
   return [provider, ...machine];
 }
 
-/** Plugins and profiles of a new version wait until every host can use them. */
+/** Warns of mixed versions, because new plugins and profiles are not activated until every host supports them. */
 async function examineVersions(context: EngineContext): Promise<DoctorFinding[]> {
   if (!context.options.builtIn) return [];
   const others = await hostsOfOtherVersions(context);
@@ -117,7 +117,7 @@ async function examineVersions(context: EngineContext): Promise<DoctorFinding[]>
   }];
 }
 
-/** Commands that the included plugins may need; a service that needs one that is missing is refused when it is planned. */
+/** Checks for commands that built-in plugins use. Planning rejects a service that needs a missing command. */
 async function examineCommands({ options, processes }: EngineContext): Promise<DoctorFinding> {
   const wanted = ["sh", "install", "ss", ...(options.systemd === "none" ? [] : ["systemctl"])];
   const missing: string[] = [];
@@ -134,7 +134,7 @@ async function examineCommands({ options, processes }: EngineContext): Promise<D
     };
 }
 
-/** Root reads every journal; what a user may read depends on how the journal is kept, and on the user. */
+/** In user mode, checks that the agent can read the journal. Root always can. */
 async function examineLogs({ host, options, processes }: EngineContext): Promise<DoctorFinding[]> {
   if (options.systemd !== "user") return [];
   const argv = ["journalctl", "--quiet", "--no-pager", "--lines=1", "--output=cat"];
@@ -150,7 +150,7 @@ async function examineLogs({ host, options, processes }: EngineContext): Promise
     }];
 }
 
-/** Documents that read well and are not as khutulun wrote them. */
+/** Reports valid documents in shared storage that were edited manually. */
 async function examineHandEdits({ store }: EngineContext): Promise<DoctorFinding[]> {
   const edits = await store.handEdits();
   if (edits.length === 0) {
@@ -169,7 +169,10 @@ async function examineHandEdits({ store }: EngineContext): Promise<DoctorFinding
   }));
 }
 
-/** Documents that cannot be understood, or do not fit each other: a deploy that was cut short, or an edit by hand. */
+/**
+ * Reports service documents that are unreadable or inconsistent, for example after an interrupted deploy or a manual
+ * edit.
+ */
 async function examineServices({ membership, store }: EngineContext): Promise<DoctorFinding[]> {
   const wrong: string[] = [];
   const unreadable: DoctorFinding[] = [];
@@ -209,7 +212,7 @@ function unreadableService(error: unknown): DoctorFinding {
   return { check: "services", status: "failed", message, ...(fix && { fix }) };
 }
 
-/** Things on the host whose services are no longer in the state. */
+/** Reports resources on this host that belong to services that are missing from shared storage. */
 async function examineLedger({ own, store }: EngineContext): Promise<DoctorFinding> {
   const known = new Set((await store.services()).map((ref) => `${ref.namespace}/${ref.service}`));
   const lost: string[] = [];
@@ -230,7 +233,9 @@ async function examineLedger({ own, store }: EngineContext): Promise<DoctorFindi
     };
 }
 
-/** Names what has outlived its instance on the share, such as the state of a module that no host could destroy. */
+/**
+ * Reports state files that outlived their instance, such as the state of an OpenTofu module that no host could destroy.
+ */
 async function examineRescued({ store }: EngineContext): Promise<DoctorFinding[]> {
   return (await store.rescued()).map((path) => ({
     check: "rescued state",

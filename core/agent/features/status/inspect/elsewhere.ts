@@ -13,8 +13,7 @@ import { requireService, type ServiceState } from "../../../services/state/servi
 import { placeIn } from "./log_place.ts";
 
 /**
- * Returns what other agents are to attach: for an instance that is on another host, or for all of a service's that are and
- * run something of their own.
+ * Returns attach commands for remote instances: for the named instance, or else for all instances that run a workload.
  */
 export async function findElsewhere(
   context: EngineContext,
@@ -30,7 +29,7 @@ export async function findElsewhere(
   const commands: AttachCommand[] = [];
   for (const { id, host } of wanted) {
     if (host === context.host) continue;
-    // Of a whole service, what a dead host had to say cannot be shown; its copies are placed elsewhere.
+    // For a whole service, skip dead hosts: their logs are unreachable, and their instances are rescheduled.
     if (instance === undefined && context.membership.liveness(host) === "dead") continue;
     const peer = { host: await addressOf(context, ref, id, host), ref, instance: id };
     const command = { instance: id, argv: [], env: {} };
@@ -52,7 +51,7 @@ export async function findElsewhere(
   return commands;
 }
 
-/** Whether any instance of a service that runs something is on this host. */
+/** Whether an instance of the service runs a workload on this host. */
 export async function hasSomethingHere(
   { store, host }: EngineContext,
   ref: ServiceRef,
@@ -61,7 +60,7 @@ export async function hasSomethingHere(
   return state.instances.some((each) => each.host === host && isActivity(state, each));
 }
 
-/** Starts a command with its streams here, on whichever host it runs. */
+/** Starts a command on the local or a remote host, and connects its standard streams to this process. */
 export function attachAnywhere(
   { processes, peers }: { readonly processes: Processes; readonly peers: Peers },
   command: AttachCommand,

@@ -50,7 +50,7 @@ async function registeredPlugins({ catalog, store }: Parts): Promise<PinnedPlugi
   return [...found.values()];
 }
 
-/** Returns the instances that should run on this host. Another check reports unreadable services. */
+/** Returns the instances that should run on this host. Skips unreadable services, which another check reports. */
 async function wantedInstances({ host, store }: Parts): Promise<WantedInstance[]> {
   const found: WantedInstance[] = [];
   for (const ref of await store.services()) {

@@ -4,7 +4,7 @@ import { installedPaths } from "../../../../install/mod.ts";
 
 type Parts = Pick<EngineContext, "files" | "options" | "processes">;
 
-/** Says on which system the agent runs, and what of it stands in its way. */
+/** Checks the operating system: distribution, systemd version, linger and SELinux. */
 export async function examineSystem(parts: Parts): Promise<DoctorFinding[]> {
   return [
     await examineDistribution(parts),
@@ -14,7 +14,7 @@ export async function examineSystem(parts: Parts): Promise<DoctorFinding[]> {
   ];
 }
 
-/** Where distributions name themselves, the first that is there (os-release(5)). */
+/** The first file that exists identifies the distribution; see os-release(5). */
 const releasePaths = ["/etc/os-release", "/usr/lib/os-release"];
 
 async function examineDistribution({ files }: Parts): Promise<DoctorFinding> {
@@ -27,7 +27,7 @@ async function examineDistribution({ files }: Parts): Promise<DoctorFinding> {
   return { check, status: "ok", message: `Unknown: there is no ${releasePaths[0]}` };
 }
 
-/** Returns the name and version that an os-release file tells; nothing where it has none. */
+/** Parses the distribution's name and version from an os-release file. */
 export function distributionOf(release: string): string | undefined {
   const values = new Map(
     [...release.matchAll(/^([A-Z_]+)=(["']?)(.*)\2[ \t]*$/gm)]
@@ -38,10 +38,10 @@ export function distributionOf(release: string): string | undefined {
   return name && version ? `${name} ${version}` : values.get("PRETTY_NAME") ?? name;
 }
 
-/** The oldest release of systemd that has all options of commands that are used: `--collect` and `--output-fields` came with it. */
+/** The oldest supported systemd release. It introduced `--collect` and `--output-fields`. */
 const oldestSystemd = 236;
 
-/** What is different before a release of systemd. */
+/** Limitations of older systemd releases. */
 const systemdLacks = [
   { before: 248, lacks: "variables with control characters are refused" },
   { before: 250, mode: "system", lacks: "secrets are kept on this host without encryption" },
@@ -80,7 +80,7 @@ async function examineSystemd({ options, processes }: Parts): Promise<DoctorFind
   return [{ check, status: "ok", message: `systemd ${version}${lacks.join("")}` }];
 }
 
-/** Without linger, systemd ends the user's manager with the last session, and all services with it. */
+/** Without linger, systemd stops the user's manager and all its services when the last session ends. */
 async function examineLinger({ files, options, processes }: Parts): Promise<DoctorFinding[]> {
   const user = options.systemd === "user" ? await ownName(processes) : "";
   if (user === "") return [];
@@ -96,16 +96,17 @@ async function examineLinger({ files, options, processes }: Parts): Promise<Doct
   }];
 }
 
-/** Returns the name of the agent's own user; empty where it has none. */
 export async function ownName(processes: EngineContext["processes"]): Promise<string> {
   const { stdout } = await processes.run({ argv: ["id", "-un"], timeoutMs: 10_000 });
   return stdout.trim();
 }
 
-/** Types of files that systemd may not execute: what was moved from a home or /tmp keeps the type that it had there. */
+/**
+ * SELinux types that systemd may not execute. A file that was moved from a home directory or /tmp keeps such a type.
+ */
 const dataLabel = /^[^:]*:[^:]*:(\w*(?:home|tmp|var_lib)_t)\b/;
 
-/** Under SELinux systemd runs no file that came with a template, but env, which runs it. */
+/** Under SELinux, systemd may not execute a template's files directly, so units start them through `env`. */
 async function examineSelinux({ files, options, processes }: Parts): Promise<DoctorFinding[]> {
   const check = "SELinux";
   const enforce = await files.readText("/sys/fs/selinux/enforce").catch(() => undefined);

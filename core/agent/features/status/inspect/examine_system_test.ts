@@ -57,11 +57,11 @@ interface Machine {
   readonly systemd?: "system" | "user" | "none";
   readonly version?: number;
   readonly texts?: Readonly<Record<string, string>>;
-  /** Of the installed executable. */
+  /** The SELinux label of the installed executable. */
   readonly label?: string;
 }
 
-/** Returns what is told of a machine: `CHECK STATUS MESSAGE`. */
+/** Returns the findings for a machine as `CHECK STATUS MESSAGE`. */
 async function examine({ systemd = "system", version, texts = {}, label }: Machine) {
   const clock = new VirtualClock();
   const machine = new FakeMachine({ clock, systemd, systemdVersion: version });
@@ -78,12 +78,12 @@ async function examine({ systemd = "system", version, texts = {}, label }: Machi
   return findings.map(({ check, status, message }) => `${check} ${status} ${message}`);
 }
 
-Deno.test("distributionOf() tells name and version of distributions", () => {
+Deno.test("distributionOf() parses the name and version from os-release files", () => {
   for (const [told, release] of releases) assert.equal(distributionOf(release), told);
   assert.equal(distributionOf("damaged"), undefined);
 });
 
-Deno.test("doctor tells distribution, systemd and SELinux of a host", async () => {
+Deno.test("doctor reports a host's distribution, systemd version and SELinux mode", async () => {
   const [[debian, release]] = releases;
   assert.deepEqual(await examine({ version: 252, texts: { "/usr/lib/os-release": release } }), [
     `distribution ok ${debian}`,
@@ -98,7 +98,7 @@ Deno.test("doctor tells distribution, systemd and SELinux of a host", async () =
   assert.equal((await examine({}))[0], "distribution ok Unknown: there is no /etc/os-release");
 });
 
-Deno.test("doctor tells what an older systemd lacks, and fails where it is too old", async () => {
+Deno.test("doctor lists the limitations of an older systemd, and fails if systemd is too old", async () => {
   const told = async (machine: Machine) => (await examine(machine))[1].replace(/^.*version /, "");
   const secrets = "secrets are kept on this host without encryption";
   assert.equal(await told({ version: 257, systemd: "user" }), "ok systemd 257");
@@ -113,7 +113,7 @@ Deno.test("doctor tells what an older systemd lacks, and fails where it is too o
   assert.match(await told({ version: 219 }), /^failed systemd 219 is too old: "service logs"/);
 });
 
-Deno.test("doctor tells whether the services of a user outlive a logout", async () => {
+Deno.test("doctor reports whether a user's services keep running after logout", async () => {
   const told = async (texts: Machine["texts"]) =>
     (await examine({ systemd: "user", texts })).filter((each) => each.startsWith("linger"));
   assert.deepEqual(await told({ "/var/lib/systemd/linger/alice": "" }), [
@@ -124,7 +124,7 @@ Deno.test("doctor tells whether the services of a user outlive a logout", async 
   ]);
 });
 
-Deno.test("doctor tells how SELinux lets programs start, and of a label that keeps the agent from it", async () => {
+Deno.test("doctor reports how programs start under SELinux, and a label that prevents the agent from starting", async () => {
   const selinux = async (machine: Machine, enforce = "1") => {
     const texts = { "/sys/fs/selinux/enforce": enforce, ...machine.texts };
     const lines = await examine({ ...machine, texts });

@@ -6,9 +6,12 @@ import type { DoctorFinding } from "../../../services/overview/views.ts";
 import type { HostTrust } from "../../security/trust/host_trust.ts";
 
 const dayMs = 86_400_000;
-/** The authority's certificate is replaced only by a person: a person should have time. */
+/** The warning starts a year ahead, because an administrator must rotate the CA certificate manually. */
 const authorityWarningMs = 365 * dayMs;
-/** Heartbeats are written every two seconds, and a network file system may show them a minute late. */
+/**
+ * Tolerated clock skew. Heartbeats are written every two seconds, but a network file system may show them a minute
+ * late.
+ */
 const aheadMs = 30_000;
 const behindMs = 150_000;
 
@@ -19,7 +22,7 @@ const unfinished: DoctorFinding = {
   fix: "Finish it: khutulun cluster authority rotate --confirm",
 };
 
-/** Says how long certificates last, and whether clocks agree: long before either stops anything. */
+/** Checks certificate expiry and clock skew, to warn long before either causes an outage. */
 export async function examineTrust(
   context: EngineContext,
   trust: HostTrust | undefined,
@@ -43,7 +46,9 @@ function examineRefusal({ what, why, fix }: Problem): DoctorFinding {
   };
 }
 
-/** Names hosts that were removed and whose agents were started again: nobody hears them, and nothing is placed on them. */
+/**
+ * Reports removed hosts whose agents were started again. Peers reject such hosts, and no instances are placed on them.
+ */
 async function examineRemoved(
   { store, membership }: EngineContext,
   { ring: { revoked = [] } }: HostTrust,

@@ -29,11 +29,11 @@ import type { Explanation } from "./views.ts";
 
 const emptyWiring: Wiring = { byId: new Map(), outgoing: new Map(), incoming: new Map() };
 
-/** Explains why a service or an instance is as it is: a chain from what is seen to its cause, and one fix. */
+/** Builds the answer to `why` for a service or instance: the chain from its status to the root cause, and one fix. */
 export function explain(
   subject: Subject,
   events: readonly StateEvent[],
-  /** Why instances of a service find no place. */
+  /** The service's placement failures. */
   refused: readonly Problem[] = [],
   data: DataNotes = { isMissed: false, lines: [] },
 ): Explanation {
@@ -48,14 +48,13 @@ export function explain(
   return { ...explained, lines, ...(fix && { fix }) };
 }
 
-/** Says whose child a service is. */
 function tellParent({ kind, state }: Subject): string[] {
   const parent = kind === "service" ? state.asked?.spec.asked.parent : undefined;
   if (parent === undefined) return [];
   return [`It is a child service of "${parent.service}": ${parent.by} has deployed it`];
 }
 
-/** Names instances and users that undo each other's changes of an input. */
+/** Reports instances and users that keep reverting each other's changes to an input. */
 function tellRivals({ kind, state }: Subject): string[] {
   if (kind !== "service") return [];
   return Object.entries(state.asked?.spec.asked.inputs ?? {}).flatMap(([input, changes]) => {
@@ -91,7 +90,7 @@ function explainWithoutData(
   };
 }
 
-/** Returns why an instance is not ready, in parts. */
+/** Returns the structured fields that explain why an instance is not ready. */
 function partsOf(
   state: ServiceState,
   instance: Instance,
@@ -107,7 +106,9 @@ function partsOf(
   };
 }
 
-/** Adds why no host takes what is nowhere, or what is to move. What failed by itself is mended first; a place mends the rest. */
+/**
+ * Appends placement failures. Their fix takes priority if an instance is lost; otherwise the instance's own fix does.
+ */
 function withRefusals(
   { lines, fix }: { readonly lines: readonly string[]; readonly fix?: string },
   refused: readonly Problem[],
@@ -120,7 +121,7 @@ function withRefusals(
   };
 }
 
-/** Returns what is otherwise than the template says, or said by others: it may be the cause of what nothing here explains. */
+/** Lists deviations from the template and plugin notices, which may explain an otherwise unexplained failure. */
 function additions(state: ServiceState, instance: Instance): string[] {
   const { id, host } = instance;
   const attributes = observedItem(state, id)?.attributes ?? {};
@@ -139,14 +140,14 @@ function additions(state: ServiceState, instance: Instance): string[] {
   ];
 }
 
-/** Says what a container writes where nothing keeps it. */
+/** Warns of image volumes that no Directory backs, because their data is lost at each restart. */
 function lossesOf(who: string, { unkept }: ObservedItem["attributes"]): string[] {
   return (Array.isArray(unkept) ? unkept : []).map((each) =>
     `What ${who} writes to "${each}" is lost at each restart: its image keeps data there, but no Directory does`
   );
 }
 
-/** Says who can see the secrets that an instance has as the values of variables. */
+/** Warns of secrets that an instance receives as environment variables. */
 function secretsShown(state: ServiceState, { vertex, want }: Instance): string[] {
   const node = want === "absent" ? undefined : state.graph?.spec.clout.vertexes.get(vertex);
   const properties = { secret_values: valueToJson(node?.properties.get("secret_values") ?? null) };
@@ -157,7 +158,7 @@ function secretsShown(state: ServiceState, { vertex, want }: Instance): string[]
   );
 }
 
-/** Explains why an instance that is wanted is nowhere. */
+/** Explains why an instance could not be placed on any host. */
 export function explainRefusal(ref: ServiceRef, id: string, refused: Problem): Explanation {
   return {
     subject: `${formatServiceRef(ref)}/${id}`,
@@ -168,7 +169,6 @@ export function explainRefusal(ref: ServiceRef, id: string, refused: Problem): E
   };
 }
 
-/** Returns a problem as one sentence. */
 export function sentenceOf({ what, why }: Problem): string {
   return `${what}${because(why)}`;
 }
@@ -202,7 +202,7 @@ function explainService(
         stopped.length > 0 ? "some instances are stopped" : "all instances are ready"
       }`;
     const left = state.instances.filter((each) =>
-      // Notes on data already name directories that are left behind.
+      // `dataNotes` already lists directories on hosts that are down.
       isLeftBehind(state, each) && !isDirectory(state, each)
     )
       .map((each) => tell(state, each, "absent", undefined));
@@ -223,7 +223,7 @@ function explainService(
     return { subject, phase, lines, ...(fix && { fix }), events };
   }
   const chains = wrong.map((instance) => causes(state, wiring, instance));
-  // The chain that ends with a failure says more than those that only wait.
+  // Prefer a failed instance's chain, which is more informative than the chain of a waiting instance.
   const failed = wrong.findIndex((each) => phaseOf(state, each) === "failed");
   const worst = Math.max(0, failed);
   const { lines, fix, isLost } = chains[worst];
@@ -243,7 +243,10 @@ function explainService(
   };
 }
 
-/** Says which hosts have not completed the newest change, though nothing of it is open any more. */
+/**
+ * Names the hosts that have not finished applying the latest generation, although all instances are in their desired
+ * state.
+ */
 function tellBusy(state: ServiceState): string {
   const { instances, observed, away, graph } = state;
   const hosts = new Set(instances.map(({ host }) => host)).difference(away);

@@ -1,3 +1,4 @@
+/** The entry point of `why`. This folder also implements `doctor`, logs, exec, event queries and deploy progress. */
 import type { Problem, ServiceRef } from "../../../../base/mod.ts";
 import { isAbout } from "../../../../plan/mod.ts";
 import type { StatusSource } from "../../../engine/feature.ts";
@@ -20,23 +21,20 @@ import { findSubject, type Subject } from "./find_subject.ts";
 import { tellEvents } from "./tell_events.ts";
 import type { Explanation } from "./views.ts";
 
-/** How many events an explanation shows. */
 const eventsShown = 10;
-/** How many are read for that: many may say the same. */
+/** More events are read than shown, because duplicates are merged. */
 const eventsRead = 200;
 
-/** What an explanation asks of others. */
 interface Sources {
-  /** Why instances of a service find no place but the one that they have. */
+  /** Returns the reasons why a service's instances cannot be placed on another host. */
   readonly refusals: (ref: ServiceRef) => Promise<readonly Problem[]>;
-  /** Where the data of a service is. */
   readonly data: (state: ServiceState) => Promise<DataView[]>;
-  /** The nodes of other services that a service names. */
+  /** Resolves the nodes of other services that a service refers to. */
   readonly elsewhere: (state: ServiceState) => Promise<FoundElsewhere>;
   readonly features: readonly StatusSource[];
 }
 
-/** Explains a service or an instance, by its name. */
+/** Implements `why`: explains the service, instance or connection with the given name. */
 export async function explainByName(
   context: MembersContext,
   name: string,
@@ -87,7 +85,7 @@ export async function explainByName(
   return { ...explained, lines: [...explained.lines, ...more], fix: missing[0].fix };
 }
 
-/** Returns what an instance that is not ready leads to in other services, and is not ready there. */
+/** Returns the instances of other services that an unready instance depends on and that are not ready either. */
 function awaitedElsewhere(
   subject: Subject,
   found: FoundElsewhere,
@@ -103,7 +101,10 @@ function awaitedElsewhere(
   });
 }
 
-/** Whether a problem of a vertex is one of what an instance leads to. */
+/**
+ * Whether a problem concerns the subject: any problem for a service, or a problem of a direct dependency for an
+ * instance.
+ */
 function concerns({ where }: Problem, subject: Subject): boolean {
   if (subject.kind === "service") return true;
   const vertex = subject.state.graph?.spec.clout.vertexes.get(subject.instance.vertex);
@@ -119,7 +120,10 @@ async function eventsOf(
   return tellEvents(read, graph?.spec.serviceGeneration, eventsShown);
 }
 
-/** Reads the service that a name begins with; all of the namespace where there is none, as an instance of any may be meant. */
+/**
+ * Reads the service that the name starts with. If there is none, reads the whole namespace, because the name may be an
+ * instance.
+ */
 async function readMeant(
   context: MembersContext,
   name: string,
@@ -130,7 +134,7 @@ async function readMeant(
   return named.length > 0 ? named : await readServices(context, { namespace });
 }
 
-/** Whether an instance is on a host that does not live, or that is to be free of it. */
+/** Whether an instance's host is down or drained. */
 async function isToMove(
   { store }: MembersContext,
   { state, instance: { host } }: Subject & { kind: "instance" },
@@ -139,7 +143,9 @@ async function isToMove(
   return (await store.wanted(host).listed())?.spec.drained ?? false;
 }
 
-/** Explains why an instance that is wanted is nowhere; nothing where the name is not that of one. */
+/**
+ * Explains an instance that could not be placed. Returns `undefined` if the name does not refer to such an instance.
+ */
 async function explainPlaceless(
   name: string,
   states: readonly ServiceState[],

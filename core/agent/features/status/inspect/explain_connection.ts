@@ -11,14 +11,13 @@ import { type Link, placeOf, wire, type Wiring } from "../../../services/state/w
 import { causes, type Chain } from "./causes.ts";
 import type { Explanation } from "./views.ts";
 
-/** A relationship between two instances, by its name. */
 export interface NamedConnection {
   readonly state: ServiceState;
   readonly wiring: Wiring;
   readonly link: Link;
 }
 
-/** Finds what `connection list` calls `web-0.connection.0`, also as `shop/web-0.connection`; nothing where the name is of no such thing. */
+/** Finds a connection by its name in `connection list`, such as `web-0.connection.0` or `shop/web-0.connection`. */
 export function findConnection(
   name: string,
   states: readonly ServiceState[],
@@ -33,12 +32,12 @@ export function findConnection(
   return undefined;
 }
 
-/** Whether a person means the relationship of this id: `shop/web-0.connection` is `web-0.connection.0` of service "shop". */
+/** Whether a name refers to the connection `id`. The service prefix and the suffix `.0` are optional. */
 export function isNamedSo(name: string, { service }: ServiceRef, id: string): boolean {
   return [id, `${service}/${id}`].some((each) => each === name || each === `${name}.0`);
 }
 
-/** Explains where a relationship leads, and why it is as it is. */
+/** Explains a connection: its target, and the root cause if the connection is not ready. */
 export function explainConnection(
   { state, wiring, link }: NamedConnection,
   events: Explanation["events"],
@@ -63,7 +62,7 @@ export function explainConnection(
   };
 }
 
-/** Follows what an instance uses and does not get to its cause: it may be ready all the same. */
+/** Explains an unavailable dependency of an instance, even if the instance itself is ready. */
 export function lacksOf(
   state: ServiceState,
   wiring: Wiring,
@@ -79,7 +78,10 @@ export function lacksOf(
   return { lines: [where, ...lines], fix };
 }
 
-/** Names a relationship that has failed although its target is ready: an instance that needs a value of it cannot start. */
+/**
+ * Reports a failed relationship whose target is ready. An instance that needs a value from that relationship cannot
+ * start.
+ */
 function failingOf(
   state: ServiceState,
   wiring: Wiring,

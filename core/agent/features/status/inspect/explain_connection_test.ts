@@ -18,7 +18,7 @@ function instance(id: string, host: string): Instance {
 
 const ready = { phase: "ready", since: "noon", epoch: 1, revision: 1, attributes: {} };
 
-/** The client on host `a`, and the web server that it is connected to on host `b`. */
+/** Returns a service with a client on host `a` that connects to a web server on host `b`. */
 function state(
   { web = {}, connection = {}, isAway = false }: {
     readonly web?: Partial<ObservedItem>;
@@ -54,7 +54,7 @@ function view(parts: Parameters<typeof state>[0]) {
   return [phase, since, why];
 }
 
-Deno.test("viewConnections() has a connection be as its target is, and says why", () => {
+Deno.test("viewConnections() gives a connection its target's phase and the reason for that phase", () => {
   assert.deepEqual(view({}), ["ready", "noon", undefined]);
   const web = { phase: "starting", since: "one", why: "Its health check fails" };
   assert.deepEqual(view({ web }), [
@@ -75,7 +75,7 @@ Deno.test("viewConnections() has a connection be as its target is, and says why"
   ]);
 });
 
-Deno.test("explainConnection() says where a connection leads, and follows its target to the cause", () => {
+Deno.test("explainConnection() names the connection's target and the root cause of the target's status", () => {
   for (const name of ["client-0.connection.0", "hello/client-0.connection"]) {
     const { lines, phase, fix } = explainConnection(
       findConnection(name, [state({ isAway: true })])!,
@@ -95,7 +95,7 @@ Deno.test("explainConnection() says where a connection leads, and follows its ta
   );
 });
 
-Deno.test("explain() says of what waits that a relationship of its own fails", () => {
+Deno.test("explain() reports the failed relationship of a pending instance", () => {
   const failing = state({ connection: { phase: "failed", why: "web-0 reserves no port" } });
   (failing.observed.get("a")!.items as unknown[]).shift();
   const { lines, fix } = explain(findSubject("hello/client-0", [failing]), []);
@@ -105,7 +105,7 @@ Deno.test("explain() says of what waits that a relationship of its own fails", (
   ]);
 });
 
-Deno.test("explain() says of what is ready that what it uses is not", () => {
+Deno.test("explain() reports an unready dependency of a ready instance", () => {
   const linesOf = (parts: Parameters<typeof state>[0]) =>
     explain(findSubject("hello/client-0", [state(parts)]), []).lines;
   assert.deepEqual(linesOf({}), ["client-0 is ready"]);
@@ -116,7 +116,7 @@ Deno.test("explain() says of what is ready that what it uses is not", () => {
   ]);
 });
 
-Deno.test("explainConnection() does not propose another host for a port whose program has data", () => {
+Deno.test("explainConnection() does not suggest another host for a port whose program has local data", () => {
   const lost = state({ isAway: true });
   const port = instance("http-0", "b");
   (lost.instances as Instance[]).push(port);
@@ -128,7 +128,7 @@ Deno.test("explainConnection() does not propose another host for a port whose pr
   assert.match(fix!, /^Start host "b": web-0 then continues/);
 });
 
-Deno.test("findSubject() says where the names of connections are, for a name like theirs", () => {
+Deno.test("findSubject() suggests `connection list` for an unknown name that looks like a connection", () => {
   assert.throws(
     () => findSubject("hello/client-0.watch.7", [state({})]),
     ({ problem }) => problem.fix.includes("connection list -o wide"),

@@ -42,7 +42,7 @@ interface Parts {
   readonly isDeleting?: boolean;
 }
 
-/** A service of these instances, with what their hosts have written. */
+/** Returns a service with these instances and the status that each host reported. */
 function service(
   instances: readonly Instance[],
   observed: Readonly<Record<string, ObservedItem>>,
@@ -90,7 +90,7 @@ const moving = [
   web({ host: "bravo", epoch: 2 }),
 ];
 
-Deno.test("explain() follows what is to go to the copy that it serves for, and advises no deletion", () => {
+Deno.test("explain() follows a moving instance to its unready replacement, and does not suggest deletion", () => {
   const state = service(moving, {
     alpha: seen("ready"),
     bravo: seen("starting", {
@@ -109,7 +109,7 @@ Deno.test("explain() follows what is to go to the copy that it serves for, and a
   );
 });
 
-Deno.test("explain() leaves a living host to remove what is to go, whatever its copy elsewhere does", () => {
+Deno.test("explain() lets a live host remove an old instance, regardless of the replacement's status", () => {
   const state = service(moving, {
     alpha: seen("failed", { why: "Cannot stop it" }),
     bravo: seen("ready", { epoch: 2, why: "never said of the other" }),
@@ -121,7 +121,7 @@ Deno.test("explain() leaves a living host to remove what is to go, whatever its 
   assert.match(why("shop", isWell).fix!, /^Wait: host "alpha" removes it automatically/);
 });
 
-Deno.test("explain() says nothing else than the phase", () => {
+Deno.test("the first line of an explanation agrees with the service's phase", () => {
   const ready = service([web({})], { alpha: seen("ready") });
   assert.match(why("shop", ready).lines[0], /is up to date: all instances are ready$/);
   const observed = new Map([["alpha", { acted: 1, items: [seen("ready")], removed: [] }]]);
@@ -132,7 +132,7 @@ Deno.test("explain() says nothing else than the phase", () => {
   assert.match(why("shop", lost).lines[0], /^1 of 1 instances of "team-a\/shop" are not ready$/);
 });
 
-Deno.test("explain() tells how a deletion ends that waits for a host which is dead", () => {
+Deno.test("explain() suggests --forget for a deletion that waits for a dead host", () => {
   const state = service([web({ want: "absent" })], { alpha: seen("ready") }, {
     away: ["alpha"],
     isDeleting: true,
@@ -143,7 +143,7 @@ Deno.test("explain() tells how a deletion ends that waits for a host which is de
   );
 });
 
-Deno.test("explain() tells which limits a host does not enforce", () => {
+Deno.test("explain() lists resource limits that the host does not enforce", () => {
   const attributes = { idle_limits: { memory_limit: "systemd does not run there" } };
   const { lines } = why("shop/web-0", service([web({})], { alpha: seen("ready", { attributes }) }));
   assert.deepEqual(lines.slice(1), [
@@ -151,7 +151,7 @@ Deno.test("explain() tells which limits a host does not enforce", () => {
   ]);
 });
 
-Deno.test("explain() tells what a container writes for nothing", () => {
+Deno.test("explain() warns of container volumes whose data is lost at each restart", () => {
   const attributes = { unkept: ["/data"] };
   const state = service([web({})], { alpha: seen("ready", { attributes }) });
   assert.match(
@@ -164,7 +164,7 @@ Deno.test("explain() tells what a container writes for nothing", () => {
   );
 });
 
-Deno.test("explain() advises to wait where something only waits", () => {
+Deno.test("explain() suggests waiting for an instance that is pending or queued for an update", () => {
   const fix = (item: ObservedItem) => why("shop/web-0", service([web({})], { alpha: item })).fix;
   assert.match(fix(seen("pending", { why: "it waits" }))!, /^Wait: the agent starts it/);
   assert.match(
@@ -173,7 +173,7 @@ Deno.test("explain() advises to wait where something only waits", () => {
   );
 });
 
-Deno.test("explain() tells how an exclusive instance is had at once whose last host is silent", () => {
+Deno.test("explain() suggests `host lost` for an exclusive instance whose previous host is unreachable", () => {
   const before = web({ vertex: "single", want: "absent" });
   const item = seen("pending", {
     epoch: 2,
@@ -186,13 +186,13 @@ Deno.test("explain() tells how an exclusive instance is had at once whose last h
   assert.match(fix([])!, /^Wait/);
 });
 
-Deno.test("explain() says how to start again what is not started any more", () => {
+Deno.test("explain() suggests a restart command for an instance that reached its restart limit", () => {
   const fix = "Fix what its log reports, then: khutulun service restart team-a/shop web-0";
   const item = seen("failed", { why: "its policy says so", code: "AGENT_RESTART_LIMIT", fix });
   assert.equal(why("web-0", service([web({})], { alpha: item })).fix, fix);
 });
 
-Deno.test("explain() advises by what is known of a failure, not by what a program says of it", () => {
+Deno.test("explain() chooses the fix by problem code, not by the text of the program's output", () => {
   for (
     const said of [
       "the replica is not on the host yet",
@@ -208,7 +208,7 @@ Deno.test("explain() advises by what is known of a failure, not by what a progra
   }
 });
 
-Deno.test("explain() says of an instance too why no host takes it, and only of that one", () => {
+Deno.test("explain() shows only the placement failure of the requested instance", () => {
   const state = service([web({})], { alpha: seen("ready") }, { away: ["alpha"] });
   const refused = ["web-0", "db-0"].map((id) =>
     problem("PLAN_REFUSED", {

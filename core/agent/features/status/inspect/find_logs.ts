@@ -17,7 +17,7 @@ import { placeIn } from "./log_place.ts";
 
 const logLinesDefault = 100;
 
-/** Returns the commands that show the logs of an instance, or of all that a service has. */
+/** Returns the commands that print the logs of one instance, or of all instances of a service. */
 export async function findLogs(
   context: EngineContext,
   ref: ServiceRef,
@@ -60,13 +60,13 @@ export async function findLogs(
   ];
 }
 
-/** Returns up to where a log was read; nothing where it is to be shown as at first. */
+/** Returns the position at which to resume a log, or `undefined` if the log has not been read before. */
 function readUntil(after: LogPlaces, name: string): LogPlace | undefined {
   const place = placeIn(after, name);
   return "atUs" in place && place.atUs <= 0 ? undefined : place;
 }
 
-/** Asks for all lines after a place in a log. In a file, the place alone decides, not the time. */
+/** Returns plugin options that request all lines after a position. Log files resume by byte offset instead. */
 function sincePlace(
   place: LogPlace | undefined,
   { sinceMs = 0 }: { readonly sinceMs?: number },

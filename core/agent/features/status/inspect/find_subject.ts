@@ -2,14 +2,14 @@ import { didYouMean, fail } from "../../../../base/mod.ts";
 import { type Instance, partsOfInstanceId } from "../../../../plan/mod.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 
-/** What a name stands for. */
+/** The service or instance that `why` explains. */
 export type Subject =
   | { readonly kind: "service"; readonly state: ServiceState }
   | { readonly kind: "instance"; readonly state: ServiceState; readonly instance: Instance };
 
 /**
- * Finds what a name means among services: a service (`shop`), an instance (`shop/web-0`, or `web-0` where only one service
- * has it), or a node (`shop/web`, which is its first instance).
+ * Resolves a name to a service (`shop`), an instance (`shop/web-0`, or `web-0` if unique), or a node's first instance
+ * (`shop/web`).
  */
 export function findSubject(name: string, states: readonly ServiceState[]): Subject {
   const slash = name.indexOf("/");
@@ -33,7 +33,7 @@ export function findSubject(name: string, states: readonly ServiceState[]): Subj
       fix: `Write "${[...services][0]}/${name}"`,
     });
   }
-  // What is still to go of it on another host is meant only where nothing else is.
+  // Prefer the current instance to a previous instance that awaits removal on another host.
   const [first] = found;
   if (first) {
     return found.find((each) => each.kind === "instance" && each.instance.want !== "absent") ??

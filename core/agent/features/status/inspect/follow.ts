@@ -21,7 +21,7 @@ import { waitingForOthers } from "../../../services/state/waiting.ts";
 import { whyNotReady } from "../../../services/state/why_not_ready.ts";
 import { newsElsewhere, seenElsewhere } from "./news_elsewhere.ts";
 
-/** How often the state is read for what other hosts did; this host's own doing is told at once. */
+/** Progress on other hosts is polled from shared storage. Local progress arrives immediately through the bus. */
 const readEveryMs = 2_000;
 
 interface Reconciler {
@@ -29,8 +29,8 @@ interface Reconciler {
 }
 
 /**
- * Yields how a generation of a service goes, until it is settled or has failed. A newer generation takes its place: who
- * waits for one that was replaced waits for what replaced it.
+ * Yields the progress of a generation until it settles or fails. If a newer generation replaces it, follows that
+ * generation.
  */
 export async function* follow(
   context: EngineContext,
@@ -44,7 +44,7 @@ export async function* follow(
   }
 }
 
-/** Yields a warning for each node that loses what it writes. The volumes of an image are known only after its pull. */
+/** Yields a warning for each image volume that is not persisted. An image's volumes are known only after the pull. */
 async function* losses(
   context: EngineContext,
   ref: ServiceRef,
@@ -128,7 +128,7 @@ async function* tick(context: EngineContext, signal: AbortSignal): AsyncIterable
   }
 }
 
-/** Returns the end of the story where the state already tells it. */
+/** Returns the final progress event if the stored state shows that the generation has settled or failed. */
 function endOf(
   context: EngineContext,
   state: ServiceState,
@@ -176,9 +176,8 @@ function endOf(
 }
 
 /**
- * Returns what failed on another host in this generation or a newer one. Where the service may still become again what it was,
- * nothing is said of it yet: that is the end which is told then. What
- * fails here is told by who saw it fail.
+ * Returns a failure on another host in this or a newer generation. Skips failures that trigger a rollback, because the
+ * rollback is reported instead. The local reconciler reports local failures.
  */
 function failedElsewhere(
   state: ServiceState,
@@ -204,7 +203,7 @@ function failedElsewhere(
   return undefined;
 }
 
-/** Whether the host of an instance that failed takes the change back because of it. */
+/** Whether the failure of this instance makes its host roll back the change. */
 function isTakenBack(state: ServiceState, instance: Instance): boolean {
   const { clout } = state.graph!.spec;
   const nodeOf = ({ vertex }: Instance) => clout.vertexes.get(vertex)?.name;

@@ -10,8 +10,8 @@ const lookMsMax = 10_000;
 const properties = "Id,LoadState,ActiveState,FragmentPath,MainPID,ActiveEnterTimestamp";
 
 /**
- * Returns what runs on this host under a name and is nobody's service: a systemd unit, or else a podman container that was started by
- * hand. Whether it can be adopted is for its plugin to say.
+ * Finds a running systemd unit, or else a podman container, by name for `adopt`. The plugin decides whether it can be
+ * adopted.
  */
 export async function findService(parts: Parts, name: string): Promise<FoundService> {
   const what = `Cannot adopt "${name}"`;
@@ -63,15 +63,15 @@ async function showUnit(
   return { Id: unit, ...Object.fromEntries(facts) };
 }
 
-/** Reads `@1766591000`. */
+/** Converts a systemd timestamp such as `@1766591000` to RFC 3339. */
 function timeOf(text = ""): string {
   return new Date(Number(text.replace("@", "")) * 1_000).toISOString();
 }
 
-/** Returns the package of the distribution that a unit's file came with; nothing for a unit that was written by hand. */
+/** Returns the OS package that owns a unit file, or `undefined` if no package does. */
 async function packageOf({ processes }: Parts, path: string): Promise<string | undefined> {
   if (path === "") return undefined;
-  // Packages may still name the file as it was before /lib became a part of /usr.
+  // Packages may still list the file under /lib, its path before the /usr merge.
   for (const each of new Set([path, path.replace(/^\/usr\/lib\//, "/lib/")])) {
     for (const argv of [["dpkg-query", "--search", each], ["rpm", "-qf", "--qf=%{NAME}: ", each]]) {
       const { exit, stdout } = await processes.run({ argv, timeoutMs: lookMsMax })
@@ -101,15 +101,14 @@ async function findContainer(parts: Parts, name: string): Promise<FoundService |
 
 type PortParts = Pick<EngineContext, "files" | "processes">;
 
-/** Programs that ask others by UDP have such a port for each question, as the kernel gives it (ip_local_port_range). */
+/** Start of the ephemeral port range (ip_local_port_range). UDP sockets in this range belong to clients. */
 const firstPassingPort = 32_768;
 
-/** Returns the ports that the processes of a unit listen on: `tcp/80`. */
 async function portsOfUnit(parts: PortParts, unit: string): Promise<readonly string[]> {
   return await portsIn(parts, (group) => `${group}/`.includes(`/${unit}/`));
 }
 
-/** Returns the ports of its host on which a container is reached. */
+/** Returns the host ports on which a container is reachable, such as `tcp/80`. */
 async function portsOfContainer(
   parts: PortParts,
   { Id: id, NetworkSettings: { Ports: published } }: {

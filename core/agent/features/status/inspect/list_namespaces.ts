@@ -1,7 +1,6 @@
 import type { PackageRef, Store } from "../../../../store/mod.ts";
 import type { NamespaceView } from "./views.ts";
 
-/** Returns the namespaces, with how much is in each. */
 export async function listNamespaces(store: Store): Promise<NamespaceView[]> {
   const views: NamespaceView[] = [];
   for (const name of await store.namespaces()) {

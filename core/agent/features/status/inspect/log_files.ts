@@ -3,12 +3,12 @@ import type { AttachCommand } from "../../../runtime/members/attach.ts";
 
 const newline = 0x0a;
 const partBytes = 64 * 1024;
-/** So much of a file is looked through for its last lines. */
+/** The maximum number of bytes that are scanned backwards to find a file's last lines. */
 const lookedThroughBytesMax = 64 * 1024 * 1024;
 
 /**
- * Where a log is shown by `tail`, it is a file: then the command begins at a byte that is known, so that places in it are too.
- * That is the place up to which it was read, or else the last `lines` lines.
+ * Rewrites a `tail` command to start at a known byte offset, so that clients can resume the log. The offset is the
+ * client's last position, or else the start of the last `lines` lines.
  */
 export async function fromPlaceInFile(
   files: Pick<Files, "readPart" | "stat">,
@@ -20,7 +20,7 @@ export async function fromPlaceInFile(
   if (argv[0] !== "tail" || argv.at(-2) !== "--" || command.lines) return command;
   const sizeBytes = (await files.stat(path))?.sizeBytes ?? 0;
   const after = log?.after && "bytes" in log.after ? log.after.bytes : undefined;
-  // A file that is shorter now was replaced; of one that was not there, nothing was read.
+  // Start at 0 if the file has shrunk (it was rotated), or if it did not exist at the previous read.
   const fromBytes = after !== undefined
     ? after > sizeBytes ? 0 : after
     : log?.after
@@ -34,7 +34,7 @@ export async function fromPlaceInFile(
   };
 }
 
-/** Returns where the last lines of a file begin. */
+/** Returns the byte offset at which a file's last `lines` lines start. */
 async function startOfLast(
   files: Pick<Files, "readPart">,
   path: string,
@@ -43,7 +43,7 @@ async function startOfLast(
 ): Promise<number> {
   if (lines === 0) return sizeBytes;
   let left = lines;
-  // What ends the last line begins none.
+  // Skip the final newline, which does not start a line.
   for (let end = sizeBytes - 1; end > 0;) {
     const from = Math.max(0, end - partBytes);
     const part = await files.readPart(path, from, end - from);

@@ -3,7 +3,7 @@ import type { FileInfo } from "../../../../ports/mod.ts";
 import type { LogPlace } from "../../../runtime/members/attach.ts";
 import { fromPlaceInFile } from "./log_files.ts";
 
-/** Shows a log that holds this text, as `tail` is asked to, and returns what the command prints. */
+/** Runs the rewritten `tail` command on a log with this text, and returns the output. */
 async function shown(text: string, lines: number, after?: LogPlace): Promise<string> {
   const bytes = new TextEncoder().encode(text);
   const files = {
@@ -20,7 +20,7 @@ async function shown(text: string, lines: number, after?: LogPlace): Promise<str
   return new TextDecoder().decode(bytes.slice(fromBytes));
 }
 
-Deno.test("a log that is a file is shown from its last lines on, or from where it was read", async () => {
+Deno.test("a log file is shown from its last lines, or from the client's previous position", async () => {
   const long = "ä".repeat(100_000);
   assert.equal(await shown("a\nb\nc\n", 2), "b\nc\n");
   assert.equal(await shown("a\nb\nc", 2), "b\nc");
@@ -34,7 +34,7 @@ Deno.test("a log that is a file is shown from its last lines on, or from where i
   assert.equal(await shown("a\nb\n", 1, { atUs: 1, lines: 0 }), "a\nb\n", "it was not there");
 });
 
-Deno.test("a log that is shown by another command stays as its plugin says", async () => {
+Deno.test("a log command other than `tail` is not rewritten", async () => {
   const files = { stat: () => assert.fail(), readPart: () => assert.fail() };
   const command = { instance: "web-0", argv: ["journalctl", "--", "x"], env: {} };
   assert.equal(await fromPlaceInFile(files, command, 1), command);

@@ -1,11 +1,11 @@
 import type { LogPlace, LogPlaces } from "../../../runtime/members/attach.ts";
 
-/** Clocks of hosts differ by a little: of a log that is new, lines are read from so long before the others were known. */
+/** Allowance for clock skew: a new log is read from this long before the newest line that the client has seen. */
 const disorderUs = 2_000_000;
 
 /**
- * Returns up to where a log was read; at 0 where it is to be shown as at first, since its instance had not spoken. One that is not
- * among those that were told is new: all that it said since then counts.
+ * Returns the position at which to resume a log. Position 0 means that the log was empty at the previous read. A log
+ * that the client has not seen resumes at the time of the client's newest line.
  */
 export function placeIn({ newestUs, of, isCut }: LogPlaces, name: string): LogPlace {
   const sinceUs = newestUs - (isCut ? 0 : disorderUs);

@@ -3,10 +3,9 @@ import { phaseText } from "../../../runtime/context/event_text.ts";
 import type { Progress } from "../../../runtime/context/progress.ts";
 import { observedHere, phaseOf, type ServiceState } from "../../../services/state/service_state.ts";
 
-/** What a host has written of an instance: a new phase, or the same one begun anew, is news. */
+/** A fingerprint of each remote instance's status. It changes with the phase, the current step, or a restart. */
 type Seen = ReadonlyMap<string, string>;
 
-/** Returns what other hosts have seen of a service's instances, for `newsElsewhere` to compare with later. */
 export function seenElsewhere(state: ServiceState, self: string): Seen {
   const seen = new Map<string, string>();
   for (const { id, host, epoch } of state.instances) {
@@ -20,8 +19,8 @@ export function seenElsewhere(state: ServiceState, self: string): Seen {
 }
 
 /**
- * Returns what has become of instances on other hosts since `before`, in the order of the instances. What fails as it was before
- * this generation, on a host that has not acted on it yet, is no news of it.
+ * Returns progress events for remote instances whose status changed since `before`. Ignores failures on hosts that have
+ * not applied this generation yet, because those failures predate it.
  */
 export function newsElsewhere(
   before: Seen,

@@ -5,7 +5,6 @@ import type { EventFilter } from "./views.ts";
 
 const eventsDefault = 100;
 
-/** Returns the events that a filter lets through. */
 export async function readEvents(
   context: MembersContext,
   filter: EventFilter,
@@ -13,12 +12,11 @@ export async function readEvents(
   const { ref, item, after, limit = eventsDefault } = filter;
   const found = (await context.store.events.read({ ref, item, after, limit }))
     .filter((each) => isWanted(each, filter));
-  // One that is gone still has its events; a name that was mistyped has nothing.
+  // A deleted service still has events, so a name without events is probably mistyped.
   if (ref && found.length === 0 && after === undefined) await readNamedServices(context, ref);
   return found;
 }
 
-/** Whether a filter lets an event through. */
 export function isWanted(event: StateEvent, { ref, namespace, item }: EventFilter): boolean {
   if (ref && (event.namespace !== ref.namespace || event.service !== ref.service)) return false;
   if (namespace !== undefined && event.namespace !== namespace) return false;

@@ -19,7 +19,6 @@ import { wire } from "../../../services/state/wiring.ts";
 import { readConnections } from "./connections_elsewhere.ts";
 import type { ServiceDetail } from "./views.ts";
 
-/** Returns all that is known of one service. */
 export async function showService(context: EngineContext, ref: ServiceRef): Promise<ServiceDetail> {
   const { store, membership } = context;
   const state = await requireService(store, ref, membership);
@@ -43,13 +42,13 @@ export async function showService(context: EngineContext, ref: ServiceRef): Prom
   };
 }
 
-/** Returns a service's outputs as far as they are known. */
+/** Returns the outputs of a service that already have a value. */
 export async function readOutputs(context: EngineContext, ref: ServiceRef): Promise<JsonObject> {
   const state = await requireService(context.store, ref, context.membership);
   return (await outputsOf(context, state)).outputs;
 }
 
-/** Returns the instances of services, with what each has made on its host. */
+/** Returns the instances of services, each with the resources that it has created on its host. */
 export async function showInstances(
   context: EngineContext,
   states: readonly ServiceState[],
@@ -69,13 +68,12 @@ async function outputsOf(context: EngineContext, state: ServiceState) {
   return { outputs, waiting, problems: [...problems, ...checkFilters(snapshot, state)] };
 }
 
-/** Returns a service's outputs as far as they are known; those that never will be are problems. */
+/** Evaluates a service's outputs. Outputs that can never have a value are returned as problems. */
 function evaluateOutputs(
   snapshot: ServiceSnapshot,
   state: ServiceState,
 ): {
   readonly outputs: JsonObject;
-  /** What those without a value yet wait for, by name. */
   readonly waiting: Readonly<Record<string, string>>;
   readonly problems: readonly Problem[];
 } {

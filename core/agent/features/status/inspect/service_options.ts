@@ -7,9 +7,7 @@ import type { ServiceInput, ServiceOptions } from "./views.ts";
 
 type Context = Pick<ServicesContext, "store" | "membership" | "profiles" | "language">;
 
-/**
- * Returns what can be changed about a service without another template. Inputs name secrets: none has the value of one.
- */
+/** Returns the inputs and scalable nodes of a service. Inputs contain only the names of secrets, never their values. */
 export async function readOptions(context: Context, ref: ServiceRef): Promise<ServiceOptions> {
   const state = await requireService(context.store, ref, context.membership);
   return { inputs: await readInputs(context, state), scalable: scalableIn(state) };

@@ -4,8 +4,8 @@ import type { EventType } from "../../../runtime/context/happenings.ts";
 import type { ToldEvent } from "./views.ts";
 
 /**
- * Returns the last different events, each once and where it was last, with how often it was there and since when. How instances
- * were in an earlier request than the one that is made true is left out: it says nothing of them as they are.
+ * Merges duplicate events into their last occurrence, with a count and the time of the first. Omits instance events of
+ * other requests than `request`, because they do not describe the current instances.
  */
 export function tellEvents(
   events: readonly StateEvent[],
@@ -14,13 +14,13 @@ export function tellEvents(
 ): readonly ToldEvent[] {
   const told = new Map<string, ToldEvent>();
   for (const event of events) {
-    if ((event.type as EventType) === "deleted") told.clear(); // what follows is of another service of that name
+    if ((event.type as EventType) === "deleted") told.clear(); // later events belong to a new service with the same name
     const of = event.data?.request;
     if (of !== undefined && request !== undefined && of !== request) continue;
     const { type, item, message, data } = event;
     const key = JSON.stringify([type, item, data?.generation, withoutCounts(message)]);
     const before = told.get(key);
-    told.delete(key); // so that it comes after those that were there since
+    told.delete(key); // moves the key to the end of the map
     told.set(
       key,
       before

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { StateEvent } from "../../../../store/mod.ts";
 import { tellEvents } from "./tell_events.ts";
 
-/** `3 failed no database`: at 3, in request 1 unless told. */
+/** Parses `TIME TYPE MESSAGE`, such as `3 failed no database`. The event belongs to request 1 by default. */
 function event(text: string, data: StateEvent["data"] = { request: 1 }): StateEvent {
   const [at, type, ...words] = text.split(" ");
   return { id: at, at, host: "alpha", item: "web-0", type, message: words.join(" "), data };
@@ -14,7 +14,7 @@ function told(events: readonly StateEvent[], request = 1, eventsMax = 10): strin
   );
 }
 
-Deno.test("tellEvents() tells each event once, with how often it was there and since when", () => {
+Deno.test("duplicate events are merged, with a count and the time of the first occurrence", () => {
   const events = [
     event("1 failed no database (3 times)"),
     event("2 restarted again"),
@@ -30,7 +30,7 @@ Deno.test("tellEvents() tells each event once, with how often it was there and s
   assert.deepEqual(told(events, 1, 1), ["5 failed no database (9 times) 3 since 1"]);
 });
 
-Deno.test("tellEvents() leaves out how instances were in an earlier request, or in an earlier service of the name", () => {
+Deno.test("events of an earlier request, or of a deleted service with the same name, are omitted", () => {
   const events = [
     event("1 deployed one", { generation: 1 }),
     event("2 failed no database"),

@@ -19,15 +19,14 @@ import {
 import { hasData } from "../../../services/state/why_not_ready.ts";
 import { placeOf, wire } from "../../../services/state/wiring.ts";
 
-/** Returns what an instance's own host has seen of it: of another copy, another host tells. */
+/** Returns the status that the instance's own host reported, ignoring instances with the same id on other hosts. */
 export function seenThere({ observed }: ServiceState, { id, host, epoch }: Instance) {
   return observed.get(host)?.items.find((each) => each.id === id && each.epoch >= epoch);
 }
 
-/** What a host has seen of an instance that is not as wanted. */
 type Seen = Pick<ObservedItem, "why" | "code" | "fix">;
 
-/** Says what state an instance is in, and how to fix it. */
+/** Describes an instance's status in one line, and suggests a fix. */
 export function tell(
   state: ServiceState,
   instance: Instance,
@@ -78,7 +77,7 @@ export function tell(
   };
 }
 
-/** Returns the program that a port or a directory stays with, if that program has data on their host. */
+/** For a port or directory, returns the instance that uses it, if that instance has data on the same host. */
 function userWithData(state: ServiceState, instance: Instance): Instance | undefined {
   const clout = state.graph?.spec.clout;
   const vertex = clout?.vertexes.get(instance.vertex);
@@ -88,13 +87,13 @@ function userWithData(state: ServiceState, instance: Instance): Instance | undef
   )?.source;
 }
 
-/** Whether all that a host has of a service is on each host, so that no other takes it over. */
+/** Whether the service has only per-host instances on this host, which never fail over. */
 function isOfHost({ graph, instances }: ServiceState, host: string): boolean {
   return graph !== undefined &&
     !failoverCandidates(graph.spec.clout, instances).some((each) => each.host === host);
 }
 
-/** Says who has stopped an instance, and how it is started again. */
+/** Describes who stopped an instance, and how to start it again. */
 export function tellStopped(
   state: ServiceState,
   instance: Instance,
@@ -114,7 +113,7 @@ export function tellStopped(
   };
 }
 
-/** Returns how what was stopped is started again: these instances, or all of a service. */
+/** Returns the command that starts the given instances, or the whole service if none are given. */
 export function startFix({ ref }: ServiceState, ...instances: readonly string[]): string {
   return `To start ${instances.length === 1 ? "it" : "all of it"} again: khutulun service start ${
     [formatServiceRef(ref), ...instances].join(" ")
@@ -168,7 +167,7 @@ function fixOf(
   if (whyOutdated(state, instance) !== undefined) {
     return `Wait for its turn. To see why the others are not done: khutulun why ${service}`;
   }
-  // What only waits for something else is neither mended nor helped by another deploy.
+  // A pending instance only waits for a dependency, so another deploy would not help.
   if (phase === "pending") {
     const silent = silentPredecessor(state, instance);
     if (silent === undefined) return "Wait: the agent starts it as soon as that has changed";
@@ -187,7 +186,7 @@ function fixOf(
       "deploy it again";
 }
 
-/** Returns the host that does not live, and may still run what must never run twice. */
+/** Returns an unreachable host that may still run the previous instance of an exclusive node. */
 function silentPredecessor(state: ServiceState, instance: Instance): string | undefined {
   if (!state.graph || !isExclusive(state.graph.spec.clout, instance)) return undefined;
   return state.instances.find((each) =>
@@ -199,7 +198,10 @@ function isMissingData({ code }: Seen): boolean {
   return code === "AGENT_DATA_MISSING";
 }
 
-/** Whether an instance has moved away from a host that cannot remove it now: it keeps the service from nothing. */
+/**
+ * Whether an instance has moved away from a host that is down and awaits removal there. This does not block the
+ * service.
+ */
 export function isLeftBehind(state: ServiceState, instance: Instance): boolean {
   return instance.want === "absent" && !state.asked?.spec.deleting &&
     state.away.has(instance.host) && !isAsWanted(state, instance);

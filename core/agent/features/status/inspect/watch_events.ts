@@ -1,18 +1,20 @@
 import type { StateEvent } from "../../../../store/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 
-/** How soon what other hosts write is seen where none of them says anything. */
+/** The interval for polling other hosts' events if no gossip notification arrives. */
 const lookEveryMs = 2_000;
-/** How many may have come since a reader was here last. */
+/** The maximum number of missed events that are replayed when a client resumes. */
 const missedMax = 1_000;
-/** Events of other hosts are seen a little later than they happen, and clocks differ: so old ones may not have been told before the last. */
+/**
+ * Remote events arrive late and clocks differ, so a client may have missed events this much older than its last event.
+ */
 const lateMsMax = lookEveryMs + 1_000;
 
 /**
- * Yields the events of all hosts as they happen, this host's at once and others' when they are seen in the state, until the
- * signal is given. While the state does not answer there are this host's alone; the others' come afterwards.
+ * Streams the events of all hosts until the signal aborts: local events immediately, and remote events by polling
+ * shared storage. During a storage outage, remote events are delayed until storage returns.
  *
- * @param after The last event that was seen before, by its id: those since then come first.
+ * @param after The id of the last event that the client received. Later events are replayed first.
  */
 export function watchEvents(
   context: EngineContext,
@@ -24,7 +26,7 @@ export function watchEvents(
   const stop = AbortSignal.any([signal, ended.signal]);
   const news = context.bus.stream<StateEvent | "look">((each) => {
     if (each.kind === "event") return isWanted(each.event) ? each.event : undefined;
-    // Who has something to tell of a service has often written events of it as well.
+    // A host that announces a service change has often written events too.
     return ["observed", "graph", "run", "reconcile"].includes(each.kind) ? "look" : undefined;
   }, stop);
   const tail = context.store.events.tail();
@@ -57,8 +59,8 @@ export function watchEvents(
 }
 
 /**
- * Returns the events after one, in the order of all hosts; the newest where that was too long ago. None is left out: those that other
- * hosts have written shortly before may have been told already.
+ * Returns the events after `id`, or the newest events if `id` is too old. Delivery is at least once: remote events from
+ * shortly before `id` are included, although the client may already have them.
  */
 async function eventsSince({ store }: EngineContext, id: string): Promise<StateEvent[]> {
   const events = await store.events.read({ limit: missedMax }).catch(() => []);

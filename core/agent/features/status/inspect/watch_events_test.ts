@@ -3,11 +3,11 @@ import type { StateEvent } from "../../../../store/mod.ts";
 import { Bus } from "../../../runtime/context/bus.ts";
 import { watchEvents } from "./watch_events.ts";
 
-/** An event of a host, so many milliseconds after the first. */
+/** Returns an event of a host at `afterMs` after the epoch. */
 const event = (host: string, number: number, afterMs: number) =>
   ({ id: `${host}-${number}`, host, at: new Date(afterMs).toISOString() }) as StateEvent;
 
-/** The events that a watcher has missed, sent first when it resumes after one. */
+/** Returns the ids of the events that are replayed to a client that resumes after the event `after`. */
 async function missed(events: readonly StateEvent[], after: string): Promise<string[]> {
   const context = {
     bus: new Bus(),
@@ -31,7 +31,7 @@ async function missed(events: readonly StateEvent[], after: string): Promise<str
   return found;
 }
 
-Deno.test("watchEvents() leaves out nothing after an event, also of hosts that were seen later or whose clocks are behind", async () => {
+Deno.test("watchEvents() replays all missed events, including late events and events from hosts with slow clocks", async () => {
   const events = [
     event("bravo", 1, 0),
     event("alpha", 1, 9_000),

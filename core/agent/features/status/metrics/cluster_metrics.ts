@@ -14,7 +14,10 @@ const states: readonly State[] = ["ready", "waits", "failed", "stopped", "moved"
 const phases = ["ready", "working", "degraded", "failed", "stopped", "deleting"];
 const liveness = ["alive", "suspect", "dead", "left"];
 
-/** Returns what runs on a host, by its id, and what is of the whole cluster: that is the same whichever agent tells it. */
+/**
+ * Returns the instance counts of the host with this id, and the cluster-wide metrics, which are the same on every
+ * agent.
+ */
 export function clusterMetrics(board: Board, host: string): MetricFamily[] {
   const { causes, hosts, services } = board;
   const here = hosts.findIndex(({ id, name }) => (id ?? name) === host);
@@ -55,7 +58,10 @@ export function clusterMetrics(board: Board, host: string): MetricFamily[] {
   ];
 }
 
-/** Returns two values for each service, for those that want them: the first by name, so that they stay the same ones. */
+/**
+ * Returns the optional per-service metrics. Services are sorted by name, so that the limit always keeps the same
+ * series.
+ */
 export function serviceMetrics({ services }: Pick<Board, "services">): MetricFamily[] {
   const told = services.map((each) => ({
     labels: { namespace: each.namespace ?? defaultNamespace, service: each.name },
@@ -85,7 +91,7 @@ export function serviceMetrics({ services }: Pick<Board, "services">): MetricFam
   ];
 }
 
-/** Returns the hosts of a service's copies that are in a state, as places in the board's hosts. */
+/** Returns one host index (into the overview's hosts) for each of the service's instances in this state. */
 function placesOf(service: BoardService, state: State): readonly number[] {
   return Object.values(service[state] ?? {}).flat();
 }

@@ -1,3 +1,4 @@
+/** Prometheus metrics: local metrics, cluster metrics from the overview, and the metrics of other features. */
 import { toProblem } from "../../../../base/mod.ts";
 import type { Gauges } from "../../../../ports/mod.ts";
 import type { StatusSource } from "../../../engine/feature.ts";
@@ -6,11 +7,11 @@ import type { MetricFamily } from "../../../runtime/context/metric_family.ts";
 import { type Board, clusterMetrics, serviceMetrics } from "./cluster_metrics.ts";
 import { ownMetrics } from "./own_metrics.ts";
 
-/** Whoever asks gives up after ten seconds by default, and would know nothing: the rest is told without what takes longer. */
+/** Prometheus times out after 10 s by default, so omit slow cluster metrics instead of failing the whole scrape. */
 const clusterMsMax = 5_000;
 
 export interface MetricsOptions {
-  /** With values for each service. */
+  /** Whether to include per-service metrics. */
   readonly services?: boolean;
 }
 
@@ -20,7 +21,7 @@ interface Parts {
   readonly sources: readonly StatusSource[];
 }
 
-/** Tells the metrics of this agent when it is asked for them. */
+/** Collects this agent's metrics for a scrape. */
 export class MetricsDesk {
   readonly #context: AgentContext;
   readonly #parts: Parts;

@@ -5,7 +5,7 @@ import { type MetricFamily, servicesMax } from "../../../runtime/context/metric_
 import { Counts, Durations } from "../../../runtime/context/tallies.ts";
 import { type Board, clusterMetrics, serviceMetrics } from "./cluster_metrics.ts";
 
-/** Returns the samples by what text has of them: `khutulun_instances{state="ready"}`. */
+/** Returns sample values keyed by series, such as `khutulun_instances{state="ready"}`. */
 function samplesOf(families: readonly MetricFamily[]): Record<string, number> {
   return Object.fromEntries(
     families.flatMap(({ name, samples }) =>
@@ -17,7 +17,7 @@ function samplesOf(families: readonly MetricFamily[]): Record<string, number> {
   );
 }
 
-Deno.test("an agent tells its metrics, and while the state is away those of its own", async () => {
+Deno.test("an agent exports all metrics, and only local metrics while shared storage is unreachable", async () => {
   const host = await SimulatedHost.seeded();
   const life = await host.start();
   await deployHello(host, life, { port: { port: 8_080, metrics: "/metrics" } });
@@ -58,7 +58,7 @@ Deno.test("an agent tells its metrics, and while the state is away those of its 
   await life.stop();
 });
 
-Deno.test("metrics do not wait for a state that hangs", async () => {
+Deno.test("a metrics scrape does not wait for shared storage that hangs", async () => {
   const host = await SimulatedHost.seeded();
   const life = await host.start();
   const lift = life.faults.add({ subject: /^\/state/, fault: { hang: true } });
@@ -69,7 +69,7 @@ Deno.test("metrics do not wait for a state that hangs", async () => {
   await life.stop();
 });
 
-Deno.test("Prometheus finds the ports whose nodes say that there are metrics, and the agents", async () => {
+Deno.test("service discovery returns the agents and the ports that declare a metrics path", async () => {
   const host = await SimulatedHost.seeded();
   const life = await host.start();
   const find = (kind: "services" | "agents") =>
@@ -98,7 +98,7 @@ Deno.test("Prometheus finds the ports whose nodes say that there are metrics, an
   await life.stop();
 });
 
-Deno.test("10,000 services have no more metrics than one, and values of their own only up to a bound", () => {
+Deno.test("10,000 services add no cluster series, and per-service series are capped", () => {
   const boardOf = (length: number): Board => ({
     hosts: [{ name: "a", address: "10.0.0.1" }],
     causes: [],
@@ -117,7 +117,7 @@ Deno.test("10,000 services have no more metrics than one, and values of their ow
   assert.equal(each["khutulun_services_left_out"], 10_000 - servicesMax);
 });
 
-Deno.test("Durations count each in its class and all above, and Counts keep to their bound", () => {
+Deno.test("histogram buckets are cumulative, and counters limit their number of labels", () => {
   const durations = new Durations([1, 10]);
   for (const each of [0.5, 1, 5, 100]) durations.add(each);
   assert.deepEqual([durations.totals(), durations.sumMs], [[2, 3, 4], 106.5]);

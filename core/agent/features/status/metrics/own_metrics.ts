@@ -9,7 +9,7 @@ import {
 import type { Durations, Tallies } from "../../../runtime/context/tallies.ts";
 import type { HostLoad } from "../../../runtime/members/host_load.ts";
 
-/** What an agent knows of itself and its host without asking the shared state. */
+/** The inputs of the local metrics. None requires shared storage. */
 export interface OwnFacts {
   readonly version: string;
   readonly isIsolated: boolean;
@@ -18,10 +18,10 @@ export interface OwnFacts {
   readonly gauges?: Pick<Gauges, "self">;
 }
 
-/** Results that a run of a job can have: all are told from the start, so that the first failure is an increase. */
+/** Every result is exported from the start, even at 0, so that Prometheus sees the first failure as an increase. */
 const jobResults = ["succeeded", "failed", "canceled", "interrupted"];
 
-/** Returns what one agent tells of its own: sums over all agents are those of the cluster. */
+/** Returns the metrics of this agent alone. Summing a counter over all agents gives the cluster total. */
 export function ownMetrics(facts: OwnFacts): MetricFamily[] {
   const { isIsolated, tallies, version } = facts;
   const { events, jobRuns } = tallies;
@@ -61,7 +61,7 @@ export function ownMetrics(facts: OwnFacts): MetricFamily[] {
   ];
 }
 
-/** The names that programs in all languages have for these. */
+/** The standard process metrics of Prometheus client libraries. */
 function processMetrics({ gauges }: OwnFacts): MetricFamily[] {
   if (gauges === undefined) return [];
   const { cpuSeconds, residentBytes, startedSeconds } = gauges.self();
@@ -134,7 +134,7 @@ function pluginMetrics({ pluginCalls, pluginFailures, pluginMs }: Tallies): Metr
   ];
 }
 
-/** Returns the samples of a histogram: each bucket has those of the ones before it too. */
+/** Returns the samples of a histogram with cumulative buckets. */
 function histogram(durations: Durations): MetricSample[] {
   const totals = durations.totals();
   return [
@@ -148,7 +148,7 @@ function histogram(durations: Durations): MetricSample[] {
   ];
 }
 
-/** Returns a bound as OpenMetrics wants it: a number with a point. */
+/** Formats a bucket bound in seconds, with the decimal point that OpenMetrics requires. */
 function boundText(boundMs: number | undefined): string {
   if (boundMs === undefined) return "+Inf";
   const text = String(boundMs / 1_000);

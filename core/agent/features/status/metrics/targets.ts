@@ -13,14 +13,16 @@ export const metricsTargets = z.strictObject({
 });
 export type MetricsTargets = Infer<typeof metricsTargets>;
 
-/** Whose metrics are looked for. */
 export type TargetKind = "services" | "agents";
 
 interface TargetsContext extends Pick<AgentContext, "store"> {
   readonly summaries: Pick<ServiceSummaries, "all">;
 }
 
-/** Returns where metrics are now: of services those ports that say so, wherever they are. */
+/**
+ * Prometheus service discovery: returns the addresses of all agents, or of all service ports that declare a metrics
+ * path.
+ */
 export async function findTargets(
   context: TargetsContext,
   kind: TargetKind,

@@ -1,3 +1,4 @@
+/** The cluster overview: all hosts, services and root causes. The dashboard, metrics and alerts read it. */
 import {
   formatServiceRef,
   mapConcurrently,
@@ -21,18 +22,17 @@ interface BoardContext extends AgentContext {
   readonly summaries: Pick<ServiceSummaries, "all">;
 }
 
-/** What the board asks of others. */
 export interface BoardParts {
-  /** Does something with the shared state, unless that does not answer. */
+  /** Runs work that needs shared storage, and rejects if storage is unreachable. */
   readonly guard: <T>(work: () => Promise<T>) => Promise<T>;
-  /** Why the shared state does not answer. */
+  /** Returns the problem if shared storage is unreachable. */
   readonly isolated: () => Problem | undefined;
-  /** Why the state cannot be written. */
+  /** Returns the problem if writes to shared storage fail. */
   readonly unwritten: () => Problem | undefined;
   readonly refusals: RefusalsOf;
 }
 
-/** What is the same as long as nothing has changed: it is made once. */
+/** The part of the overview that is cached until a host or service changes. */
 type Made = Pick<BoardView, "ready" | "wanted" | "hosts" | "services" | "causes">;
 
 interface Facts {
@@ -41,12 +41,12 @@ interface Facts {
   readonly unwritten: Problem | undefined;
 }
 
-/** How many hosts are read at the same time. */
+/** The maximum number of concurrent reads from shared storage. */
 const readsMax = 32;
 
 /**
- * Answers how all services on all hosts are, from the summaries that the agent has of them. Where nothing has changed since the last
- * answer, that is given again; while the shared state does not answer too.
+ * Builds the cluster overview from the agent's service summaries. Returns the cached overview if nothing has changed,
+ * or if shared storage is unreachable.
  */
 export class BoardDesk {
   readonly #context: BoardContext;
@@ -81,7 +81,7 @@ export class BoardDesk {
     return (await this.#now()).causes;
   }
 
-  /** Whoever asks while an answer is being made gets that one. */
+  /** Concurrent callers share one computation. */
   #now(): Promise<Made> {
     this.#making ??= this.#parts.guard(() => this.#make())
       .finally(() => this.#making = undefined);
@@ -165,7 +165,10 @@ export class BoardDesk {
   }
 }
 
-/** Whether nothing has changed but how busy hosts are: an unchanged service has the same summary as before. */
+/**
+ * Whether only host load has changed. Summaries are compared by identity, because an unchanged service keeps its
+ * summary object.
+ */
 function isSame(before: Facts, now: Facts): boolean {
   return before.services.length === now.services.length &&
     before.services.every((each, at) => each === now.services[at]) &&

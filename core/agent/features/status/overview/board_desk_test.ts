@@ -9,7 +9,7 @@ const summary = (service: string) =>
     standing: { copies: { ready: { web: ["a"] } }, troubles: [] },
   }) as unknown as ServiceSummary;
 
-/** A desk over services and hosts in memory, which a test changes. */
+/** Returns an overview handler over in-memory services and hosts that the test can modify. */
 function open(parts: Partial<BoardParts> = {}) {
   const cluster = {
     services: [summary("shop")],
@@ -42,7 +42,7 @@ function open(parts: Partial<BoardParts> = {}) {
   return { cluster, desk };
 }
 
-Deno.test("board() gives an unchanged cluster the answer that it had, and reads once for all who ask", async () => {
+Deno.test("the overview is cached while the cluster is unchanged, and concurrent callers share one read", async () => {
   const { cluster, desk } = open();
   const [first, second] = await Promise.all([desk.board(), desk.board()]);
   assert.equal(cluster.lists, 1);
@@ -58,7 +58,7 @@ Deno.test("board() gives an unchanged cluster the answer that it had, and reads 
   ]);
 });
 
-Deno.test("board() shows how it was while the shared state does not answer", async () => {
+Deno.test("the last overview is returned while shared storage is unreachable", async () => {
   const isolated = problem("AGENT_ISOLATED", { what: "The shared state does not answer" });
   let isAway = false;
   const { desk } = open({
@@ -76,7 +76,7 @@ Deno.test("board() shows how it was while the shared state does not answer", asy
   await assert.rejects(other.board());
 });
 
-Deno.test("board() finds out now and then why instances stay on a host that is drained", async () => {
+Deno.test("the overview caches why instances cannot leave a drained host, and refreshes the reason periodically", async () => {
   let asked = 0;
   let why = "It has 1 of the 2 required processors";
   const where = { host: "a", subject: "web-0" };
@@ -90,7 +90,7 @@ Deno.test("board() finds out now and then why instances stay on a host that is d
     assert.deepEqual([cause.kind, cause.reason], ["place", why]);
   }
   assert.equal(asked, 3, "each service was asked for once");
-  // Another service has ended, and left room.
+  // Another service has stopped and freed capacity.
   why = "It has 1.5 of the 2 required processors";
   cluster.nowMs = 60_000;
   cluster.services.pop();

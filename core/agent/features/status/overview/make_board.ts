@@ -8,7 +8,7 @@ import type {
 import type { ServiceSummary } from "../../../services/state/kept_summaries.ts";
 import type { State } from "../../../services/state/views.ts";
 
-/** Puts services and hosts on the board: those in trouble first, then those that were changed last. */
+/** Builds the overview's rows: failed services first, then waiting services, each ordered by most recent change. */
 export function makeBoard(
   summaries: readonly ServiceSummary[],
   hosts: readonly BoardHost[],

@@ -17,7 +17,7 @@ function summary(
   };
 }
 
-Deno.test("makeBoard() puts services in trouble first, then those that were changed last", () => {
+Deno.test("the overview lists unhealthy services first, then the most recently changed", () => {
   const hosts = [{ name: "alpha", address: "10.0.0.1" }, { name: "b.lan", id: "b", address: "" }];
   const board = makeBoard([
     summary("old", { ready: { web: ["alpha", "b", "b"] } }, { changed: "2026-01-01" }),
@@ -38,7 +38,7 @@ Deno.test("makeBoard() puts services in trouble first, then those that were chan
   });
 });
 
-Deno.test("a board of 300 hosts, 1,000 services and 7,000 processes has at most 100 KB", () => {
+Deno.test("an overview of 300 hosts, 1,000 services and 7,000 processes is at most 100 KB", () => {
   const { hosts, summaries } = largeCluster({ hosts: 300, services: 1_000, processes: 7_000 });
   const causes = findCauses({
     services: summaries.map(({ view: { ref }, standing }) => ({ ref, ...standing })),

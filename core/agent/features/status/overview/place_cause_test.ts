@@ -10,7 +10,7 @@ const there = {
   targets: ["web"],
 };
 
-Deno.test("why nothing takes what is on a drained host is found out without asking other hosts", async () => {
+Deno.test("placement failures for a drained host are computed without querying other hosts", async () => {
   const cluster = await SimulatedCluster.started(2);
   const { useCases } = cluster.agent("alpha");
   await cluster.clock.run(

@@ -4,13 +4,13 @@ import type { Refusal } from "../../../services/overview/find_causes.ts";
 import type { BoardHost } from "../../../services/overview/views.ts";
 import type { ServiceSummary } from "../../../services/state/kept_summaries.ts";
 
-/** Returns why instances of a service find no place but the one that they have. To find out, it plans the service once more. */
+/** Plans a service again to find out why its instances cannot be placed on another host. */
 export type RefusalsOf = (ref: ServiceRef) => Promise<readonly Problem[]>;
 
-/** Of how many services the reason is found out: many have the same one. */
+/** The maximum number of services that are planned again. Further services usually fail for the same reason. */
 const servicesMax = 8;
 
-/** What was found out holds for so long: other services take room on the hosts, and leave some. */
+/** Cached results expire, because other services change the hosts' free capacity. */
 const keptMs = 30_000;
 
 interface Known {
@@ -19,7 +19,7 @@ interface Known {
   readonly askedMs: number;
 }
 
-/** Why instances find no place: of what is stranded on hosts that are down, and of what is to leave a host. Each is asked now and then. */
+/** Caches placement failures of instances that must leave a host that is down or drained. */
 export class Refusals {
   readonly #ask: RefusalsOf;
   readonly #clock: Pick<Clock, "monotonicMs">;
@@ -64,7 +64,7 @@ function isStuck({ standing: { copies, troubles } }: ServiceSummary, left: Reado
       );
 }
 
-/** That data stays was chosen by who has drained the host. */
+/** Ignores `PLAN_DATA_STAYS`, because the user who drained the host chose to leave the data there. */
 function refusalOf(ref: ServiceRef, { code, what, why, fix, where }: Problem): Refusal | undefined {
   const { host, subject, subjects = subject === undefined ? [] : [subject] } = where ?? {};
   if (code === "PLAN_DATA_STAYS") return undefined;
