@@ -2,7 +2,7 @@
 
 import { z } from "zod";
 import { commonNamespace, defaultNamespace, type ServiceRef } from "../../../base/mod.ts";
-import type { StateEvent } from "../../../store/mod.ts";
+import type { PackageRef, StateEvent, Store } from "../../../store/mod.ts";
 import type { StatusSource } from "../../engine/feature.ts";
 import { HookChain } from "../../engine/hook_chain.ts";
 import type { Kernel } from "../../engine/mod.ts";
@@ -30,9 +30,10 @@ import { listHosts } from "../hosts/admin/list_hosts.ts";
 import { tellCluster } from "../hosts/admin/tell_cluster.ts";
 import { clusterStatus } from "../hosts/admin/views.ts";
 import type { SecurityFeature } from "../security/mod.ts";
-import type { AlertDesk } from "./alerts/alert_desk.ts";
+import { AlertDesk } from "./alerts/alert_desk.ts";
+import type { AlertKeeper } from "./alerts/alert_keeper.ts";
 import { receiver, receiverView } from "./alerts/views.ts";
-import type { StoryDesk } from "./event_summaries/story_desk.ts";
+import { StoryDesk } from "./event_summaries/story_desk.ts";
 import { story, type StoryFilter } from "./event_summaries/views.ts";
 import { findExec } from "./inspect/attach_commands.ts";
 import { readConnections } from "./inspect/connections_elsewhere.ts";
@@ -41,8 +42,6 @@ import { explainByName } from "./inspect/explain_by_name.ts";
 import { findLogs } from "./inspect/find_logs.ts";
 import { follow } from "./inspect/follow.ts";
 import { findService } from "./inspect/found_service.ts";
-import { listNamespaces } from "./inspect/list_namespaces.ts";
-import { isWanted, readEvents } from "./inspect/read_events.ts";
 import { readOutputs, showInstances, showService } from "./inspect/service_detail.ts";
 import { readOptions } from "./inspect/service_options.ts";
 import {
@@ -52,31 +51,35 @@ import {
   explanation,
   foundService,
   logLine,
+  type NamespaceView,
   namespaceView,
   serviceDetail,
   serviceOptions,
   stateEvent,
 } from "./inspect/views.ts";
-import { watchEvents } from "./inspect/watch_events.ts";
-import type { MetricsDesk, MetricsOptions } from "./metrics/metrics_desk.ts";
+import { isWanted, readEvents, watchEvents } from "./inspect/watch_events.ts";
+import { MetricsDesk, type MetricsOptions } from "./metrics/metrics_desk.ts";
 import { findTargets, metricsTargets, type TargetKind } from "./metrics/targets.ts";
 import type { BoardDesk } from "./overview/board_desk.ts";
 
-interface StatusSources {
+export interface StatusDependencies {
   readonly data: DataFeature;
   readonly security: SecurityFeature;
   readonly sources: readonly StatusSource[];
   readonly loop: Pick<Loop, "hasReconciled">;
-  readonly board: BoardDesk;
-  readonly alerts: AlertDesk;
-  readonly metrics: MetricsDesk;
-  readonly stories: StoryDesk;
 }
 
 /** Handlers outside `guardAll` also work while shared storage is unreachable. */
-export function statusHandlers(kernel: Kernel, parts: StatusSources) {
-  const { data, security, sources, loop, board, alerts, metrics, stories } = parts;
-  const { deployer, isolation, ports, store, summaries } = kernel;
+export function statusHandlers(
+  kernel: Kernel,
+  { data, security, sources, loop }: StatusDependencies,
+  board: BoardDesk,
+  keeper: AlertKeeper,
+) {
+  const alerts = new AlertDesk(kernel, keeper);
+  const metrics = new MetricsDesk(kernel, () => board.board(), sources);
+  const stories = new StoryDesk(kernel);
+  const { deployer, isolation, store, summaries } = kernel;
   return {
     services: {
       follow: (ref: ServiceRef, generation: number, signal: AbortSignal): AsyncIterable<Progress> =>
@@ -100,11 +103,7 @@ export function statusHandlers(kernel: Kernel, parts: StatusSources) {
     alerts: isolation.guardAll(bindMethods(alerts, "list", "add", "remove", "test")),
     status: () => readAgentStatus(kernel),
     async doctor() {
-      const findings = await examine(data.context, {
-        isolation,
-        ports,
-        trust: security.trust.host,
-      });
+      const findings = await examine(data.context, kernel, security.trust.host);
       const others = isolation.problem ? [] : await new HookChain(sources).run("doctor");
       return [...findings, ...others.flat()];
     },
@@ -332,3 +331,19 @@ export const statusOperations = {
     handle: ({ alerts }, { path }) => alerts.test(path.name).then(() => null),
   }),
 };
+
+async function listNamespaces(store: Store): Promise<NamespaceView[]> {
+  const views: NamespaceView[] = [];
+  for (const name of await store.namespaces()) {
+    const count = async (kind: PackageRef["kind"]) =>
+      new Set((await store.packages.list(name, kind)).map((each) => each.name)).size;
+    views.push({
+      name,
+      services: (await store.services(name)).length,
+      templates: await count("template"),
+      profiles: await count("profile"),
+      plugins: await count("plugin"),
+    });
+  }
+  return views;
+}

@@ -27,15 +27,13 @@ export interface BookParts {
  * take over.
  */
 export class AlertBook {
-  readonly #parts: BookParts;
   readonly #ages: Ages;
   /** The stored alerts at the time when this standby host last skipped a write to let the leader make it. */
   #leftAt: AlertsSpec | undefined;
   /** The reported causes that are not resolved, as of the last call of `record`. */
   #firing: readonly AlertCause[] = [];
 
-  constructor(parts: BookParts) {
-    this.#parts = parts;
+  constructor(private readonly parts: BookParts) {
     this.#ages = new Ages(parts.clock);
   }
 
@@ -48,8 +46,8 @@ export class AlertBook {
     receivers: readonly ReceiverSpec[],
     isStandby = false,
   ): Promise<void> {
-    const moment = { at: timeText(this.#parts.clock.nowMs()), ageMs: this.#ages.ageMs };
-    await this.#parts.change((before) => {
+    const moment = { at: timeText(this.parts.clock.nowMs()), ageMs: this.#ages.ageMs };
+    await this.parts.change((before) => {
       const { known, news } = findNews(before.causes, causes, moment);
       this.#firing = Object.entries(known).filter(([, { told }]) => told !== undefined)
         .map(([id, { title, nodes }]) =>
@@ -61,16 +59,16 @@ export class AlertBook {
       });
       const next = { causes: known, outboxes: Object.fromEntries(outboxes) };
       const isNew = !sameJson(next, before);
-      const isLeft = isNew && isStandby && !sameJson(this.#leftAt, before);
-      this.#leftAt = isLeft ? before : undefined;
-      return isNew && !isLeft ? next : undefined;
+      const isDeferred = isNew && isStandby && !sameJson(this.#leftAt, before);
+      this.#leftAt = isDeferred ? before : undefined;
+      return isNew && !isDeferred ? next : undefined;
     });
     this.#ages.sweep();
   }
 
   /** Sends the due notifications. `hasOthers` is true if other hosts share these outboxes. */
   async deliver(receivers: readonly ReceiverSpec[], hasOthers: boolean): Promise<void> {
-    const { clock, host, send } = this.#parts;
+    const { clock, host, send } = this.parts;
     await Promise.all(receivers.map(async (receiver) => {
       const { name, form } = receiver;
       const firing = this.#firing;
@@ -95,7 +93,7 @@ export class AlertBook {
     decide: (outbox: OutboxSpec) => OutboxSpec | undefined,
   ): Promise<OutboxSpec | undefined> {
     let next: OutboxSpec | undefined;
-    await this.#parts.change((before) => {
+    await this.parts.change((before) => {
       next = before.outboxes[name] && decide(before.outboxes[name]);
       return next && { ...before, outboxes: { ...before.outboxes, [name]: next } };
     });

@@ -9,21 +9,15 @@ const receiversMax = 32;
 
 /** API operations that list, add, remove and test alert receivers. */
 export class AlertDesk {
-  readonly #context: AgentContext;
-  readonly #keeper: Pick<AlertKeeper, "changed" | "send">;
-
-  constructor(context: AgentContext, keeper: Pick<AlertKeeper, "changed" | "send">) {
-    this.#context = context;
-    this.#keeper = keeper;
-  }
+  constructor(private readonly context: AgentContext, private readonly keeper: AlertKeeper) {}
 
   async list(): Promise<ReceiverView[]> {
-    const outboxes = (await this.#context.store.maintenance.alerts().newest())?.spec.outboxes;
+    const outboxes = (await this.context.store.maintenance.alerts().newest())?.spec.outboxes;
     return (await this.#receivers()).map((each) => viewOf(each, outboxes?.[each.name]));
   }
 
   async add(receiver: Receiver): Promise<ReceiverView> {
-    const { store } = this.#context;
+    const { store } = this.context;
     const secrets = (await store.secrets(defaultNamespace)).map(({ name }) => name);
     checkReceiver(receiver, secrets);
     await changeDocument(store.maintenance.receivers(), (before) => {
@@ -37,22 +31,22 @@ export class AlertDesk {
       }
       return { receivers: [...others, receiver] };
     });
-    this.#keeper.changed();
+    this.keeper.changed();
     return viewOf(receiver, undefined);
   }
 
   async remove(name: string): Promise<void> {
-    await changeDocument(this.#context.store.maintenance.receivers(), (before) => {
+    await changeDocument(this.context.store.maintenance.receivers(), (before) => {
       const found = find(before?.receivers ?? [], name);
       return { receivers: before!.receivers.filter((each) => each !== found) };
     });
-    this.#keeper.changed();
+    this.keeper.changed();
   }
 
   async test(name: string): Promise<void> {
-    const { host } = this.#context;
+    const { host } = this.context;
     const receiver = find(await this.#receivers(), name);
-    const why = await this.#keeper.send(receiver, { news: [], firing: [], testOf: name });
+    const why = await this.keeper.send(receiver, { news: [], firing: [], testOf: name });
     if (why === undefined) return;
     fail("AGENT_ALERT", {
       what: `Cannot send a message to "${name}"`,
@@ -64,7 +58,7 @@ export class AlertDesk {
   }
 
   async #receivers(): Promise<readonly Receiver[]> {
-    return (await this.#context.store.maintenance.receivers().newest())?.spec.receivers ?? [];
+    return (await this.context.store.maintenance.receivers().newest())?.spec.receivers ?? [];
   }
 }
 

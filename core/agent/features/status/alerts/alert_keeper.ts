@@ -3,30 +3,21 @@
  * per-receiver outbox, and `send` delivers them by command, mail or webhook.
  */
 import { defaultNamespace, type Problem, toProblem } from "../../../../base/mod.ts";
-import type { HttpClient } from "../../../../ports/mod.ts";
 import { changeDocument, type ReceiverSpec, type SecretRef } from "../../../../store/mod.ts";
-import type { AgentContext } from "../../../runtime/context/agent_context.ts";
+import type { Kernel } from "../../../engine/mod.ts";
 import { type Controller, onStart } from "../../../runtime/controllers/controller.ts";
-import { liveHosts } from "../../../runtime/controllers/leader_order.ts";
+import { leaderOrder, liveHosts } from "../../../runtime/controllers/leader_order.ts";
 import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
-import type { Isolation } from "../../../runtime/fencing/isolation.ts";
 import { askToLook } from "../../../runtime/members/ask_peer.ts";
 import type { UpkeepAnswer } from "../../../runtime/members/upkeep_requests.ts";
 import { nodePaths } from "../../../services/overview/cause_text.ts";
 import type { CauseView } from "../../../services/overview/views.ts";
 import { AlertBook, type Content, noAlerts } from "./alert_book.ts";
 import type { AlertCause } from "./find_news.ts";
-import { tellersAmong, tellLostState } from "./lost_state.ts";
+import { tellLostState } from "./lost_state.ts";
 import type { Notification } from "./message.ts";
 import { isQuiet } from "./outbox.ts";
 import { type OpenReceiver, send } from "./send.ts";
-
-export interface KeeperParts {
-  readonly isolation: Isolation;
-  readonly http: HttpClient;
-  readonly causes: () => Promise<readonly CauseView[]>;
-  readonly openSecret: (ref: SecretRef) => Promise<Uint8Array>;
-}
 
 /** The leader sends alerts, and the next two live hosts are its standbys. */
 const tellersMax = 3;
@@ -56,8 +47,6 @@ const lineCharactersMax = 400;
  * memory.
  */
 export class AlertKeeper {
-  readonly #context: AgentContext;
-  readonly #parts: KeeperParts;
   readonly #queue: WorkQueue;
   /** The monotonic time before which no check starts. */
   #restUntilMs = 0;
@@ -68,9 +57,11 @@ export class AlertKeeper {
   #receivers: readonly OpenReceiver[] = [];
   #rarelyAtMs = 0;
 
-  constructor(context: AgentContext, parts: KeeperParts) {
-    this.#context = context;
-    this.#parts = parts;
+  constructor(
+    private readonly context: Kernel,
+    private readonly readCauses: () => Promise<readonly CauseView[]>,
+    private readonly openSecret: (ref: SecretRef) => Promise<Uint8Array>,
+  ) {
     this.#queue = new WorkQueue(context.clock);
     const { clock, host, store } = context;
     const common = {
@@ -96,7 +87,7 @@ export class AlertKeeper {
   }
 
   controller(): Controller {
-    const { clock, membership } = this.#context;
+    const { clock, membership } = this.context;
     const hasReceivers = () => this.#receivers.length > 0;
     const settledMs = clock.monotonicMs() + settlesMs;
     return {
@@ -125,7 +116,7 @@ export class AlertKeeper {
   }
 
   #requestCheck(): void {
-    const ms = this.#restUntilMs - this.#context.clock.monotonicMs();
+    const ms = this.#restUntilMs - this.context.clock.monotonicMs();
     if (ms > 0) this.#queue.addAfter(undefined, { ms });
     else this.#queue.add();
   }
@@ -139,7 +130,7 @@ export class AlertKeeper {
   /** Makes this host, the leader and its standbys reload the receivers. */
   changed(): void {
     this.look();
-    askToLook(this.#context, this.#tellers());
+    askToLook(this.context, this.#senders());
   }
 
   /** Reports to a peer whether this host has also lost shared storage, and whether its deliveries fail. */
@@ -154,18 +145,18 @@ export class AlertKeeper {
     receiver: OpenReceiver,
     content: Omit<Notification, "cluster" | "host">,
   ): Promise<string | undefined> {
-    const { cluster, host, processes } = this.#context;
+    const { cluster, host, ports, processes } = this.context;
     const notification = { ...content, cluster: cluster.name, host };
     try {
       const opened = await this.#opened(receiver);
-      return await send({ processes, http: this.#parts.http }, opened, notification);
+      return await send({ processes, http: ports.http }, opened, notification);
     } catch (error) {
       return toProblem(error, "send the message").what;
     }
   }
 
   async #look(isSettled: boolean): Promise<void> {
-    const { clock, host } = this.#context;
+    const { clock, host } = this.context;
     const lost = this.#lost();
     await this.#lookAtOwn(lost);
     if (lost) return;
@@ -175,19 +166,19 @@ export class AlertKeeper {
       this.#rarelyAtMs = clock.monotonicMs() + rarelyMs;
     }
     if (this.#receivers.length === 0 || !isSettled) return;
-    const tellers = this.#tellers();
-    const rank = tellers.indexOf(host);
+    const senders = this.#senders();
+    const rank = senders.indexOf(host);
     if (rank < 0 || rank > 0 && !isRare) return;
     await this.#shared.note(await this.#causes(), this.#receivers, rank > 0);
     const awake = this.#receivers.filter((each) => !isQuiet(each, clock.nowMs()));
-    await this.#shared.deliver(awake, tellers.length > 1);
+    await this.#shared.deliver(awake, senders.length > 1);
   }
 
   /** Reports a storage outage. This alert ignores quiet hours, because failover does not work during the outage. */
   async #lookAtOwn(lost: Problem | undefined): Promise<void> {
     if (this.#receivers.length === 0) return;
     const known = this.#ownAlerts.causes.state;
-    const cause = lost && await tellLostState(this.#context, lost);
+    const cause = lost && await tellLostState(this.context, lost);
     // The host that reported the outage also reports the recovery.
     const own = lost && known?.told ? [{ id: "state", title: known.title, lines: [] }] : [];
     await this.#own.note(cause ? [cause] : own, this.#receivers);
@@ -195,8 +186,8 @@ export class AlertKeeper {
   }
 
   async #readReceivers(): Promise<void> {
-    const { receivers = [] } = (await this.#context.store.maintenance.receivers().listed())?.spec ??
-      {};
+    const stored = await this.context.store.maintenance.receivers().listed();
+    const receivers = stored?.spec.receivers ?? [];
     this.#receivers = await Promise.all(
       receivers.map((each) => this.#opened(each).catch(() => each)), // `send` reports the error
     );
@@ -206,7 +197,7 @@ export class AlertKeeper {
   async #opened(receiver: OpenReceiver): Promise<OpenReceiver> {
     const open = async (name: string | undefined) => {
       if (name === undefined) return undefined;
-      const value = await this.#parts.openSecret({ namespace: defaultNamespace, name });
+      const value = await this.openSecret({ namespace: defaultNamespace, name });
       return new TextDecoder().decode(value).trim();
     };
     return {
@@ -217,8 +208,8 @@ export class AlertKeeper {
   }
 
   async #causes(): Promise<AlertCause[]> {
-    const { host, membership } = this.#context;
-    const causes = await this.#parts.causes();
+    const { host, membership } = this.context;
+    const causes = await this.readCauses();
     const down = causes.filter(({ kind }) => kind === "host");
     const isAlone = down.length > 0 &&
       membership.list().every(({ id, liveness }) =>
@@ -233,18 +224,18 @@ export class AlertKeeper {
   }
 
   async #deliver(receiver: ReceiverSpec, content: Content): Promise<string | undefined> {
-    const { logger } = this.#context;
+    const { logger } = this.context;
     const why = await this.send(receiver, content);
     if (why) logger.log("warning", `Cannot send an alert to "${receiver.name}"`, { why });
     return why;
   }
 
   #lost(): Problem | undefined {
-    return this.#parts.isolation.problem ?? this.#context.heartbeat.problem;
+    return this.context.isolation.problem ?? this.context.heartbeat.problem;
   }
 
-  #tellers(): string[] {
-    return tellersAmong(liveHosts(this.#context.membership)).slice(0, tellersMax);
+  #senders(): string[] {
+    return leaderOrder("alerts", liveHosts(this.context.membership)).slice(0, tellersMax);
   }
 }
 

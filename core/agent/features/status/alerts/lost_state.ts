@@ -8,10 +8,6 @@ import type { AlertCause } from "./find_news.ts";
 /** Peers are queried in batches of this size, because the first batch usually decides who sends the alert. */
 const askedMax = 3;
 
-export function tellersAmong(hosts: readonly string[]): string[] {
-  return leaderOrder("alerts", hosts);
-}
-
 /**
  * Returns the alert for a storage outage on this host, or `undefined` if a host earlier in the leader order has the
  * same outage and can send the alert. Hosts query each other directly, because they cannot coordinate through storage.
@@ -23,7 +19,7 @@ export async function tellLostState(
   const { host, membership } = context;
   const others = membership.list().filter(({ id, gossip }) => id !== host && gossip !== "left");
   const heard = others.filter(({ gossip }) => gossip === "alive").map(({ id }) => id);
-  const order = tellersAmong([host, ...heard]);
+  const order = leaderOrder("alerts", [host, ...heard]);
   const without = [host];
   let answers = 0;
   for (let at = 0; at < order.length; at += askedMax) {

@@ -33,11 +33,8 @@ export async function send(
   if (mail !== undefined) {
     const sendmail = await ports.processes.which("sendmail") ?? "/usr/sbin/sendmail";
     const argv = [sendmail, "-oi", ...from ? ["-f", from] : [], "--", ...mail];
-    return await run(ports, {
-      argv,
-      stdin: mailOf(messageOf(notification), mail, from),
-      timeoutMs,
-    });
+    const stdin = mailOf(messageOf(notification), mail, from);
+    return await run(ports, { argv, stdin, timeoutMs });
   }
   return await post(ports, receiver, notification);
 }
@@ -102,8 +99,8 @@ async function run({ processes }: SendPorts, command: Command): Promise<string |
   if (exit === undefined) {
     return `${name} ${failure === "timeout" ? "took too long" : "did not run"}`;
   }
-  const said = visibleLine(stderr.trim().split("\n").at(-1)!).slice(0, whyCharactersMax);
-  return `${name} ended with exit code ${exit}${said && `: ${said}`}`;
+  const lastLine = visibleLine(stderr.trim().split("\n").at(-1)!).slice(0, whyCharactersMax);
+  return `${name} ended with exit code ${exit}${lastLine && `: ${lastLine}`}`;
 }
 
 function mailOf({ subject, text }: Message, to: readonly string[], from?: string): string {

@@ -1,4 +1,3 @@
-
 import { z } from "zod";
 import type { ReceiverSpec } from "../../../../store/mod.ts";
 import { dnsLabel, type Infer } from "../../../runtime/api/schemas.ts";

@@ -2,8 +2,7 @@ import { formatServiceRef, type JsonObject, type ServiceRef } from "../../../../
 import type { StateEvent } from "../../../../store/mod.ts";
 import type { EventType } from "../../../runtime/context/happenings.ts";
 import { type ChangeTitles, continuing, titlesOf } from "./change_titles.ts";
-import { isSoonAfter, timesText } from "./span_text.ts";
-import { numberIn, refOf, StoryDraft, textIn } from "./story_draft.ts";
+import { isSoonAfter, numberIn, refOf, StoryDraft, textIn, timesText } from "./story_draft.ts";
 
 /** A new generation of a service, and the progress of its instances. */
 interface Change {
@@ -14,21 +13,17 @@ interface Change {
   readonly waiting: Set<string>;
   readonly done: Set<string>;
   readonly failed: Set<string>;
-  isHeard: boolean;
   isMove: boolean;
   times: number;
 }
 
 /** Summarises requested changes. A deploy and the resulting instance events form one summary. */
 export class ChangeStories {
-  readonly #begun: (draft: StoryDraft) => void;
   /** The newest change of each service. Instance events are never attributed to an older change. */
   readonly #newest = new Map<string, Change>();
   readonly #deleted = new Set<string>();
 
-  constructor(begun: (draft: StoryDraft) => void) {
-    this.#begun = begun;
-  }
+  constructor(private readonly drafts: StoryDraft[]) {}
 
   take(event: StateEvent): void {
     const ref = refOf(event);
@@ -48,7 +43,6 @@ export class ChangeStories {
       case "moved":
         return this.#add(event, ref, change, `${item ?? "An instance"} moved to ${data.to}`);
       case "move-failed":
-        return this.#add(event, ref, change, event.message);
       case "stranded":
         return this.#add(event, ref, change, event.message);
       case "deleted":
@@ -97,7 +91,7 @@ export class ChangeStories {
     if (before && before.draft.state !== "ready") before.draft.state = "stopped";
     const isNew = numberIn(data, "generation") === 1 || this.#deleted.delete(key);
     const draft = new StoryDraft(event);
-    this.#begun(draft);
+    this.drafts.push(draft);
     const change: Change = {
       draft,
       titles: titlesOf(ref, { ...data, action }, isNew),
@@ -105,7 +99,6 @@ export class ChangeStories {
       waiting: new Set(),
       done: new Set(),
       failed: new Set(),
-      isHeard: false,
       isMove: action === "move",
       times: 1,
     };
@@ -130,7 +123,7 @@ export class ChangeStories {
       return;
     }
     const draft = new StoryDraft(event);
-    this.#begun(draft);
+    this.drafts.push(draft);
     draft.item = event.item;
     draft.state = type === "moved" ? "moved" : type === "stranded" ? "waits" : "failed";
     const subject = item === "" ? formatServiceRef(ref) : `${item} of ${formatServiceRef(ref)}`;
@@ -175,7 +168,6 @@ function hear(change: Change, event: StateEvent, item: string): void {
     default:
       return;
   }
-  change.isHeard = true;
   draft.add(event);
   settle(change, event);
 }

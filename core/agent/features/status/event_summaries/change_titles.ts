@@ -17,11 +17,7 @@ export const continuing: ReadonlySet<string> = new Set<Action>([
   "start-after-export",
 ]);
 
-export function titlesOf(
-  ref: ServiceRef,
-  data: JsonObject,
-  isNew: boolean,
-): ChangeTitles {
+export function titlesOf(ref: ServiceRef, data: JsonObject, isNew: boolean): ChangeTitles {
   const service = formatServiceRef(ref);
   const both = (text: string) => ({ now: text, then: text });
   switch (data.action as Action) {

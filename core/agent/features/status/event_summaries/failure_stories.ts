@@ -2,8 +2,7 @@ import { formatServiceRef, type ServiceRef } from "../../../../base/mod.ts";
 import { partsOfInstanceId } from "../../../../plan/mod.ts";
 import type { StateEvent } from "../../../../store/mod.ts";
 import type { EventType } from "../../../runtime/context/happenings.ts";
-import { isSoonAfter, spanText, timesText } from "./span_text.ts";
-import { refOf, StoryDraft, textIn } from "./story_draft.ts";
+import { isSoonAfter, refOf, spanText, StoryDraft, textIn, timesText } from "./story_draft.ts";
 
 /** The failures of one node's instances. */
 interface Failure {
@@ -21,13 +20,10 @@ interface Failure {
 
 /** Summarises instance failures. Repeated failures of a node form one summary with a count. */
 export class FailureStories {
-  readonly #begun: (draft: StoryDraft) => void;
   /** The latest failure, by service and node. */
   readonly #failures = new Map<string, Map<string, Failure>>();
 
-  constructor(begun: (draft: StoryDraft) => void) {
-    this.#begun = begun;
-  }
+  constructor(private readonly drafts: StoryDraft[]) {}
 
   take(event: StateEvent): void {
     const ref = refOf(event);
@@ -73,7 +69,7 @@ export class FailureStories {
 
   #begin(event: StateEvent, ref: ServiceRef, node: string): Failure {
     const draft = new StoryDraft(event);
-    this.#begun(draft);
+    this.drafts.push(draft);
     const failure: Failure = {
       draft,
       name: `${node} of ${formatServiceRef(ref)}`,

@@ -1,8 +1,7 @@
 import { formatServiceRef, type JsonObject, type ServiceRef } from "../../../../base/mod.ts";
 import type { StateEvent } from "../../../../store/mod.ts";
 import type { EventType } from "../../../runtime/context/happenings.ts";
-import { isSoonAfter, spanText, timesText } from "./span_text.ts";
-import { refOf, StoryDraft, textIn } from "./story_draft.ts";
+import { isSoonAfter, refOf, spanText, StoryDraft, textIn, timesText } from "./story_draft.ts";
 
 /** In ascending severity. A summary's title uses the most severe kind that occurred. */
 const kinds = ["cordoned", "away", "drained", "lost"] as const;
@@ -22,15 +21,12 @@ interface HostStory {
 
 /** Summarises host events. An outage and the instance moves that it caused form one summary. */
 export class HostStories {
-  readonly #begun: (draft: StoryDraft) => void;
   /** The latest summary of each host. */
   readonly #stories = new Map<string, HostStory>();
   /** For each service, the generation that rescheduled its instances because of a host. */
   readonly #placements = new Map<string, unknown>();
 
-  constructor(begun: (draft: StoryDraft) => void) {
-    this.#begun = begun;
-  }
+  constructor(private readonly drafts: StoryDraft[]) {}
 
   /** Adds the event to a host summary if it belongs to one. Returns true if no other summariser needs the event. */
   take(event: StateEvent): boolean {
@@ -192,7 +188,7 @@ export class HostStories {
   #begin(event: StateEvent, name: string): StoryDraft {
     const draft = new StoryDraft(event, undefined);
     draft.host = idOf(name);
-    this.#begun(draft);
+    this.drafts.push(draft);
     return draft;
   }
 

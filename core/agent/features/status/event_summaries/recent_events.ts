@@ -11,17 +11,15 @@ const keptMs = 10 * 60_000;
 
 /** Caches the newest events of all hosts, so that a polling client causes only incremental reads. */
 export class RecentEvents {
-  readonly #store: Pick<Store, "events">;
-  readonly #clock: Pick<Clock, "monotonicMs">;
   #tail: EventTail | undefined;
   #events: readonly StateEvent[] = [];
   #askedMs = 0;
   readonly #mutex = new Mutex();
 
-  constructor(store: Pick<Store, "events">, clock: Pick<Clock, "monotonicMs">) {
-    this.#store = store;
-    this.#clock = clock;
-  }
+  constructor(
+    private readonly store: Pick<Store, "events">,
+    private readonly clock: Pick<Clock, "monotonicMs">,
+  ) {}
 
   /** Returns the events, oldest first. Reads are serialised, because each continues at the previous read's position. */
   read(): Promise<readonly StateEvent[]> {
@@ -29,13 +27,13 @@ export class RecentEvents {
   }
 
   async #read(): Promise<readonly StateEvent[]> {
-    const nowMs = this.#clock.monotonicMs();
+    const nowMs = this.clock.monotonicMs();
     if (nowMs - this.#askedMs > keptMs) this.#tail = undefined;
     this.#askedMs = nowMs;
     if (this.#tail === undefined) {
-      const tail = this.#store.events.tail({ withOwn: true });
+      const tail = this.store.events.tail({ withOwn: true });
       await tail.next();
-      this.#events = await this.#store.events.read({ limit: eventsMax, bytesMax });
+      this.#events = await this.store.events.read({ limit: eventsMax, bytesMax });
       this.#tail = tail;
     }
     const news = await this.#tail.next();

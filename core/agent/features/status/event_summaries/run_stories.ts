@@ -1,24 +1,20 @@
-import { formatServiceRef } from "../../../../base/mod.ts";
+import { formatServiceRef, type ServiceRef } from "../../../../base/mod.ts";
 import type { StateEvent } from "../../../../store/mod.ts";
 import type { EventType } from "../../../runtime/context/happenings.ts";
-import { timesText } from "./span_text.ts";
-import { refOf, StoryDraft, textIn } from "./story_draft.ts";
+import { refOf, StoryDraft, textIn, timesText } from "./story_draft.ts";
 
 /** Runs of one operation or workflow. The successful runs of one day share a summary. */
 interface RunStory {
   readonly draft: StoryDraft;
-  readonly name: string;
+
   readonly runs: Set<string>;
 }
 
 /** Summarises runs of operations and workflows, and triggers that are held. */
 export class RunStories {
-  readonly #begun: (draft: StoryDraft) => void;
   readonly #stories = new Map<string, RunStory>();
 
-  constructor(begun: (draft: StoryDraft) => void) {
-    this.#begun = begun;
-  }
+  constructor(private readonly drafts: StoryDraft[]) {}
 
   take(event: StateEvent): void {
     const ref = refOf(event);
@@ -27,10 +23,10 @@ export class RunStories {
     switch (type as EventType) {
       case "run-begun":
       case "run-ended":
-        return this.#run(event, `${formatServiceRef(ref)} ${textIn(data, "name")}`);
+        return this.#run(event, ref);
       case "trigger-held": {
         const draft = new StoryDraft(event);
-        this.#begun(draft);
+        this.drafts.push(draft);
         draft.item = event.item;
         draft.state = "failed";
         draft.title = `Trigger "${textIn(data, "trigger")}" of ${formatServiceRef(ref)} is held`;
@@ -39,23 +35,20 @@ export class RunStories {
     }
   }
 
-  #run(event: StateEvent, key: string): void {
+  #run(event: StateEvent, ref: ServiceRef): void {
     const { data = {}, type } = event;
+    const name = `"${textIn(data, "name")}" of ${formatServiceRef(ref)}`;
     const run = textIn(data, "run") ?? event.id;
-    const known = this.#stories.get(key);
+    const known = this.#stories.get(name);
     const isSame = known && (known.runs.has(run) ||
       (known.draft.state === "ready" && dayOf(known.draft.first) === dayOf(event)));
-    const story = isSame ? known : {
-      draft: new StoryDraft(event),
-      name: `"${textIn(data, "name")}" of ${formatServiceRef(refOf(event)!)}`,
-      runs: new Set<string>(),
-    };
-    const { draft, name, runs } = story;
+    const story = isSame ? known : { draft: new StoryDraft(event), runs: new Set<string>() };
+    const { draft, runs } = story;
     runs.add(run);
     if (isSame) draft.add(event);
     else {
-      this.#begun(draft);
-      this.#stories.set(key, story);
+      this.drafts.push(draft);
+      this.#stories.set(name, story);
     }
     if (type === "run-begun") {
       draft.state = "waits";

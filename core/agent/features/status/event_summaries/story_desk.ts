@@ -1,8 +1,7 @@
 import { formatServiceRef, type ServiceRef } from "../../../../base/mod.ts";
-import type { Clock } from "../../../../ports/mod.ts";
-import type { StateEvent, Store } from "../../../../store/mod.ts";
+import type { StateEvent } from "../../../../store/mod.ts";
+import type { Kernel } from "../../../engine/mod.ts";
 import { requireService } from "../../../services/state/service_state.ts";
-import type { ServiceSummaries } from "../../../services/state/summaries.ts";
 import { RecentEvents } from "./recent_events.ts";
 import type { StoryDraft } from "./story_draft.ts";
 import { tellStories } from "./tell_stories.ts";
@@ -13,20 +12,12 @@ const storiesDefault = 50;
 const ofServiceMax = 1_000;
 const ofServiceBytesMax = 32 * 1024 * 1024;
 
-interface StoryParts {
-  readonly store: Store;
-  readonly clock: Pick<Clock, "monotonicMs">;
-  readonly summaries: Pick<ServiceSummaries, "all">;
-}
-
 /** Returns event summaries for the API, newest first. */
 export class StoryDesk {
-  readonly #parts: StoryParts;
   readonly #recent: RecentEvents;
 
-  constructor(parts: StoryParts) {
-    this.#parts = parts;
-    this.#recent = new RecentEvents(parts.store, parts.clock);
+  constructor(private readonly context: Kernel) {
+    this.#recent = new RecentEvents(context.store, context.clock);
   }
 
   async read(filter: StoryFilter): Promise<StoryView[]> {
@@ -34,7 +25,7 @@ export class StoryDesk {
     const events = await this.#events(ref);
     // A deleted service still has events, so a name without events is probably mistyped.
     const isUnknown = ref && !events.some(({ service }) => service !== undefined);
-    if (isUnknown) await requireService(this.#parts.store, ref);
+    if (isUnknown) await requireService(this.context.store, ref);
     let drafts = tellStories(events);
     // A change that affects no running instance emits no completion event, so check the service's status.
     if (drafts.some(({ state }) => state === "waits")) {
@@ -49,7 +40,7 @@ export class StoryDesk {
 
   /** Returns the services that are in their desired state. */
   async #ready(namespace: string | undefined): Promise<ReadonlySet<string>> {
-    const all = await this.#parts.summaries.all(namespace);
+    const all = await this.context.summaries.all(namespace);
     return new Set(
       all.filter(({ view }) => view.phase === "ready" || view.phase === "stopped")
         .map(({ view }) => formatServiceRef(view.ref)),
@@ -58,7 +49,7 @@ export class StoryDesk {
 
   async #events(ref: ServiceRef | undefined): Promise<readonly StateEvent[]> {
     if (ref === undefined) return await this.#recent.read();
-    return await this.#parts.store.events.read({
+    return await this.context.store.events.read({
       ref,
       withHosts: true,
       limit: ofServiceMax,

@@ -17,7 +17,8 @@ interface Line {
 export class StoryDraft {
   readonly first: StateEvent;
   readonly ref: ServiceRef | undefined;
-  readonly #events: string[] = [];
+  /** The ids of the summarised events. */
+  readonly events: string[] = [];
   readonly #lines = new Map<string, Line>();
   /** The time of the newest event, which the `after` filter compares with. */
   lastAt: string;
@@ -38,13 +39,8 @@ export class StoryDraft {
     this.add(first);
   }
 
-  /** The ids of the summarised events. */
-  get events(): readonly string[] {
-    return this.#events;
-  }
-
   add(event: StateEvent): void {
-    this.#events.push(event.id);
+    this.events.push(event.id);
     if (event.at > this.lastAt) this.lastAt = event.at;
   }
 
@@ -103,4 +99,30 @@ export function numberIn(data: JsonObject | undefined, name: string): number | u
 
 function shortened(text: string): string {
   return text.length <= lineCharactersMax ? text : `${text.slice(0, lineCharactersMax - 1)}…`;
+}
+
+const minuteMs = 60_000;
+const hourMs = 60 * minuteMs;
+const dayMs = 24 * hourMs;
+
+/** Formats the duration between two RFC 3339 times: `26 min`, `2 h 10 min`, `3 days`. */
+export function spanText(from: string, to: string): string {
+  const spanMs = Math.max(0, Date.parse(to) - Date.parse(from));
+  if (spanMs < minuteMs) return `${Math.max(1, Math.round(spanMs / 1_000))} s`;
+  if (spanMs < hourMs) return `${Math.floor(spanMs / minuteMs)} min`;
+  if (spanMs < 2 * dayMs) {
+    const minutes = Math.floor((spanMs % hourMs) / minuteMs);
+    return `${Math.floor(spanMs / hourMs)} h${minutes > 0 ? ` ${minutes} min` : ""}`;
+  }
+  return `${Math.floor(spanMs / dayMs)} days`;
+}
+
+/** Formats a count as " 3 times". Returns an empty string for a single occurrence. */
+export function timesText(times: number): string {
+  return times > 1 ? ` ${times} times` : "";
+}
+
+/** Whether an event follows the end of a summary closely enough to continue that summary. */
+export function isSoonAfter(until: string, at: string): boolean {
+  return Date.parse(at) - Date.parse(until) < hourMs;
 }

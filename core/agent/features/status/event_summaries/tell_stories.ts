@@ -22,11 +22,10 @@ export function tellStories(
   isReady: (ref: ServiceRef) => boolean = () => false,
 ): StoryDraft[] {
   const drafts: StoryDraft[] = [];
-  const begun = (draft: StoryDraft) => void drafts.push(draft);
-  const worded = new WordedStories(begun);
-  const hosts = new HostStories(begun);
-  const changes = new ChangeStories(begun);
-  const others = [new FailureStories(begun), new RunStories(begun)];
+  const worded = new WordedStories(drafts);
+  const hosts = new HostStories(drafts);
+  const changes = new ChangeStories(drafts);
+  const others = [new FailureStories(drafts), new RunStories(drafts)];
   for (const event of events) {
     if (worded.take(event) || hosts.take(event)) continue;
     changes.take(event);

@@ -1,4 +1,3 @@
-
 import { z } from "zod";
 import type { ServiceRef } from "../../../../base/mod.ts";
 import { type Infer, serviceRef, texts } from "../../../runtime/api/schemas.ts";

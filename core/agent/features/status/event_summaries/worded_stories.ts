@@ -8,15 +8,12 @@ import { refOf, StoryDraft, textIn } from "./story_draft.ts";
  * after an upgrade.
  */
 export class WordedStories {
-  readonly #begun: (draft: StoryDraft) => void;
   readonly #changes = new Map<
     string,
     { readonly draft: StoryDraft; readonly generation: unknown }
   >();
 
-  constructor(begun: (draft: StoryDraft) => void) {
-    this.#begun = begun;
-  }
+  constructor(private readonly drafts: StoryDraft[]) {}
 
   /** Adds the event if it has the legacy format, and returns whether it has. */
   take(event: StateEvent): boolean {
@@ -46,7 +43,7 @@ export class WordedStories {
     const draft = new StoryDraft(event);
     draft.title = event.message;
     draft.state = state;
-    this.#begun(draft);
+    this.drafts.push(draft);
     return draft;
   }
 

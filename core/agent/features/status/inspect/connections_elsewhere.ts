@@ -1,4 +1,4 @@
-import { formatEndpoint, formatServiceRef, type Problem } from "../../../../base/mod.ts";
+import { formatServiceRef, type Problem } from "../../../../base/mod.ts";
 import { type Edge, edgeKey } from "../../../../clout/mod.ts";
 import { externalTargets, type Replica } from "../../../../mesh/mod.ts";
 import { type ExternalNode, externalNodesIn, targetsAllReplicas } from "../../../../plan/mod.ts";
@@ -9,7 +9,7 @@ import { isRemoved, type ServiceState } from "../../../services/state/service_st
 import { viewConnections } from "../../../services/state/view_connections.ts";
 import type { ConnectionView } from "../../../services/state/views.ts";
 import { sentenceOf } from "./explain.ts";
-import { isNamedSo } from "./explain_connection.ts";
+import { formatAddress, isNamedSo } from "./explain_connection.ts";
 import type { Explanation } from "./views.ts";
 
 /** Returns all connections of a service's instances. Connections to other services come last. */
@@ -65,14 +65,14 @@ export function explainElsewhere(
 ): Explanation | undefined {
   const row = rowsOf(state, found).find(({ view: { id } }) => isNamedSo(name, state.ref, id));
   if (row === undefined) return undefined;
-  const { view: { id, source, target, phase, why, attributes: { address, port } }, fix } = row;
-  const at = typeof address === "string" && typeof port === "number"
-    ? `, at ${formatEndpoint({ host: address, port })}`
-    : "";
+  const { view: { id, source, target, phase, why }, fix } = row;
   return {
     subject: `${formatServiceRef(state.ref)}/${id}`,
     phase,
-    lines: [`${source} uses ${target}${at}`, ...(why === undefined ? [] : [why])],
+    lines: [
+      `${source} uses ${target}${formatAddress(row.view)}`,
+      ...(why === undefined ? [] : [why]),
+    ],
     ...(fix && { fix }),
     events: [],
   };

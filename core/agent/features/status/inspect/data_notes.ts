@@ -1,7 +1,7 @@
 import { formatBytes, formatServiceRef } from "../../../../base/mod.ts";
 import type { Instance } from "../../../../plan/mod.ts";
-import type { DataView } from "../../data/moves/requests.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
+import type { DataView } from "../../data/moves/requests.ts";
 
 /** The lines of `why` about data that a service has written but does not use. */
 export interface DataNotes {
@@ -39,11 +39,10 @@ export function dataNotes(
     ...left.slice(-linesMax).map(lineOf),
   ];
   const [first] = moving;
+  const service = formatServiceRef(state.ref);
   const fix = first
-    ? `To cancel the move: khutulun service move ${
-      formatServiceRef(state.ref)
-    } ${first.id} --to ${first.host}`
-    : fixOf(formatServiceRef(state.ref), missed.at(-1));
+    ? `To cancel the move: khutulun service move ${service} ${first.id} --to ${first.host}`
+    : fixOf(service, missed.at(-1));
   return { isMissed: missed.length > 0, lines, ...(fix !== undefined && { fix }) };
 }
 

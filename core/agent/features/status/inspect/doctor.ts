@@ -1,9 +1,8 @@
-import { formatBytes, toProblem } from "../../../../base/mod.ts";
+import { formatBytes, formatServiceRef, toProblem } from "../../../../base/mod.ts";
 import { probeMount } from "../../../../store/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
-import type { AgentPorts } from "../../../runtime/context/agent_ports.ts";
+import type { Kernel } from "../../../engine/mod.ts";
 import { refusedLog } from "../../../runtime/context/refused_log.ts";
-import type { Isolation } from "../../../runtime/fencing/isolation.ts";
 import type { DoctorFinding } from "../../../services/overview/views.ts";
 import { hostsOfOtherVersions, otherVersionsText } from "../../../services/packages/built_in.ts";
 import { HostCheckPlugins } from "../../../services/packages/host_check_plugins.ts";
@@ -14,30 +13,22 @@ import { examinePlugins } from "./examine_plugins.ts";
 import { examineShareServer } from "./examine_share.ts";
 import { examineSystem } from "./examine_system.ts";
 import { examineTrust } from "./examine_trust.ts";
+import { failed, messageOf, ok, warning } from "./finding.ts";
 
 /**
  * Runs the `doctor` checks, which verify the agent's prerequisites and suggest fixes. The only write is a probe of the
  * shared mount, which cleans up after itself.
  */
-export async function examine(context: DataContext, { isolation, ports, trust }: {
-  readonly isolation: Isolation;
-  readonly ports: AgentPorts;
-  readonly trust: HostTrust | undefined;
-}): Promise<DoctorFinding[]> {
-  const findings: DoctorFinding[] = [
-    ...await examineSystem(context),
-    ...examineMachine(context),
-  ];
-  if (isolation.problem) {
-    const { what, why, fix } = isolation.problem;
-    return [...findings, {
-      check: "state",
-      status: "failed",
-      message: why ? `${what}: ${why}` : what,
-      fix,
-    }];
-  }
-  findings.push(
+export async function examine(
+  context: DataContext,
+  { isolation, ports }: Kernel,
+  trust: HostTrust | undefined,
+): Promise<DoctorFinding[]> {
+  const local = [...await examineSystem(context), ...examineMachine(context)];
+  const { problem } = isolation;
+  if (problem) return [...local, failed("state", messageOf(problem), problem.fix)];
+  return [
+    ...local,
     ...await probeMount({
       clock: context.clock,
       random: ports.random,
@@ -50,53 +41,40 @@ export async function examine(context: DataContext, { isolation, ports, trust }:
       uid: context.options.facts.uid as number | undefined,
     }),
     ...await examineShareServer(context),
-  );
-  findings.push(...await examineTrust(context, trust));
-  findings.push(...await examineVersions(context));
-  findings.push(await examineCommands(context));
-  findings.push(
+    ...await examineTrust(context, trust),
+    ...await examineVersions(context),
+    await examineCommands(context),
     ...await examinePlugins(context, new HostCheckPlugins(context, ports.pluginRuntime)),
-  );
-  findings.push(...await examineLogs(context));
-  findings.push(...await examineHandEdits(context));
-  findings.push(...await examineServices(context));
-  findings.push(await examineLedger(context));
-  findings.push(await examineData(context));
-  findings.push(...await examineRescued(context));
-  return findings;
+    ...await examineLogs(context),
+    ...await examineHandEdits(context),
+    ...await examineServices(context),
+    await examineLedger(context),
+    await examineData(context),
+    ...await examineRescued(context),
+  ];
 }
 
 /** Reports the disk space that set-aside data uses on this host. */
 async function examineData({ copies }: DataContext): Promise<DoctorFinding> {
   const kept = await copies.list();
   const check = "data set aside";
-  if (kept.length === 0) return { check, status: "ok", message: "None on this host" };
+  if (kept.length === 0) return ok(check, "None on this host");
   const bytes = kept.reduce((sum, { sizeBytes = 0 }) => sum + sizeBytes, 0);
   const count = `${kept.length} ${kept.length === 1 ? "directory" : "directories"}`;
-  return {
-    check,
-    status: "ok",
-    message: `${count} on this host, ${formatBytes(bytes)}: khutulun data list`,
-  };
+  return ok(check, `${count} on this host, ${formatBytes(bytes)}: khutulun data list`);
 }
 
 function examineMachine({ options }: EngineContext): DoctorFinding[] {
-  const provider: DoctorFinding = options.systemd === "none"
-    ? {
-      check: "systemd",
-      status: "warning",
-      message:
-        "The agent supervises processes without systemd; while the agent is down, nothing is restarted",
-    }
-    : { check: "systemd", status: "ok", message: `Units run under the ${options.systemd} manager` };
+  const message =
+    "The agent supervises processes without systemd; while the agent is down, nothing is restarted";
+  const provider = options.systemd === "none"
+    ? warning("systemd", message)
+    : ok("systemd", `Units run under the ${options.systemd} manager`);
   // The linger result from the agent's start may be stale. `examineLinger` checks it on every call.
   const problems = options.machineProblems?.filter(({ code }) => code !== "PLATFORM_NO_LINGER");
-  const machine = (problems ?? []).map((each): DoctorFinding => ({
-    check: "machine",
-    status: each.severity === "error" ? "failed" : "warning",
-    message: each.why ? `${each.what}: ${each.why}` : each.what,
-    fix: each.fix,
-  }));
+  const machine = (problems ?? []).map((each) =>
+    (each.severity === "error" ? failed : warning)("machine", messageOf(each), each.fix)
+  );
   return [provider, ...machine];
 }
 
@@ -104,17 +82,10 @@ function examineMachine({ options }: EngineContext): DoctorFinding[] {
 async function examineVersions(context: EngineContext): Promise<DoctorFinding[]> {
   if (!context.options.builtIn) return [];
   const others = await hostsOfOtherVersions(context);
-  const check = "versions";
-  if (others.length === 0) {
-    return [{ check, status: "ok", message: "All hosts run the same version" }];
-  }
-  return [{
-    check,
-    status: "warning",
-    message: otherVersionsText(others),
-    fix: "Run khutulun install on each host with an older version; " +
-      "if a host will not return: khutulun host lost HOST --confirm",
-  }];
+  if (others.length === 0) return [ok("versions", "All hosts run the same version")];
+  const fix = "Run khutulun install on each host with an older version; " +
+    "if a host will not return: khutulun host lost HOST --confirm";
+  return [warning("versions", otherVersionsText(others), fix)];
 }
 
 /** Checks for commands that built-in plugins use. Planning rejects a service that needs a missing command. */
@@ -124,14 +95,9 @@ async function examineCommands({ options, processes }: EngineContext): Promise<D
   for (const name of wanted) {
     if (await processes.which(name) === undefined) missing.push(name);
   }
-  return missing.length === 0
-    ? { check: "commands", status: "ok", message: `Installed: ${wanted.join(", ")}` }
-    : {
-      check: "commands",
-      status: "warning",
-      message: `Missing: ${missing.join(", ")}`,
-      fix: "Install them; without ss, the process that holds a port is unknown",
-    };
+  if (missing.length === 0) return ok("commands", `Installed: ${wanted.join(", ")}`);
+  const fix = "Install them; without ss, the process that holds a port is unknown";
+  return warning("commands", `Missing: ${missing.join(", ")}`, fix);
 }
 
 /** In user mode, checks that the agent can read the journal. Root always can. */
@@ -139,24 +105,14 @@ async function examineLogs({ host, options, processes }: EngineContext): Promise
   if (options.systemd !== "user") return [];
   const argv = ["journalctl", "--quiet", "--no-pager", "--lines=1", "--output=cat"];
   const refused = refusedLog(argv, await processes.run({ argv, timeoutMs: 10_000 }), host);
-  const check = "logs";
-  return refused === undefined
-    ? [{ check, status: "ok", message: "The agent may read the logs of its services" }]
-    : [{
-      check,
-      status: "warning",
-      message: `${refused.what}: ${refused.why}`,
-      fix: refused.fix,
-    }];
+  if (refused) return [warning("logs", messageOf(refused), refused.fix)];
+  return [ok("logs", "The agent may read the logs of its services")];
 }
 
 /** Reports valid documents in shared storage that were edited manually. */
 async function examineHandEdits({ store }: EngineContext): Promise<DoctorFinding[]> {
   const edits = await store.handEdits();
-  if (edits.length === 0) {
-    const message = "No document was edited by hand";
-    return [{ check: "hand edits", status: "ok", message }];
-  }
+  if (edits.length === 0) return [ok("hand edits", "No document was edited by hand")];
   return edits.map(({ path, isInForce, takeBack }) => ({
     check: "hand edits",
     status: "warning",
@@ -179,7 +135,8 @@ async function examineServices({ membership, store }: EngineContext): Promise<Do
   const services = await store.services();
   for (const ref of services) {
     const state = await readServiceState(store, ref, membership).catch((error) => {
-      unreadable.push(unreadableService(error));
+      const found = toProblem(error, "read a service");
+      unreadable.push(failed("services", messageOf(found), found.fix));
     });
     if (state === undefined) continue;
     const { asked, graph } = state;
@@ -189,48 +146,26 @@ async function examineServices({ membership, store }: EngineContext): Promise<Do
       wrong.push(`${ref.service}: its last deploy was interrupted`);
     }
   }
-  if (wrong.length === 0 && unreadable.length === 0) {
-    const message = `The documents of ${services.length} service${
-      services.length === 1 ? "" : "s"
-    } are consistent`;
-    return [{ check: "services", status: "ok", message }];
-  }
-  return [
-    ...unreadable,
-    ...wrong.map((message): DoctorFinding => ({
-      check: "services",
-      status: "warning",
-      message,
-      fix: "Deploy (or delete) it again; change things through khutulun, not by hand",
-    })),
-  ];
-}
-
-function unreadableService(error: unknown): DoctorFinding {
-  const { what, why, fix } = toProblem(error, "read a service");
-  const message = why === undefined ? what : `${what}: ${why}`;
-  return { check: "services", status: "failed", message, ...(fix && { fix }) };
+  const fix = "Deploy (or delete) it again; change things through khutulun, not by hand";
+  const findings = [...unreadable, ...wrong.map((message) => warning("services", message, fix))];
+  if (findings.length > 0) return findings;
+  const count = `${services.length} service${services.length === 1 ? "" : "s"}`;
+  return [ok("services", `The documents of ${count} are consistent`)];
 }
 
 /** Reports resources on this host that belong to services that are missing from shared storage. */
 async function examineLedger({ own, store }: EngineContext): Promise<DoctorFinding> {
-  const known = new Set((await store.services()).map((ref) => `${ref.namespace}/${ref.service}`));
-  const lost: string[] = [];
-  for (const ref of await own.ledger.services()) {
-    if (!known.has(`${ref.namespace}/${ref.service}`)) lost.push(ref.service);
+  const known = new Set((await store.services()).map(formatServiceRef));
+  const lost = (await own.ledger.services()).filter((ref) => !known.has(formatServiceRef(ref))).map(
+    (ref) => ref.service,
+  );
+  if (lost.length === 0) {
+    return ok("ledger", "Everything that khutulun created here belongs to a service");
   }
-  return lost.length === 0
-    ? {
-      check: "ledger",
-      status: "ok",
-      message: "Everything that khutulun created here belongs to a service",
-    }
-    : {
-      check: "ledger",
-      status: "warning",
-      message: `This host has leftovers of services that are not in the state: ${lost.join(", ")}`,
-      fix: "Deploy the services again, then delete them through khutulun",
-    };
+  const message = `This host has leftovers of services that are not in the state: ${
+    lost.join(", ")
+  }`;
+  return warning("ledger", message, "Deploy the services again, then delete them through khutulun");
 }
 
 /**

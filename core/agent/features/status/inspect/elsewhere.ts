@@ -6,11 +6,12 @@ import {
   type AttachCommand,
   type AttachElsewhere,
   logName,
+  type LogPlace,
+  type LogPlaces,
 } from "../../../runtime/members/attach.ts";
 import type { PeerAddress } from "../../../runtime/members/membership.ts";
 import type { Peers } from "../../../runtime/members/peers.ts";
 import { requireService, type ServiceState } from "../../../services/state/service_state.ts";
-import { placeIn } from "./log_place.ts";
 
 /**
  * Returns attach commands for remote instances: for the named instance, or else for all instances that run a workload.
@@ -99,4 +100,16 @@ async function addressOf(
       : `It is on host "${host}", which is down`,
     fix: `See: khutulun why ${instance}`,
   });
+}
+
+/** Allowance for clock skew: a new log is read from this long before the newest line that the client has seen. */
+const disorderUs = 2_000_000;
+
+/**
+ * Returns the position at which to resume a log. Position 0 means that the log was empty at the previous read. A log
+ * that the client has not seen resumes at the time of the client's newest line.
+ */
+export function placeIn({ newestUs, of, isCut }: LogPlaces, name: string): LogPlace {
+  const sinceUs = newestUs - (isCut ? 0 : disorderUs);
+  return of.get(name) ?? { atUs: Math.max(0, sinceUs), lines: 0 };
 }

@@ -6,6 +6,7 @@ import type { DoctorFinding } from "../../../services/overview/views.ts";
 import type { HostCheckPlugins } from "../../../services/packages/host_check_plugins.ts";
 import type { PinnedPlugin } from "../../../services/packages/realisers.ts";
 import { instancesOf } from "../../../services/state/service_state.ts";
+import { messageOf, warning } from "./finding.ts";
 
 type Parts = Pick<EngineContext, "catalog" | "host" | "processes" | "store">;
 
@@ -30,9 +31,8 @@ export async function examinePlugins(
     try {
       findings.push(...readFindings(await plugins.call(plugin, "doctor", { programs, instances })));
     } catch (error) {
-      const { what, why, fix } = toProblem(error, `run the checks of plugin "${name}"`);
-      const message = why ? `${what}: ${why}` : what;
-      findings.push({ check: `plugin ${name}`, status: "warning", message, ...(fix && { fix }) });
+      const found = toProblem(error, `run the checks of plugin "${name}"`);
+      findings.push(warning(`plugin ${name}`, messageOf(found), found.fix));
     }
   }
   return findings;

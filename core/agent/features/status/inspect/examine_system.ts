@@ -1,6 +1,7 @@
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { DoctorFinding } from "../../../services/overview/views.ts";
 import { installedPaths } from "../../../../install/mod.ts";
+import { failed, ok, warning } from "./finding.ts";
 
 type Parts = Pick<EngineContext, "files" | "options" | "processes">;
 
@@ -22,9 +23,9 @@ async function examineDistribution({ files }: Parts): Promise<DoctorFinding> {
   for (const path of releasePaths) {
     const text = await files.readText(path).catch(() => undefined);
     const message = text && distributionOf(text);
-    if (message) return { check, status: "ok", message };
+    if (message) return ok(check, message);
   }
-  return { check, status: "ok", message: `Unknown: there is no ${releasePaths[0]}` };
+  return ok(check, `Unknown: there is no ${releasePaths[0]}`);
 }
 
 /** Parses the distribution's name and version from an os-release file. */
@@ -57,12 +58,7 @@ async function examineSystemd({ options, processes }: Parts): Promise<DoctorFind
   const check = "systemd version";
   const version = Number(stdout.match(/^Version=\D*(\d+)/m)?.[1]);
   if (!version) {
-    return [{
-      check,
-      status: "warning",
-      message: "systemd does not tell its version",
-      fix: `See why: ${argv.join(" ")}`,
-    }];
+    return [warning(check, "systemd does not tell its version", `See why: ${argv.join(" ")}`)];
   }
   if (version < oldestSystemd) {
     return [{
@@ -77,28 +73,20 @@ async function examineSystemd({ options, processes }: Parts): Promise<DoctorFind
   const lacks = systemdLacks.filter(({ before, mode }) =>
     version < before && (mode === undefined || mode === systemd)
   ).map((each) => `; before ${each.before}, ${each.lacks}`);
-  return [{ check, status: "ok", message: `systemd ${version}${lacks.join("")}` }];
+  return [ok(check, `systemd ${version}${lacks.join("")}`)];
 }
 
 /** Without linger, systemd stops the user's manager and all its services when the last session ends. */
 async function examineLinger({ files, options, processes }: Parts): Promise<DoctorFinding[]> {
-  const user = options.systemd === "user" ? await ownName(processes) : "";
+  if (options.systemd !== "user") return [];
+  const user = (await processes.run({ argv: ["id", "-un"], timeoutMs: 10_000 })).stdout.trim();
   if (user === "") return [];
   const check = "linger";
   if (await files.stat(`/var/lib/systemd/linger/${user}`) !== undefined) {
-    return [{ check, status: "ok", message: `On: services run while "${user}" is logged out` }];
+    return [ok(check, `On: services run while "${user}" is logged out`)];
   }
-  return [{
-    check,
-    status: "warning",
-    message: `Off: services stop when "${user}" logs out, and do not start at boot`,
-    fix: `Run, as root: loginctl enable-linger ${user}`,
-  }];
-}
-
-export async function ownName(processes: EngineContext["processes"]): Promise<string> {
-  const { stdout } = await processes.run({ argv: ["id", "-un"], timeoutMs: 10_000 });
-  return stdout.trim();
+  const message = `Off: services stop when "${user}" logs out, and do not start at boot`;
+  return [warning(check, message, `Run, as root: loginctl enable-linger ${user}`)];
 }
 
 /**
@@ -110,30 +98,22 @@ const dataLabel = /^[^:]*:[^:]*:(\w*(?:home|tmp|var_lib)_t)\b/;
 async function examineSelinux({ files, options, processes }: Parts): Promise<DoctorFinding[]> {
   const check = "SELinux";
   const enforce = await files.readText("/sys/fs/selinux/enforce").catch(() => undefined);
-  if (enforce === undefined) return [{ check, status: "ok", message: "Off" }];
+  if (enforce === undefined) return [ok(check, "Off")];
   const how = enforce.trim() === "1" ? "Enforcing" : "Permissive";
-  if (options.systemd !== "system") return [{ check, status: "ok", message: how }];
+  if (options.systemd !== "system") return [ok(check, how)];
   const message = `${how}: programs that came with a template start through /usr/bin/env`;
-  const findings: DoctorFinding[] = [
-    await files.stat("/usr/bin/env") !== undefined ? { check, status: "ok", message } : {
-      check,
-      status: "failed",
-      message: `${message}, which is missing`,
-      fix: "Install coreutils",
-    },
+  const findings = [
+    await files.stat("/usr/bin/env") !== undefined
+      ? ok(check, message)
+      : failed(check, `${message}, which is missing`, "Install coreutils"),
   ];
   const { executable } = installedPaths("system", "");
   if (await files.stat(executable) === undefined) return findings;
   const argv = ["stat", "--format=%C", "--", executable];
   const { stdout } = await processes.run({ argv, timeoutMs: 10_000 });
   const label = stdout.match(dataLabel)?.[1];
-  if (label !== undefined) {
-    findings.push({
-      check,
-      status: how === "Enforcing" ? "failed" : "warning",
-      message: `${how}: systemd may not start "${executable}", which is labelled ${label}`,
-      fix: `restorecon -v ${executable}`,
-    });
-  }
-  return findings;
+  if (label === undefined) return findings;
+  const denied = `${how}: systemd may not start "${executable}", which is labelled ${label}`;
+  const report = how === "Enforcing" ? failed : warning;
+  return [...findings, report(check, denied, `restorecon -v ${executable}`)];
 }

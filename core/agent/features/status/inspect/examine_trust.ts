@@ -4,6 +4,7 @@ import type { EngineContext } from "../../../engine/engine_context.ts";
 import { clocksOfOthers } from "../../../runtime/members/other_hosts.ts";
 import type { DoctorFinding } from "../../../services/overview/views.ts";
 import type { HostTrust } from "../../security/trust/host_trust.ts";
+import { failed, ok, warning } from "./finding.ts";
 
 const dayMs = 86_400_000;
 /** The warning starts a year ahead, because an administrator must rotate the CA certificate manually. */
@@ -38,12 +39,7 @@ export async function examineTrust(
 }
 
 function examineRefusal({ what, why, fix }: Problem): DoctorFinding {
-  return {
-    check: "certificate",
-    status: "failed",
-    message: `Other hosts refuse this one: ${what}: ${why}`,
-    fix,
-  };
+  return failed("certificate", `Other hosts refuse this one: ${what}: ${why}`, fix);
 }
 
 /**
@@ -70,47 +66,42 @@ export function examineCertificate(facts: CertificateFacts, nowMs: number): Doct
   const check = "certificate";
   const until = new Date(facts.notAfterMs).toISOString();
   if (state === "expired") {
-    return {
+    const fix = "Set the clock right and start the agent again: it renews the certificate";
+    return failed(
       check,
-      status: "failed",
-      message: `The host's certificate has expired at ${until}: other hosts refuse it`,
-      fix: "Set the clock right and start the agent again: it renews the certificate",
-    };
+      `The host's certificate has expired at ${until}: other hosts refuse it`,
+      fix,
+    );
   }
   if (state === "late") {
-    return {
+    const fix = "See the agent's log for why it could not be; start the agent again";
+    return warning(
       check,
-      status: "warning",
-      message: `The host's certificate should have been renewed, and ends at ${until}`,
-      fix: "See the agent's log for why it could not be; start the agent again",
-    };
+      `The host's certificate should have been renewed, and ends at ${until}`,
+      fix,
+    );
   }
-  const message = `The host's certificate is valid for ${days(leftMs)}, and renewed automatically`;
-  return { check, status: "ok", message };
+  return ok(
+    check,
+    `The host's certificate is valid for ${days(leftMs)}, and renewed automatically`,
+  );
 }
 
 export function examineAuthority(facts: CertificateFacts, nowMs: number): DoctorFinding {
   const leftMs = facts.notAfterMs - nowMs;
   const check = "authority";
   if (leftMs > authorityWarningMs) {
-    return { check, status: "ok", message: `The cluster's authority is valid for ${days(leftMs)}` };
+    return ok(check, `The cluster's authority is valid for ${days(leftMs)}`);
   }
-  return {
-    check,
-    status: leftMs > 0 ? "warning" : "failed",
-    message: leftMs > 0
-      ? `The cluster's authority ends in ${days(leftMs)}: no certificate outlasts it`
-      : "The cluster's authority has ended: hosts refuse each other",
-    fix: leftMs > 0
-      ? "Replace it: khutulun cluster authority rotate"
-      : "Make a new cluster and move the services, one host after the other",
-  };
+  if (leftMs > 0) {
+    const message = `The cluster's authority ends in ${days(leftMs)}: no certificate outlasts it`;
+    return warning(check, message, "Replace it: khutulun cluster authority rotate");
+  }
+  const fix = "Make a new cluster and move the services, one host after the other";
+  return failed(check, "The cluster's authority has ended: hosts refuse each other", fix);
 }
 
-async function examineClocks(
-  context: EngineContext,
-  nowMs: number,
-): Promise<DoctorFinding> {
+async function examineClocks(context: EngineContext, nowMs: number): Promise<DoctorFinding> {
   const wrong: string[] = [];
   for (const { id, atMs } of await clocksOfOthers(context)) {
     const skewMs = atMs - nowMs;
@@ -118,13 +109,9 @@ async function examineClocks(
     const amount = formatDurationMs(Math.round(Math.abs(skewMs) / 1_000) * 1_000);
     wrong.push(`that of "${id}" is ${amount} ${skewMs > 0 ? "ahead" : "behind"}`);
   }
-  const check = "clocks";
-  return wrong.length === 0 ? { check, status: "ok", message: "The clocks of the hosts agree" } : {
-    check,
-    status: "warning",
-    message: `Clocks differ from this host's: ${wrong.join("; ")}`,
-    fix: "Correct the clocks, best by NTP (timedatectl set-ntp true)",
-  };
+  if (wrong.length === 0) return ok("clocks", "The clocks of the hosts agree");
+  const fix = "Correct the clocks, best by NTP (timedatectl set-ntp true)";
+  return warning("clocks", `Clocks differ from this host's: ${wrong.join("; ")}`, fix);
 }
 
 function days(durationMs: number): string {

@@ -3,11 +3,11 @@ import { competingWriters } from "../../../../mesh/mod.ts";
 import { type Instance, isAbout, partsOfInstanceId, stoppedBy } from "../../../../plan/mod.ts";
 import type { ObservedItem, StateEvent } from "../../../../store/mod.ts";
 import { because } from "../../../runtime/context/event_text.ts";
-import { noticesOf } from "../../../services/state/notices.ts";
-import { secretsOf } from "../../../services/state/secrets_read.ts";
-import { valueToJson } from "../../../services/state/values.ts";
+import { failurePartsOf } from "../../../services/state/failure_parts.ts";
 import { serviceStatus, viewEachHost } from "../../../services/state/make_views.ts";
+import { noticesOf } from "../../../services/state/notices.ts";
 import { rolledBackProblem } from "../../../services/state/rolled_back.ts";
+import { secretsOf } from "../../../services/state/secrets_read.ts";
 import {
   isAsWanted,
   isDirectory,
@@ -17,9 +17,9 @@ import {
   phaseOf,
   type ServiceState,
 } from "../../../services/state/service_state.ts";
-import { wire, type Wiring } from "../../../services/state/wiring.ts";
-import { failurePartsOf } from "../../../services/state/failure_parts.ts";
+import { valueToJson } from "../../../services/state/values.ts";
 import { whyNotReady } from "../../../services/state/why_not_ready.ts";
+import { wire, type Wiring } from "../../../services/state/wiring.ts";
 import { causes, type Chain } from "./causes.ts";
 import type { DataNotes } from "./data_notes.ts";
 import { lacksOf } from "./explain_connection.ts";
@@ -37,15 +37,24 @@ export function explain(
   refused: readonly Problem[] = [],
   data: DataNotes = { isMissed: false, lines: [] },
 ): Explanation {
-  const explained = explainWithoutData(subject, events, refused, data);
-  const fix = explained.fix ?? data.fix;
+  const explained = subject.kind === "service"
+    ? explainService(subject.state, events, data)
+    : explainInstance(subject, events);
+  const { isLost = false, ...rest } = explained;
+  const failures = refused.filter((each) =>
+    subject.kind === "service" || isAbout(each, subject.instance.id)
+  );
+  // A lost instance needs a new host first. Any other instance needs its own failure fixed first.
+  const placementFix = failures[0]?.fix;
+  const fix = (isLost ? placementFix ?? rest.fix : rest.fix ?? placementFix) ?? data.fix;
   const lines = [
-    ...explained.lines,
+    ...rest.lines,
+    ...failures.map(sentenceOf),
     ...tellParent(subject),
     ...data.lines,
     ...tellRivals(subject),
   ];
-  return { ...explained, lines, ...(fix && { fix }) };
+  return { ...rest, lines, ...(fix && { fix }) };
 }
 
 function tellParent({ kind, state }: Subject): string[] {
@@ -65,28 +74,23 @@ function tellRivals({ kind, state }: Subject): string[] {
   });
 }
 
-function explainWithoutData(
-  subject: Subject,
+function explainInstance(
+  { state, instance }: Subject & { kind: "instance" },
   events: readonly StateEvent[],
-  refused: readonly Problem[],
-  data: DataNotes,
-): Explanation {
-  if (subject.kind === "service") {
-    const { isLost = false, ...explained } = explainService(subject.state, events, data);
-    return { ...explained, ...withRefusals(explained, refused, isLost) };
-  }
-  const { state, instance } = subject;
+): Explanation & { readonly isLost?: boolean } {
   const wiring = state.graph ? wire(state.graph.spec.clout, state.instances) : emptyWiring;
   const chain = causes(state, wiring, instance);
   const lacks = lacksOf(state, wiring, instance);
   const lines = [...chain.lines, ...lacks.lines, ...additions(state, instance)];
-  const own = refused.filter((each) => isAbout(each, instance.id));
+  const fix = lacks.fix ?? chain.fix;
   return {
     subject: `${formatServiceRef(state.ref)}/${instance.id}`,
     phase: phaseOf(state, instance),
     ...partsOf(state, instance, chain),
-    ...withRefusals({ lines, fix: lacks.fix ?? chain.fix }, own, chain.isLost),
+    lines,
+    ...(fix !== undefined && { fix }),
     events,
+    isLost: chain.isLost,
   };
 }
 
@@ -103,21 +107,6 @@ function partsOf(
     ...(exitCode !== undefined && { exitCode }),
     ...(log && { log }),
     ...(waitsFor.length > 0 && { waitsFor: waitsFor.map((id) => ({ ref: state.ref, id })) }),
-  };
-}
-
-/**
- * Appends placement failures. Their fix takes priority if an instance is lost; otherwise the instance's own fix does.
- */
-function withRefusals(
-  { lines, fix }: { readonly lines: readonly string[]; readonly fix?: string },
-  refused: readonly Problem[],
-  isLost: boolean,
-): Pick<Explanation, "lines" | "fix"> {
-  const first = isLost ? refused[0]?.fix ?? fix : fix ?? refused[0]?.fix;
-  return {
-    lines: [...lines, ...refused.map(sentenceOf)],
-    ...(first !== undefined && { fix: first }),
   };
 }
 

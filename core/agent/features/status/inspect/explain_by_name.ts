@@ -61,20 +61,20 @@ export async function explainByName(
     ? await refusals(ref)
     : [];
   const notes = dataNotes(subject.state, await data(subject.state), item);
-  const told = explain(subject, events, refused, notes);
+  const base = explain(subject, events, refused, notes);
   const added = subject.kind === "service"
     ? await new HookChain(features).run("why", subject.state)
     : [];
   const secrets = await explainOutdatedSecrets(subject.state, context.store, item);
-  const fix = added.find((each) => each.preferredFix)?.preferredFix ?? told.fix ??
+  const fix = added.find((each) => each.preferredFix)?.preferredFix ?? base.fix ??
     added.find((each) => each.fix)?.fix ?? secrets.fix;
-  const lines = [...told.lines, ...secrets.lines, ...added.flatMap((each) => each.lines)];
+  const lines = [...base.lines, ...secrets.lines, ...added.flatMap((each) => each.lines)];
   const others = await elsewhere(subject.state);
-  const waitsFor = [...told.waitsFor ?? [], ...awaitedElsewhere(subject, others)];
+  const waitsFor = [...base.waitsFor ?? [], ...awaitedElsewhere(subject, others)];
   const { problems } = others;
   const missing = problems.filter((each) => concerns(each, subject));
   const explained = {
-    ...told,
+    ...base,
     lines,
     ...(fix !== undefined && { fix }),
     ...(waitsFor.length > 0 && { waitsFor }),

@@ -7,6 +7,7 @@ import {
 import type { Instance } from "../../../../plan/mod.ts";
 import { isAsWanted, phaseOf, type ServiceState } from "../../../services/state/service_state.ts";
 import { templateFix, viewConnection } from "../../../services/state/view_connections.ts";
+import type { ConnectionView } from "../../../services/state/views.ts";
 import { type Link, placeOf, wire, type Wiring } from "../../../services/state/wiring.ts";
 import { causes, type Chain } from "./causes.ts";
 import type { Explanation } from "./views.ts";
@@ -42,21 +43,18 @@ export function explainConnection(
   { state, wiring, link }: NamedConnection,
   events: Explanation["events"],
 ): Explanation {
-  const { id, phase, why, source, target, attributes: { address, port } } = viewConnection(
-    state,
-    wiring,
-    link,
-  );
-  const at = typeof address === "string" && typeof port === "number"
-    ? `, at ${formatEndpoint({ host: address, port })}`
-    : "";
+  const view = viewConnection(state, wiring, link);
+  const { id, phase, why, source, target } = view;
   const { lines, fix } = phaseOf(state, link.target) === "ready"
     ? { lines: why === undefined ? [] : [why], fix: phase === "failed" ? templateFix : undefined }
     : causes(state, wiring, link.target);
   return {
     subject: `${formatServiceRef(state.ref)}/${id}`,
     phase,
-    lines: [`${source} uses ${target} on host "${link.target.host}"${at}`, ...lines],
+    lines: [
+      `${source} uses ${target} on host "${link.target.host}"${formatAddress(view)}`,
+      ...lines,
+    ],
     ...(fix !== undefined && { fix }),
     events,
   };
@@ -94,4 +92,10 @@ function failingOf(
     return { lines: [`${where}: ${lowerFirst(why)}`], fix: templateFix };
   }
   return { lines: [] };
+}
+
+/** Returns ", at HOST:PORT", or an empty string if the connection has no address. */
+export function formatAddress({ attributes: { address, port } }: ConnectionView): string {
+  if (typeof address !== "string" || typeof port !== "number") return "";
+  return `, at ${formatEndpoint({ host: address, port })}`;
 }

@@ -11,9 +11,8 @@ import { requireService } from "../../../services/state/service_state.ts";
 import { findJob } from "../../tasks/jobs/job_desk.ts";
 import { findRunSpan } from "../../tasks/jobs/run_span.ts";
 import { findHere } from "./attach_commands.ts";
-import { findElsewhere, hasSomethingHere } from "./elsewhere.ts";
+import { findElsewhere, hasSomethingHere, placeIn } from "./elsewhere.ts";
 import { fromPlaceInFile } from "./log_files.ts";
-import { placeIn } from "./log_place.ts";
 
 const logLinesDefault = 100;
 

@@ -39,23 +39,19 @@ export async function* follow(
   signal: AbortSignal,
 ): AsyncIterable<Progress> {
   for await (const progress of untilSettled(context, loop, ref, generation, signal)) {
-    if (progress.kind === "settled") yield* losses(context, ref, progress);
+    if (progress.kind === "settled") {
+      // Warn of image volumes that are not persisted. An image's volumes are known only after the pull.
+      const state = await readServiceState(context.store, ref, context.membership);
+      const wanted = state.instances.filter(({ want }) => want === "running");
+      const found = unkeptVolumes(
+        wanted.map((each) => [each.id, observedHere(state, each)?.attributes]),
+      );
+      for (const each of found) {
+        yield { ...progress, kind: "phase", message: each.what, problem: each };
+      }
+    }
     yield progress;
   }
-}
-
-/** Yields a warning for each image volume that is not persisted. An image's volumes are known only after the pull. */
-async function* losses(
-  context: EngineContext,
-  ref: ServiceRef,
-  settled: Progress,
-): AsyncIterable<Progress> {
-  const state = await readServiceState(context.store, ref, context.membership);
-  const wanted = state.instances.filter(({ want }) => want === "running");
-  const found = unkeptVolumes(
-    wanted.map((each) => [each.id, observedHere(state, each)?.attributes]),
-  );
-  for (const each of found) yield { ...settled, kind: "phase", message: each.what, problem: each };
 }
 
 async function* untilSettled(
@@ -138,41 +134,29 @@ function endOf(
   if (state.graph === undefined) {
     return { at, kind: "settled", message: "Everything is deleted", done: 0, total: 0 };
   }
-  const { rolledBack } = state.asked?.spec ?? {};
-  if (rolledBack !== undefined && rolledBack.from >= generation) {
-    const found = rollingBackProblem(state.ref, rolledBack);
-    const { done, total } = settlementOf(state);
-    return { at, kind: "failed", message: found.what, problem: found, done, total };
-  }
-  const failed = failedElsewhere(state, generation, context.host);
-  if (failed !== undefined) {
-    const { done, total } = settlementOf(state);
-    return { at, kind: "failed", message: failed.what, problem: failed, done, total };
-  }
-  if (!haveActed(state, generation)) return undefined;
   const { phase, done, total } = settlementOf(state);
-  if (phase === "ready") {
-    return { at, kind: "settled", message: "Everything is ready", done, total };
-  }
+  const settled = (message: string): Progress => ({ at, kind: "settled", message, done, total });
+  const { rolledBack } = state.asked?.spec ?? {};
+  const failed = rolledBack !== undefined && rolledBack.from >= generation
+    ? rollingBackProblem(state.ref, rolledBack)
+    : failedElsewhere(state, generation, context.host);
+  if (failed) return { at, kind: "failed", message: failed.what, problem: failed, done, total };
+  if (!haveActed(state, generation)) return undefined;
+  if (phase === "ready") return settled("Everything is ready");
   const waiting = waitingForOthers(state);
   if (waiting.length === 0) return undefined;
   const lacking = state.instances.find((each) => isLacking(state, each, phaseOf(state, each)));
   if (lacking) {
     const job = scheduleOf(state.graph!.spec.clout.vertexes.get(lacking.vertex));
-    const message = job !== undefined
-      ? `Everything is ready, but the last run of ${lacking.id} failed: ${
-        whyNotReady(state, lacking)
-      }`
-      : `Everything runs, but ${lacking.id} is not as the template says: ${
-        whyNotReady(state, lacking)
-      }`;
-    return { at, kind: "settled", message, done, total };
+    const why = whyNotReady(state, lacking);
+    if (job !== undefined) {
+      return settled(`Everything is ready, but the last run of ${lacking.id} failed: ${why}`);
+    }
+    return settled(`Everything runs, but ${lacking.id} is not as the template says: ${why}`);
   }
   const isForHost = state.instances.some((each) => isStranded(state, each));
-  const message = isForHost
-    ? `Everything is ready except what waits for a host that is down: ${waiting.join(", ")}`
-    : `Everything is ready except what needs a stopped instance: ${waiting.join(", ")}`;
-  return { at, kind: "settled", message, done, total };
+  const cause = isForHost ? "waits for a host that is down" : "needs a stopped instance";
+  return settled(`Everything is ready except what ${cause}: ${waiting.join(", ")}`);
 }
 
 /**

@@ -30,14 +30,14 @@ export async function findService(parts: Parts, name: string): Promise<FoundServ
         fix: `Start it first: systemctl${systemd === "user" ? " --user" : ""} start ${shown.Id}`,
       });
     }
-    const brought = await packageOf(parts, shown.FragmentPath ?? "");
+    const osPackage = await packageOf(parts, shown.FragmentPath ?? "");
     return {
       host: hostName,
       unit: shown.Id,
       pid: Number(shown.MainPID),
       since: timeOf(shown.ActiveEnterTimestamp),
-      ports: await portsOfUnit(parts, shown.Id),
-      ...(brought !== undefined && { package: brought }),
+      ports: await portsIn(parts, (group) => `${group}/`.includes(`/${shown.Id}/`)),
+      ...(osPackage !== undefined && { package: osPackage }),
     };
   }
   const container = name.endsWith(".service") ? undefined : await findContainer(parts, name);
@@ -99,18 +99,12 @@ async function findContainer(parts: Parts, name: string): Promise<FoundService |
   };
 }
 
-type PortParts = Pick<EngineContext, "files" | "processes">;
-
 /** Start of the ephemeral port range (ip_local_port_range). UDP sockets in this range belong to clients. */
 const firstPassingPort = 32_768;
 
-async function portsOfUnit(parts: PortParts, unit: string): Promise<readonly string[]> {
-  return await portsIn(parts, (group) => `${group}/`.includes(`/${unit}/`));
-}
-
 /** Returns the host ports on which a container is reachable, such as `tcp/80`. */
 async function portsOfContainer(
-  parts: PortParts,
+  parts: Parts,
   { Id: id, NetworkSettings: { Ports: published } }: {
     readonly Id: string;
     readonly NetworkSettings: {
@@ -126,7 +120,7 @@ async function portsOfContainer(
 }
 
 async function portsIn(
-  { files, processes }: PortParts,
+  { files, processes }: Parts,
   isMeant: (group: string) => boolean,
 ): Promise<readonly string[]> {
   const { stdout } = await processes.run({ argv: ["ss", "-Hlntupe"], timeoutMs: 5_000 });

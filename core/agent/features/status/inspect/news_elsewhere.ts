@@ -32,18 +32,16 @@ export function newsElsewhere(
     const { id, host, want } = instance;
     const news = now.get(id);
     const phase = phaseOf(state, instance);
-    if (host === self || want === "absent" || news === undefined) return [];
+    if (host === self || want === "absent" || news === undefined || news === before.get(id)) {
+      return [];
+    }
     const busy = observedHere(state, instance)?.busy;
     if (busy !== undefined) {
-      return news === before.get(id)
-        ? []
-        : [{ item: id, message: `${id} on host "${host}": ${lowerFirst(busy)}` }];
+      return [{ item: id, message: `${id} on host "${host}": ${lowerFirst(busy)}` }];
     }
     if (phase === "pending") return [];
     const acted = state.observed.get(host)?.acted ?? 0;
     if (acted < state.graph!.generation && (phase === "failed" || phase === "degraded")) return [];
-    return news === before.get(id)
-      ? []
-      : [{ item: id, phase, message: phaseText(id, phase, { host }) }];
+    return [{ item: id, phase, message: phaseText(id, phase, { host }) }];
   });
 }

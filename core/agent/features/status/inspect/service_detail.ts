@@ -8,7 +8,6 @@ import {
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import { askOwned } from "../../../runtime/members/owned_there.ts";
 import type { OwnedWanted } from "../../../runtime/members/peers.ts";
-import type { ServiceSnapshot } from "../../../services/items/built_item.ts";
 import { currentSnapshot } from "../../../services/items/current_snapshot.ts";
 import { checkFilters } from "../../../services/items/run_time_filters.ts";
 import { viewInstances, viewService } from "../../../services/state/make_views.ts";
@@ -61,22 +60,13 @@ export async function showInstances(
   );
 }
 
-async function outputsOf(context: EngineContext, state: ServiceState) {
+/** Evaluates a service's outputs. `waiting` has a reason for each pending output; an invalid output yields a problem. */
+async function outputsOf(
+  context: EngineContext,
+  state: ServiceState,
+): Promise<{ outputs: JsonObject; waiting: Record<string, string>; problems: Problem[] }> {
   if (state.graph === undefined) return { outputs: {}, waiting: {}, problems: [] };
   const snapshot = await currentSnapshot(context, state);
-  const { outputs, waiting, problems } = evaluateOutputs(snapshot, state);
-  return { outputs, waiting, problems: [...problems, ...checkFilters(snapshot, state)] };
-}
-
-/** Evaluates a service's outputs. Outputs that can never have a value are returned as problems. */
-function evaluateOutputs(
-  snapshot: ServiceSnapshot,
-  state: ServiceState,
-): {
-  readonly outputs: JsonObject;
-  readonly waiting: Readonly<Record<string, string>>;
-  readonly problems: readonly Problem[];
-} {
   const { clout, instances, attributes, elsewhere } = snapshot;
   const wiring = wire(clout, instances);
   const place = { clout, wiring, instances, attributes, elsewhere, artifactPath: () => undefined };
@@ -90,5 +80,10 @@ function evaluateOutputs(
       fix: "Correct the template, then deploy again",
     })
   );
-  return { outputs: known.json, waiting: Object.fromEntries(known.waits), problems };
+  const waiting = Object.fromEntries(known.waits);
+  return {
+    outputs: known.json,
+    waiting,
+    problems: [...problems, ...checkFilters(snapshot, state)],
+  };
 }

@@ -12,21 +12,21 @@ export function tellEvents(
   request: number | undefined,
   eventsMax: number,
 ): readonly ToldEvent[] {
-  const told = new Map<string, ToldEvent>();
+  const merged = new Map<string, ToldEvent>();
   for (const event of events) {
-    if ((event.type as EventType) === "deleted") told.clear(); // later events belong to a new service with the same name
+    if ((event.type as EventType) === "deleted") merged.clear(); // later events belong to a new service with the same name
     const of = event.data?.request;
     if (of !== undefined && request !== undefined && of !== request) continue;
     const { type, item, message, data } = event;
     const key = JSON.stringify([type, item, data?.generation, withoutCounts(message)]);
-    const before = told.get(key);
-    told.delete(key); // moves the key to the end of the map
-    told.set(
+    const before = merged.get(key);
+    merged.delete(key); // moves the key to the end of the map
+    merged.set(
       key,
       before
         ? { ...event, times: (before.times ?? 1) + 1, firstAt: before.firstAt ?? before.at }
         : event,
     );
   }
-  return [...told.values()].slice(-eventsMax);
+  return [...merged.values()].slice(-eventsMax);
 }

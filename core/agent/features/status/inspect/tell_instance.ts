@@ -45,7 +45,8 @@ export function tell(
       line: `${id} is not removed from host "${host}" yet${
         because(seen.why ?? whyOutdated(state, instance))
       }`,
-      fix: (isMissingData(seen) ? seen.fix : undefined) ?? removalFix(state, instance, phase),
+      fix: (seen.code === "AGENT_DATA_MISSING" ? seen.fix : undefined) ??
+        removalFix(state, instance, phase),
     };
   }
   if (phase === "lost") {
@@ -100,17 +101,12 @@ export function tellStopped(
 ): { readonly line: string; readonly fix: string } {
   const stopped = stoppedBy(instance)!;
   const at = stopped.at && ` (${stopped.at})`;
-  return {
-    ...(stopped.hold === undefined
-      ? {
-        line: `${instance.id} was stopped${formatRequester(stopped)}${at}`,
-        fix: startFix(state, instance.id),
-      }
-      : {
-        line: `${instance.id} is stopped: ${whyStopped(stopped)}${at}`,
-        fix: "Wait: it starts again automatically",
-      }),
-  };
+  const { id } = instance;
+  if (stopped.hold === undefined) {
+    return { line: `${id} was stopped${formatRequester(stopped)}${at}`, fix: startFix(state, id) };
+  }
+  const line = `${id} is stopped: ${whyStopped(stopped)}${at}`;
+  return { line, fix: "Wait: it starts again automatically" };
 }
 
 /** Returns the command that starts the given instances, or the whole service if none are given. */
@@ -163,7 +159,7 @@ function fixOf(
   if (phase === "pending" && seen.why === undefined) {
     return `Wait a moment. If it stays pending, check that the agent runs on host "${host}"`;
   }
-  if (isMissingData(seen) && seen.fix !== undefined) return seen.fix;
+  if (seen.code === "AGENT_DATA_MISSING" && seen.fix !== undefined) return seen.fix;
   if (whyOutdated(state, instance) !== undefined) {
     return `Wait for its turn. To see why the others are not done: khutulun why ${service}`;
   }
@@ -192,10 +188,6 @@ function silentPredecessor(state: ServiceState, instance: Instance): string | un
   return state.instances.find((each) =>
     each.id === instance.id && each.want === "absent" && state.away.has(each.host)
   )?.host;
-}
-
-function isMissingData({ code }: Seen): boolean {
-  return code === "AGENT_DATA_MISSING";
 }
 
 /**

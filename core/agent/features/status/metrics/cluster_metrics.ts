@@ -63,7 +63,7 @@ export function clusterMetrics(board: Board, host: string): MetricFamily[] {
  * series.
  */
 export function serviceMetrics({ services }: Pick<Board, "services">): MetricFamily[] {
-  const told = services.map((each) => ({
+  const exported = services.map((each) => ({
     labels: { namespace: each.namespace ?? defaultNamespace, service: each.name },
     ready: placesOf(each, "ready").length,
     others: [...placesOf(each, "waits"), ...placesOf(each, "failed")].length,
@@ -76,18 +76,18 @@ export function serviceMetrics({ services }: Pick<Board, "services">): MetricFam
       name: "khutulun_service_instances_ready",
       kind: "gauge",
       help: "Processes and containers of a service that are ready",
-      samples: told.map(({ labels, ready }) => ({ labels, value: ready })),
+      samples: exported.map(({ labels, ready }) => ({ labels, value: ready })),
     },
     {
       name: "khutulun_service_instances_wanted",
       kind: "gauge",
       help: "Processes and containers of a service that are to run",
-      samples: told.map(({ labels, others, ready }) => ({ labels, value: ready + others })),
+      samples: exported.map(({ labels, others, ready }) => ({ labels, value: ready + others })),
     },
     gauge({
       name: "khutulun_services_left_out",
       help: `Services beyond the first ${servicesMax}, which have no values of their own`,
-    }, services.length - told.length),
+    }, services.length - exported.length),
   ];
 }
 

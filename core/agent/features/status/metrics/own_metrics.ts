@@ -156,21 +156,16 @@ function boundText(boundMs: number | undefined): string {
 }
 
 function controllerMetrics({ controllerRuns, controllerFailures }: Tallies): MetricFamily[] {
-  const runs = counter({
-    name: "khutulun_controller_runs",
-    help: "Runs of the agent's background controllers",
-  }, controllerRuns);
-  const failed = [...controllerFailures.names(), "other"].map((
-    name,
-  ) => [name, controllerFailures.of(name)]);
-
-  const help = "Runs of background controllers that failed";
+  const names = [...controllerFailures.names(), "other"];
   return [
-    runs,
+    counter({
+      name: "khutulun_controller_runs",
+      help: "Runs of the agent's background controllers",
+    }, controllerRuns),
     counterBy(
-      { name: "khutulun_controller_failures", help },
+      { name: "khutulun_controller_failures", help: "Runs of background controllers that failed" },
       "controller",
-      Object.fromEntries(failed),
+      Object.fromEntries(names.map((name) => [name, controllerFailures.of(name)])),
     ),
   ];
 }

@@ -1,8 +1,8 @@
 import { z } from "zod";
 import { formatEndpoint } from "../../../../base/mod.ts";
+import type { HostSpec } from "../../../../store/mod.ts";
+import type { Kernel } from "../../../engine/mod.ts";
 import { type Infer, texts } from "../../../runtime/api/schemas.ts";
-import type { AgentContext } from "../../../runtime/context/agent_context.ts";
-import type { ServiceSummaries } from "../../../services/state/summaries.ts";
 
 export const metricsTargets = z.strictObject({
   targets: texts,
@@ -15,48 +15,25 @@ export type MetricsTargets = Infer<typeof metricsTargets>;
 
 export type TargetKind = "services" | "agents";
 
-interface TargetsContext extends Pick<AgentContext, "store"> {
-  readonly summaries: Pick<ServiceSummaries, "all">;
-}
-
 /**
  * Prometheus service discovery: returns the addresses of all agents, or of all service ports that declare a metrics
  * path.
  */
 export async function findTargets(
-  context: TargetsContext,
+  { store, summaries }: Kernel,
   kind: TargetKind,
 ): Promise<MetricsTargets[]> {
-  const hosts = await hostsOf(context);
-  return kind === "agents" ? agentsOn(hosts) : await servicesOn(context, hosts);
-}
-
-interface Host {
-  readonly name: string;
-  readonly address: string;
-  readonly api: string;
-}
-
-async function hostsOf({ store }: TargetsContext): Promise<ReadonlyMap<string, Host>> {
-  const hosts = new Map<string, Host>();
+  const hosts = new Map<string, HostSpec>();
   for (const id of await store.hosts()) {
     const spec = await store.host(id).read();
     if (spec) hosts.set(id, spec);
   }
-  return hosts;
-}
-
-function agentsOn(hosts: ReadonlyMap<string, Host>): MetricsTargets[] {
-  return [...hosts.values()].filter(({ api }) => api !== "").map(({ api, name }) => ({
-    targets: [api],
-    labels: { host: name },
-  }));
-}
-
-async function servicesOn(
-  { summaries }: TargetsContext,
-  hosts: ReadonlyMap<string, Host>,
-): Promise<MetricsTargets[]> {
+  if (kind === "agents") {
+    return [...hosts.values()].filter(({ api }) => api !== "").map(({ api, name }) => ({
+      targets: [api],
+      labels: { host: name },
+    }));
+  }
   const all = await summaries.all();
   return all.flatMap(({ metrics = [], view: { ref } }) =>
     metrics.flatMap(({ host, instance, name, node, number, path }) => {

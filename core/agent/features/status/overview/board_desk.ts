@@ -49,25 +49,21 @@ const readsMax = 32;
  * or if shared storage is unreachable.
  */
 export class BoardDesk {
-  readonly #context: BoardContext;
-  readonly #parts: BoardParts;
   readonly #refusals: Refusals;
   #last: { readonly facts: Facts; readonly made: Made; readonly whole: Made } | undefined;
   #making: Promise<Made> | undefined;
 
-  constructor(context: BoardContext, parts: BoardParts) {
-    this.#context = context;
-    this.#parts = parts;
+  constructor(private readonly context: BoardContext, private readonly parts: BoardParts) {
     this.#refusals = new Refusals(parts.refusals, context.clock);
   }
 
   async board(): Promise<Omit<BoardView, "role">> {
-    const { clock, cluster, host, options } = this.#context;
+    const { clock, cluster, host, options } = this.context;
     const made = await this.#now().catch((error) => {
-      if (this.#last && this.#parts.isolated()) return this.#last.whole;
+      if (this.#last && this.parts.isolated()) return this.#last.whole;
       throw error;
     });
-    const isolated = this.#parts.isolated();
+    const isolated = this.parts.isolated();
     return {
       cluster: { id: cluster.id, name: cluster.name, mode: cluster.mode },
       agent: { host, version: options.version },
@@ -83,19 +79,19 @@ export class BoardDesk {
 
   /** Concurrent callers share one computation. */
   #now(): Promise<Made> {
-    this.#making ??= this.#parts.guard(() => this.#make())
+    this.#making ??= this.parts.guard(() => this.#make())
       .finally(() => this.#making = undefined);
     return this.#making;
   }
 
   async #make(): Promise<Made> {
-    const [hosts, services] = await Promise.all([this.#hosts(), this.#context.summaries.all()]);
-    const facts = { hosts, services, unwritten: this.#parts.unwritten() };
+    const [hosts, services] = await Promise.all([this.#hosts(), this.context.summaries.all()]);
+    const facts = { hosts, services, unwritten: this.parts.unwritten() };
     const last = this.#last;
     const made = last && isSame(last.facts, facts)
       ? { ...last.made, hosts }
       : { ...makeBoard(services, hosts), causes: await this.#causesOf(facts) };
-    const failures = await failuresAsCauses(this.#context.store);
+    const failures = await failuresAsCauses(this.context.store);
     const whole = failures.length > 0 ? { ...made, causes: [...made.causes, ...failures] } : made;
     this.#last = { facts, made, whole };
     return whole;
@@ -109,7 +105,7 @@ export class BoardDesk {
     const facts = hosts.map(async (host): Promise<HostFacts> => {
       const { name, id = name, liveness = "alive" as const, lost: isLost } = host;
       const since = liveness === "dead"
-        ? writtenAt(await this.#context.store.heartbeat(id))
+        ? writtenAt(await this.context.store.heartbeat(id))
         : undefined;
       return { id, name, liveness, isLost, since };
     });
@@ -128,7 +124,7 @@ export class BoardDesk {
       standing.troubles.some((each) => each.hasData)
     );
     const found = await mapConcurrently(stranded, readsMax, async ({ view: { ref } }) => {
-      const backups = await this.#context.store.maintenance.backups(ref).newest().catch(
+      const backups = await this.context.store.maintenance.backups(ref).newest().catch(
         skipDamaged,
       );
       return Object.entries(backups?.spec.series ?? {}).filter(([, { last }]) => last)
@@ -138,16 +134,16 @@ export class BoardDesk {
   }
 
   async #hosts(): Promise<BoardHost[]> {
-    const { loads, membership, store } = this.#context;
+    const { loads, membership, store } = this.context;
     const ids = await store.hosts();
-    const told = await loads.of(ids);
+    const loadByHost = await loads.of(ids);
     const found = await mapConcurrently(ids, readsMax, async (id) => {
       const [spec, wanted] = await Promise.all([store.host(id).read(), store.wanted(id).listed()]);
       if (spec === undefined) return undefined;
       const liveness = membership.liveness(id);
       const { labels = {}, cordoned, drained, lost } = wanted?.spec ?? {};
-      const load = told.get(id);
-      const host: BoardHost = {
+      const load = loadByHost.get(id);
+      return {
         name: spec.name,
         ...(spec.name !== id && { id }),
         address: spec.address,
@@ -158,8 +154,7 @@ export class BoardDesk {
         ...(lost && { lost }),
         ...(Object.keys(labels).length > 0 && { labels }),
         ...(load && { load: { cpu: load.cpu, memory: load.memory, disk: load.disk } }),
-      };
-      return host;
+      } satisfies BoardHost;
     });
     return found.filter((each) => each !== undefined);
   }
@@ -172,7 +167,7 @@ export class BoardDesk {
 function isSame(before: Facts, now: Facts): boolean {
   return before.services.length === now.services.length &&
     before.services.every((each, at) => each === now.services[at]) &&
-    sameJson([before.unwritten?.what], [now.unwritten?.what]) &&
+    before.unwritten?.what === now.unwritten?.what &&
     sameJson(before.hosts.map(withoutLoad), now.hosts.map(withoutLoad));
 }
 

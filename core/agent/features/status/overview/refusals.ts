@@ -21,14 +21,12 @@ interface Known {
 
 /** Caches placement failures of instances that must leave a host that is down or drained. */
 export class Refusals {
-  readonly #ask: RefusalsOf;
-  readonly #clock: Pick<Clock, "monotonicMs">;
   #known: ReadonlyMap<string, Known> = new Map();
 
-  constructor(ask: RefusalsOf, clock: Pick<Clock, "monotonicMs">) {
-    this.#ask = ask;
-    this.#clock = clock;
-  }
+  constructor(
+    private readonly ask: RefusalsOf,
+    private readonly clock: Pick<Clock, "monotonicMs">,
+  ) {}
 
   async of(
     services: readonly ServiceSummary[],
@@ -40,14 +38,14 @@ export class Refusals {
     const open = services.filter((each) => isStuck(each, left)).slice(0, servicesMax);
     const room = JSON.stringify(hosts.map(({ load: _, ...each }) => each));
     const known = new Map<string, Known>();
-    const nowMs = this.#clock.monotonicMs();
+    const nowMs = this.clock.monotonicMs();
     const found: Refusal[] = [];
     for (const { view: { ref, generation } } of open) {
       const name = formatServiceRef(ref);
       const key = `${generation} ${room}`;
       const before = this.#known.get(name);
       const isKnown = before?.key === key && nowMs - before.askedMs < keptMs;
-      const now = isKnown ? before : { key, problems: await this.#ask(ref), askedMs: nowMs };
+      const now = isKnown ? before : { key, problems: await this.ask(ref), askedMs: nowMs };
       known.set(name, now);
       found.push(...now.problems.flatMap((each) => refusalOf(ref, each) ?? []));
     }
