@@ -1,7 +1,6 @@
 /** Tests the backup repository classes with the real restic, borg and tar. */
 import { deepEqual, equal, match, ok, rejects } from "node:assert/strict";
-import { openRepository } from "../../../core/agent/features/data/backups/open_repository.ts";
-import type { Repository } from "../../../core/agent/features/data/backups/repository.ts";
+import { openRepository, type Repository } from "../../../core/backup/mod.ts";
 import type { ProblemError } from "../../../core/base/mod.ts";
 import type { BackupRule, BackupTool } from "../../../core/plan/mod.ts";
 import { systemClock } from "../../../core/platform/clock.ts";

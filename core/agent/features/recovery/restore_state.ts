@@ -6,8 +6,7 @@
  */
 import { fail } from "../../../base/mod.ts";
 import { openStore } from "../../../store/mod.ts";
-import { checkMounted } from "../data/backups/open_repository.ts";
-import { RepositoryCommands, whyFailed } from "../data/backups/repository.ts";
+import { checkMounted, RepositoryCommands, whyFailed } from "../../../backup/mod.ts";
 import type { SharePorts } from "../hosts/admin/check_share.ts";
 
 const stagingName = ".restore";

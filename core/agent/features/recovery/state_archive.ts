@@ -1,9 +1,12 @@
 /** Backups of the shared state as archives: `DIRECTORY/CLUSTER.HOST.20261227T013000Z.tar.gz`. gzip adds a checksum. */
 import { isShared, mountAt } from "../../../store/mod.ts";
 import type { AgentContext } from "../../runtime/context/agent_context.ts";
-import { checkMounted } from "../data/backups/open_repository.ts";
-import { RepositoryCommands } from "../data/backups/repository.ts";
-import { backupNamed, isBackupName } from "../data/backups/series.ts";
+import {
+  backupNamed,
+  checkMounted,
+  isBackupName,
+  RepositoryCommands,
+} from "../../../backup/mod.ts";
 
 const ending = ".tar.gz";
 
