@@ -14,21 +14,21 @@ import {
   requestForNames,
 } from "../../../../trust/mod.ts";
 
-/** What proves that a name is ours. */
+/** The response to one ACME challenge, which proves control of a domain name. */
 export interface Proof {
-  /** Without `*.`. */
+  /** The domain name, without a leading `*.`. */
   readonly name: string;
   readonly token: string;
   readonly authorization: string;
 }
 
-/** How names are proved. */
+/** A challenge solver: publishes challenge responses by HTTP or in DNS. */
 export interface Prover {
   readonly type: "http-01" | "dns-01";
-  /** What to check where the server does not accept a proof. */
+  /** The fix to suggest if the ACME server rejects a challenge response. */
   readonly fix: string;
   show(proofs: readonly Proof[]): Promise<void>;
-  /** Is called also where `show` has failed. */
+  /** Removes the challenge responses. Also called if publishing them has failed. */
   hide(proofs: readonly Proof[]): Promise<void>;
 }
 
@@ -60,7 +60,7 @@ export class AcmeError extends ProblemError {
   }
 }
 
-/** The objects of the protocol, as far as they are read here. */
+/** The fields of ACME's JSON objects that this client reads. */
 interface Resource {
   readonly status?: string;
   readonly type?: string;
@@ -274,7 +274,7 @@ export class AcmeClient {
     try {
       found = JSON.parse(body);
     } catch {
-      // Reported below.
+      // An invalid response body is reported below.
     }
     if (status < 300 && found) return found;
     const isBusy = status === 429 || status === 503;

@@ -42,18 +42,18 @@ export interface KeeperParts extends Omit<OrderParts, "signal"> {
   readonly random: Random;
 }
 
-/** A Certificate node, and the name of its key in the state. */
+/** A Certificate node, and the name of its key in shared storage. */
 interface Subject extends CertificateNode {
   readonly name: string;
 }
 
-/** How soon a host looks again while a certificate is overdue: that another host has got one, it may not be told. */
+/** The poll interval while a certificate is overdue, because the notification from another host can be lost. */
 const overdueMs = 60_000;
 
-/** How long an order waits for a user of the certificate, which may have to pass challenges on. */
+/** The seconds that an order waits for an instance to become ready, because the instance may proxy the challenges. */
 const usersLooksMax = 60;
 
-/** Has the certificates of Certificate nodes issued and renewed. Any host of their users may; the state lets one of them. */
+/** Issues and renews the certificates of Certificate nodes. A lease in shared storage selects the host that orders. */
 export class CertificateKeeper {
   readonly #context: AgentContext;
   readonly #parts: KeeperParts;
@@ -67,7 +67,9 @@ export class CertificateKeeper {
     this.#queue = new WorkQueue(context.clock);
   }
 
-  /** Returns a certificate at once. Where an ACME server is to issue one, that is ordered meanwhile, and its users are told then. */
+  /**
+   * Returns the current certificate at once. A due ACME order runs in the background, and then triggers a reconcile.
+   */
   async current(ref: ServiceRef, need: CertificateNeed): Promise<NodeCertificate> {
     const subject = { ...need, ref, name: keyName(ref, need.wish) };
     const nowMs = this.#context.clock.nowMs();
@@ -96,7 +98,7 @@ export class CertificateKeeper {
     return { certificate: certificate!, issuers, key, renewals, dueMs };
   }
 
-  /** Makes a certificate due at once and ends its backoff. A host of its users then renews it. */
+  /** Marks a certificate as due and resets its backoff. A host that uses the certificate then renews it. */
   async requestRenewal(target: CertificateNode): Promise<void> {
     const { ref, node, wish } = target;
     const what = `Cannot renew certificate "${node}" of "${formatServiceRef(ref)}"`;
@@ -210,7 +212,7 @@ export class CertificateKeeper {
     await this.#tellUsers(ref);
   }
 
-  /** Returns the hosts of the certificate's users, as soon as one user is ready, or after a minute. */
+  /** Returns the hosts that use the certificate. Waits up to a minute for one of the instances to become ready. */
   async #hostsOfUsers(subject: Subject): Promise<string[]> {
     for (let look = 1;; look++) {
       const { hosts, isStarting } = await this.#users(subject);
@@ -278,7 +280,7 @@ export class CertificateKeeper {
     });
   }
 
-  /** Returns what `decide` has made of the key; it is not asked where there is none. */
+  /** Updates the stored key with `decide`, and returns the result. Returns `undefined` if the key does not exist. */
   async #change(
     { name }: Pick<Subject, "name">,
     decide: (spec: KeySpec) => KeySpec | undefined,

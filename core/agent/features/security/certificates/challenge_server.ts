@@ -3,9 +3,9 @@ import type { Clock, Connection, Transport, Transports } from "../../../../ports
 import { Mutex } from "../../../runtime/controllers/mutex.ts";
 import type { Challenges } from "../../../runtime/members/upkeep_requests.ts";
 
-/** An answer is dropped after so long: the host that has asked for it may have died. */
+/** Challenge responses expire after this time, because the host that ordered the certificate may have crashed. */
 const answerMs = 5 * 60_000;
-/** Anybody may connect. */
+/** Limits the connections, because the port is public. */
 const visitorsMax = 64;
 const visitMs = 10_000;
 const requestBytesMax = 8_192;
@@ -17,7 +17,7 @@ interface Door {
   readonly answers: Map<string, string>;
 }
 
-/** Answers HTTP-01 challenges of ACME servers. A port is open only while there are some. */
+/** Answers the HTTP-01 challenges of ACME servers. A port is open only while it has pending challenges. */
 export class ChallengeServer {
   readonly #clock: Clock;
   readonly #transports: Transports;
@@ -97,7 +97,7 @@ export class ChallengeServer {
         `Content-Length: ${answer?.length ?? 0}\r\nConnection: close\r\n\r\n`;
       await connection.write(new TextEncoder().encode(head + (answer ?? "")));
     } catch {
-      // The visitor has gone.
+      // The client has disconnected.
     } finally {
       this.#visitors--;
       over.abort();

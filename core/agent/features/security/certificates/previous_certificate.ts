@@ -1,16 +1,9 @@
-/**
- * Fallback for a certificate that is not issued yet.
- *
- * A certificate is stored under its names and its ACME server, so a change of either starts with no certificate. Until the server has
- * issued the new one, programs keep the previous one, which is still valid for the old names.
- */
 import { sameJson, type ServiceRef } from "../../../../base/mod.ts";
 import type { CertificateSettings } from "../../../../plan/mod.ts";
 import type { KeySpec, Store } from "../../../../store/mod.ts";
 import { readCertificate } from "../../../../trust/mod.ts";
 import { endMs, keyName } from "./renewal.ts";
 
-/** A Certificate node of a service. */
 export interface CertificateNode {
   readonly ref: ServiceRef;
   readonly node: string;
@@ -18,16 +11,18 @@ export interface CertificateNode {
 }
 
 export interface PreviousCertificate {
-  /** The name of its key in the state. */
+  /** The name of the certificate's key in shared storage. */
   readonly name: string;
   readonly names: readonly string[];
   readonly endMs: number;
 }
 
 /**
- * Returns the certificate to serve instead of `known`, or `undefined` if `known` is usable or the namespace has no better one.
+ * Returns the certificate to serve while `known` is not issued or has expired, or `undefined` if there is no better
+ * one.
  *
- * In order of preference: issued for this node, issued by the same server, valid for the most names, issued last.
+ * A certificate is stored under its names and its ACME server, so a change of either starts with no certificate. The
+ * order of preference: issued for this node, issued by the same server, valid for the most names, issued last.
  */
 export async function findPrevious(
   { maintenance: upkeep }: Pick<Store, "maintenance">,

@@ -6,10 +6,10 @@ import type { MembersContext } from "../../../runtime/members/members_context.ts
 import type { Proof, Prover } from "./acme_client.ts";
 import type { ChallengeServer } from "./challenge_server.ts";
 
-/** A command waits until its record is served. */
+/** The timeout of `dns_command`, which waits until its DNS record has propagated. */
 const dnsMsMax = 10 * 60_000;
 
-/** Has some hosts answer by HTTP: a name may lead to any of them, so one that can is enough to try. */
+/** Solves HTTP-01 challenges on all `hosts`, because a name may resolve to any of them. One working host is enough. */
 export function httpProver(
   context: MembersContext,
   server: ChallengeServer,
@@ -39,7 +39,7 @@ export function httpProver(
   };
 }
 
-/** Has a command of the template make records in DNS. */
+/** Solves DNS-01 challenges with the template's `dns_command`. */
 export function dnsProver(
   processes: Pick<Processes, "run">,
   { argv, env, signal }: {

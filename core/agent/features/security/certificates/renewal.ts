@@ -7,12 +7,12 @@ const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
 export const dayMs = 24 * hourMs;
 
-/** For so long other hosts leave an order to the one that has begun it. */
+/** The lease time of an order: other hosts do not order the same certificate during this time. */
 export const orderMs = 15 * minuteMs;
 
 /** Backoff after failed orders. Let's Encrypt allows five failures per name and hour. */
 const retriesMs = [1, 5, 20, 60, 120, 240, 480, 24 * 60].map((minutes) => minutes * minuteMs);
-/** Near the expiry the backoff is shortened to this, which keeps within that limit. */
+/** Near the certificate's expiry the backoff is shortened to this delay, which still respects the CA's rate limit. */
 const urgentRetryMs = 30 * minuteMs;
 
 /** An ACME certificate with a shorter lifetime is renewed at half of it (Let's Encrypt, integration guide). */
@@ -23,7 +23,9 @@ export const renewalInfoEveryMs = 12 * hourMs;
 
 type Known = Pick<KeySpec, "certificate" | "served">;
 
-/** Names a certificate in the state. A service that is deployed again finds the one that it had. */
+/**
+ * Returns a certificate's name in shared storage. The name is stable, so a redeployed service reuses its certificate.
+ */
 export function keyName({ namespace }: ServiceRef, { names, acme, lifeMs }: CertificateSettings) {
   return shortDigest(stableJson([namespace, names.toSorted(), acme?.directory ?? "", lifeMs ?? 0]));
 }
@@ -56,7 +58,7 @@ export function renewalInfoDueMs(known: Known, nowMs: number): number {
   return unlessSkewed(dueMs, renewalInfoEveryMs, nowMs);
 }
 
-/** Returns when the next order may begin. */
+/** Returns the earliest time for the next ACME order. */
 export function orderDueMs(known: Known, nowMs: number): number {
   const { next = "", pauseMs = hourMs } = known.served!.attempts ?? {};
   return Math.max(renewalMs(known, nowMs), unlessSkewed(Date.parse(next) || 0, pauseMs, nowMs));

@@ -4,10 +4,10 @@ import { type Authority, createAuthority, openAuthority } from "../../../../trus
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import { type HostSeals, reachOf } from "../trust/host_seals.ts";
 
-/** A key, and what goes with it. */
+/** A decrypted private key with its metadata. */
 export type OpenKey = Omit<KeySpec, "sealed" | "to"> & { readonly key: string };
 
-/** Private keys that all hosts need. They are in the state as secrets are: sealed to each host. */
+/** Private keys that all hosts need. Like secrets, they are stored in shared storage, encrypted for each host. */
 export class SealedKeys {
   readonly #context: AgentContext;
   readonly #seals: () => HostSeals;
@@ -17,7 +17,7 @@ export class SealedKeys {
     this.#seals = seals;
   }
 
-  /** Returns a key. It is made where there is none, where no host can open it any more, and where it `isStale`. */
+  /** Returns a key. Creates a new key if the key is missing, is stale, or cannot be decrypted by any host. */
   async ensure(
     name: string,
     make: (before: KeySpec | undefined) => Promise<OpenKey>,
@@ -33,7 +33,7 @@ export class SealedKeys {
     return await this.#require(name, written!.spec);
   }
 
-  /** Returns a key, or `undefined` if it does not exist or no host can open it any more. */
+  /** Returns a key, or `undefined` if the key is missing or no host can decrypt it. */
   async read(name: string): Promise<OpenKey | undefined> {
     const spec = (await this.#context.store.maintenance.key(name).newest())?.spec;
     return spec && !await this.#isLost(name, spec) ? await this.#require(name, spec) : undefined;
@@ -53,7 +53,7 @@ export class SealedKeys {
     return { ...rest, ...await this.#seals().seal(`key ${name}`, new TextEncoder().encode(key)) };
   }
 
-  /** Returns the cluster's authority for Certificate nodes. It is not the one that hosts know each other by. */
+  /** Returns the CA that signs Certificate nodes. It is separate from the CA that authenticates hosts. */
   async authority(): Promise<Authority> {
     const { clock, cluster } = this.#context;
     const { certificate, key } = await this.ensure("authority", async () => {
@@ -64,7 +64,7 @@ export class SealedKeys {
     return await openAuthority(certificate!, key);
   }
 
-  /** Seals keys again that a host cannot open, as it has joined since; and removes those that `isOver`. */
+  /** Deletes obsolete keys, and re-encrypts the other keys for hosts that have joined. */
   async keep(isOver: (spec: KeySpec) => boolean): Promise<void> {
     const { maintenance: upkeep } = this.#context.store;
     const names = await upkeep.keys();
@@ -85,7 +85,7 @@ export class SealedKeys {
     }
   }
 
-  /** Whether it is sealed only to hosts that are no more, and to keys that this one has lost. */
+  /** Whether a key is unrecoverable: this host cannot decrypt it, and it is encrypted for no other existing host. */
   async #isLost(name: string, spec: KeySpec): Promise<boolean> {
     const { host, store } = this.#context;
     if (await this.#open(name, spec) !== undefined) return false;

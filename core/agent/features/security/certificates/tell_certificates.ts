@@ -55,7 +55,7 @@ export async function viewCertificate(
   };
 }
 
-/** Returns what `why` says of the certificates of a service. */
+/** Returns the lines that `why` prints about a service's certificates. */
 export async function certificateNotes(
   context: AgentContext,
   state: ServiceState,

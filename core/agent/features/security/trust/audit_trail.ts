@@ -2,11 +2,13 @@ import type { Refusal } from "../../../../gossip/mod.ts";
 import type { AuditEntry } from "../../../../store/mod.ts";
 import { type AgentContext, timeText } from "../../../runtime/context/agent_context.ts";
 
-/** Refused attempts that are written within `windowMs`; the rest is counted, so that nobody can fill the disk. */
+/**
+ * Rate limit: further refused requests within `windowMs` are only counted, so that an attacker cannot fill the disk.
+ */
 const refusedMax = 50;
 const windowMs = 10_000;
 
-/** Writes who did what to the shared log, and to the agent's own where that is away. */
+/** Writes the audit log to shared storage. If that write fails, the entry goes to the agent's log. */
 export class AuditTrail {
   readonly #context: AgentContext;
   #window = { sinceMs: -Infinity, written: 0, dropped: 0 };
@@ -61,7 +63,7 @@ export class AuditTrail {
   }
 }
 
-/** Returns what the audit log says of gossip that was refused. A sender of datagrams can claim any address. */
+/** Returns the audit entry for rejected gossip packets. The sender addresses of datagrams can be forged. */
 export function auditOfGossip(
   { code, why, count, peers }: Refusal,
 ): Omit<AuditEntry, "at" | "host"> {

@@ -11,7 +11,7 @@ import type { AuthorityView } from "./views.ts";
 const nextStage = { add: "use", use: "drop", drop: "done" } as const;
 const askedMax = 16;
 
-/** Replaces the authority of the cluster: all hosts accept the new one, then all use it, then all drop the old one. */
+/** Rotates the cluster's CA in three stages: all hosts accept the new CA, then use it, then drop the old CA. */
 export class AuthorityDesk {
   readonly #context: AgentContext;
   readonly #trust: HostTrust;
@@ -21,7 +21,7 @@ export class AuthorityDesk {
     this.#trust = trust;
   }
 
-  /** Starts a rotation, or resumes an interrupted one. Every host has to answer: one that is left out would be locked out. */
+  /** Starts or resumes a rotation. Every host must respond, because a skipped host would be locked out. */
   async rotate(): Promise<AuthorityView> {
     const document = this.#context.store.maintenance.rotation();
     await this.#askAll({ ask: "look" });
@@ -36,7 +36,9 @@ export class AuthorityDesk {
     return { fingerprint: facts.fingerprint, until: timeText(facts.notAfterMs) };
   }
 
-  /** Does this host's part of the stage that the state has: who can only show a certificate of the old authority brings in no other. */
+  /**
+   * Applies the current stage locally. The new CA must match shared storage, so a stolen certificate cannot add a CA.
+   */
   async take(pem: Pick<Authority, "certificate" | "privateKey">): Promise<void> {
     const { host, store } = this.#context;
     const trust = this.#trust;
@@ -60,7 +62,7 @@ export class AuthorityDesk {
     await store.sealOf(host).write({ certificate: trust.sealKey.certificate });
   }
 
-  /** An authority that no host uses yet, and that this one lacks, is given up for another. */
+  /** Resumes the stored rotation, or starts a new one if this host lacks the new CA and no host uses that CA yet. */
   async #begin(before: StateDocument<RotationSpec> | undefined) {
     const { clock, cluster, store } = this.#context;
     const { fingerprint, stage = "done" } = before?.spec ?? {};

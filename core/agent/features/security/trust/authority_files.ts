@@ -9,10 +9,10 @@ import {
   type TrustOwner,
 } from "./trust_files.ts";
 
-/** The authority that issues, and during a rotation those that are accepted too. */
+/** The issuing CA, followed by the CAs that are also accepted during a rotation. */
 export type Authorities = readonly [Authority, ...Authority[]];
 
-/** Has all of them during a rotation, and counts then: `ca.crt` and `ca.key` cannot be replaced at one moment. */
+/** Holds all CAs during a rotation, and overrides `ca.crt` and `ca.key`, which cannot be replaced atomically. */
 const rotationFile = "authorities.json";
 
 export async function readAuthorities(files: Files, owner: TrustOwner): Promise<Authorities> {

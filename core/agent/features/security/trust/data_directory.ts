@@ -14,7 +14,6 @@ export interface DataDirectoryParts {
   readonly processes: Pick<Processes, "run">;
   readonly logger: Logger;
   readonly path: string;
-  /** Returns the users of all workloads on the host. */
   readonly allUsers: () => Promise<HostUsers>;
 }
 
@@ -28,7 +27,7 @@ const toolMsMax = 10_000;
 
 export class DataDirectory {
   readonly #parts: DataDirectoryParts;
-  /** The directory after the last change. If it differs, a disk was mounted there or its mode was changed by hand. */
+  /** Identifies the directory after the last change, to detect a newly mounted disk or a manual change of the mode. */
   #stamp = "";
   #admitted = new Set<number>();
   #isTraversable = false;

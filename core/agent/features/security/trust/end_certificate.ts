@@ -5,14 +5,12 @@ import {
   readCertificate,
 } from "../../../../trust/mod.ts";
 
-/** The certificate and key of one end of a connection, as they are in one file. */
+/** The certificate and private key (PEM) of one end of a TLS connection. Both are stored in one file. */
 export interface EndCertificate {
-  /** PEM. */
   readonly certificate: string;
-  /** PEM. */
   readonly key: string;
   readonly facts: CertificateFacts;
-  /** How often it took the place of another: a program that cannot read its files again restarts for that. */
+  /** The number of renewals. A change restarts a program that cannot reload its certificate. */
   readonly renewals: number;
 }
 
@@ -21,12 +19,12 @@ const certificateBlock = block("CERTIFICATE");
 const keyBlock = block("PRIVATE KEY");
 const renewalsLine = /^# Renewed: (\d+)$/m;
 
-/** Returns the text of the file: what comes before the first block of a PEM file is for people. */
+/** Returns the PEM file. Parsers ignore the comment before the first block. */
 export function formatEnd({ certificate, key, renewals }: Omit<EndCertificate, "facts">): string {
   return `# Renewed: ${renewals}\n${certificate}${key}`;
 }
 
-/** Returns what the text of a file says; nothing where it is none of ours, or damaged. */
+/** Parses a certificate file. Returns `undefined` if the file is damaged or has another format. */
 export function parseEnd(text: string): EndCertificate | undefined {
   const certificate = certificateBlock.exec(text)?.[0];
   const key = keyBlock.exec(text)?.[0];
@@ -39,7 +37,7 @@ export function parseEnd(text: string): EndCertificate | undefined {
   }
 }
 
-/** Whether a certificate still proves what it has to: it is the authority's, valid now, and has these names. */
+/** Whether a certificate is signed by the CA, is valid now, and has exactly these names. */
 export async function isOfUse(
   { certificate, facts }: EndCertificate,
   { authority, names, nowMs }: {
@@ -52,11 +50,7 @@ export async function isOfUse(
   return await authority.verify(certificate, nowMs).then(() => true, () => false);
 }
 
-/**
- * Returns when a certificate is to be renewed: when a third of its life is left, or up to a twelfth earlier.
- *
- * @param spread From 0 to 1, another one for each program: those of one day are not all renewed at once.
- */
+/** Returns the renewal time: when a third of the lifetime is left, minus `spread` (0 to 1) twelfths as jitter. */
 export function renewalTimeMs(
   { notBeforeMs, notAfterMs }: Pick<CertificateFacts, "notBeforeMs" | "notAfterMs">,
   spread: number,

@@ -7,7 +7,7 @@ import { holdingOf } from "../../../services/state/trusted_holders.ts";
 import type { FindHolding } from "./issue_ends.ts";
 import type { TargetNode } from "./target_authorities.ts";
 
-/** Returns what says of the certificates for nodes of a service whether their holders, of this service or another, still connect. */
+/** Returns a function that checks whether the holder of a client certificate still connects to a node. */
 export function findHolding(
   { store, membership }: Pick<EngineContext, "store" | "membership">,
   own: ServiceState,
@@ -28,11 +28,11 @@ export function findHolding(
   const nodes = [...own.graph?.spec.clout.vertexes.values() ?? []];
   const openTo = new Set(nodes.filter(isOpenToServices).map(({ name }) => name));
   return (target) => async (issued) => {
-    // Its template may have let other services connect before.
+    // An earlier version of the template may have allowed connections from other services.
     const isOther = issued.service !== target.service;
     if (isOther && target.service === own.ref.service && !openTo.has(target.node)) return "gone";
     const state = await stateOf(issued.service);
-    // Of a service that cannot be read nobody knows that it has gone.
+    // If a service's documents are damaged, assume that the service still connects.
     return state === "damaged" ? "there" : holdingOf(state, issued, target);
   };
 }

@@ -11,7 +11,7 @@ function stateOf(service: string, vertexes: readonly object[], instances: readon
   return { ref: { namespace: "default", service }, graph, instances, observed: new Map() };
 }
 
-Deno.test("certificates of other services are refused once a template lets them connect no more", async () => {
+Deno.test("client certificates of other services are revoked once the template stops allowing external connections", async () => {
   const node = (id: string, parts: object) => ({ id, name: id, index: 0, count: 1, ...parts });
   const connection = {
     ...{ name: "connection", index: 0, target: "vault", capability: "connectable" },

@@ -4,16 +4,16 @@ import { fingerprintOf, openSealed, seal, type Sealed } from "../../../../trust/
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import type { HostTrust } from "./host_trust.ts";
 
-/** A value as it lies where everybody reads: ciphertext, and by host which of its keys opens it. */
+/** An encrypted value in shared storage. `to` maps each host to the fingerprint of the key that decrypts the value. */
 export interface SealedToHosts {
   readonly sealed: JsonObject;
   readonly to: Readonly<Record<string, string>>;
 }
 
-/** The key that each host has for what is sealed to it, by its fingerprint. */
+/** The fingerprint of each host's encryption key, by host. */
 export type HostKeys = Readonly<Record<string, string>>;
 
-/** Returns which of the hosts that are to open a value can do so: all, some, or none any more. */
+/** Returns how many of the intended hosts can decrypt a value. */
 export function reachOf(
   { to }: Pick<SealedToHosts, "to">,
   keys: HostKeys,
@@ -25,7 +25,7 @@ export function reachOf(
   return able.length > 0 ? "some" : "none";
 }
 
-/** Seals values to hosts of the cluster, and opens those that are sealed to this one. */
+/** Encrypts (seals) values for the cluster's hosts, and decrypts the values that were encrypted for this host. */
 export class HostSeals {
   readonly #context: AgentContext;
   readonly #trust: HostTrust;
@@ -37,7 +37,7 @@ export class HostSeals {
     this.#random = random;
   }
 
-  /** Seals a value to all hosts, or to `only` some. `name` is what it is bound to. */
+  /** Encrypts a value for all hosts, or for the hosts in `only`. The ciphertext is bound to `name`. */
   async seal(name: string, value: Uint8Array, only?: readonly string[]): Promise<SealedToHosts> {
     const certificates = await this.#certificates(only);
     const sealed = await seal(value, {
@@ -59,13 +59,13 @@ export class HostSeals {
     });
   }
 
-  /** Returns the keys of all hosts. Each is verified: who looks at many values asks once. */
+  /** Returns the key fingerprints of all hosts. This verifies every key, so call it once for a batch of values. */
   async keys(): Promise<HostKeys> {
     const certificates = await this.#certificates(undefined);
     return Object.fromEntries(certificates.map((each) => [each.host, each.fingerprint]));
   }
 
-  /** Hosts that may have a value and have published a key. */
+  /** Returns the verified encryption certificates that the hosts have published. */
   async #certificates(only: readonly string[] | undefined) {
     const { store } = this.#context;
     const found: { host: string; certificate: string; fingerprint: string }[] = [];
@@ -73,7 +73,7 @@ export class HostSeals {
       if (only && !only.includes(host)) continue;
       const certificate = (await store.sealOf(host).read())?.certificate;
       if (certificate === undefined) continue;
-      // A key that somebody else has put there is none: it is left out, and the value is sealed to the others.
+      // Skip a forged key, and encrypt the value for the remaining hosts.
       const facts = await this.#trust
         .verify(certificate, this.#context.clock.nowMs()).catch(() => undefined);
       if (facts?.role !== "seal" || facts.name !== host) {

@@ -45,20 +45,20 @@ import {
 export interface TrustPorts {
   readonly clock: Clock;
   readonly random: Random;
-  /** The host's own files. */
+  /** The local file system. */
   readonly files: Files;
 }
 
-/** What a host shows by TLS, and what it trusts; all PEM. */
+/** A host's TLS certificate, private key and trusted CAs, all as PEM. */
 export interface HostCredentials {
   readonly certificate: string;
   readonly privateKey: string;
   readonly authority: string;
-  /** Authorities that are accepted too, during a rotation. */
+  /** CAs that are also accepted during a rotation. */
   readonly others: readonly string[];
 }
 
-/** What a host that joins is given, beside its own certificate. */
+/** The CA and the gossip keys, which a joining host receives. */
 export interface SharedTrust {
   readonly authorityCertificate: string;
   readonly authorityKey: string;
@@ -72,16 +72,15 @@ interface Parts extends OwnParts {
 }
 
 /**
- * What a host knows its cluster by: authority, own certificate, key for secrets, keys of the gossip. It is in files that the
- * host's user alone can read, and never on the share.
+ * A host's credentials. They are in local files that only the agent's user can read, never in shared storage.
  *
- *     ca.crt, ca.key   the authority: every host is a master
- *     authorities.json the old one and the new one, during a rotation
- *     host.pem         certificate and key in one file, so that they always fit each other
- *     seal.json        the key that secrets are sealed to
- *     gossip.keys      the ring
+ *     ca.crt, ca.key   the cluster's CA, which every host holds
+ *     authorities.json the old and the new CA, during a rotation
+ *     host.pem         the host's certificate and key, in one file so that they always match
+ *     seal.json        the key that decrypts secrets
+ *     gossip.keys      the gossip key ring
  *
- * All but the authority is made anew where it is lost or damaged: see `mend`.
+ * Lost or damaged files are regenerated, except for the CA.
  */
 export class HostTrust {
   readonly #ports: TrustPorts;
@@ -89,7 +88,7 @@ export class HostTrust {
   readonly #listeners = new Set<() => void>();
   #parts: Parts;
   #refusal: Problem | undefined;
-  /** Files that could not be read. */
+  /** The files that were missing or damaged when the credentials were loaded. */
   readonly #lost: readonly string[];
   /** Serializes changes, so that each change is decided on the result of the previous change. */
   readonly #mutex = new Mutex();
@@ -106,7 +105,7 @@ export class HostTrust {
     this.#lost = lost;
   }
 
-  /** Makes what the first host of a cluster needs; what a seed that was cut short has made is kept. */
+  /** Creates the credentials of a cluster's first host. Reuses the credentials of an interrupted attempt. */
   static async seed(ports: TrustPorts, owner: TrustOwner): Promise<HostTrust> {
     const made = await HostTrust.open(ports, owner);
     if (made?.authority.facts.name === owner.cluster) return made;
@@ -121,7 +120,7 @@ export class HostTrust {
     });
   }
 
-  /** Writes what a host of the cluster has handed over, with a certificate for this one. */
+  /** Stores the CA and the gossip keys of a cluster, and issues this host's certificate. */
   static async accept(
     ports: TrustPorts,
     owner: TrustOwner,
@@ -132,7 +131,7 @@ export class HostTrust {
     const own = await issueOwn(authority, owner, shared.ring, nowMs);
     const sealKey = await createSealKey(authority, owner.host, nowMs);
     await ports.files.makeDirectory(owner.own, { parents: true, mode: 0o700 });
-    // Made aside and renamed: what is there is whole.
+    // Write to a temporary directory and rename it, so that the credentials appear atomically.
     const aside = `${directoryOf(owner)}.new`;
     await removeDirectory(ports.files, aside);
     await ports.files.makeDirectory(aside, { mode: 0o700 });
@@ -144,7 +143,7 @@ export class HostTrust {
     await write("seal.json", JSON.stringify(sealKey));
     await write("gossip.keys", formatRing(shared.ring));
     await ports.files.syncDirectory(aside);
-    // What was there was of no use; but it may be the last there is of some cluster's authority.
+    // Keep the replaced credentials, because they may be the last copy of some cluster's CA.
     if (await ports.files.stat(directoryOf(owner))) {
       await removeDirectory(ports.files, beforeOf(owner));
       await ports.files.rename(directoryOf(owner), beforeOf(owner));
@@ -161,8 +160,8 @@ export class HostTrust {
   }
 
   /**
-   * Reads what is there; nothing where the host has none. `TRUST_CERTIFICATE_INVALID` where the authority cannot be told from
-   * it; what else cannot is made anew, and written by `mend`.
+   * Loads the credentials, or returns `undefined` if the host has none. Throws if the CA is damaged. Other damaged
+   * files are regenerated in memory, and written by `repair`.
    */
   static async open(ports: TrustPorts, owner: TrustOwner): Promise<HostTrust | undefined> {
     const directory = directoryOf(owner);
@@ -178,7 +177,7 @@ export class HostTrust {
       try {
         if (text !== undefined) return await parse(text);
       } catch {
-        // as if it were not there
+        // A damaged file is treated like a missing file.
       }
       lost.push(name);
     };
@@ -190,7 +189,7 @@ export class HostTrust {
     return new HostTrust(ports, owner, { authorities, ...own, sealKey, ring }, lost);
   }
 
-  /** Returns of which cluster the keys of a host are, and which host it is; nothing where that cannot be told. */
+  /** Returns the cluster and host that the stored credentials belong to, or `undefined` if the CA is unreadable. */
   static async belonging(
     files: Files,
     owner: Pick<TrustOwner, "own">,
@@ -200,22 +199,22 @@ export class HostTrust {
       try {
         return text === undefined ? undefined : readCertificate(splitPem(text).certificate);
       } catch {
-        return undefined; // it cannot be told by that
+        return undefined; // The file is damaged.
       }
     };
     const [authority, own] = [await facts("ca.crt"), await facts("host.pem")];
     return authority && { cluster: authority.name, ...(own && { host: own.name }) };
   }
 
-  /** Removes it: the host belongs to no cluster then. */
+  /** Deletes the credentials, so that the host belongs to no cluster. */
   static async remove(files: Files, owner: Pick<TrustOwner, "own">): Promise<void> {
     await removeDirectory(files, directoryOf(owner));
     await removeDirectory(files, beforeOf(owner));
   }
 
   /**
-   * Writes what was made anew because it was lost or damaged, and returns the names of those files. Keys of the gossip are not
-   * made: other hosts have them, and one that is the only host makes a ring when it sees that.
+   * Writes the regenerated files, and returns the names of the lost files. Gossip keys are fetched from other hosts
+   * instead, or created later if this is the only host.
    */
   async mend(): Promise<readonly string[]> {
     for (const name of this.#lost) {
@@ -233,7 +232,7 @@ export class HostTrust {
     return this.#parts.authorities;
   }
 
-  /** Does what `Authority.verify` does, for each authority that is accepted. */
+  /** Verifies a certificate against each accepted CA. */
   verify(certificate: string | Uint8Array, nowMs: number): Promise<CertificateFacts> {
     return Promise.any(this.authorities.map((each) => each.verify(certificate, nowMs)))
       .catch(({ errors }: AggregateError) => Promise.reject(errors[0]));
@@ -257,30 +256,31 @@ export class HostTrust {
     return this.#parts.ring;
   }
 
-  /** Why other hosts refuse this one, as they said when they were asked last: it was removed from the cluster. */
+  /**
+   * The problem that other hosts last reported about this host's certificate: the host was removed from the cluster.
+   */
   get refusal(): Problem | undefined {
     return this.#refusal;
   }
 
-  /** Notes what other hosts have said of this one's certificate; nothing where they took it. */
   refused(refusal: Problem | undefined): void {
     this.#refusal = refusal;
   }
 
-  /** How much of its life the host's certificate has left. */
+  /** Returns how much of the host certificate's lifetime is left. */
   renewal(): Renewal {
     return renewalOf(this.#parts.facts, this.#ports.clock.nowMs());
   }
 
-  /** Calls back when the certificate or the ring has changed. Returns how to stop. */
+  /** Subscribes to changes of the certificate or the key ring. Returns the function that unsubscribes. */
   onChange(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
   }
 
   /**
-   * Renews the host's certificate where two thirds of its life are over, where it was issued by a clock that was ahead, or where
-   * it is not for the host's address. Returns whether it was.
+   * Renews the host's certificate after two thirds of its lifetime, if it was issued by a clock that was ahead, or if
+   * it lacks the host's address. Returns whether the certificate was renewed.
    */
   renewWhereDue(): Promise<boolean> {
     return this.#mutex.run(() => this.#renewWhereDue());
@@ -300,8 +300,8 @@ export class HostTrust {
   }
 
   /**
-   * Takes other authorities. If the first is new, it certifies the host and its key for secrets again. Cut short, the host has
-   * certificates of the old one, which is still accepted.
+   * Replaces the CAs. If the first CA is new, it signs the host's certificate and encryption key. After a crash in
+   * between, the host has certificates of the old CA, which is still accepted.
    */
   takeAuthorities(authorities: Authorities): Promise<void> {
     return this.#mutex.run(async () => {
@@ -325,7 +325,7 @@ export class HostTrust {
     });
   }
 
-  /** Takes a ring that is newer than what the host has. Returns the ring that it has then. */
+  /** Adopts a key ring if it is newer than the local ring. Returns the resulting ring. */
   takeRing(ring: KeyRing): Promise<KeyRing> {
     return this.#mutex.run(async () => {
       const newer = newerRing(this.ring, ring);
@@ -334,14 +334,13 @@ export class HostTrust {
     });
   }
 
-  /** Takes the ring that follows `before`, unless the host has another one by now. */
+  /** Compare-and-swap: replaces the key ring with `next` if the ring is still `before`. */
   followRing(before: KeyRing, next: KeyRing): Promise<void> {
     return this.#mutex.run(async () => {
       if (formatRing(this.ring) === formatRing(before)) await this.#putRing(next);
     });
   }
 
-  /** What a host that joins is given. */
   share(): SharedTrust {
     const { certificate, privateKey } = this.authority;
     return { authorityCertificate: certificate, authorityKey: privateKey, ring: this.ring };
@@ -362,7 +361,7 @@ export class HostTrust {
   }
 }
 
-/** Returns the trust of a host that must have some, mended where it can be; `TRUST_MATERIAL_MISSING` where it was lost. */
+/** Loads and repairs the host's credentials. Throws `TRUST_MATERIAL_MISSING` if the host has none. */
 export async function openTrust(
   ports: TrustPorts & { readonly logger?: Logger },
   owner: TrustOwner,
@@ -380,7 +379,7 @@ export async function openTrust(
   });
 }
 
-/** What goes on where a file was lost that is made anew. */
+/** The advice to log for each lost file. */
 const fixes: Readonly<Record<string, string>> = {
   "host.pem": "Nothing to do: the host has a new certificate",
   "seal.json":

@@ -17,14 +17,14 @@ import { followRing } from "./keep_trust.ts";
 const dayMs = 86_400_000;
 const cluster = "0123456789abcdef0123456789abcdef";
 
-/** Real files in a directory of their own, and a clock that is set by hand. */
+/** A temporary directory and a manual clock. */
 interface ServiceSnapshot {
   readonly ports: TrustPorts;
   readonly owner: { own: string; cluster: string; host: string; address: string };
   nowMs: number;
 }
 
-Deno.test("seed() makes files that their user alone can read, once; open() reads them", async () => {
+Deno.test("seed() creates private credential files only once, and open() loads them", async () => {
   await withScene(async ({ ports, owner }) => {
     const made = await HostTrust.seed(ports, owner);
     assert.equal(Deno.statSync(`${owner.own}/trust`).mode! & 0o777, 0o700);
@@ -40,7 +40,7 @@ Deno.test("seed() makes files that their user alone can read, once; open() reads
   });
 });
 
-Deno.test("accept() makes another host of the same cluster, and replaces what was cut short", async () => {
+Deno.test("accept() adds a host to the same cluster, and replaces the files of an interrupted attempt", async () => {
   await withScene(async ({ ports, owner }) => {
     const first = await HostTrust.seed(ports, owner);
     const beta = { ...owner, own: `${owner.own}/beta`, host: "beta" };
@@ -55,7 +55,7 @@ Deno.test("accept() makes another host of the same cluster, and replaces what wa
   });
 });
 
-Deno.test("renewWhereDue() renews at two thirds of the life, when expired, and for another address", async () => {
+Deno.test("the host certificate is renewed after two thirds of its lifetime, after expiry, and for a new address", async () => {
   await withScene(async (snapshot) => {
     const { ports, owner } = snapshot;
     const trust = await HostTrust.seed(ports, owner);
@@ -80,7 +80,7 @@ Deno.test("renewWhereDue() renews at two thirds of the life, when expired, and f
   });
 });
 
-Deno.test("renewWhereDue() renews what a clock that was years ahead has issued, once", async () => {
+Deno.test("a host certificate that was issued by a clock years ahead is renewed once", async () => {
   await withScene(async (snapshot) => {
     const { ports, owner } = snapshot;
     const rightMs = snapshot.nowMs;
@@ -92,7 +92,7 @@ Deno.test("renewWhereDue() renews what a clock that was years ahead has issued, 
     assert.deepEqual([await trust.renewWhereDue(), await trust.renewWhereDue()], [true, false]);
     await verify();
     assert(trust.authority.facts.notBeforeMs < rightMs, "others take what it has issued");
-    // A revocation by such a clock lets nothing be valid earlier: it is no reason to renew again and again.
+    // A revocation that is dated in the future must not cause a renewal loop.
     const revocation = { role: "host", name: "alpha", beforeMs: rightMs + 9 * dayMs } as const;
     await trust.followRing(trust.ring, revokeIn(trust.ring, revocation));
     snapshot.nowMs += certificateValidityMs;
@@ -103,7 +103,7 @@ Deno.test("renewWhereDue() renews what a clock that was years ahead has issued, 
   });
 });
 
-Deno.test("takeRing() keeps the newer ring, and the gossip follows it", async () => {
+Deno.test("a host adopts only newer key rings, and passes each one to gossip", async () => {
   await withScene(async ({ ports, owner }) => {
     const trust = await HostTrust.seed(ports, owner);
     const followed: Uint8Array[][] = [];
@@ -119,7 +119,7 @@ Deno.test("takeRing() keeps the newer ring, and the gossip follows it", async ()
   });
 });
 
-Deno.test("openTrust() makes anew what the authority can make, and keeps the rest", async () => {
+Deno.test("openTrust() regenerates a lost or damaged credential file, and keeps the other files", async () => {
   await withScene(async ({ ports, owner }) => {
     const made = await HostTrust.seed(ports, owner);
     const newer = addKey(made.ring, ports.random);
@@ -145,14 +145,14 @@ Deno.test("openTrust() makes anew what the authority can make, and keeps the res
         else await trust.takeRing(newer);
       }
     }
-    // Put back from another host's backup: what is that host's own is made anew.
+    // After a restore from another host's backup, the host-specific files are regenerated.
     const beta = await openTrust(ports, { ...owner, host: "beta" });
     assert.equal(beta.facts.name, "beta");
     assert.notEqual(beta.sealKey.privateKey, made.sealKey.privateKey);
   });
 });
 
-Deno.test("open() refuses an authority that is damaged, or that this user may not read", async () => {
+Deno.test("open() fails if the CA files are damaged or unreadable", async () => {
   await withScene(async ({ ports, owner }) => {
     const { authority, ring } = await HostTrust.seed(ports, owner);
     const refusal = async (files = ports.files) => {
@@ -172,7 +172,7 @@ Deno.test("open() refuses an authority that is damaged, or that this user may no
     const denied = (path: string) => Promise.reject(new FileError("EACCES", "readText", path));
     const files = Object.assign(new LocalFiles(), { readText: denied });
     assert.match(await refusal(files), /^TRUST_MATERIAL_MISSING: Run the agent only as the user/);
-    // What a join replaces is kept: it may be the last there is of an authority.
+    // A join keeps the replaced credentials, because they may be the last copy of a CA.
     const { certificate: authorityCertificate, privateKey: authorityKey } = authority;
     await Deno.remove(`${owner.own}/trust/ca.crt`);
     await HostTrust.accept(ports, owner, { authorityCertificate, authorityKey, ring });
@@ -182,7 +182,7 @@ Deno.test("open() refuses an authority that is damaged, or that this user may no
   });
 });
 
-Deno.test("openTrust() says what is missing; remove() leaves nothing", async () => {
+Deno.test("remove() deletes all credentials, and openTrust() then reports them as missing", async () => {
   await withScene(async ({ ports, owner }) => {
     await HostTrust.seed(ports, owner);
     await HostTrust.remove(ports.files, owner);
@@ -194,7 +194,7 @@ Deno.test("openTrust() says what is missing; remove() leaves nothing", async () 
   });
 });
 
-Deno.test("doctor warns long before certificates end", async () => {
+Deno.test("doctor warns long before the host certificate or the CA expires", async () => {
   await withScene(async ({ ports, owner }) => {
     const { facts, authority } = await HostTrust.seed(ports, owner);
     const statusAt = (days: number) =>

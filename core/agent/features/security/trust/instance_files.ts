@@ -1,4 +1,4 @@
-/** Restricts the files that a template brings for a process or container, so that the users of other workloads cannot read them. */
+/** Restricts the artifact files of a process or container, so that the users of other workloads cannot read them. */
 import { hasTrait, type Item } from "../../../../plugin/mod.ts";
 import type { Files, Processes } from "../../../../ports/mod.ts";
 import { findUser, type HostUser } from "../../../runtime/context/find_user.ts";

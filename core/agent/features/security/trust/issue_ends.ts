@@ -14,32 +14,29 @@ import type { TrustedEnd } from "../../../services/state/trusted_ends.ts";
 import type { EndCertificate } from "./end_certificate.ts";
 import type { TargetAuthorities, TargetAuthority, TargetNode } from "./target_authorities.ts";
 
-/** One end of an instance's connections. */
+/** One end (client or server) of an instance's TLS connections. */
 export interface InstanceEnd extends TargetAuthority {
   readonly item: Item;
   readonly end: TrustedEnd;
   readonly target: TargetNode;
-  /** The names and addresses that the instance is reached by. */
+  /** The DNS names and addresses of the instance. */
   readonly names: readonly string[];
-  /** What it has already. */
+  /** The existing certificate. */
   readonly known?: EndCertificate;
 }
 
-/** Says of a certificate whether its holder still connects. */
+/** Checks whether the holder of a client certificate still connects to the target. */
 export type FindHolding = (issued: IssuedSpec) => Promise<"there" | "leaving" | "gone">;
 
 export interface IssuerParts {
   readonly clock: Pick<Clock, "nowMs">;
   readonly random: Random;
-  /** This host's id. */
   readonly host: string;
   readonly authorities: Pick<TargetAuthorities, "note">;
 }
 
 /**
- * Issues certificates for ends that trust the same authority.
- *
- * Those of sources are noted first: one that nobody knows of could never be refused.
+ * Issues certificates for ends with the same CA. Client certificates are recorded first, so that they can be revoked.
  */
 export async function issueEnds<End extends InstanceEnd>(
   { clock, random, host, authorities }: IssuerParts,
@@ -72,8 +69,7 @@ export async function issueEnds<End extends InstanceEnd>(
 }
 
 /**
- * Returns the key of a new certificate. It stays the same for as long as the authority does: a program that reads certificate and key one
- * after the other finds two that fit.
+ * Reuses the key while the CA is unchanged, so that a program never reads a certificate and a key that do not match.
  */
 async function keyOf({ authority, known }: InstanceEnd): Promise<string> {
   const isKept = known !== undefined &&
@@ -84,16 +80,16 @@ async function keyOf({ authority, known }: InstanceEnd): Promise<string> {
   return isKept ? known.key : await exportKey((await createKeyPair()).privateKey);
 }
 
-/** The certificates that a target is to refuse. */
+/** The client certificates that a server must reject. */
 export interface Refused {
-  /** What the file begins with, for people: it names them. */
+  /** The comment at the top of the revocation list, which names the serial numbers. */
   readonly heading: string;
   readonly serials: readonly string[];
-  /** Whether there will be more, once somebody has stopped. */
+  /** Whether a further certificate will be revoked once its holder has stopped. */
   readonly hasLeaving: boolean;
 }
 
-/** Finds the certificates that a target is to refuse: those whose holders no longer connect to it. */
+/** Returns the unexpired certificates whose holders do not connect to the target any more. */
 export async function findRefused(
   { authority, issued }: TargetAuthority,
   find: FindHolding,
@@ -111,7 +107,7 @@ export async function findRefused(
   return { heading, serials, hasLeaving };
 }
 
-/** Returns the file of what a target refuses. It is signed again only when it names others than before. */
+/** Returns the revocation list file. The list is signed again only if its content has changed. */
 export async function formatRefused(
   { authority }: TargetAuthority,
   { heading, serials }: Refused,
@@ -121,7 +117,7 @@ export async function formatRefused(
   return heading + await createRevocationList(authority, serials);
 }
 
-/** Returns a number for a certificate, whose first digit is from 4 to 7: readers of certificates leave out a 0. */
+/** Returns a random serial number. Its first digit is 4 to 7, because certificate parsers drop a leading 0. */
 function newSerial(random: Random): string {
   const [first, ...rest] = random.bytes(16);
   return new Uint8Array([0x40 | first & 0x3f, ...rest]).toHex();

@@ -22,21 +22,20 @@ import {
 import type { HostTrust } from "./host_trust.ts";
 import type { KeysView } from "./views.ts";
 
-/** A rotation has three rings; every further one comes of another rotation at the same time. */
+/** Bounds the key ring updates of one call. A rotation needs three, and concurrent rotations add more. */
 const ringsMax = 24;
 
-/** How many hosts are asked now and then: of a hundred, not all of all. */
+/** The number of random hosts that the periodic key ring sync contacts. */
 const learntFromMax = 3;
 
-/** What a host has said of its ring. */
+/** A host's key ring, or the problem that prevented reading it. */
 interface HostRing {
   readonly host: OtherHost;
   readonly ring?: KeyRing;
-  /** Why it has said nothing. */
   readonly problem?: Problem;
 }
 
-/** Which hosts are asked: all others, but for one that is to learn nothing. */
+/** Selects the hosts to contact: `hosts` (by default all other hosts), except for `without`. */
 interface Asked extends Without {
   readonly hosts?: readonly OtherHost[];
 }
@@ -45,7 +44,7 @@ interface Without {
   readonly without?: string;
 }
 
-/** Shows and replaces the keys of the gossip, through the agents of all hosts. */
+/** Lists, rotates and distributes the gossip keys and the certificate revocations, which form the key ring. */
 export class KeyDesk {
   readonly #context: AgentContext;
   readonly #trust: HostTrust;
@@ -81,9 +80,8 @@ export class KeyDesk {
   }
 
   /**
-   * Adds a new key everywhere, uses it everywhere, removes the old one everywhere. Each ring is held by every host that lives
-   * before the next is made. `TRUST_KEYS_UNFINISHED` where one does not take it: nothing is lost, and the next call goes on.
-   * Hosts that are dead are left out: they ask for the keys when they come back.
+   * Rotates the gossip key in three stages: add the new key, use it, remove the old key. Every live host must confirm
+   * each stage, or the call throws and a later call resumes. Dead hosts fetch the keys when they return.
    */
   async rotate({ without }: Without = {}): Promise<KeysView> {
     await this.#learn({ without });
@@ -108,10 +106,7 @@ export class KeyDesk {
     });
   }
 
-  /**
-   * Tells every host that certificates which a holder was given until now are good no longer. Hosts that are dead, and those that
-   * do not answer (`TRUST_KEYS_UNFINISHED`), learn of it as of new keys.
-   */
+  /** Revokes all certificates that were issued to `name` so far. Unreachable hosts fetch the revocation later. */
   async revoke(role: Revocation["role"], name: string): Promise<KeysView> {
     const revocation = { role, name, beforeMs: await this.#latestMs(role) };
     const without = role === "host" ? name : undefined;
@@ -129,15 +124,15 @@ export class KeyDesk {
   }
 
   /**
-   * Returns the time until which certificates are revoked. Any host may have issued an administrator's: the clock that is furthest
-   * ahead counts. A host is let in again under its name, which must not have to wait for a clock that is wrong.
+   * Returns the cutoff time of a revocation. Any host may have issued an administrator's certificate, so the latest
+   * clock counts. For a host the local clock counts, so that a wrong clock cannot delay its rejoin.
    */
   async #latestMs(role: Revocation["role"]): Promise<number> {
     const others = role === "admin" ? await clocksOfOthers(this.#context) : [];
     return Math.max(this.#context.clock.nowMs(), ...others.map(({ atMs }) => atMs));
   }
 
-  /** Takes the newest ring of a few hosts, as far as they answer: what was changed while this one was away. */
+  /** Adopts the newest key ring of a few random hosts, to catch up with changes that this host has missed. */
   async learn(): Promise<void> {
     const hosts = await otherHosts(this.#context);
     const drawn = hosts.map((host) => ({ host, order: this.#random.next() }))
@@ -151,12 +146,12 @@ export class KeyDesk {
     for (const { ring } of answers) if (ring) newest = newerRing(newest, ring);
     const refusal = answers.map(({ problem }) => problem)
       .find((problem) => problem?.code === "TRUST_CERTIFICATE_REVOKED");
-    // One that was removed as well may still answer.
+    // A refusal outweighs a success, because another removed host may still accept this host.
     if (refusal || answers.some(({ ring }) => ring)) this.#trust.refused(refusal);
     await this.#trust.takeRing(newest);
   }
 
-  /** Gives the ring to every host; one that has a newer one gives us that, and it is given to all in turn. */
+  /** Sends the key ring to every host. If a host returns a newer ring, adopts that ring and repeats. */
   async #spread(without?: string): Promise<void> {
     for (let round = 0; round < ringsMax; round++) {
       const text = formatRing(this.#trust.ring);
@@ -191,7 +186,7 @@ export class KeyDesk {
   }
 }
 
-/** A host that gossip has lost gets the keys when it comes back. */
+/** Dead hosts are not waited for, because they fetch the keys when they return. */
 function isNeeded({ liveness }: OtherHost): boolean {
   return liveness === "alive" || liveness === "suspect";
 }

@@ -12,7 +12,7 @@ const random = {
   bytes: (count: number) => crypto.getRandomValues(new Uint8Array(count)),
 };
 
-Deno.test("rotate() killed at any question leaves hosts that hear each other, and any host goes on with it", async () => {
+Deno.test("a key rotation that crashes at any request keeps gossip working, and another host can resume it", async () => {
   await withHosts(async (hosts) => {
     let isCut = true;
     for (let questions = 0; isCut; questions++) {
@@ -31,7 +31,7 @@ Deno.test("rotate() killed at any question leaves hosts that hear each other, an
   });
 });
 
-Deno.test("rotations at once never part the hosts, and end with one key that all have", async () => {
+Deno.test("concurrent key rotations never partition the hosts, and end with one common key", async () => {
   for (let round = 0; round < 5; round++) {
     await withHosts(async (hosts) => {
       hosts.watch();
@@ -43,7 +43,7 @@ Deno.test("rotations at once never part the hosts, and end with one key that all
   }
 });
 
-Deno.test("rotate() waits for who lives and goes on without who is dead, who learns of it later", async () => {
+Deno.test("a key rotation fails for an unreachable live host, and skips a dead host, which catches up later", async () => {
   await withHosts(async (hosts) => {
     hosts.silent.add("beta");
     await assert.rejects(
@@ -60,7 +60,7 @@ Deno.test("rotate() waits for who lives and goes on without who is dead, who lea
   });
 });
 
-Deno.test("revoke() covers contexts that hosts with a clock ahead have issued", async () => {
+Deno.test("revoke() also covers administrator certificates that were issued by a host whose clock is ahead", async () => {
   await withHosts(async (hosts) => {
     const dayMs = 86_400_000;
     hosts.aheadMs.set("alpha", -2 * dayMs);
@@ -74,11 +74,11 @@ Deno.test("revoke() covers contexts that hosts with a clock ahead have issued", 
   });
 });
 
-/** Hosts that ask each other directly, each question of which may be the last. */
+/** Hosts that call each other directly, and can crash at any request. */
 class Hosts {
   readonly silent = new Set<string>();
   readonly dead = new Set<string>();
-  /** How far clocks are ahead. */
+  /** The clock offset of each host. */
   readonly aheadMs = new Map<string, number>();
   readonly #trusts: ReadonlyMap<string, HostTrust>;
   #questions = Infinity;
@@ -87,7 +87,7 @@ class Hosts {
     this.#trusts = trusts;
   }
 
-  /** Kills whoever asks after so many questions. */
+  /** Makes the caller crash after this number of requests. */
   allow(questions: number): void {
     this.#questions = questions;
   }
@@ -96,14 +96,14 @@ class Hosts {
     return names.map((name) => this.#trusts.get(name)!.ring);
   }
 
-  /** Everybody can read what everybody writes. */
+  /** Asserts that every host can decrypt the gossip of every other host. */
   check(): void {
     for (const reader of this.rings()) {
       for (const writer of this.rings()) assert(reader.keys.includes(writer.keys[writer.primary]));
     }
   }
 
-  /** Checks whenever a host has another ring. */
+  /** Runs `check` after every change of a key ring. */
   watch(): void {
     for (const trust of this.#trusts.values()) trust.onChange(() => this.check());
   }

@@ -1,4 +1,3 @@
-/** A host's own certificate and key, and its key for secrets: how they are issued, written and read. */
 import {
   type Authority,
   type CertificateFacts,
@@ -15,7 +14,7 @@ import {
 } from "../../../../trust/mod.ts";
 import type { TrustOwner } from "./trust_files.ts";
 
-/** What is in `host.pem`. */
+/** The content of `host.pem`. */
 export interface OwnParts {
   readonly certificate: string;
   readonly privateKey: string;
@@ -53,7 +52,7 @@ export async function issueOwn(
   const names = [clusterServerName(cluster), hostServerName(cluster, host), address];
   const request = await createRequest(pair, { role: "host", name: host });
   return {
-    // A host that was removed and let in again shows what no revocation covers.
+    // Date the certificate after any revocation, so that a removed host can rejoin.
     certificate: await authority.issue(request, {
       nowMs: issueTimeMs("host", host, revoked, nowMs),
       names,

@@ -1,21 +1,20 @@
 /**
- * A file that a host writes into the state before it asks to join, so that the host that answers can see that both have the
- * same state, and not one a copy of the other. It says what the agent there knows.
+ * Join proof: a file that a joining host writes to shared storage, to prove that it uses the same storage as the
+ * cluster and not a copy. The file also lists the plugin contracts that the joining agent supports.
  */
 import { contractVersions } from "../../../../plugin/mod.ts";
 import type { Files } from "../../../../ports/mod.ts";
 
 const proofBytesMax = 4_096;
 
-/** Returns where the file is; nothing where the name is none of ours. It is swept with other temporary files. */
+/** Returns the proof file's path, or `undefined` for an invalid nonce. The file is swept with other temporary files. */
 export function proofPath(state: string, nonce: string): string | undefined {
   return /^[0-9a-f]{32}$/.test(nonce) ? `${state}/.join-${nonce}.tmp` : undefined;
 }
 
-/** What is in the file: the versions of the contract with plugins that this agent knows. */
 export const proofText = `contracts: ${contractVersions.join(" ")}\n`;
 
-/** Returns which versions of that contract the host knows. An agent that knows the first alone leaves the file empty. */
+/** Returns the plugin contract versions in a proof file. Agents that support only contract 1 leave the file empty. */
 export async function contractsOf(
   files: Pick<Files, "readPart">,
   path: string,

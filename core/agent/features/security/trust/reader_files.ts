@@ -4,18 +4,18 @@ import { findUser, type HostUser } from "../../../runtime/context/find_user.ts";
 import { letOthersPass } from "../../../runtime/context/let_others_pass.ts";
 import type { SecretReader } from "../../../services/state/secrets_read.ts";
 
-/** Whose a file is, and who may read it. */
+/** The owner and mode of a file. */
 export interface Reading {
-  /** The agent's own user. */
+  /** The agent's user. */
   readonly uid: number;
-  /** Another user that the file is given to. */
+  /** The workload's user, if it differs from the agent's user. */
   readonly owner?: HostUser;
   readonly mode: number;
 }
 
 /**
- * Puts files where one workload alone can read them: they are its user's, in a directory that the agent's user alone can change. That
- * user could put a pipe or a device there for us to read, or keep us from taking the files away.
+ * Writes files that only one workload can read. The directory belongs to the agent's user, because the workload's user
+ * could otherwise plant a pipe or device there, or prevent the removal of the files.
  */
 export class ReaderFiles {
   readonly #files: Files;
@@ -28,7 +28,7 @@ export class ReaderFiles {
     this.#processes = processes;
   }
 
-  /** Returns whose the files are; nothing where that is the agent's own user. */
+  /** Returns the user that must own the files, or `undefined` for the agent's user. */
   async ownerOf({ user }: SecretReader): Promise<HostUser | undefined> {
     if (user === undefined) return undefined;
     const found = await findUser(this.#processes, user);
@@ -41,10 +41,9 @@ export class ReaderFiles {
   }
 
   /**
-   * Makes the directory of an item's files, in one that all items have theirs in, and returns whose it is: the agent's own, also where
-   * the workload has another user, who may pass it and not change it.
+   * Creates an item's directory inside `above`, and returns the agent's uid, which owns both.
    *
-   * @param root The parent of `above`, if others must be allowed to traverse that too.
+   * @param root The parent of `above`, if other users must be able to traverse it too.
    */
   async prepare(
     directory: string,
@@ -68,13 +67,13 @@ export class ReaderFiles {
     return own.uid;
   }
 
-  /** Writes a file that is not there yet as it should be. Returns whether it was. */
+  /** Writes a file atomically, unless its content, owner and mode are already correct. */
   async put(path: string, value: Uint8Array, { uid, owner, mode }: Reading): Promise<boolean> {
     const files = this.#files;
     if (await this.#isThere(path, value, { uid: owner?.uid ?? uid, mode })) return true;
     const at = path.lastIndexOf("/") + 1;
     const aside = `${path.slice(0, at)}.${path.slice(at)}.new`;
-    await files.remove(aside).catch(() => {}); // left by one that was cut short
+    await files.remove(aside).catch(() => {}); // left by an interrupted write
     await files.writeNew(aside, value, { mode: 0o400 });
     if (mode !== 0o400) await files.setMode(aside, mode);
     if (owner) await files.setOwner(aside, owner.uid, owner.gid);
@@ -82,7 +81,7 @@ export class ReaderFiles {
     return false;
   }
 
-  /** Lets nobody else read files that only their directory has kept from others: those that a container had. */
+  /** Makes a container's world-readable files private, before their directory is opened to other users. */
   async #close(directory: string): Promise<void> {
     const files = this.#files;
     for (const name of await files.list(directory)) {

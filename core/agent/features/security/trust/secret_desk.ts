@@ -20,7 +20,7 @@ import { type HostKeys, HostSeals, reachOf } from "./host_seals.ts";
 import type { HostTrust } from "./host_trust.ts";
 import type { SecretRequest, SecretView } from "./views.ts";
 
-/** Keeps secrets in the state, each sealed to the hosts that may have it. */
+/** Handles secrets. Each secret is in shared storage, encrypted for the hosts that may read it. */
 export class SecretDesk {
   readonly #context: AgentContext;
   readonly #seals: HostSeals;
@@ -61,7 +61,7 @@ export class SecretDesk {
     return await this.#view(ref, written!.spec, written!.generation);
   }
 
-  /** Whether a secret has this value already. Returns false if this host cannot open the secret. */
+  /** Whether a secret already has this value. Returns false if this host cannot decrypt the secret. */
   async #hasValue(ref: SecretRef, spec: SecretSpec | undefined, base64: string): Promise<boolean> {
     try {
       return spec !== undefined &&
@@ -88,7 +88,7 @@ export class SecretDesk {
     return views;
   }
 
-  /** Removes a secret that no service reads: one that did would fail with its next start. */
+  /** Deletes a secret, unless a service or an alert receiver still needs it. */
   async remove(ref: SecretRef): Promise<void> {
     await this.#latest(ref);
     const users = await usersOfSecret(ref, this.#context.store);
@@ -110,16 +110,13 @@ export class SecretDesk {
     await this.#context.store.removeSecret(ref);
   }
 
-  /** Returns the value of a secret that is sealed to this host. */
+  /** Decrypts a secret on this host. */
   async open(ref: SecretRef): Promise<{ readonly value: Uint8Array; readonly generation: number }> {
     const { spec, generation } = await this.#latest(ref);
     return { value: await this.#seals.open(nameOf(ref), spec), generation };
   }
 
-  /**
-   * Seals secrets anew that a host may have and cannot open: it has joined since, or has another key. Whoever can open them
-   * may; of several that do so at once, one wins. One that cannot be opened keeps no host from the others.
-   */
+  /** Re-encrypts secrets for hosts that have joined or have a new key. A damaged secret does not block the others. */
   async resealWhereMissing(): Promise<void> {
     const { store, logger } = this.#context;
     const refs = await store.secrets();
@@ -171,7 +168,7 @@ export class SecretDesk {
   }
 }
 
-/** What a sealed secret is bound to. */
+/** Returns the name that a secret's ciphertext is bound to. */
 function nameOf({ namespace, name }: SecretRef): string {
   return `${namespace}/${name}`;
 }

@@ -31,7 +31,7 @@ async function withDesk(
   }
 }
 
-/** Lets a host be one that secrets are sealed to. */
+/** Registers a host and publishes its encryption key. */
 async function publishKey(store: Store, { authority, sealKey }: HostTrust, host: string) {
   await store.host(host).write({ id: host } as Parameters<ReturnType<Store["host"]>["write"]>[0]);
   const { certificate } = host === "alpha"
@@ -40,7 +40,7 @@ async function publishKey(store: Store, { authority, sealKey }: HostTrust, host:
   await store.sealOf(host).write({ certificate });
 }
 
-Deno.test("resealWhereMissing() gives a new host every secret but one that nobody can open, and tells of that", async () => {
+Deno.test("resealing gives a new host all readable secrets, and logs a warning for a damaged secret", async () => {
   await withDesk(async ({ desk, store, trust, logger }) => {
     const names = ["aged", "broken", "cared"];
     for (const name of names) {
@@ -63,7 +63,7 @@ Deno.test("resealWhereMissing() gives a new host every secret but one that nobod
   });
 });
 
-Deno.test("remove() keeps a secret that a service of its namespace reads, and names the service", async () => {
+Deno.test("remove() refuses a secret that a service in the same namespace reads", async () => {
   await withDesk(async ({ desk, store }) => {
     const ref = { namespace: "shop", name: "pw" };
     const clout = jsonToClout(

@@ -14,7 +14,6 @@ import {
 } from "../../../services/state/secrets_read.ts";
 import { ReaderFiles } from "./reader_files.ts";
 
-/** What secret files need of the agent. */
 export interface SecretFilesOptions {
   readonly files: Files;
   readonly processes: Processes;
@@ -23,9 +22,8 @@ export interface SecretFilesOptions {
 }
 
 /**
- * Puts secrets where workloads read them: files that the workload alone can read, in a directory that the agent's user alone
- * can change, on a file system that is gone after a boot. The workload is told the path; the value is in no
- * argument, variable, unit, plan or log.
+ * Provides secrets to workloads as private files in the runtime directory, which is cleared at boot. A workload
+ * receives only the path, so the value appears in no argument, variable, unit, plan or log.
  */
 export class SecretFiles {
   readonly #options: SecretFilesOptions;
@@ -36,7 +34,7 @@ export class SecretFiles {
     this.#files = new ReaderFiles(options);
   }
 
-  /** Returns what keeps items from having their secrets, by item. Files that are as they should be are left alone. */
+  /** Writes or removes the secret files of the items. Returns the problems by item id. */
   async provide(items: readonly Item[]): Promise<ReadonlyMap<string, Problem>> {
     const problems = new Map<string, Problem>();
     const used = new Set(items.filter(({ want }) => want !== "absent").map(({ name }) => name));
@@ -52,12 +50,11 @@ export class SecretFiles {
     return problems;
   }
 
-  /** Returns the value of a secret. */
   open(ref: { readonly namespace: string; readonly name: string }): Promise<Uint8Array> {
     return this.#options.open({ namespace: ref.namespace, name: ref.name });
   }
 
-  /** Removes an item's secrets; none is no error. */
+  /** Removes an item's secret files, if it has any. */
   async remove(item: string): Promise<void> {
     const { files, runtime } = this.#options;
     const directory = secretsDirectory(runtime, item);
@@ -90,7 +87,7 @@ export class SecretFiles {
       value: values.get(secret)!,
     }));
     if (variables.length === 0) return;
-    // The service manager reads it, whoever the workload runs as.
+    // The service manager reads this file, so it belongs to the agent's user.
     const text = new TextEncoder().encode(valuesText(variables));
     await this.#files.put(`${directory}/${valuesFile}`, text, { uid, mode: 0o400 });
   }

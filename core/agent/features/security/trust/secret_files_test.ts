@@ -26,7 +26,7 @@ const item = (parts: Partial<Item>): Item => ({
   ...parts,
 });
 
-Deno.test("secretsOf() takes what a workload names, and nothing of other types or forms", () => {
+Deno.test("secretsOf() returns a workload's secrets, and ignores other node types and malformed values", () => {
   assert.deepEqual(secretsOf(item({})), [["PASSWORD_FILE", "db"]]);
   const container = { types: ["example::Container", "org.khutulun:1.0::Workload"] };
   assert.deepEqual(secretsOf(item(container)), [["PASSWORD_FILE", "db"]]);
@@ -36,7 +36,7 @@ Deno.test("secretsOf() takes what a workload names, and nothing of other types o
   }
 });
 
-Deno.test("provide() writes files that their user alone can read, and takes them away again", async () => {
+Deno.test("provide() writes private secret files, updates them, and removes them with their item", async () => {
   await withFiles(async ({ secrets, runtime, values }) => {
     assert.equal((await secrets.provide([item({})])).size, 0);
     const path = secretPath(runtime, "khutulun.shop.web-0", "db");
@@ -54,12 +54,12 @@ Deno.test("provide() writes files that their user alone can read, and takes them
   });
 });
 
-Deno.test("provide() lets any user in a container read its secrets, and nobody else on the host", async () => {
+Deno.test("provide() makes secrets readable for any user in a container, but for no other user of the host", async () => {
   await withFiles(async ({ secrets, runtime }) => {
     const path = secretPath(runtime, "khutulun.shop.web-0", "db");
-    await secrets.provide([item({})]); // a process of the same name, before
+    await secrets.provide([item({})]); // first as a process with the same name
     const types = ["org.khutulun:1.0::Container", "org.khutulun:1.0::Workload"];
-    const properties = { ...item({}).properties, user: "postgres" }; // a user in there alone
+    const properties = { ...item({}).properties, user: "postgres" }; // this user exists only in the container
     assert.equal((await secrets.provide([item({ types, properties })])).size, 0);
     assert.equal(Deno.statSync(path).mode! & 0o777, 0o444);
     assert.equal(Deno.statSync(path.replace(/\/[^/]*$/, "")).mode! & 0o777, 0o700);
@@ -69,7 +69,7 @@ Deno.test("provide() lets any user in a container read its secrets, and nobody e
   });
 });
 
-Deno.test("provide() opens the directory of what was a container to a user, and none of the secrets that it had", async () => {
+Deno.test("provide() hides a container's old secrets when the item becomes a process with its own user", async () => {
   await withFiles(async ({ secrets, runtime, values }) => {
     values.set("login", "first");
     const types = ["org.khutulun:1.0::Container", "org.khutulun:1.0::Workload"];
@@ -83,7 +83,7 @@ Deno.test("provide() opens the directory of what was a container to a user, and 
   });
 });
 
-Deno.test("provide() puts values for variables beside the secrets, or says why it cannot", async () => {
+Deno.test("provide() writes secret_values to an environment file, and reports a value that is invalid there", async () => {
   await withFiles(async ({ secrets, runtime, values }) => {
     const valued = item({ properties: { secret_values: { PASSWORD: "db" } } });
     assert.equal((await secrets.provide([valued])).size, 0);
@@ -101,7 +101,7 @@ Deno.test("provide() puts values for variables beside the secrets, or says why i
   });
 });
 
-Deno.test("provide() says which item cannot have its secret, and serves the others", async () => {
+Deno.test("provide() reports each item whose secret cannot be written, and still serves the other items", async () => {
   await withFiles(async ({ secrets, runtime }) => {
     const other = item({
       id: "api-0",
@@ -122,19 +122,19 @@ Deno.test("provide() says which item cannot have its secret, and serves the othe
   });
 });
 
-Deno.test("provide() writes anew what is no file, or another user's, without opening it", async () => {
+Deno.test("provide() replaces a symbolic link at a secret's path without following it", async () => {
   await withFiles(async ({ secrets, runtime }) => {
     await secrets.provide([item({})]);
     const path = secretPath(runtime, "khutulun.shop.web-0", "db");
     Deno.removeSync(path);
-    Deno.symlinkSync("/dev/zero", path); // reading it would never end
+    Deno.symlinkSync("/dev/zero", path); // reading this device would never end
     assert.equal((await secrets.provide([item({})])).size, 0);
     assert.equal(Deno.lstatSync(path).isFile, true);
     assert.equal(Deno.readTextFileSync(path), "first");
   });
 });
 
-/** A host that knows one user, who runs this. */
+/** A fake `getent` that knows only the user "me", with the uid of the test process. */
 const oneKnown = {
   run: ({ argv }) => {
     const isKnown = argv.at(-1) === "me";

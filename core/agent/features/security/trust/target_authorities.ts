@@ -20,36 +20,34 @@ import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import { type HostKeys, HostSeals, reachOf } from "./host_seals.ts";
 import type { HostTrust } from "./host_trust.ts";
 
-/** A service is gone that was not there for so long: on a network's file system, one that is new may seem to be missing. */
+/** A service counts as deleted after it was missing this long, because NFS can hide a new service for a while. */
 const goneMs = 2 * 60_000;
-/** A node that others connect to. */
+/** A node that accepts mutual TLS connections. */
 export interface TargetNode extends ServiceRef {
   readonly node: string;
 }
 
-/** The authority of a node, with the certificates that it has issued to those who connect, by serial number. */
+/** A node's CA, and the client certificates that the CA has issued, by serial number. */
 export interface TargetAuthority {
   readonly authority: Authority;
   readonly issued: TrustedNodeSpec["issued"];
 }
 
-/** Of how many nodes the opened authorities are kept. */
+/** The size of the cache of decrypted CAs. */
 const openMax = 256;
 
-/** How often a change is begun again because others were faster all the time, after a pause of up to `pauseMsMax`. */
+/** The attempts for an update that conflicts with other hosts, and the longest random pause between two attempts. */
 const roundsMax = 10;
 const pauseMsMax = 1_000;
 
-/** All authorities are looked at again after so long, though all hosts have the keys that they had … */
+/** The interval between scans of all CAs while the hosts' keys are unchanged. */
 const againMs = 10 * 60_000;
-/** … and at every call until they have had them for so long: one may just be made by a host that does not know of a new one yet. */
+/** After a change of keys, every call scans for this long, because some host may not know the new key yet. */
 const settledMs = 2 * 60_000;
 
 /**
- * Keeps an authority for each node that others prove something to. A program that may speak to one node has a certificate of that
- * node's authority, which is worth nothing to any other.
- *
- * The keys are in the state, sealed to all hosts: any of them may have to take over a copy of the node, or run what connects to it.
+ * Manages one CA for each target node of mutual TLS connections, so that a client certificate is valid for only that
+ * node. The CA keys are encrypted for all hosts, because any host may have to run the node or a client.
  */
 export class TargetAuthorities {
   readonly #context: AgentContext;
@@ -57,7 +55,7 @@ export class TargetAuthorities {
   readonly #random: Random;
   readonly #open = new LruCache<Authority>({ entriesMax: openMax });
   readonly #gone: GoneAuthorities;
-  /** What hosts had at the last look at all authorities, and since when (monotonic). */
+  /** The hosts' keys at the last scan, since when they are unchanged, and the time of the scan (both monotonic). */
   #looked: { readonly keys: HostKeys; readonly sinceMs: number; readonly atMs: number } | undefined;
 
   constructor(context: AgentContext, trust: HostTrust, random: Random) {
@@ -67,7 +65,7 @@ export class TargetAuthorities {
     this.#gone = new GoneAuthorities(context);
   }
 
-  /** Returns the authority of a node; it is made where there is none that any host can open. */
+  /** Returns a node's CA. Creates the CA if it is missing or no host can decrypt its key. */
   async of(target: TargetNode): Promise<TargetAuthority> {
     const { store } = this.#context;
     const known = (await store.trusted(target).listed())?.spec.nodes[target.node];
@@ -75,7 +73,7 @@ export class TargetAuthorities {
     return { authority: await this.#openKey(target, spec), issued: spec.issued };
   }
 
-  /** Notes certificates before anybody has them: what is not known here can never be refused. */
+  /** Records client certificates before they are handed out, because an unrecorded certificate cannot be revoked. */
   async note(target: TargetNode, issued: TrustedNodeSpec["issued"]): Promise<void> {
     const nowMs = this.#context.clock.nowMs();
     await this.#change(target, (before) => {
@@ -91,10 +89,7 @@ export class TargetAuthorities {
     });
   }
 
-  /**
-   * Seals authorities again that a host lacks: it has joined since, or has another key. Forgets those of services that are gone.
-   * Called every minute, it looks at them all only when hosts have changed, and now and then.
-   */
+  /** Re-encrypts CA keys for hosts that have joined or have a new key, and removes the CAs of deleted services. */
   async resealWhereMissing(): Promise<void> {
     const { clock, store, logger } = this.#context;
     const refs = await store.trustedServices();
@@ -133,7 +128,7 @@ export class TargetAuthorities {
     );
   }
 
-  /** Whether any host can open an authority's key. Most often this one can, and need not ask for the others. */
+  /** Whether any host can decrypt a CA's key. A cache hit avoids reading the keys of all hosts. */
   async #isOfUse(spec: TrustedNodeSpec): Promise<boolean> {
     return this.#open.get(spec.certificate) !== undefined ||
       reachOf(spec, await this.#seals.keys()) !== "none";
@@ -145,14 +140,16 @@ export class TargetAuthorities {
     const sealed = await this.#sealKey(target, made.privateKey);
     const written = await this.#change(target, (before) => {
       const found = before?.nodes[target.node];
-      // Another host was faster.
+      // Another host has created the CA first.
       if (found && found.certificate !== useless?.certificate) return undefined;
       return withNode(before, target, { ...sealed, certificate: made.certificate, issued: {} });
     });
     return written!.spec.nodes[target.node];
   }
 
-  /** Changes what is known of a service's nodes. At its first start all hosts want to at once, and each gets its turn. */
+  /**
+   * Updates a service's CA document. Retries conflicts, because all hosts write at once when a service first starts.
+   */
   async #change(
     target: TargetNode,
     decide: (before: TrustedSpec | undefined) => TrustedSpec | undefined,
@@ -199,7 +196,7 @@ export class TargetAuthorities {
   }
 }
 
-/** What a sealed authority is bound to. */
+/** Returns the name that a CA key's ciphertext is bound to. */
 function nameOf({ namespace, service, node }: TargetNode): string {
   return `trusted/${namespace}/${service}/${node}`;
 }
@@ -221,19 +218,19 @@ function gone(target: TargetNode): Problem {
 }
 
 /**
- * Removes the authorities of services that are gone. They go with their service, unless the host that removes it dies in the middle of
- * that, or has a version that knows of none. A later service of that name would trust whom the one before has trusted.
+ * Garbage collection of CAs that a crash or an older agent has left behind when their service was deleted. A later
+ * service with the same name would otherwise trust the old clients.
  */
 class GoneAuthorities {
   readonly #context: Pick<AgentContext, "clock" | "store">;
-  /** Since when (monotonic) services with authorities have been missing. */
+  /** The monotonic time since which each service with a CA has been missing. */
   #missing: ReadonlyMap<string, number> = new Map();
 
   constructor(context: Pick<AgentContext, "clock" | "store">) {
     this.#context = context;
   }
 
-  /** Returns the services, of those that have authorities, that are not known to be gone. */
+  /** Removes the CAs of deleted services, and returns the remaining services. */
   async forget(refs: readonly ServiceRef[]): Promise<readonly ServiceRef[]> {
     const { clock, store } = this.#context;
     const there = new Set((await store.services()).map(formatServiceRef));

@@ -5,7 +5,7 @@ import { createCluster } from "../../../../store/mod.ts";
 import { HostTrust } from "./host_trust.ts";
 import { TargetAuthorities } from "./target_authorities.ts";
 
-Deno.test("many hosts that begin at once agree on one authority, and all of their certificates are noted", async () => {
+Deno.test("hosts that start concurrently agree on one CA, and all their client certificates are recorded", async () => {
   const own = await Deno.makeTempDir({ prefix: "khutulun-test-" });
   try {
     const files = new LocalFiles();

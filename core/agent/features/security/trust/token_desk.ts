@@ -13,14 +13,14 @@ import { liveEndpoints, otherHosts } from "../../../runtime/members/other_hosts.
 import type { HostTrust } from "./host_trust.ts";
 import type { TokenAnswer, TokenOptions, TokenView } from "./views.ts";
 
-/** How many endpoints a token names. */
+/** The maximum number of API endpoints in a join token. */
 const endpointsMax = 5;
 
-/** Old tokens are looked for so often, and so many forgotten at a time. */
+/** The interval and the batch size for deleting old join tokens. */
 const forgetEveryMs = 60 * 60 * 1_000;
 const forgottenAtOnceMax = 100;
 
-/** Makes, lists, revokes and takes join tokens. */
+/** Creates, lists, revokes and redeems join tokens. */
 export class TokenDesk {
   readonly #context: AgentContext;
   readonly #trust: HostTrust;
@@ -90,23 +90,20 @@ export class TokenDesk {
     return viewOf(record, nowMs);
   }
 
-  /** Refuses who does not have a token that can be used: a stranger is told nothing else. */
+  /** Throws unless the token is usable. Called first, so that an unauthenticated caller learns nothing else. */
   async check(id: string, secret: string, host: string): Promise<void> {
     const { store, clock } = this.#context;
     const latest = await store.token(id).newest();
     await checkTokenUse(latest?.spec, { secret, host, nowMs: clock.nowMs() });
   }
 
-  /** Takes a use of a token, or refuses it. Of many at once, a token for one use lets one host in. */
+  /** Redeems a token. If hosts join concurrently with a single-use token, only one of them succeeds. */
   async use(id: string, secret: string, host: string): Promise<void> {
     const nowMs = this.#context.clock.nowMs();
     await this.#change(id, (before) => checkTokenUse(before, { secret, host, nowMs }));
   }
 
-  /**
-   * Forgets tokens that have been of no use for a month, now and then and some at a time. The first of the live hosts does it;
-   * where two take themselves for that one, both remove the same.
-   */
+  /** Deletes tokens that have been unusable for a month. The first live host does this; a second host is harmless. */
   async forgetWhereDue(): Promise<void> {
     const { store, clock, host, logger } = this.#context;
     const nowMs = clock.monotonicMs();

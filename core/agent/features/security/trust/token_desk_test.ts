@@ -11,7 +11,7 @@ const hourMs = 60 * 60 * 1_000;
 const dayMs = 24 * hourMs;
 const names = ["alpha", "beta"];
 
-/** Two hosts on one state, each with its own view of whether the other lives. */
+/** Two hosts with the same shared storage and a configurable liveness. */
 class Hosts {
   readonly liveness = new Map<string, Liveness>(names.map((name) => [name, "alive"]));
   readonly logger = new RecordingLogger();
@@ -44,7 +44,7 @@ class Hosts {
     return hosts;
   }
 
-  /** Writes a token that is of use for a day. */
+  /** Writes a token that is valid for a day. */
   async make(id: string, parts: Partial<TokenSpec> = {}): Promise<void> {
     const nowMs = this.state.clock.nowMs();
     const spec: TokenSpec = {
@@ -61,7 +61,7 @@ class Hosts {
     await this.state.clock.run(this.stores.get("alpha")!.token(id).write(spec, 0));
   }
 
-  /** Lets time pass, and some hosts do at the same time what they do now and then. */
+  /** Advances the clock, prunes tokens concurrently on the given hosts, and returns the remaining tokens. */
   async after(ms: number, ...who: string[]): Promise<string[]> {
     await this.state.clock.advance(ms);
     const all = Promise.all(who.map((name) => this.desks.get(name)!.forgetWhereDue()));
@@ -74,7 +74,7 @@ class Hosts {
   }
 }
 
-Deno.test("forgetWhereDue() forgets tokens a month after they were of use, and no other", async () => {
+Deno.test("join tokens are deleted a month after they became unusable, and usable tokens are kept", async () => {
   const hosts = await Hosts.open();
   const nowMs = hosts.state.clock.nowMs();
   const longMs = { expiresMs: nowMs + 300 * dayMs };
@@ -99,7 +99,7 @@ Deno.test("forgetWhereDue() forgets tokens a month after they were of use, and n
   ]);
 });
 
-Deno.test("forgetWhereDue() is done by one host, and without harm by two at once", async () => {
+Deno.test("only the first live host deletes old join tokens, and two concurrent hosts do no harm", async () => {
   const hosts = await Hosts.open();
   for (let each = 0; each < 120; each++) await hosts.make(`old-${each}`);
   assert.equal((await hosts.after(40 * dayMs, "beta")).length, 120, "alpha lives, and is first");
@@ -112,12 +112,12 @@ Deno.test("forgetWhereDue() is done by one host, and without harm by two at once
   assert.ok(lines.length > 0 && lines.every(({ level }) => level === "info"));
 });
 
-Deno.test("revoke() refuses a token that was forgotten meanwhile, and writes nothing", async () => {
+Deno.test("revoke() fails and writes nothing if the token was deleted in the meantime", async () => {
   const hosts = await Hosts.open();
   await hosts.make("old");
   const { clock } = hosts.state;
   const beta = hosts.stores.get("beta")!;
-  // Its list is of before.
+  // Host beta has a stale listing of the tokens.
   Object.assign(beta, { tokens: () => Promise.resolve(["old"]) });
   await clock.run(hosts.stores.get("alpha")!.removeToken("old"));
   await assert.rejects(

@@ -39,7 +39,7 @@ import type {
   TokenView,
 } from "./views.ts";
 
-/** All that needs a host's trust, made once where it has some. */
+/** The handlers that need the host's credentials. */
 interface Desks {
   readonly trust: HostTrust;
   readonly tokens: TokenDesk;
@@ -49,7 +49,7 @@ interface Desks {
   readonly authorities: TargetAuthorities;
 }
 
-/** What an agent does about who may speak in its cluster. An agent without trust (in a simulation) refuses all of it. */
+/** Handles joining, leaving, contexts and credential maintenance. A simulated agent has no credentials, and refuses. */
 export class TrustDesk {
   readonly #context: ServicesContext;
   readonly #audit: AuditTrail;
@@ -77,7 +77,6 @@ export class TrustDesk {
     };
   }
 
-  /** The host's own keys and certificates; a simulated host has none. */
   get host(): HostTrust | undefined {
     return this.#desks?.trust;
   }
@@ -137,7 +136,7 @@ export class TrustDesk {
 
   async leave({ by }: Asking = {}): Promise<void> {
     const { host, recorder, store, membership, files, own, options } = this.#context;
-    // One that gossip does not hear, while its heartbeat goes on, lives: of a host that was removed those are all others.
+    // An unreachable host with a running heartbeat counts as live. For a removed host, all other hosts look like that.
     const isGone = ({ liveness }: OtherHost) => liveness === "dead" || liveness === "left";
     if ((await otherHosts(this.#context)).every(isGone)) {
       fail("TRUST_HOST_USED", {
@@ -192,7 +191,6 @@ export class TrustDesk {
     return view;
   }
 
-  /** Does this host's part in a rotation of the authority. */
   takeAuthority(pem: { readonly certificate: string; readonly privateKey: string }): Promise<void> {
     return this.#need().rotation.take(pem);
   }
@@ -227,8 +225,7 @@ export class TrustDesk {
   }
 
   /**
-   * Keeps a host that was removed from speaking: its certificates are revoked and the gossip gets another key. Returns what
-   * is still to be done, where a host did not answer.
+   * Locks a removed host out: revokes its certificates and rotates the gossip key. Returns the problem if that fails.
    */
   async evict(host: string): Promise<Problem | undefined> {
     if (!this.#desks) return undefined;
@@ -252,7 +249,7 @@ export class TrustDesk {
     return set;
   }
 
-  /** Has hosts look at once at services that read a secret: its value is to be there for their next start, whoever starts them. */
+  /** Reconciles the services that read a secret, so that the new value is in place before their next start. */
   async #tellReaders(secret: SecretRef): Promise<void> {
     const { bus, membership, store } = this.#context;
     for (const ref of await usersOfSecret(secret, store)) {
@@ -283,7 +280,7 @@ export class TrustDesk {
     return this.#audit.read(limit);
   }
 
-  /** Returns the ring as text, having taken `offered` where that is newer. */
+  /** Returns the serialized key ring, after adopting `offered` if that ring is newer. */
   async ring(offered?: string): Promise<string> {
     const { trust } = this.#need();
     return formatRing(
@@ -291,22 +288,19 @@ export class TrustDesk {
     );
   }
 
-  /** The authorities of nodes that others connect to. */
   get authorities(): TargetAuthorities {
     return this.#need().authorities;
   }
 
-  /** Seals values to the hosts of the cluster. */
   seals(): HostSeals {
     return new HostSeals(this.#context, this.#need().trust, this.#random);
   }
 
-  /** Opens a secret for a workload of this host. */
   async openSecret(ref: SecretRef): Promise<Uint8Array> {
     return (await this.#need().secrets.open(ref)).value;
   }
 
-  /** What is done now and then: keys learnt, the certificate renewed, secrets sealed to who has joined. */
+  /** Periodic maintenance: renews the host's certificate, syncs the key ring, and re-encrypts secrets for new hosts. */
   async keep(): Promise<void> {
     if (!this.#desks) return;
     const { trust, tokens, keys, secrets, authorities } = this.#desks;
@@ -331,7 +325,7 @@ export class TrustDesk {
     await tokens.forgetWhereDue();
   }
 
-  /** A host that has lost its keys of the gossip, and has nobody to ask for them, is the whole cluster. */
+  /** A single host that has lost its gossip keys has no peer to fetch them from, so it creates new keys. */
   async #makeRingWhereAlone(trust: HostTrust): Promise<void> {
     if (!isLostRing(trust.ring) || (await this.#context.store.hosts()).length > 1) return;
     await trust.takeRing(createRing(this.#random));

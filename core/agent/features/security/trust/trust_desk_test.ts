@@ -12,7 +12,7 @@ import { HostTrust } from "./host_trust.ts";
 import { proofPath, proofText } from "./proof.ts";
 import { TrustDesk } from "./trust_desk.ts";
 
-Deno.test("an agent without a certificate says to start it again, which mends or tells what does", async () => {
+Deno.test("an agent without a certificate advises a restart, and does not advise leaving the cluster", async () => {
   const host = await SimulatedHost.seeded();
   const { agent, stop } = await host.start();
   const options = { ttlMs: 1_000, isSingleUse: true };
@@ -21,12 +21,12 @@ Deno.test("an agent without a certificate says to start it again, which mends or
     const { code, fix } = (error as ProblemError).problem;
     assert.equal(code, "TRUST_MATERIAL_MISSING");
     assert.match(fix!, /^Start the agent again/);
-    return !/leave/i.test(fix!); // of a host that has left nothing can be mended
+    return !/leave/i.test(fix!); // leaving would make the credentials unrecoverable
   });
   await stop();
 });
 
-Deno.test("join() refuses a host that does not know the contract of a plugin, and leaves it the token", async () => {
+Deno.test("join() refuses a host that lacks a registered plugin's contract, without using up the token", async () => {
   const { options } = (await MemoryState.seeded()).life();
   const store = await openStore(options);
   const own = await Deno.makeTempDir({ prefix: "khutulun-test-" });

@@ -1,33 +1,31 @@
 import { fail, toProblem } from "../../../../base/mod.ts";
 import { FileError, type Files } from "../../../../ports/mod.ts";
 
-/** Whose trust it is. */
+/** The host that a set of credentials belongs to. */
 export interface TrustOwner {
-  /** The host's own directory; the keys are in `trust/` below it. */
+  /** The host's local directory. The credentials are in its subdirectory `trust/`. */
   readonly own: string;
   readonly cluster: string;
   readonly host: string;
-  /** Under which other hosts reach this one. */
+  /** The address at which other hosts reach this host. */
   readonly address: string;
 }
 
-/** Returns where a host's keys are. */
 export function directoryOf({ own }: Pick<TrustOwner, "own">): string {
   return `${own}/trust`;
 }
 
-/** Returns where what a join has replaced is kept. */
+/** Returns the backup directory for credentials that a join has replaced. */
 export function beforeOf({ own }: Pick<TrustOwner, "own">): string {
   return `${own}/trust.before`;
 }
 
-/** Returns what helps a host without its authority. It cannot leave: its agent cannot run. */
+/** Returns the fix for a host that has lost its CA. The host cannot leave the cluster, because its agent cannot run. */
 export function putBack(owner: Pick<TrustOwner, "own">): string {
   return `Restore "${directoryOf(owner)}" from a backup of any host of the cluster; or, while ` +
     "another host is alive, join again: khutulun cluster token create there, khutulun join TOKEN here";
 }
 
-/** Refuses keys whose authority cannot be read. */
 export function refuseDamaged(owner: Pick<TrustOwner, "own" | "host">, error: unknown): never {
   const { what, why } = toProblem(error, "read the authority");
   fail("TRUST_CERTIFICATE_INVALID", {
@@ -38,7 +36,9 @@ export function refuseDamaged(owner: Pick<TrustOwner, "own" | "host">, error: un
   });
 }
 
-/** What is not there is nothing; what may not be read is not taken for that. */
+/**
+ * Returns `undefined` if the file is missing. An unreadable file throws, so that it is not mistaken for a lost file.
+ */
 export async function readFile(
   files: Files,
   path: string,
@@ -47,7 +47,6 @@ export async function readFile(
   return await orRefuse(files.readText(path), owner);
 }
 
-/** Returns what is there; nothing where there is nothing. */
 export async function statOf(files: Files, path: string, owner: Pick<TrustOwner, "own" | "host">) {
   return await orRefuse(files.stat(path), owner);
 }
@@ -69,14 +68,14 @@ async function orRefuse<T>(
   });
 }
 
-/** Removes a directory of files; none is no error. */
+/** Removes a directory of files, if it exists. */
 export async function removeDirectory(files: Files, path: string): Promise<void> {
   if (!await files.stat(path)) return;
   for (const name of await files.list(path)) await removeFile(files, `${path}/${name}`);
   await files.removeDirectory(path);
 }
 
-/** Writes a file for the host's user alone, whole or not at all. */
+/** Atomically writes a file that only the agent's user can read. */
 export async function replaceFile(
   files: Files,
   directory: string,
@@ -90,7 +89,6 @@ export async function replaceFile(
   await files.syncDirectory(directory);
 }
 
-/** Removes a file; none is no error. */
 export async function removeFile(files: Files, path: string): Promise<void> {
   await files.remove(path).catch((error) => {
     if (!(error instanceof FileError && error.code === "ENOENT")) throw error;

@@ -22,20 +22,19 @@ import type { ReaderFiles } from "./reader_files.ts";
 import type { TargetAuthorities, TargetNode } from "./target_authorities.ts";
 import { type EndFolder, TrustedFolders } from "./trusted_folders.ts";
 
-/** An instance with what it needs for its connections over TLS. */
+/** An instance, and the certificates that it needs. */
 export interface TrustedItem {
   readonly item: Item;
   readonly trusted?: TrustedNeeds;
 }
 
-/** The certificate of a Certificate node, as it is now; all PEM. */
+/** The current certificate of a Certificate node, as PEM. */
 export interface NodeCertificate {
   readonly certificate: string;
   readonly issuers: string;
   readonly key: string;
-  /** How often it took the place of another. */
   readonly renewals: number;
-  /** When (wall time) there may be a newer one. */
+  /** The wall-clock time at which to check for a newer certificate. */
   readonly dueMs: number;
 }
 
@@ -45,58 +44,54 @@ export interface TrustedFilesOptions {
   readonly random: Random;
   readonly logger: Logger;
   readonly readers: ReaderFiles;
-  /** This host's id. */
   readonly host: string;
-  /** The directory of what lives as long as an instance. */
+  /** The data directory. */
   readonly data: string;
   readonly systemd: "system" | "user" | "none";
   readonly authorities: () => TargetAuthorities;
   readonly certificateOf: (ref: ServiceRef, need: CertificateNeed) => Promise<NodeCertificate>;
 }
 
-/** One end of an instance's connections, while it is seen to. */
+/** One end of an instance's connections, with its folder. */
 interface Seen extends InstanceEnd {
   readonly folder: EndFolder;
-  /** Whether what is there can stay. */
+  /** Whether the existing certificate can be kept. */
   readonly isFresh: boolean;
 }
 
-/** What an instance is to have. */
+/** The certificates that an instance must have. */
 interface Look {
   readonly ends: readonly Seen[];
-  /** Of Certificate nodes. */
+  /** The certificates of Certificate nodes. */
   readonly shown: readonly (NodeCertificate & { readonly folder: EndFolder })[];
 }
 
-/** What an instance has on this host. */
+/** A summary of the files that were written for an instance. */
 interface Made {
-  /** Differs when a file does. */
+  /** Changes whenever a file changes. */
   readonly digest: string;
   readonly renewals: number;
   readonly dueMs: number;
-  /** Whether a certificate is to be refused soon, once its holder has stopped. */
+  /** Whether a client certificate will be revoked once its holder has stopped. */
   readonly hasLeaving: boolean;
 }
 
-/** How soon it is looked again whether somebody has stopped who is no longer to connect. */
+/** The poll interval while a former client is still stopping. */
 const leavingAgainMs = 15_000;
 
-/** No timer is longer than that. */
 const againMsMax = 24 * 60 * 60 * 1_000;
 
-/** The variable that a program is restarted by whose certificates were renewed, and that cannot read its files again. */
+/** A change of this variable restarts a program that cannot reload its renewed certificates. */
 const renewalsVariable = "KHUTULUN_CERTIFICATES";
 
 /**
- * Puts key, certificate and authority where the programs at both ends of a connection read them, before they start. Each is made on
- * its host, and its key never leaves that.
- *
- * They stay on the host's disk, so that a program can start without the agent. Who reads that disk can read the cluster's authority too.
+ * Writes the key, certificate and CA for each end of a mutual TLS connection. Keys never leave their host. The files
+ * are on disk so that programs can start without the agent; that disk already holds the cluster's CA.
  */
 export class TrustedFiles {
   readonly #options: TrustedFilesOptions;
   readonly #folders: TrustedFolders;
-  /** By the names of their items. */
+  /** By item name. */
   readonly #made = new Map<string, Made>();
 
   constructor(options: TrustedFilesOptions) {
@@ -104,10 +99,7 @@ export class TrustedFiles {
     this.#folders = new TrustedFolders(options.files, options.readers, options.data);
   }
 
-  /**
-   * Returns what keeps instances from having their files, by item. Files that are as they should be are left alone. Those that should be
-   * renewed and cannot be are of use until their end: that is logged, and tried again.
-   */
+  /** Writes the items' files, and returns the problems by item id. A failed renewal is only logged until the expiry. */
   async provide(
     items: readonly TrustedItem[],
     holding: (target: TargetNode) => FindHolding,
@@ -125,7 +117,7 @@ export class TrustedFiles {
     return problems;
   }
 
-  /** Returns what an instance has of a time before, where all of its certificates are still valid. */
+  /** Summarizes an instance's existing certificates. Returns `undefined` if any of them is missing or has expired. */
   async #before(item: Item, { ends, certificates }: TrustedNeeds): Promise<Made | undefined> {
     const nowMs = this.#options.clock.nowMs();
     let renewals = 0;
@@ -183,14 +175,14 @@ export class TrustedFiles {
     return problems;
   }
 
-  /** Returns the items, each with what its plugin has to know of its files. */
+  /** Adds the property that makes a plugin reload or restart an instance after its certificates have changed. */
   describe<T extends TrustedItem>(items: readonly T[]): readonly T[] {
     return items.map((built) => {
       const { item, trusted } = built;
       const made = trusted && this.#made.get(item.name);
       if (made === undefined) return built;
       const { environment, reload_signal: signal } = item.properties;
-      // Without systemd nothing sends the signal.
+      // Only systemd can send the reload signal.
       const readsAgain = typeof signal === "string" && this.#options.systemd !== "none";
       if (!readsAgain && made.renewals === 0) return built;
       const properties = readsAgain ? { trusted_files: made.digest } : {
@@ -200,7 +192,7 @@ export class TrustedFiles {
     });
   }
 
-  /** Returns how soon files of these items may have to change, though nobody tells. */
+  /** Returns the delay until the items' certificates must be checked again. */
   againMs(items: readonly TrustedItem[]): number | undefined {
     const nowMs = this.#options.clock.nowMs();
     const waits = items.flatMap(({ item }) => {
@@ -211,7 +203,7 @@ export class TrustedFiles {
     return waits.length === 0 ? undefined : Math.min(againMsMax, ...waits);
   }
 
-  /** Removes an item's files; none is no error. */
+  /** Removes an item's files, if it has any. */
   async remove(name: string): Promise<undefined> {
     this.#made.delete(name);
     await this.#folders.remove(name);
@@ -295,7 +287,7 @@ function digestOf(text: string): string {
   return sha256(text).slice("sha256:".length).slice(0, 16);
 }
 
-/** Returns a number from 0 to 1 that an item always has. */
+/** Returns a stable pseudo-random number from 0 to 1 for an item, to spread renewals over time. */
 function spreadOf({ name }: Pick<Item, "name">): number {
   return parseInt(digestOf(name).slice(0, 8), 16) / 2 ** 32;
 }
@@ -308,7 +300,7 @@ function problemOf(item: Item, error: ProblemError | FileError): Problem {
     return problem("TRUST_CONNECTION", { what, where, why: error.message, fix });
   }
   const { code, why, fix } = error.problem;
-  // Its user does not exist.
+  // This code means that the workload's user does not exist.
   if (code === "TRUST_SECRET_INVALID") {
     return problem("TRUST_CONNECTION", { what, where, why, fix });
   }

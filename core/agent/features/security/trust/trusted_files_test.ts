@@ -38,7 +38,7 @@ function instance(id: string, end: Partial<TrustedEnd>, parts: Partial<Item> = {
 const db = instance("db-0", { folder: "own", side: "target" });
 const web = instance("web-0", {});
 
-/** Hosts of one cluster, with a clock that they share. */
+/** The hosts of one cluster, with a shared clock. */
 class Hosts {
   readonly #made: string[] = [];
   #authority: HostTrust | undefined;
@@ -57,7 +57,7 @@ class Hosts {
     }
   }
 
-  /** Adds a host, whose key for secrets all others can read. */
+  /** Adds a host and publishes its encryption key. */
   async add(host: string, systemd: "system" | "none" = "system") {
     const own = await Deno.makeTempDir({ prefix: "khutulun-test-" });
     this.#made.push(own);
@@ -88,7 +88,7 @@ class Hosts {
   }
 }
 
-Deno.test("provide() gives both ends what one authority has signed, each on its own host", async () => {
+Deno.test("provide() gives client and server certificates from the same CA, each on its own host", async () => {
   await Hosts.with(async (hosts) => {
     const [alpha, bravo] = [await hosts.add("alpha"), await hosts.add("bravo")];
     const problems = [await alpha.provide(db), await bravo.provide(web)];
@@ -110,7 +110,7 @@ Deno.test("provide() gives both ends what one authority has signed, each on its 
   });
 });
 
-Deno.test("where another service lets nobody connect, no certificate is made, and one that is there stays", async () => {
+Deno.test("a barred connection gets no new certificate, but keeps an existing one", async () => {
   await Hosts.with(async (hosts) => {
     const alpha = await hosts.add("alpha");
     const barred = instance("web-0", { isBarred: true });
@@ -124,7 +124,7 @@ Deno.test("where another service lets nobody connect, no certificate is made, an
   });
 });
 
-Deno.test("another node has another authority", async () => {
+Deno.test("each target node has its own CA", async () => {
   await Hosts.with(async (hosts) => {
     const alpha = await hosts.add("alpha");
     const target = { service: "shop", node: "ledger" };
@@ -136,7 +136,7 @@ Deno.test("another node has another authority", async () => {
   });
 });
 
-Deno.test("a certificate is renewed when a third of its life is left, and its program is told as it can be", async () => {
+Deno.test("a certificate is renewed with a third of its lifetime left, and its program is reloaded or restarted", async () => {
   await Hosts.with(async (hosts) => {
     const alpha = await hosts.add("alpha");
     const reloading = instance("api-0", {}, { properties: { reload_signal: "HUP" } });
@@ -158,7 +158,7 @@ Deno.test("a certificate is renewed when a third of its life is left, and its pr
   });
 });
 
-Deno.test("a target refuses the certificate of who no longer connects, once that has stopped", async () => {
+Deno.test("the certificate of a former client is revoked once the client has stopped", async () => {
   await Hosts.with(async (hosts) => {
     const alpha = await hosts.add("alpha");
     await alpha.provide(web);
@@ -187,7 +187,7 @@ Deno.test("a target refuses the certificate of who no longer connects, once that
   });
 });
 
-Deno.test("a certificate that cannot be renewed is of use until its end", async () => {
+Deno.test("a certificate that cannot be renewed stays in use until it expires", async () => {
   await Hosts.with(async (hosts) => {
     const alpha = await hosts.add("alpha");
     await alpha.provide(web);
@@ -201,7 +201,7 @@ Deno.test("a certificate that cannot be renewed is of use until its end", async 
   });
 });
 
-Deno.test("any user in a container reads its files, and no other on the host", async () => {
+Deno.test("certificate files are readable for any user in a container, but for no other user of the host", async () => {
   await Hosts.with(async (hosts) => {
     const alpha = await hosts.add("alpha");
     await alpha.provide(
@@ -214,7 +214,7 @@ Deno.test("any user in a container reads its files, and no other on the host", a
   });
 });
 
-Deno.test("a host that has joined waits until another has handed an authority on", async () => {
+Deno.test("a new host gets no certificate until another host has re-encrypted the CA key for it", async () => {
   await Hosts.with(async (hosts) => {
     const alpha = await hosts.add("alpha");
     await alpha.provide(db);
@@ -227,7 +227,7 @@ Deno.test("a host that has joined waits until another has handed an authority on
   });
 });
 
-Deno.test("authorities are looked at when hosts change and now and then, and go where their service is gone", async () => {
+Deno.test("the CAs are rescanned when the hosts change, and the CAs of deleted services are removed", async () => {
   await Hosts.with(async (hosts) => {
     const { authorities, provide } = await hosts.add("alpha");
     await provide(db);
@@ -256,7 +256,7 @@ Deno.test("authorities are looked at when hosts change and now and then, and go 
   });
 });
 
-Deno.test("an authority that no host can open any more is replaced, at both ends", async () => {
+Deno.test("a CA that no host can decrypt is replaced for both client and server", async () => {
   await Hosts.with(async (hosts) => {
     const alpha = await hosts.add("alpha");
     await alpha.provide(db, web);

@@ -7,28 +7,27 @@ import type { ReaderFiles, Reading } from "./reader_files.ts";
 
 type FileName = keyof typeof trustedFileNames;
 
-/** A folder with the files of one end of an instance's connections. */
+/** The folder with the TLS files for one end of an instance's connections. */
 export interface EndFolder {
   readonly path: string;
   readonly reading: Reading;
 }
 
-/** The folders on this host that programs read keys and certificates of their connections in. */
+/** Manages the local folders from which programs read their TLS keys and certificates. */
 export class TrustedFolders {
   readonly #files: Files;
   readonly #readers: ReaderFiles;
   readonly #data: string;
-  /** Names of items that have some, as also a life before may have left them. */
+  /** The names of the items that have folders, including folders from before the agent restarted. */
   #there: Set<string> | undefined;
 
-  /** @param data The directory of what lives as long as an instance. */
   constructor(files: Files, readers: ReaderFiles, data: string) {
     this.#files = files;
     this.#readers = readers;
     this.#data = data;
   }
 
-  /** Makes an item's folders, in this order, and removes its others. */
+  /** Creates the named folders of an item, and removes the item's other folders. */
   async prepare(item: Item, names: readonly string[]): Promise<readonly EndFolder[]> {
     const reader = secretReaderOf(item);
     const owner = await this.#readers.ownerOf(reader);
@@ -50,7 +49,6 @@ export class TrustedFolders {
     }));
   }
 
-  /** Returns the certificate and key in an item's folder. */
   async certificate(item: Pick<Item, "name">, name: string): Promise<EndCertificate | undefined> {
     const text = await this.read({ path: `${this.#above(item)}/${name}` }, "certificate");
     return text === undefined ? undefined : parseEnd(text);
@@ -62,19 +60,18 @@ export class TrustedFolders {
     return found?.kind === "file" ? await this.#files.readText(file) : undefined;
   }
 
-  /** Writes a file that is not as it should be. */
   async write({ path, reading }: EndFolder, name: FileName, text: string): Promise<void> {
     const bytes = new TextEncoder().encode(text);
     await this.#readers.put(`${path}/${trustedFileNames[name]}`, bytes, reading);
   }
 
-  /** Removes all of an item; none is no error. */
+  /** Removes all folders of an item, if it has any. */
   async remove(item: string): Promise<void> {
     const there = this.#there ??= await this.#list();
     if (!there.has(item)) return;
     await this.#removeTree(trustedDirectory(this.#data, item));
     there.delete(item);
-    // It stays where another service has just begun to use it.
+    // The removal fails harmlessly if another service has just started to use the directory.
     if (there.size === 0) {
       await this.#files.removeDirectory(trustedDirectory(this.#data)).catch(() => {});
     }
@@ -89,7 +86,7 @@ export class TrustedFolders {
     return `${trustedDirectory(this.#data, name)}/files`;
   }
 
-  /** Makes a directory that only the one above keeps others from: any user in a container may read what it has. */
+  /** Creates a world-readable directory for the users in a container. Its parent keeps the host's other users out. */
   async #makeOpen(path: string): Promise<void> {
     await this.#files.makeDirectory(path, { parents: true, mode: 0o755 });
     if ((await this.#files.stat(path))?.mode !== 0o755) await this.#files.setMode(path, 0o755);

@@ -23,13 +23,13 @@ import type { JobAnswer, JobRunView, JobView } from "./views.ts";
 
 type Jobs = ReadonlyMap<string, Readonly<Record<string, JobSpec>>>;
 
-/** So many requests wait for a service at most: each is for a run that has not begun. */
+/** The maximum number of pending job requests for a service. */
 const requestsMax = 100;
 
-/** The first contract of plugins that is known by agents which know jobs. */
+/** Agents that support this plugin contract also support jobs. */
 const contractNeeded = 2;
 
-/** Answers what people ask of jobs. What is to be done is written to the state, where the job's host finds it. */
+/** Handles API requests for jobs. Requests to run or cancel a job reach the job's host through shared storage. */
 export class JobDesk {
   readonly #context: AgentContext;
   readonly #random: Random;
@@ -111,13 +111,13 @@ export class JobDesk {
     return timeText(this.#context.clock.nowMs());
   }
 
-  /** Returns the run that is under way, as far as the job's host has said so. */
+  /** Returns the run in progress, as last reported by the job's host. */
   async #current({ ref }: ServiceState, { id, host }: Instance) {
     const runs = runsOf(await readJobs(this.#context.store, ref), id, (each) => each === host);
     return runs.find(({ result }) => result === "running");
   }
 
-  /** Refuses what would wait for a host that is away, or that does not know what a job is. */
+  /** Throws if the job is stopped, or if its host is down or too old to support jobs. */
   async #checkHost(
     { away, ref }: ServiceState,
     { id, host, want }: Instance,
@@ -148,7 +148,7 @@ export class JobDesk {
     });
   }
 
-  /** Writes a request, without those that are carried out, and has the hosts look. */
+  /** Stores a request, drops the completed requests, and notifies the hosts. */
   async #ask({ ref, graph }: ServiceState, request: JobRequestSpec): Promise<void> {
     const { bus, membership, store } = this.#context;
     const all = [...(await readJobs(store, ref)).values()].flatMap((jobs) => Object.entries(jobs));
@@ -185,14 +185,13 @@ export class JobDesk {
   }
 }
 
-/** Returns the jobs of a service. */
 function jobsIn({ graph, instances }: ServiceState): readonly Instance[] {
   return instances.filter(({ vertex, want }) =>
     want !== "absent" && scheduleOf(graph?.spec.clout.vertexes.get(vertex)) !== undefined
   );
 }
 
-/** Finds a job by its instance, or by its node where that has one instance. */
+/** Finds a job by its instance id, or by its node name if the node has one instance. */
 export function findJob(state: ServiceState, name: string): Instance {
   const jobs = jobsIn(state);
   const found = jobs.filter(({ id }) => id === name || partsOfInstanceId(id).node === name);
@@ -217,7 +216,7 @@ export function findJob(state: ServiceState, name: string): Instance {
   });
 }
 
-/** A run of which its host tells no more was cut off: the job is elsewhere, or the host is down. */
+/** A run that is recorded as running is shown as interrupted if its host is down or the job has moved. */
 function viewRun(
   { away }: ServiceState,
   instance: Instance,

@@ -19,17 +19,17 @@ import { readJournal, readSeenRun, runsCommand, type SeenRun } from "./seen_runs
 import { type AskedJob, strikeRequests } from "./strike_requests.ts";
 import { type JobState, tellJob } from "./tell_job.ts";
 
-/** What another host has run is not in the future because its clock is ahead a little. */
+/** The tolerated clock skew for times that other hosts have recorded. */
 const aheadMsMax = 30_000;
-/** How soon it is looked again for the end of a run that nobody has told yet: the journal is a moment late. */
+/** The delay before checking again for a run's result, because the journal lags slightly. */
 const doubtMs = 500;
 
-/** The host's clock may be set meanwhile: what is due by it is not slept for longer. */
+/** The longest sleep before a scheduled run, because the wall clock may be changed in the meantime. */
 const sleepMsMax = 15 * 60_000;
 
 const journalMsMax = 20_000;
 
-/** What a pass knows of one job on this host. */
+/** A job on this host, as observed by a reconcile pass. */
 interface Found {
   readonly item: Item;
   readonly schedule: string;
@@ -37,25 +37,25 @@ interface Found {
 }
 
 /**
- * Knows the jobs of one service on this host: which runs there were, whether one is to begin, and how the job is.
+ * Tracks the jobs of one service on this host: records their runs, decides when a run starts, and reports status.
  *
- * On hosts with systemd timers start what is due, whether the agent is there or not; what they have started meanwhile is in the
- * journal. All else the agent starts.
+ * systemd timers start scheduled runs even without the agent, which later reads them from the journal. The agent starts
+ * all other runs.
  */
 export class JobKeeper {
   readonly #context: AgentContext;
   readonly #ref: ServiceRef;
-  /** What the state has of the jobs here. */
+  /** This host's job records, as last written to shared storage. */
   #jobs: Readonly<Record<string, JobSpec>> = {};
   #elsewhere = new Map<string, readonly JobRunSpec[]>();
   #orders = new Map<string, JsonObject>();
-  /** Runs that this life of the agent has started, and not seen. */
+  /** The jobs with a run that this agent process has started but not yet observed. */
   readonly #started = new Set<string>();
-  /** Jobs whose run seems to be over, with no result known yet. */
+  /** The jobs whose run appears to have ended, but has no result yet. */
   readonly #doubted = new Set<string>();
   readonly #hasLooked = new Set<string>();
   #units: ReadonlySet<string> = new Set();
-  /** Those that have changed since they were looked at. */
+  /** The units that have changed since their journal was last read. */
   readonly #news = new Set<string>();
 
   constructor(context: AgentContext, ref: ServiceRef) {
@@ -63,14 +63,13 @@ export class JobKeeper {
     this.#ref = ref;
   }
 
-  /** What plugins are told of the jobs here, by instance. */
+  /** The instructions for the jobs' plugins, by instance. */
   get orders(): ReadonlyMap<string, JsonObject> {
     return this.#orders;
   }
 
   /**
-   * Takes in how the jobs were found, and decides what is to be done. That is in the state before anything is done. Returns after
-   * how long it is to be looked again, if it is.
+   * Records the observed runs, and persists the next action before it is taken. Returns the delay until the next check.
    */
   async settle(
     snapshot: ServiceSnapshot,
@@ -119,12 +118,11 @@ export class JobKeeper {
     return againMs;
   }
 
-  /** Notes that a unit has changed. */
   noteChange(unit: string): void {
     if (this.#units.has(unit)) this.#news.add(unit);
   }
 
-  /** Notes that a job's run was started as this said. */
+  /** Records that the plugin has started the run that was ordered. */
   started(id: string): void {
     const { run, ...order } = this.#orders.get(id) ?? {};
     if (run !== true) return;
@@ -132,18 +130,18 @@ export class JobKeeper {
     this.#started.add(id);
   }
 
-  /** How soon it is to be looked for runs that have begun since the last look: they may have ended, and nothing more changes. */
+  /** Requests another pass for new runs, because a short run may end without causing a further event. */
   get againMs(): number | undefined {
     return this.#started.size > 0 || this.#news.size > 0 ? doubtMs : undefined;
   }
 
-  /** Returns how a job is that was found as its template says; nothing where it is none. */
+  /** Returns a job's status, or `undefined` if the instance is not a job. */
   tell(id: string): JobState | undefined {
     const job = this.#orders.has(id) ? this.#jobs[id] : undefined;
     return job && tellJob(this.#ref, id, job, [...this.#elsewhere.get(id) ?? [], ...job.runs]);
   }
 
-  /** Returns what is known of a job as it is wanted now; of one that is new here, what other hosts know of it counts. */
+  /** Returns a job's record for the current epoch. A job that has moved here inherits from the newest host's record. */
   #takeOver(
     { item: { epoch }, schedule, version }: Found,
     before: JobSpec | undefined,
@@ -155,7 +153,7 @@ export class JobKeeper {
     const newest = isHere ? before : [...others, ...before ? [before] : []]
       .reduce<JobSpec | undefined>((a, b) => a && a.epoch > b.epoch ? a : b, undefined);
     const isSame = newest?.schedule === schedule;
-    // What has run until now did so by the schedule and in the version of before: its units change after this.
+    // Earlier runs belong to the old schedule and version, because the units are updated only after this step.
     const { since } = isHere || isSame ? newest ?? { since: at } : { since: at };
     const job: JobSpec = {
       runs: before?.runs ?? [],
@@ -171,14 +169,17 @@ export class JobKeeper {
     return withoutFuture(job, nowMs);
   }
 
-  /** Takes up what the template says now. What was due while the job was stopped, or by another schedule, is not owed. */
+  /**
+   * Applies the current schedule and version. Runs that were missed while stopped or under another schedule are
+   * dropped.
+   */
   #renew({ item: { want }, schedule, version }: Found, { since, ...job }: JobSpec): JobSpec {
     const at = timeText(this.#context.clock.nowMs());
     const known = job.schedule === schedule ? since ?? at : at;
     return { ...job, schedule, version, ...(want === "running" && { since: known }) };
   }
 
-  /** Returns the runs that the host tells of, oldest first. */
+  /** Returns the runs from the journal and from the plugin's observation, oldest first. */
   async #look({ item }: Found, job: JobSpec): Promise<readonly SeenRun[]> {
     const told = readSeenRun(item.attributes);
     const isOpen = job.begins !== undefined || job.runs.some(({ result }) => result === "running");
@@ -204,7 +205,7 @@ export class JobKeeper {
       uid: options.facts.uid,
       sinceMs: sinceMs - 1_000,
     });
-    // Without a journal the unit itself tells of its last run.
+    // If the journal is unavailable, the unit still reports its last run.
     const { exit, stdout } = await processes.run({ argv, timeoutMs: journalMsMax });
     const known = new Set(runs.map(({ invocation }) => invocation));
     return exit !== 0
@@ -233,7 +234,7 @@ export class JobKeeper {
     return noted;
   }
 
-  /** Takes a run for over that the host does not know any more: what fails is remembered there. */
+  /** Records a run that the service manager has forgotten as succeeded, because the manager remembers failures. */
   #endDoubted(id: string, job: JobSpec, facts: NotingFacts): JobSpec {
     this.#doubted.delete(id);
     const isUnseen = this.#started.delete(id) && job.begins !== undefined;
@@ -241,13 +242,13 @@ export class JobKeeper {
     return endUnseen(isUnseen ? noteRuns(job, [seen], facts) : job, facts);
   }
 
-  /** Says what the plugin is to do, and notes why. */
+  /** Decides whether the plugin must start or stop a run, and records the reason. */
   #decide(
     { item: { id, want } }: Found,
     job: JobSpec,
     requests: readonly JobRequestSpec[],
   ): JobSpec {
-    // Of one that is new here, systemd knows by itself when it was not due yet.
+    // A newly created systemd timer does not catch up on earlier times, so it needs no start time.
     const since: JsonObject = job.since === undefined || job.since === job.at
       ? {}
       : { since: Math.floor(Date.parse(job.since) / 1_000) };
@@ -285,7 +286,7 @@ export class JobKeeper {
   #againMs({ item: { id, want } }: Found, job: JobSpec): number[] {
     const times = this.#doubted.has(id) || this.#started.has(id) ? [doubtMs] : [];
     const { clock, options } = this.#context;
-    // What is due meanwhile begins after that run: its end is told.
+    // No timer is needed during a run, because the end of the run triggers a pass.
     const isUnderWay = job.begins !== undefined ||
       job.runs.some(({ result }) => result === "running");
     const isAwaited = want === "running" && options.systemd === "none" && !isUnderWay;
@@ -310,8 +311,7 @@ function foundJob(
 }
 
 /**
- * Returns what is known of a job, where a part of that is in the future: the clock was set back since. What is due from now on
- * counts, also where the clock has shown that time before: a timer of systemd takes it so, too.
+ * Clamps future times after the clock was set back. Like a systemd timer, the job then runs again at repeated times.
  */
 function withoutFuture(job: JobSpec, nowMs: number): JobSpec {
   const past = (time: string) => Date.parse(time) > nowMs + aheadMsMax ? timeText(nowMs) : time;

@@ -2,7 +2,7 @@ import { stableJson } from "../../../../base/mod.ts";
 import { type Value, valueMapToJson, type Vertex } from "../../../../clout/mod.ts";
 import { sha256 } from "../../../../store/mod.ts";
 
-/** What says how a job runs, and not what runs. */
+/** Properties that control how a job runs, and are therefore not part of its version. */
 const besides = new Set([
   ...["schedule", "retries", "retry_delay", "time_limit", "restart", "restart_delay"],
   ...["stop_timeout", "drain_timeout", "exclusive", "memory", "cpus", "memory_limit", "cpu_limit"],
@@ -11,8 +11,8 @@ const besides = new Set([
 const digitsKept = 16;
 
 /**
- * Returns what tells a version of a job from others, on whichever host: a job that runs once runs again for another one. What is
- * evaluated where it runs, such as an address, counts as it is written.
+ * Returns a host-independent digest of a job's program. A `once` job runs again if the digest changes. Host-specific
+ * values, such as addresses, are hashed as unevaluated expressions.
  */
 export function jobVersion(
   { properties, artifacts }: Pick<Vertex, "properties" | "artifacts">,
@@ -26,7 +26,7 @@ export function jobVersion(
   return sha256(text).slice("sha256:".length).slice(0, digitsKept);
 }
 
-/** What is not set says nothing: newer versions of Khutulun know more properties, and have nothing run again for that. */
+/** Empty properties are ignored, so that a property added by an upgrade does not make a job run again. */
 function isEmpty(value: Value): boolean {
   return value === null || value === false || value instanceof Map && value.size === 0 ||
     Array.isArray(value) && value.length === 0;

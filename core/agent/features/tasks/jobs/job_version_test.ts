@@ -5,7 +5,7 @@ import { jobVersion } from "./job_version.ts";
 const versionOf = (properties: Readonly<Record<string, Value>>) =>
   jobVersion({ properties: new Map(Object.entries(properties)), artifacts: new Map() }, () => "");
 
-Deno.test("a job keeps its version where a newer Khutulun knows more properties, or it runs otherwise", () => {
+Deno.test("a job's version depends on its command, but not on its schedule, retries or empty properties", () => {
   const job = versionOf({ command: ["migrate"], schedule: "once" });
   equal(versionOf({ command: ["migrate"], schedule: "once", later: false }), job);
   equal(versionOf({ command: ["migrate"], schedule: "once", more: new Map(), others: [] }), job);

@@ -2,17 +2,16 @@ import { hasTimes, nextTime, parseCalendar } from "../../../../plan/mod.ts";
 import type { BeginningRun, JobRequestSpec, JobRunSpec, JobSpec } from "../../../../store/mod.ts";
 import { dueAt, starters } from "./note_runs.ts";
 
-/** What decides whether a run of a job is to begin. */
 export interface RunFacts {
   readonly nowMs: number;
-  /** What other hosts have run of it, in the order of their numbers. */
+  /** The job's runs on other hosts, ordered by run number. */
   readonly elsewhere: readonly JobRunSpec[];
   readonly requests: readonly JobRequestSpec[];
-  /** Whether the host starts what is due by itself. */
+  /** Whether systemd timers start the scheduled runs. */
   readonly hasTimers: boolean;
 }
 
-/** Returns why a run of a job is to begin now; nothing where none is. */
+/** Returns the run that must start now, or `undefined` if no run is due. */
 export function nextRun(job: JobSpec, facts: RunFacts): BeginningRun | undefined {
   if (job.runs.some(({ result }) => result === "running")) return undefined;
   const all = [...facts.elsewhere, ...job.runs];
@@ -31,14 +30,14 @@ export function nextRun(job: JobSpec, facts: RunFacts): BeginningRun | undefined
   return facts.hasTimers ? undefined : dueRun(job, facts.nowMs);
 }
 
-/** Returns when a job is due next where the agent itself has to start it. */
+/** Returns the time of a job's next scheduled run. */
 export function nextDueMs({ schedule, since, zone }: JobSpec): number | undefined {
   const calendar = hasTimes(schedule) ? parseCalendar(schedule) : undefined;
   if (calendar === undefined || since === undefined) return undefined;
   return nextTime(calendar, Date.parse(since), zone);
 }
 
-/** Whether a run was cut off, and not by itself or by a person: its host has gone, or the job has left it. */
+/** Whether a run was interrupted because its host went down or its job moved away. */
 export function isCutOff(
   run: JobRunSpec | undefined,
   elsewhere: readonly JobRunSpec[],
@@ -46,19 +45,21 @@ export function isCutOff(
   return run?.result === "interrupted" || run?.result === "running" && elsewhere.includes(run);
 }
 
-/** One that is cut off twice may be why its host goes down. */
+/** An interrupted run is repeated only once, because the run itself may be crashing the host. */
 function isToRepeat({ by, repeats, version }: JobRunSpec, now: string): boolean {
   const isOwed = by === starters.schedule || by === starters.deploy;
   return isOwed && repeats === undefined && version === now;
 }
 
-/** Whether another run has done what this one was for: a host that was away may tell of its own run last, with a higher number. */
+/**
+ * Whether another run has already done this run's work. A returning host may report its old run with a higher number.
+ */
 function isMadeUp({ due }: JobRunSpec, job: JobSpec, runs: readonly JobRunSpec[]): boolean {
   if (job.schedule === "once") return isDone(job, runs);
   return due !== undefined && runs.some((run) => run.due === due && run.result === "succeeded");
 }
 
-/** Whether a job that runs once has done so in its version, on whichever host: one that was there before may be wanted again. */
+/** Whether the current version of a `once` job has succeeded on any host, even before a rollback to this version. */
 export function isDone(
   { done, version }: Pick<JobSpec, "done" | "version">,
   runs: readonly JobRunSpec[],
@@ -67,7 +68,7 @@ export function isDone(
     runs.some((run) => run.version === version && run.result === "succeeded");
 }
 
-/** Returns why a job that runs once is to run; nothing where its version had its run. */
+/** Returns the first run of a `once` job, or `undefined` if this version has already run. */
 export function firstRun(
   { done, version }: Pick<JobSpec, "done" | "version">,
   runs: readonly JobRunSpec[],

@@ -4,19 +4,18 @@ import type { JobRunSpec, JobSpec } from "../../../../store/mod.ts";
 import { timeText } from "../../../runtime/context/agent_context.ts";
 import type { SeenRun } from "./seen_runs.ts";
 
-/** So many runs of a job are kept by each host, and shown of all. */
+/** The number of runs of a job that each host keeps, and that the history shows. */
 export const runsMax = 50;
 
-/** A timer may be late by that: a second by its accuracy, and what systemd takes for the start. */
+/** The normal delay of a systemd timer: one second of accuracy, plus the time to start the unit. */
 const lateMsMax = 5_000;
 
 /** Missed runs beyond this number are not counted. */
 const leftOutMax = 1_000;
 
-/** Who starts runs that no person has asked for. */
+/** The values of `by` for runs that were not requested through the API. */
 export const starters = { schedule: "schedule", deploy: "deploy", hand: "systemctl" } as const;
 
-/** What is the same for all runs that are noted together. */
 export interface NotingFacts {
   readonly nowMs: number;
   readonly boot: string;
@@ -24,7 +23,7 @@ export interface NotingFacts {
   readonly lastNumber: number;
 }
 
-/** Returns what is known of a job once these runs were seen, oldest first. */
+/** Adds observed runs (oldest first) to a job's record, and updates the results of known runs. */
 export function noteRuns(job: JobSpec, seen: readonly SeenRun[], facts: NotingFacts): JobSpec {
   let now = job;
   let { lastNumber } = facts;
@@ -40,7 +39,7 @@ export function noteRuns(job: JobSpec, seen: readonly SeenRun[], facts: NotingFa
   return withDone(now);
 }
 
-/** Notes that runs of earlier boots are over, of which nothing tells how they ended: their host went down with them. */
+/** Marks unfinished runs from earlier boots as interrupted. */
 export function endEarlier(job: JobSpec, boot: string): JobSpec {
   const isCut = ({ boot: then, result }: JobRunSpec) =>
     result === "running" && then !== plain(boot);
@@ -51,7 +50,7 @@ export function endEarlier(job: JobSpec, boot: string): JobSpec {
   return { ...job, runs };
 }
 
-/** Notes that a run has ended well: its manager would remember a failure. */
+/** Marks unfinished runs as succeeded, because the service manager would have remembered a failure. */
 export function endUnseen(job: JobSpec, { nowMs }: Pick<NotingFacts, "nowMs">): JobSpec {
   const runs = job.runs.map((run): JobRunSpec =>
     run.result === "running"
@@ -61,7 +60,7 @@ export function endUnseen(job: JobSpec, { nowMs }: Pick<NotingFacts, "nowMs">): 
   return withDone({ ...job, runs });
 }
 
-/** Notes that a run ends as its job is stopped, or leaves this host. */
+/** Ends the current run because its job is stopped or leaves this host. */
 export function cutOff(job: JobSpec, want: Item["want"], ended: string): JobSpec {
   const { begins: _, ...rest } = job;
   const runs = rest.runs.map((run): JobRunSpec => {
@@ -73,7 +72,7 @@ export function cutOff(job: JobSpec, want: Item["want"], ended: string): JobSpec
   return { ...rest, runs };
 }
 
-/** Returns the runs that are over and were not before. */
+/** Returns the runs that have ended between two versions of the job records. */
 export function endedSince(
   before: Readonly<Record<string, JobSpec>>,
   now: Readonly<Record<string, JobSpec>>,
@@ -107,7 +106,7 @@ function begin(job: JobSpec, seen: SeenRun, facts: NotingFacts): JobSpec {
   };
 }
 
-/** Finds out who has started a run that the agent did not: its timer, or a user on the host. */
+/** Infers whether the timer or a local user has started a run that the agent did not start. */
 function whyBegun(
   { runs, schedule, since, zone }: JobSpec,
   begunMs: number,
@@ -115,14 +114,14 @@ function whyBegun(
   const calendar = hasTimes(schedule) ? parseCalendar(schedule) : undefined;
   if (calendar === undefined || since === undefined) return { by: starters.hand };
   const sinceMs = Date.parse(since);
-  // Runs never overlap: where the one before is later, the clock was set back.
+  // Runs never overlap, so an earlier run with a later time means that the clock was set back.
   const isSetBack = sinceMs >= begunMs || Date.parse(runs.at(-1)?.ended ?? "") > begunMs;
   const dueMs = nextTime(calendar, isSetBack ? begunMs - lateMsMax : sinceMs, zone);
   if (dueMs === undefined || dueMs > begunMs) return { by: starters.hand };
   return { by: starters.schedule, ...dueAt({ schedule, zone }, dueMs, begunMs) };
 }
 
-/** Returns since when a run was due that begins now, and how many others it stands for. */
+/** Returns a run's due time, and the number of missed runs that it replaces. */
 export function dueAt(
   { schedule, zone }: Pick<JobSpec, "schedule" | "zone">,
   dueMs: number,
@@ -161,14 +160,14 @@ function advance(run: JobRunSpec, seen: SeenRun, { boot, nowMs }: NotingFacts): 
   };
 }
 
-/** Notes whether the version that a job has now has succeeded: runs are forgotten one day. */
+/** Records that the current version has succeeded, because old runs are eventually dropped from the history. */
 function withDone(job: JobSpec): JobSpec {
   const { runs, version, done } = job;
   const isDone = runs.some((run) => run.result === "succeeded" && run.version === version);
   return isDone && done !== version ? { ...job, done: version } : job;
 }
 
-/** The journal writes the id of a boot without dashes. */
+/** Normalizes a boot id to the journal's format, which has no dashes. */
 export function plain(boot: string): string {
   return boot.replaceAll("-", "");
 }

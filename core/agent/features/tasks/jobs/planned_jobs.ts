@@ -7,7 +7,7 @@ import { jobVersion } from "./job_version.ts";
 import { firstRun } from "./next_run.ts";
 import { readJobs, runsOf } from "./read_jobs.ts";
 
-/** Returns what the jobs of a service would be told once it is as planned: one that runs once runs where its version has had no run. */
+/** Returns the job instructions for a printed plan: a `once` job runs if its version has not run yet. */
 export async function plannedJobs(
   store: Store,
   ref: ServiceRef,

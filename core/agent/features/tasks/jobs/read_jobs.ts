@@ -1,7 +1,7 @@
 import type { ServiceRef } from "../../../../base/mod.ts";
 import { type JobRunSpec, type JobSpec, skipDamaged, type Store } from "../../../../store/mod.ts";
 
-/** Reads what hosts know of the jobs of a service, by host. */
+/** Reads the job records of a service, by host. */
 export async function readJobs(
   store: Store,
   ref: ServiceRef,
@@ -13,7 +13,7 @@ export async function readJobs(
   return new Map(hosts.map((host, at) => [host, specs[at]?.jobs ?? {}]));
 }
 
-/** Returns the runs of a job on some hosts, in the order of their numbers. */
+/** Returns a job's runs on the selected hosts, ordered by run number. */
 export function runsOf(
   jobs: ReadonlyMap<string, Readonly<Record<string, JobSpec>>>,
   id: string,

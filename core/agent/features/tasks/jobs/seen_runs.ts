@@ -1,23 +1,23 @@
 import type { Json, JsonObject } from "../../../../base/mod.ts";
 
-/** A run of a job as its host tells of it. */
+/** A run of a job, as observed in the journal or by the plugin. */
 export interface SeenRun {
-  /** What its service manager calls it; absent where nothing is known of any run. */
+  /** The service manager's invocation id. Absent if no run is known. */
   readonly id?: string;
   readonly isRunning: boolean;
   readonly exit?: number;
   readonly signal?: string;
-  /** It was ended as it took longer than it may. */
+  /** The run was killed because it exceeded its time limit. */
   readonly isLate?: boolean;
-  /** A user has stopped it, or its host was shut down properly. */
+  /** The run was stopped by a user or by a clean shutdown of the host. */
   readonly isStopped?: boolean;
   readonly begunMs?: number;
   readonly endedMs?: number;
-  /** The boot of its host, where that is told. */
+  /** The host's boot id, if known. */
   readonly boot?: string;
 }
 
-/** Reads what a plugin tells in the attribute `run` of a job. */
+/** Parses the `run` attribute that a plugin reports for a job. */
 export function readSeenRun({ run }: JsonObject): SeenRun {
   const told = isObject(run) ? run : {};
   return {
@@ -29,7 +29,7 @@ export function readSeenRun({ run }: JsonObject): SeenRun {
   };
 }
 
-/** Messages of systemd (sd-messages.h) that tell how a run went. */
+/** The ids of the journal messages that report a run's outcome (sd-messages.h). */
 const messages = {
   finished: "39f53479d3a045ac8e11786248231fbf",
   failed: "be02cf6855d2428ba40df7e9d022f03d",
@@ -42,10 +42,10 @@ const messages = {
 const fields = ["MESSAGE_ID", "INVOCATION_ID", "USER_INVOCATION_ID", "EXIT_CODE", "EXIT_STATUS"]
   .concat(["UNIT_RESULT", "_BOOT_ID"]);
 
-/** So many lines are read: a run has about five. */
+/** The number of journal lines to read. A run has about five. */
 const linesMax = 1_000;
 
-/** Returns the command that shows what systemd has written of a unit's runs, newest first. */
+/** Returns the `journalctl` command that prints systemd's messages about a unit, newest first. */
 export function runsCommand(
   unit: string,
   { manager, uid, sinceMs }: {
@@ -64,7 +64,7 @@ export function runsCommand(
   ];
 }
 
-/** Reads what that command prints: the runs, oldest first. */
+/** Parses the output of `runsCommand` into runs, oldest first. */
 export function readJournal(text: string): SeenRun[] {
   const runs = new Map<string, SeenRun>();
   for (const line of text.split("\n").reverse()) {
@@ -119,7 +119,7 @@ function parse(line: string): JsonObject | undefined {
   try {
     return JSON.parse(line);
   } catch {
-    return undefined; // cut off
+    return undefined; // The line is truncated.
   }
 }
 

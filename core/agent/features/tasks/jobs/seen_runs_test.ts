@@ -15,7 +15,7 @@ const ids = {
 
 const startMs = Date.UTC(2027, 0, 1, 3, 15);
 
-/** Lines as journalctl prints them with `--reverse`: each a second after the one before. */
+/** Builds the output of `journalctl --reverse`, with one second between entries. */
 function journal(...lines: readonly (readonly [keyof typeof ids, string, object?])[]): string {
   return lines.map(([kind, invocation, more], at) =>
     JSON.stringify({
@@ -30,7 +30,9 @@ function journal(...lines: readonly (readonly [keyof typeof ids, string, object?
 
 const killed = { EXIT_CODE: "killed", EXIT_STATUS: "15" };
 
-/** What systemd 252 and 257 write of runs that ended well, failed, took too long, were stopped, or go on. */
+/**
+ * The journal of systemd 252 and 257 for runs that succeeded, failed, timed out, were stopped, or are still running.
+ */
 const written = journal(
   ["starting", "good"],
   ["finished", "good"],
@@ -61,7 +63,7 @@ const job: JobSpec = {
 
 const facts = { nowMs: startMs + 60_000, boot: "b-1", lastNumber: 7 };
 
-Deno.test("runs of the time when the agent was away are read from the journal", () => {
+Deno.test("job runs that happened while the agent was down are read from the journal", () => {
   const { runs } = noteRuns(job, readJournal(written), facts);
   assert.deepEqual(
     runs.map(({ number, result, exit, signal, by }) => [number, result, exit ?? signal, by]),
@@ -73,12 +75,12 @@ Deno.test("runs of the time when the agent was away are read from the journal", 
       [12, "running", undefined, "systemctl"],
     ],
   );
-  // One day was missed: it and today's were due, and one run stands for both.
+  // Yesterday's run was missed, so one run replaces both yesterday's and today's.
   assert.deepEqual([runs[0].due, runs[0].leftOut], ["2026-12-31T03:15:00.000Z", 1]);
   assert.deepEqual(noteRuns({ ...job, runs }, readJournal(written), facts).runs, runs);
 });
 
-Deno.test("a run that ended as its host went down was interrupted, and is repeated once", () => {
+Deno.test("a job run that a host shutdown has stopped counts as interrupted, and is repeated once", () => {
   const asked = { ...job, begins: { by: "schedule" } };
   const seen = readJournal(
     journal(["starting", "one"], ["exited", "one", killed], ["stopped", "one"]),
@@ -95,14 +97,14 @@ Deno.test("a run that ended as its host went down was interrupted, and is repeat
   assert.equal(nextRun(after, options), undefined);
 });
 
-Deno.test("a run during a loss of power has no end in the journal, and was interrupted", () => {
+Deno.test("a job run from an earlier boot that has no end in the journal counts as interrupted", () => {
   const seen = readJournal(journal(["starting", "one"]));
   const noted = endEarlier(noteRuns(job, seen, { ...facts, boot: "b2" }), "b2");
   assert.deepEqual(noted.runs.map(({ result }) => result), ["interrupted"]);
   assert.equal(endEarlier(noteRuns(job, seen, facts), "b1").runs[0].result, "running");
 });
 
-Deno.test("a run that was cut off elsewhere is not repeated where one for the same has succeeded", () => {
+Deno.test("an interrupted job run is not repeated if an equivalent run has succeeded on another host", () => {
   const run = { version: job.version, boot: "b1", begun: job.at };
   for (
     const [schedule, why] of [["once", { by: "deploy" }], ["daily", {

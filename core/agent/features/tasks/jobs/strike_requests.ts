@@ -8,16 +8,16 @@ import {
   type Store,
 } from "../../../../store/mod.ts";
 
-/** What a host knows of a job that was asked for something. */
+/** A job's record before and after a pass. */
 export interface AskedJob {
   readonly before: JobSpec | undefined;
   readonly now: JobSpec;
-  /** What other hosts have run of it. */
+  /** The job's runs on other hosts. */
   readonly elsewhere: readonly JobRunSpec[];
   readonly want: Item["want"];
 }
 
-/** Takes requests out of the state that were carried out: once their runs are forgotten, nothing else would tell. */
+/** Removes completed job requests, which would otherwise run again once their runs have left the history. */
 export async function strikeRequests(
   store: Pick<Store, "jobRequests">,
   ref: ServiceRef,
@@ -37,7 +37,7 @@ export async function strikeRequests(
   });
 }
 
-/** What was asked of a job that is stopped is not owed when it is started again. */
+/** Whether a request is completed or obsolete. Stopping a job discards its pending requests. */
 function isOver(
   { id, cancel }: JobRequestSpec,
   { before, now, elsewhere, want }: AskedJob,
@@ -46,7 +46,7 @@ function isOver(
   if (cancel !== undefined) {
     return !now.runs.some(({ number, result }) => number === cancel && result === "running");
   }
-  // Its run may be forgotten already, where the agent was away for long.
+  // After a long agent outage, the requested run may already have left the history.
   const hasBegun = want === "running" && before?.epoch === now.epoch &&
     before.begins?.request === id && now.begins === undefined;
   return hasBegun || [...elsewhere, ...now.runs].some(({ request }) => request === id);

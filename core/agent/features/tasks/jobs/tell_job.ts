@@ -3,20 +3,18 @@ import type { Phase } from "../../../../plugin/mod.ts";
 import type { JobRunSpec, JobSpec } from "../../../../store/mod.ts";
 import { isDone, lastOf } from "./next_run.ts";
 
-/** How a job is, beside whether its units are as wanted. */
+/** A job's status, derived from its runs. */
 export interface JobState {
   readonly phase: Phase;
   readonly why?: string;
   readonly fix?: string;
-  /** Set while a run is under way that others wait for: they do not stay for it. */
+  /** Set while dependent instances are waiting for a run to finish. */
   readonly busy?: string;
 }
 
 /**
- * Returns how a job is. One that runs once is ready when a run has succeeded; any other is ready between and during its runs, and
- * degraded after one that has failed.
- *
- * @param runs Those of all hosts.
+ * Returns a job's status from its runs on all hosts. A `once` job is ready after a run has succeeded. Any other job is
+ * ready unless its last run has failed.
  */
 export function tellJob(
   ref: ServiceRef,
@@ -44,7 +42,6 @@ export function tellJob(
   };
 }
 
-/** Says in a sentence how a run went. */
 export function tellRun({ number, result, exit, signal, why, canceledBy }: JobRunSpec): string {
   const run = `Run ${number}`;
   if (result === "running") return `${run} is under way`;

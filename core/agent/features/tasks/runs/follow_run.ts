@@ -5,10 +5,10 @@ import { endText } from "../../../runtime/context/event_text.ts";
 import type { Progress } from "../../../runtime/context/progress.ts";
 import type { RunTaskView, RunView } from "./requests.ts";
 
-/** How often the state is read for what other hosts did, where no word of it comes. */
+/** The poll interval for a run's progress, because the gossip notification can be lost. */
 const readEveryMs = 2_000;
 
-/** Yields each change of a run's tasks, then how it has ended. */
+/** Streams each change of a run's tasks, and then the run's result. */
 export async function* followRun(
   { bus, clock }: Pick<EngineContext, "bus" | "clock">,
   ref: ServiceRef,
@@ -53,7 +53,7 @@ export async function* followRun(
   }
 }
 
-/** Says what has become of a task; nothing while nothing has. */
+/** Returns a task's progress line, or `undefined` if the task has not started. */
 function textOf({ instance, host, what, state, why }: RunTaskView): string | undefined {
   if (state === "waiting" && why === undefined) return undefined;
   const reason = why === undefined ? "" : `: ${why.split("\n")[0]}`;

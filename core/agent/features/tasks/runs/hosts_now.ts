@@ -3,7 +3,7 @@ import type { Clout } from "../../../../clout/mod.ts";
 import { wire, type Wiring } from "../../../services/state/wiring.ts";
 import { scriptOf } from "./make_steps.ts";
 
-/** Tells which host a task is for as the service is now: of a relationship, that of the end whose script it is. */
+/** Returns a function that finds a task's current host. A relationship's task runs at the end that owns the script. */
 export function hostsNow(
   clout: Clout,
   instances: readonly Instance[],

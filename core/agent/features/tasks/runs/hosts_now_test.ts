@@ -33,7 +33,7 @@ const clout = jsonToClout({
 const instance = (vertex: string, host: string) =>
   ({ id: `${vertex}-0`, vertex, index: 0, epoch: 1, host, want: "running" }) as Instance;
 
-Deno.test("what is run for a relationship is done where the end is now whose script it is", () => {
+Deno.test("a relationship's task runs on the current host of the end that owns the script", () => {
   const hostOf = hostsNow(clout, [instance("web", "alpha"), instance("db", "bravo")]);
   const task = (name: string, link?: string) =>
     ({ id: name, does: "call", name, instance: "web-0", host: "charlie", link }) as RunTask;

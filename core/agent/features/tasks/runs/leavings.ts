@@ -9,7 +9,9 @@ import type { EngineContext } from "../../../engine/engine_context.ts";
 import { Mutex } from "../../../runtime/controllers/mutex.ts";
 import { instancesOf } from "../../../services/state/service_state.ts";
 
-/** Keeps what runs leave on this host for the time after them. */
+/**
+ * Persists the state that outlives runs on this host: script outputs, node states, and the last event of each trigger.
+ */
 export class Leavings {
   readonly #context: Pick<EngineContext, "bus" | "host" | "recent" | "store">;
   /** Serializes the changes of each service. */
@@ -19,7 +21,7 @@ export class Leavings {
     this.#context = context;
   }
 
-  /** Changes what is left for an instance; its attributes follow with the next look at it, which is asked for. */
+  /** Updates an instance's run state, and requests a reconcile, which updates the instance's attributes. */
   async change(
     ref: ServiceRef,
     { id, epoch }: Pick<Instance, "id" | "epoch">,
@@ -34,7 +36,7 @@ export class Leavings {
     this.#context.bus.requestReconcile(ref, "run-output");
   }
 
-  /** Notes which event a trigger has seen last. */
+  /** Records the last event that each trigger has handled. */
   see(ref: ServiceRef, seen: Readonly<Record<string, string>>): Promise<void> {
     return this.#write(ref, (spec) => ({ ...spec, seen }));
   }
@@ -51,7 +53,7 @@ export class Leavings {
     return this.#mutex.run(async () => {
       const { host, store } = this.#context;
       const graph = await store.graph(ref).listed();
-      if (graph === undefined) return; // of a service that is gone nothing may be written
+      if (graph === undefined) return; // The service was deleted.
       const here = new Set(
         instancesOf(graph).filter((each) => each.host === host).map(({ id }) => id),
       );

@@ -9,10 +9,10 @@ import { isOrdering, placeOf, wire } from "../../../services/state/wiring.ts";
 import { prefixOf, type Scope, scriptOf, StepMaker, withoutNulls } from "./make_steps.ts";
 import type { RunRequest } from "./requests.ts";
 
-/** How many names a refusal lists. */
+/** The maximum number of names in an error message. */
 const namedMax = 12;
 
-/** Returns the steps that a request means for a service as it is now; refuses what cannot be run. */
+/** Expands a run request into steps for the service's current instances. Throws if the request cannot be run. */
 export function makeSteps(
   snapshot: ServiceSnapshot,
   language: Language,
@@ -63,7 +63,7 @@ export function makeSteps(
   return maker.workflowSteps(workflow, inputs);
 }
 
-/** Runs an operation of instances: what others depend on comes first, as at a deploy. */
+/** Returns the step that runs an operation on instances in dependency order, like a deploy. */
 function operationStep(
   snapshot: ServiceSnapshot,
   maker: StepMaker,
@@ -106,7 +106,7 @@ function operationStep(
   };
 }
 
-/** Returns instances in groups: each depends on nothing but what is in groups before its own. */
+/** Groups instances into levels. An instance depends only on instances in earlier levels. */
 function inLevels(
   { clout, instances }: ServiceSnapshot,
   chosen: readonly Instance[],
@@ -120,7 +120,7 @@ function inLevels(
   const wanted = new Set(chosen.map(({ id }) => id));
   for (const id of topologicalOrder([...byId.keys()], needsOf).order) {
     const below = Math.max(-1, ...needsOf(id).map((each) => depths.get(each) ?? -1));
-    // What is not meant passes on what it depends on.
+    // An unselected instance adds no level, but its dependencies still count.
     depths.set(id, below + (wanted.has(id) ? 1 : 0));
   }
   const levels = Map.groupBy(chosen, ({ id }) => depths.get(id) ?? 0);
@@ -155,7 +155,7 @@ function workflowInputs(
   return values;
 }
 
-/** Reads what was typed as what the workflow declares. */
+/** Converts a command-line value to the input's declared type. */
 function typed(input: string, value: Json, type = "string"): Value {
   if (typeof value !== "string" || !["integer", "float", "boolean"].includes(type)) {
     return jsonToValue(value);

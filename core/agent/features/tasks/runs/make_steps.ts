@@ -21,25 +21,25 @@ import type { ServiceSnapshot } from "../../../services/items/built_item.ts";
 import type { Language } from "../../../services/packages/language.ts";
 import { placeOf, type Wiring } from "../../../services/state/wiring.ts";
 
-/** How deep workflows may be inside of each other. */
+/** The maximum nesting depth of workflows. */
 const depthMax = 16;
 
-/** How many tasks a run may have. */
+/** The maximum number of tasks in a run. */
 const tasksMax = 10_000;
 
-/** What activities are written in. */
+/** The context in which a workflow's or trigger's activities are evaluated. */
 export interface Scope {
   readonly inputs: ValueMap;
-  /** What is before the names of the service that it is written in. */
+  /** The name prefix of the nested service that defines the activities. */
   readonly prefix: string;
-  /** Names the step among all of its run. */
+  /** The step's unique path within the run. */
   readonly path: string;
   readonly depth: number;
-  /** As people read it: `step "migrate" of workflow "upgrade"`. */
+  /** The name in messages, such as `step "migrate" of workflow "upgrade"`. */
   readonly label: string;
 }
 
-/** Makes what hosts are to do of the steps that a template has written. */
+/** Expands a template's workflow steps and activities into tasks for hosts. */
 export class StepMaker {
   readonly #snapshot: ServiceSnapshot;
   readonly #wiring: Wiring;
@@ -52,7 +52,6 @@ export class StepMaker {
     this.#language = language;
   }
 
-  /** Returns the workflow of a name. */
   workflow(name: string): Workflow | undefined {
     return this.#snapshot.clout.service.workflows?.find((each) => each.name === name);
   }
@@ -87,7 +86,7 @@ export class StepMaker {
     });
   }
 
-  /** Returns what activities do for some instances, or for their relationships by a requirement. */
+  /** Expands activities for the instances, or for their relationships if `requirement` is given. */
   activities(
     activities: readonly Activity[],
     instances: readonly Instance[],
@@ -111,7 +110,7 @@ export class StepMaker {
     });
   }
 
-  /** Returns the tasks that run an operation; instances without a script for it have nothing to do. */
+  /** Returns the tasks that call an operation. Instances without a script for the operation are skipped. */
   calls(
     { name, inputs }: Pick<Activity, "name" | "inputs">,
     instances: readonly Instance[],
@@ -137,7 +136,7 @@ export class StepMaker {
     });
   }
 
-  /** Returns a value with what its calls mean at a node, or for the service as a whole. */
+  /** Binds the function calls in a value to the node `self`, or to the service if `self` is `undefined`. */
   bind(value: Value, self: Vertex | undefined, { inputs, prefix, label }: Scope): Value {
     const { clout } = this.#snapshot;
     const bound = this.#language.bind(value, { clout, inputs, prefix, ...(self && { self }) });
@@ -158,7 +157,7 @@ export class StepMaker {
     return [{ tasks }];
   }
 
-  /** Returns the steps of another workflow, after its precondition. */
+  /** Expands a nested workflow into a check of its precondition, followed by its steps. */
   #inner(
     { kind, name, inputs }: Activity,
     instances: readonly Instance[],
@@ -211,7 +210,7 @@ export class StepMaker {
     return this.#snapshot.clout.vertexes.get(vertex)!;
   }
 
-  /** Returns the instances of a node template, or of those in a group. */
+  /** Returns the instances of a node template or of a group. */
   #instancesOf(target: string): Instance[] {
     const { clout, instances } = this.#snapshot;
     const group = clout.service.groups.find(({ name }) => name === target);
@@ -222,7 +221,7 @@ export class StepMaker {
   }
 }
 
-/** Returns the interface and name of an operation that has a script. */
+/** Returns an operation's interface and name, or `undefined` if the operation has no script. */
 export function scriptOf(
   { interfaces }: Pick<Vertex, "interfaces">,
   name: string,
@@ -233,12 +232,12 @@ export function scriptOf(
   return isThere ? [of, operation] : undefined;
 }
 
-/** Inputs without a value are told apart by being absent. */
+/** Drops null values, so that inputs without a default count as missing. */
 export function withoutNulls(values: ValueMap): ValueMap {
   return new Map([...values].filter(([, value]) => value !== null));
 }
 
-/** A service that stands in for a node has that one's name before all of its own. */
+/** Returns a name's prefix. Names in a substituting service start with the name of the substituted node. */
 export function prefixOf(workflow: string): string {
   return workflow.slice(0, workflow.lastIndexOf(".") + 1);
 }

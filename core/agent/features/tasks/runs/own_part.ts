@@ -6,16 +6,16 @@ import { Mutex } from "../../../runtime/controllers/mutex.ts";
 import type { RunState } from "./run_state.ts";
 import { tellRuns } from "./tell_runs.ts";
 
-/** How long a task waits for a value that is not known: it may be one that never comes. */
+/** The time that a task waits for an unresolved value before it fails. */
 const valueMsMax = 60_000;
 
-/** What this host does for one run: the results that it has written, and what it is doing at this moment. */
+/** This host's task results for one run, and the tasks that it is currently executing. */
 export class OwnPart {
   readonly active = new Set<string>();
   readonly #context: EngineContext;
   readonly #run: Pick<RunState, "ref" | "id">;
   readonly #results: Record<string, TaskResult>;
-  /** Since when (monotonic) tasks wait for a value. */
+  /** The monotonic time since which each task has been waiting for a value. */
   readonly #waitingSince = new Map<string, number>();
   readonly #mutex = new Mutex();
 
@@ -29,7 +29,7 @@ export class OwnPart {
     this.#results = { ...results };
   }
 
-  /** Takes up what an earlier life of the agent has written. */
+  /** Loads the results that were written before the agent restarted. */
   static async read(context: EngineContext, run: RunState): Promise<OwnPart> {
     const known = await context.store.runs.results(run.ref, run.id, context.host).read();
     return new OwnPart(context, run, known?.tasks ?? {});
@@ -39,7 +39,7 @@ export class OwnPart {
     return this.#results[id];
   }
 
-  /** Has a task fail that has waited for a value for too long. */
+  /** Turns a `waiting` outcome into a failure after the timeout. */
   unlessLate(task: RunTask, outcome: Omit<TaskResult, "at">): Omit<TaskResult, "at"> {
     const nowMs = this.#context.clock.monotonicMs();
     const sinceMs = this.#waitingSince.get(task.id) ?? nowMs;
@@ -53,7 +53,7 @@ export class OwnPart {
     return { state: "failed", problem: found };
   }
 
-  /** Writes what came of a task, and tells the others. Returns whether that was news. */
+  /** Persists a task's result and notifies the other hosts. Returns whether the result has changed. */
   async write(task: RunTask, result: TaskResult | undefined): Promise<boolean> {
     const { host, store } = this.#context;
     const { ref, id } = this.#run;

@@ -1,12 +1,11 @@
 import type { ServiceRef } from "../../../../base/mod.ts";
 import type { Store } from "../../../../store/mod.ts";
 
-/** So many runs of a service are kept … */
+/** Retention: the newest runs of a service are kept, and so is every run that ended within `keptMs`. */
 const keptMin = 20;
-/** … and those that were over for less than that. */
 const keptMs = 60 * 60 * 1_000;
 
-/** Removes old runs of a service: `known` says since when each is known to be over. */
+/** Deletes a service's old runs. `known` gives the time since which each run is known to have ended. */
 export async function pruneRuns(
   store: Pick<Store, "runs">,
   ref: ServiceRef,

@@ -5,7 +5,7 @@ import { pruneRuns } from "./prune_runs.ts";
 const ref = { namespace: "default", service: "shop" };
 const hourMs = 3_600_000;
 
-/** Returns which of some runs are removed after two hours, by when each was known to be over. */
+/** Returns the runs that are pruned after two hours, given the end time of each run. */
 async function removed(known: readonly (number | undefined)[]): Promise<string[]> {
   const gone: string[] = [];
   const remove = (_ref: unknown, id: string) => Promise.resolve(void gone.push(id));
@@ -14,7 +14,7 @@ async function removed(known: readonly (number | undefined)[]): Promise<string[]
   return gone;
 }
 
-Deno.test("pruneRuns() keeps twenty, those of the last hour, and those that are not over", async () => {
+Deno.test("pruneRuns() keeps the newest twenty runs, the runs of the last hour, and unfinished runs", async () => {
   const many = (count: number, since?: number) => Array.from({ length: count }, () => since);
   assert.deepEqual(await removed(many(20, 0)), []);
   assert.deepEqual(await removed([5, ...many(19, 7), 3, 4]), ["r20", "r21"], "the oldest go first");

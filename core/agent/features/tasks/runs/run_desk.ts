@@ -25,17 +25,16 @@ import { readRun, RunState } from "./run_state.ts";
 import { snapshotWithLeft } from "./task_runner.ts";
 import { tellRuns } from "./tell_runs.ts";
 
-/** How many hosts are read at the same time. */
 const hostsAtOnceMax = 16;
 const idBytes = 4;
 
-/** How many documents are read at the same time. */
+/** The maximum number of concurrent reads from shared storage. */
 const readsMax = 16;
 
-/** How many runs of a service may be there: they go an hour after their end. */
+/** The maximum number of stored runs for a service. Runs are pruned an hour after they end. */
 const runsMax = 500;
 
-/** Takes requests to carry out something once. The hosts of its instances do it. */
+/** Handles API requests for runs of operations and workflows. The instances' hosts execute the tasks. */
 export class RunDesk {
   readonly #context: EngineContext;
   readonly #random: Random;
@@ -45,7 +44,7 @@ export class RunDesk {
     this.#random = random;
   }
 
-  /** Begins a run, and returns it as it is by then. */
+  /** Starts a run, and returns its initial state. */
   async begin(ref: ServiceRef, request: RunRequest & Asking): Promise<RunView> {
     const { language, membership, store } = this.#context;
     const state = await requireService(store, ref, membership, "newest");
@@ -74,7 +73,7 @@ export class RunDesk {
     return await this.get(ref, id);
   }
 
-  /** Makes a run, unless there is one of this id. Returns whether it did. */
+  /** Creates a run. Returns false if a run with this id already exists. */
   async write(
     ref: ServiceRef,
     id: string,
@@ -109,7 +108,7 @@ export class RunDesk {
     return true;
   }
 
-  /** Returns the runs of a service that are kept, oldest first. */
+  /** Returns a service's stored runs, oldest first. */
   async list(ref: ServiceRef): Promise<RunView[]> {
     const { membership, store } = this.#context;
     await requireService(store, ref, membership);
@@ -120,7 +119,7 @@ export class RunDesk {
       .sort((a, b) => a.at < b.at ? -1 : a.at > b.at ? 1 : 0);
   }
 
-  /** Returns what is to be said of runs for whoever asks how the service is. */
+  /** Returns the lines that `why` prints about a service's runs. */
   async notes({ ref, graph }: ServiceState): Promise<RunNotes> {
     if (graph === undefined || !hasOperations(graph.spec.clout)) return { lines: [] };
     const { membership, store } = this.#context;
@@ -137,7 +136,7 @@ export class RunDesk {
     return (await this.#read(ref, id)).view(await hostNames(this.#context.store));
   }
 
-  /** Yields how a run goes, until it is over. */
+  /** Streams a run's progress until the run ends. */
   async *follow(ref: ServiceRef, id: string, signal: AbortSignal): AsyncIterable<Progress> {
     const nameOf = await hostNames(this.#context.store);
     yield* followRun(
@@ -148,7 +147,7 @@ export class RunDesk {
     );
   }
 
-  /** Leaves out hosts that do not come back, or begins nothing more of a run. */
+  /** Cancels a run's remaining tasks, or skips the tasks of hosts that will not return. */
   async change(ref: ServiceRef, id: string, change: RunChange & Asking): Promise<RunView> {
     const run = await this.#read(ref, id);
     if (run.isOver) {
@@ -196,7 +195,7 @@ export class RunDesk {
   }
 }
 
-/** Refuses a run that would wait for a host whose agent does not know what a run is. */
+/** Throws if a run needs a host whose agent is too old to support runs. */
 async function refuseOlder(
   store: Pick<Store, "host">,
   steps: readonly RunStep[],
@@ -215,7 +214,7 @@ async function refuseOlder(
   }
 }
 
-/** Returns how people name hosts. */
+/** Returns a function that maps host ids to host names. */
 async function hostNames(
   store: Pick<Store, "host" | "hosts">,
 ): Promise<(host: string) => string> {

@@ -2,16 +2,15 @@ import { formatServiceRef } from "../../../../base/mod.ts";
 import { because } from "../../../runtime/context/event_text.ts";
 import type { RunState } from "./run_state.ts";
 
-/** What is to be said of runs for whoever asks how a service is. */
 export interface RunNotes {
   readonly lines: readonly string[];
   readonly fix?: string;
 }
 
-/** Of how many runs that are under way it is told; the oldest have waited longest. */
+/** The maximum number of unfinished runs that `why` lists, oldest first. */
 const openMax = 20;
 
-/** Tells of the runs that are under way, and of the newest of each name if that has failed: who asked for it, and what it waits for. */
+/** Describes the unfinished runs for `why`, and the newest run of each name if that run has failed. */
 export function runNotes(
   runs: readonly RunState[],
   { nameOf, isAway }: {

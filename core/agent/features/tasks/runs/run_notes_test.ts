@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { runNotes } from "./run_notes.ts";
 import { RunState } from "./run_state.ts";
 
-/** A run of "backup" with one task, asked for in the second of its number. */
+/** Builds a run of "backup" with one task. The run's number is also its start time in seconds. */
 function run(number: number, host: string, state: string): RunState {
   const tasks = [{ id: "t", instance: "db-0", host, does: "call", name: "backup" }];
   const steps = [{ name: "s", activities: [{ tasks }], onSuccess: [], onFailure: [] }];
@@ -16,7 +16,7 @@ function run(number: number, host: string, state: string): RunState {
 const notesOf = (...runs: RunState[]) =>
   runNotes(runs, { nameOf: (host) => host, isAway: (host) => host === "down" });
 
-Deno.test("runNotes() tells of a run that waits, whatever came of newer ones of its name", () => {
+Deno.test("runNotes() reports a waiting run even if a newer run with the same name has finished", () => {
   const { lines, fix } = notesOf(run(1, "down", "running"), run(2, "up", "done"));
   assert.deepEqual(lines, [
     '"backup", which ada asked for (run r1), waits for host "down", which is down',
@@ -24,12 +24,12 @@ Deno.test("runNotes() tells of a run that waits, whatever came of newer ones of 
   assert.match(fix!, /r1 --forget down$/);
 });
 
-Deno.test("runNotes() tells of a failure until a newer run of its name is there", () => {
+Deno.test("runNotes() reports a failed run until a newer run with the same name exists", () => {
   assert.match(notesOf(run(1, "up", "failed")).lines.join(), /r1\), failed/);
   assert.deepEqual(notesOf(run(1, "up", "failed"), run(2, "up", "done")).lines, []);
 });
 
-Deno.test("runNotes() counts runs that are too many to tell of", () => {
+Deno.test("runNotes() lists twenty unfinished runs, and counts the rest", () => {
   const { lines } = notesOf(...Array.from({ length: 23 }, (_, at) => run(at, "down", "running")));
   assert.deepEqual(lines.slice(20), ["… and 3 more runs: khutulun service runs shop"]);
 });

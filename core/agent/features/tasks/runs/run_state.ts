@@ -16,7 +16,7 @@ import type {
 } from "../../../../store/mod.ts";
 import type { RunTaskView, RunView } from "./requests.ts";
 
-/** A run as the state has it: what is to be done, and what each host has made of it. */
+/** A run as read from shared storage: its steps, and the task results of all hosts. */
 export class RunState {
   readonly spec: RunSpec<readonly RunStep[]>;
   readonly tasks: readonly RunTask[];
@@ -39,7 +39,7 @@ export class RunState {
     }
   }
 
-  /** Returns the host that is to do a task, or does it. */
+  /** Returns the host that a task is assigned to. */
   hostOf({ id, host }: RunTask): string {
     return this.#results.get(id)?.host ?? this.spec.moved?.[id] ?? host;
   }
@@ -59,7 +59,6 @@ export class RunState {
     return progressOf(this.spec.steps, (task) => this.stateOf(task));
   }
 
-  /** Whether nothing of it will change any more. */
   get isOver(): boolean {
     return this.progress.state !== "running";
   }
@@ -105,7 +104,7 @@ export class RunState {
     };
   }
 
-  /** Returns why it has failed: the first failure that no step is there for. */
+  /** Returns the problem of a failed run, based on its first failed task. */
   #problem(nameOf: (host: string) => string): Problem {
     const failed = this.tasks.find((task) => this.stateOf(task) === "failed");
     const result = failed && this.resultOf(failed);
@@ -121,12 +120,11 @@ export class RunState {
   }
 }
 
-/** Says in a few words what a task does. */
 export function whatOf({ does, name }: RunTask): string {
   return does === "set" ? `state is ${name}` : name;
 }
 
-/** Reads a run; nothing where there is none. */
+/** Reads a run with its results. Returns `undefined` if the run does not exist. */
 export async function readRun(
   store: Store,
   ref: ServiceRef,

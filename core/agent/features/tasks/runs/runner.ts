@@ -23,19 +23,19 @@ import type { TaskRunner } from "./task_runner.ts";
 /** The delay between polls for the progress of other hosts, because the gossip notification can be lost. */
 const pollBackoff = new Backoff(5_000, 60_000);
 
-/** How many scripts run on this host at a time. */
+/** The maximum number of concurrent tasks on this host. */
 const tasksAtOnceMax = 16;
 
-/** Of how many runs it is known that they are over. */
+/** The size of the cache of finished runs. */
 const overMax = 10_000;
 
-/** Of how many services runs are known by name, and how many of each. */
+/** Limits the cache of announced runs: the number of services, and the number of runs for each service. */
 const heardOfMax = 1_000;
 const namedMax = 20;
 
 /**
- * Does this host's part of each run: a task of an instance here, as soon as those before it have ended, wherever that was. Nobody
- * leads; what came of a task is in the state before anything follows from it.
+ * Executes this host's tasks of each run once their predecessors have ended on any host. There is no leader: each
+ * result is written to shared storage before any dependent task starts.
  */
 export class Runner {
   readonly #context: EngineContext;
@@ -44,13 +44,13 @@ export class Runner {
   /** By service with an unfinished run: the number of polls since the last notification. */
   readonly #polls = new Map<string, number>();
   readonly #parts = new Map<string, OwnPart>();
-  /** Since when (monotonic) runs are known to be over. */
+  /** The monotonic time since which each run is known to have ended. */
   readonly #over = new LruCache<number>({ entriesMax: overMax });
-  /** Runs that others have named: a listing may not show them yet. */
+  /** Run ids from gossip hints, which a directory listing on NFS may not show yet. */
   readonly #heardOf = new LruCache<readonly string[]>({ entriesMax: heardOfMax });
-  /** Services that have something to run, as far as passes have told. */
+  /** The services that have operations and instances on this host. */
   readonly #concerned = new Map<string, ServiceRef>();
-  /** Instances that a script of a run is busy with. */
+  /** The instances that are currently running a task. */
   readonly #busy = new Set<string>();
   readonly #working = new Set<Promise<void>>();
 
@@ -97,11 +97,11 @@ export class Runner {
     this.look(signal.ref);
   }
 
-  /** Is told of a service each time that it is gone over. */
+  /** Called at the start of each reconcile pass over a service. */
   see({ ref, graph, instances }: ServiceState): void {
     const key = formatServiceRef(ref);
     const isHere = instances.some(({ host }) => host === this.#context.host) ||
-      // It has begun something of a run, and says what has come of that.
+      // This host must still report the results of tasks that it has started.
       [...this.#parts.keys()].some((each) => each.startsWith(`${key} `));
     if (!isHere || !graph || !hasOperations(graph.spec.clout)) return void this.#forget(ref);
     this.#concerned.set(key, ref);
@@ -114,7 +114,7 @@ export class Runner {
     this.#heardOf.set(key, [...others, id].slice(-namedMax));
   }
 
-  /** Looks soon whether there is anything to do for a service. */
+  /** Queues a check of a service's runs, and resets the poll backoff. */
   look(ref: ServiceRef): void {
     this.#polls.delete(formatServiceRef(ref));
     this.#queue.add(ref);
@@ -135,8 +135,8 @@ export class Runner {
   }
 
   /**
-   * Removes what scripts of runs have left here that are no more. Others were cut short with the agent: where their instances have moved
-   * since, those hosts wait for this one to give its tasks up.
+   * At startup, removes the script folders of deleted runs, and resumes interrupted runs. If an instance has moved in
+   * the meantime, its new host is waiting for this host to release the task.
    */
   async #tidy(): Promise<void> {
     const { files, options, store } = this.#context;
@@ -145,7 +145,7 @@ export class Runner {
     for (const name of await files.list(above)) {
       const [namespace, service, id] = name.split(".");
       const ref = { namespace, service };
-      // A listing may not show it yet.
+      // Read the run directly, because a directory listing on NFS may not show it yet.
       const run = await readRun(store, ref, id);
       if (run === undefined) await removeFolder(files, `${above}/${name}`);
       else if (!run.isOver) {
@@ -161,7 +161,7 @@ export class Runner {
     this.#working.add(working);
   }
 
-  /** Goes over the runs of a service. Returns whether any of them is under way. */
+  /** Advances all runs of a service. Returns whether any run is unfinished. */
   async #lookAt(ref: ServiceRef): Promise<boolean> {
     const { clock, store } = this.#context;
     const listed = await store.runs.list(ref);
@@ -200,7 +200,7 @@ export class Runner {
       this.#take(run, task, part);
     }
     if (Object.keys(moved).length === 0) return;
-    // Its old host looks for this after it has noted that it begins, and this one for that note: one of them gives way.
+    // The old and the new host each write their claim and then read the other's, so at most one of them runs the task.
     await changeDocument(store.runs.of(run.ref, run.id), (before) => {
       const known = { ...before?.moved, ...moved };
       return before && !sameJson(known, before.moved ?? {})
@@ -210,7 +210,7 @@ export class Runner {
     this.look(run.ref);
   }
 
-  /** Begins a task, unless it is being done, or its instance is busy with another. */
+  /** Starts a task, unless the task is already running or its instance is busy. */
   #take(run: RunState, task: RunTask, part: OwnPart): void {
     const instance = `${formatServiceRef(run.ref)}/${task.instance}`;
     if (part.active.has(task.id) || this.#busy.has(instance)) return;
@@ -226,17 +226,17 @@ export class Runner {
       }
       part.active.delete(task.id);
       this.#busy.delete(instance);
-      // Others may have waited for their turn.
+      // Tasks of other runs may have been waiting for the instance or for a free slot.
       if (isNews) { for (const ref of this.#queue.keys()) this.look(ref); }
     });
   }
 
-  /** Does a task. Returns whether anything is otherwise now. */
+  /** Executes a task. Returns whether its result has changed. */
   async #do(run: RunState, task: RunTask, part: OwnPart): Promise<boolean> {
     const { clock, store, host } = this.#context;
     const at = () => timeText(clock.nowMs());
     const before = part.resultOf(task);
-    // It has ended, and the state has refused to take that: only this is done again.
+    // The task has ended, but writing its result failed, so retry only the write.
     if (isEnded(before?.state)) return await part.write(task, before);
     const prepared = await this.#tasks.prepare(run, task);
     if (prepared === "elsewhere") return await part.write(task, undefined);
@@ -254,7 +254,7 @@ export class Runner {
     }
     const sinceMs = clock.monotonicMs();
     const outcome = await prepared.begin(this.#context.shutdown.signal);
-    // What was cut short with the agent is noted as running: its next life begins it again.
+    // A task that the shutdown has interrupted stays `running`, and runs again after the agent restarts.
     if (this.#context.shutdown.signal.aborted && outcome.state !== "done") return false;
     const tookMs = Math.round(clock.monotonicMs() - sinceMs);
     const { ref, id } = run;
@@ -272,7 +272,7 @@ export class Runner {
     return part;
   }
 
-  /** Takes note that a run is over; the host that did its last task tells of it. */
+  /** Cleans up after a finished run. The host of the last task records the `run-ended` event. */
   async #end(run: RunState): Promise<void> {
     const { clock, files, host, recorder } = this.#context;
     const key = keyOf(run.ref, run.id);
@@ -300,7 +300,6 @@ function keyOf(ref: ServiceRef, id: string): string {
   return `${formatServiceRef(ref)} ${id}`;
 }
 
-/** Removes a folder with the scripts of a run. */
 async function removeFolder(files: EngineContext["files"], path: string): Promise<void> {
   const info = await files.stat(path);
   if (info === undefined) return;

@@ -2,19 +2,15 @@ import type { Json, JsonObject } from "../../../../base/mod.ts";
 import type { Step } from "../../../../plan/mod.ts";
 import type { ItemOperation } from "../../../../plugin/mod.ts";
 
-/** How long a script may take. */
 export const scriptMsMax = 600_000;
 
-/** How much a script may give in its outputs; the rest is cut off at the beginning. */
+/** The size limit of a script's outputs. Longer outputs are truncated at the beginning. */
 const outputBytesMax = 65_536;
 
-/** Written as the script has succeeded, with its outputs. */
+/** The file that records a script's success, and contains its outputs. */
 export const doneFile = "done";
 
-/**
- * What runs a script. That it has succeeded is noted by the same process: where the agent ends meanwhile, its next life finds the
- * note, or waits for the script.
- */
+/** Runs a script and records its success, so that a restarted agent finds the result or waits for the script. */
 const runner = `#!/bin/sh
 # Runs a script in this folder, unless it has succeeded here. A second call waits for the first.
 set -eu
@@ -30,7 +26,7 @@ mv new ${doneFile}
 sync .
 `;
 
-/** Returns the steps that run a script in a folder of its own: what is told is what is done. */
+/** Returns the steps that copy a script into `folder` and run it. */
 export function scriptSteps(
   item: string,
   name: string,
@@ -41,7 +37,7 @@ export function scriptSteps(
     ...{ key, item, why, needs: [], owns: [], timeoutMs: scriptMsMax, do: effect },
     fix: "Correct the cause, then run it again",
   });
-  // No script can take its name: their names have no blank before what they are.
+  // The wrapper cannot collide with a script's name, because scripts are in the subfolder `files/`.
   const run = `${folder}/run`;
   return [
     step("run", `write what runs the script of ${item}`, {
@@ -58,7 +54,7 @@ export function scriptSteps(
   ];
 }
 
-/** Returns inputs as variables: text as it is, anything else as JSON. */
+/** Converts inputs to environment variables. Values other than strings are encoded as JSON. */
 function variablesOf(inputs: JsonObject): Record<string, string> {
   return Object.fromEntries(Object.entries(inputs).map(([name, value]) => [name, textOf(value)]));
 }
@@ -67,7 +63,7 @@ function textOf(value: Json): string {
   return typeof value === "string" ? value : JSON.stringify(value);
 }
 
-/** Returns what a script has given, of its lines `NAME=VALUE`. */
+/** Parses the `NAME=VALUE` lines of a script's outputs. */
 export function readOutputs(text: string): Record<string, string> {
   return Object.fromEntries(
     text.split("\n").flatMap((line) => {

@@ -27,18 +27,18 @@ import { doneFile, readOutputs, scriptSteps } from "./script_steps.ts";
 
 type Outcome = Omit<TaskResult, "at" | "tookMs">;
 
-/** What is known of a task before it begins. */
+/** The result of preparing a task. */
 export type Prepared =
-  /** There is nothing to do, or not yet. */
+  /** The task needs no execution, or must wait. */
   | { readonly outcome: Outcome }
-  /** Its instance is on another host now: that one does it. */
+  /** The instance has moved, so its new host executes the task. */
   | "elsewhere"
   | { readonly begin: (signal: AbortSignal) => Promise<Outcome> };
 
-/** Outputs that can be variables of later scripts. */
+/** Only outputs with such names become environment variables of later scripts. */
 const variableName = /^[A-Za-z_]\w*$/;
 
-/** Does the tasks of runs that are this host's. */
+/** Executes single tasks of runs on this host. */
 export class TaskRunner {
   readonly #context: EngineContext;
   readonly #leavings: Leavings;
@@ -48,12 +48,11 @@ export class TaskRunner {
     this.#leavings = leavings;
   }
 
-  /** Returns the folder of a run on its host. */
   folderOf({ ref, id }: Pick<RunState, "ref" | "id">): string {
     return `${this.#context.options.own}/runs/${ref.namespace}.${ref.service}.${id}`;
   }
 
-  /** Finds out what a task is to do. Nothing is changed by then. */
+  /** Determines the action for a task, without side effects. */
   async prepare(run: RunState, task: RunTask): Promise<Prepared> {
     try {
       const { store, membership } = this.#context;
@@ -86,7 +85,7 @@ export class TaskRunner {
     }
   }
 
-  /** Whether a script has succeeded here in an earlier life of the agent. */
+  /** Whether the task's script has already succeeded on this host, before the agent restarted. */
   async #isDone(run: RunState, task: RunTask): Promise<boolean> {
     const info = await this.#context.files.stat(`${this.#folderOfTask(run, task)}/${doneFile}`);
     return info !== undefined;
@@ -147,7 +146,7 @@ export class TaskRunner {
     };
   }
 
-  /** Runs a script, and returns what it has given. */
+  /** Runs a script, and returns its outputs. */
   async #carryOut(
     steps: readonly Step[],
     folder: string,
@@ -159,7 +158,7 @@ export class TaskRunner {
     return readOutputs(await files.readText(`${folder}/${doneFile}`));
   }
 
-  /** Has outputs become attributes of their instance. */
+  /** Persists a script's outputs, which become attributes of the instance. */
   #keep(
     { ref }: RunState,
     instance: ServiceSnapshot["instances"][number],
@@ -183,7 +182,7 @@ export class TaskRunner {
   }
 }
 
-/** Returns the service as it is, with what runs have left: other hosts may not have observed that yet. */
+/** Returns a service's snapshot with the persisted outputs of runs, which other hosts may not have published yet. */
 export async function snapshotWithLeft(
   context: EngineContext,
   state: ServiceState,
@@ -221,7 +220,7 @@ function check(
   return { state: "failed", problem: problem("AGENT_RUN_REFUSED", parts) };
 }
 
-/** Returns the interface with the operation of a task alone, with the task's inputs in place of its own. */
+/** Returns an interface that contains only the task's operation, with the task's inputs overriding the defaults. */
 function withInputs(
   owner: Pick<Vertex, "interfaces">,
   { name, inputs = {} }: RunTask,
@@ -240,7 +239,7 @@ function failed(error: unknown, { name }: RunTask): Outcome {
   return { state: "failed", problem: toProblem(error, `run "${name}"`) };
 }
 
-/** Has a failure name the script, and not where it was copied to. */
+/** Removes the path of the wrapper from a failure message, so that the message names only the script. */
 function withoutFolder({ problem: found, ...outcome }: Outcome, folder: string): Outcome {
   const why = found?.why?.replace(`${folder}/run ./files/`, "");
   return { ...outcome, problem: { ...found!, ...(why !== undefined && { why }) } };

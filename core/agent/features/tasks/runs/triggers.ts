@@ -24,11 +24,13 @@ import { prefixOf, type Scope, StepMaker } from "./make_steps.ts";
 import type { RunDesk } from "./run_desk.ts";
 import { snapshotWithLeft } from "./task_runner.ts";
 
-/** So often a trigger starts a run for one instance within an hour. After that nothing does before an hour without its event. */
+/**
+ * Rate limit: after this many runs for one instance in an hour, a trigger pauses until an hour passes without events.
+ */
 const firesMax = 5;
 const quietMs = 60 * 60 * 1_000;
 
-/** Of how many triggers and instances it is known when they were set off. */
+/** The size of the rate limiter's cache, in pairs of trigger and instance. */
 const firedMax = 10_000;
 
 const idLength = 8;
@@ -38,18 +40,18 @@ interface Fired {
   readonly lastMs: number;
 }
 
-/** What happened to an instance that a trigger waits for. */
+/** An event of an instance that matches a trigger. */
 interface Occurrence {
   readonly policy: Policy;
   readonly trigger: Trigger;
   readonly instance: Instance;
-  /** Names the trigger and the instance. */
+  /** Identifies the pair of trigger and instance. */
   readonly key: string;
-  /** Tells this time from any other. */
+  /** Identifies this occurrence of the event. */
   readonly event: string;
 }
 
-/** Starts runs as the triggers of policies say, each for what happens to instances of this host. */
+/** Starts runs when an event of a local instance matches a policy's trigger. */
 export class Triggers {
   readonly #context: EngineContext;
   readonly #desk: Pick<RunDesk, "write">;
@@ -85,7 +87,7 @@ export class Triggers {
     };
   }
 
-  /** Is told of a service each time that it is gone over. */
+  /** Called at the start of each reconcile pass over a service. */
   see({ ref, graph }: ServiceState): void {
     const key = formatServiceRef(ref);
     const isConcerned = graph?.spec.clout.service.policies.some(({ triggers = [] }) =>
@@ -108,7 +110,7 @@ export class Triggers {
     const seen: Record<string, string> = { ...before };
     for (const each of now) {
       if (seen[each.key] === each.event) continue;
-      // What an instance is like at first is no change of it.
+      // The first observation of an instance does not count as a change.
       const isFirst = triggerEventOf(each.trigger) === "changed" && seen[each.key] === undefined;
       if (!isFirst) await this.#fire(state, each);
       seen[each.key] = each.event;
@@ -146,7 +148,7 @@ export class Triggers {
     }
   }
 
-  /** Returns what a trigger does; nothing where its condition is not true. */
+  /** Returns the steps of a trigger's action, or `undefined` if the trigger's condition is not true. */
   async #stepsOf(state: ServiceState, { policy, trigger, instance }: Occurrence, name: string) {
     const snapshot = await snapshotWithLeft(this.#context, state);
     const { attributes, clout, elsewhere, instances } = snapshot;
@@ -169,8 +171,8 @@ export class Triggers {
   }
 
   /**
-   * Returns why a trigger does nothing for now; an empty text where that was told before. What it runs may be the cause of its own
-   * event: it would never end.
+   * Applies the rate limit, because a trigger's action may cause its own event. Returns the reason if the trigger is
+   * paused, or an empty string if that was already reported.
    */
   #whyHeld(key: string): string | undefined {
     const nowMs = this.#context.clock.monotonicMs();
@@ -188,7 +190,7 @@ export class Triggers {
   }
 }
 
-/** Returns what triggers wait for and is so now, of instances of a host. */
+/** Returns the events that currently match triggers, for the instances on a host. */
 function occurrencesIn(state: ServiceState, host: string): Occurrence[] {
   const { clout } = state.graph!.spec;
   return targetsIn(state, host).flatMap(({ policy, trigger, instance, key }) => {
