@@ -9,20 +9,18 @@ import type { ReconcileHooks } from "../../engine/hooks.ts";
 import type { Kernel } from "../../engine/mod.ts";
 import type { GossipMembership } from "../../runtime/members/gossip_membership.ts";
 import { CertificateKeeper } from "./certificates/certificate_keeper.ts";
-import { certificateMetrics } from "./certificates/certificate_metrics.ts";
 import { ChallengeServer } from "./certificates/challenge_server.ts";
 import { isOver } from "./certificates/renewal.ts";
 import { SealedKeys } from "./certificates/sealed_keys.ts";
-import { certificateNotes } from "./certificates/tell_certificates.ts";
+import { certificateMetrics, certificateNotes } from "./certificates/tell_certificates.ts";
 import { securityHandlers } from "./operations.ts";
 import { auditOfGossip } from "./trust/audit_trail.ts";
 import { DataAccess } from "./trust/data_access.ts";
 import { findHolding } from "./trust/find_holding.ts";
 import type { HostTrust } from "./trust/host_trust.ts";
-import { followRing, trustController } from "./trust/keep_trust.ts";
 import { ReaderFiles } from "./trust/reader_files.ts";
 import { SecretFiles } from "./trust/secret_files.ts";
-import { TrustDesk } from "./trust/trust_desk.ts";
+import { followRing, trustController, TrustDesk } from "./trust/trust_desk.ts";
 import { TrustedFiles } from "./trust/trusted_files.ts";
 
 export type SecurityFeature = Awaited<ReturnType<typeof securityFeature>>;
@@ -33,16 +31,15 @@ export async function securityFeature(
   hostTrust: HostTrust | undefined,
   gossip: Pick<GossipMembership, "onRefusal">,
 ) {
-  const { clock, host, membership, ports, random, shutdown } = kernel;
-  const trust = new TrustDesk(kernel, hostTrust, random, () => shutdown.abort());
+  const { clock, host, membership, ports } = kernel;
+  const trust = new TrustDesk(kernel, hostTrust);
   const openSecret = (ref: SecretRef) => trust.openSecret(ref);
-  const keys = new SealedKeys(kernel, () => trust.seals());
+  const keys = new SealedKeys(kernel, () => trust.require().seals);
   const server = new ChallengeServer(ports, host);
   const certificates = new CertificateKeeper(kernel, {
     keys,
     server,
     http: ports.http,
-    random,
     openSecret,
   });
   const maintain = () => trust.keep().then(() => keys.keep((spec) => isOver(spec, clock.nowMs())));
@@ -58,7 +55,7 @@ export async function securityFeature(
     peerHandlers: { ring: () => trust.ring(), offerRing: (ring) => trust.ring(ring) },
     peerRequests: {
       challenges: ({ challenges }) => server.change(challenges),
-      authority: (request) => trust.takeAuthority(request),
+      authority: (request) => trust.require().rotation.take(request),
     },
     status: {
       why: async (state) => ({ lines: await certificateNotes(kernel, state) }),
@@ -85,7 +82,7 @@ async function securityHooks(
     readers: new ReaderFiles(kernel),
     data,
     systemd,
-    authorities: () => trust.authorities,
+    authorities: () => trust.require().authorities,
     certificateOf: (ref, need) => certificates.current(ref, need),
   });
   return {
@@ -109,6 +106,6 @@ async function securityHooks(
       await trustedFiles.remove(name);
     },
     grantAccess: (item, items) => dataAccess.grant(item, items),
-    openSecret: (source) => secrets.open(source),
+    openSecret: ({ namespace, name }) => trust.openSecret({ namespace, name }),
   };
 }

@@ -2,6 +2,7 @@
 
 import { z } from "zod";
 import { fail, type ServiceRef } from "../../../base/mod.ts";
+import type { SecretRef } from "../../../store/mod.ts";
 import type { Kernel } from "../../engine/mod.ts";
 import { bindMethods, operationFactory, refOf } from "../../runtime/api/operation.ts";
 import {
@@ -11,8 +12,7 @@ import {
   serviceQuery,
 } from "../../runtime/api/schemas.ts";
 import { viewEachService } from "../../services/state/read_services.ts";
-import type { CertificateKeeper } from "./certificates/certificate_keeper.ts";
-import { renewCertificates } from "./certificates/renew_certificates.ts";
+import { type CertificateKeeper, renewCertificates } from "./certificates/certificate_keeper.ts";
 import type { SealedKeys } from "./certificates/sealed_keys.ts";
 import { certificateView, viewCertificates } from "./certificates/tell_certificates.ts";
 import type { TrustDesk } from "./trust/trust_desk.ts";
@@ -27,6 +27,7 @@ import {
   secretRequest,
   secretView,
   tokenAnswer,
+  type TokenOptions,
   tokenOptions,
   tokenView,
 } from "./trust/views.ts";
@@ -38,10 +39,28 @@ export function securityHandlers(kernel: Kernel, { trust, certificates, keys }: 
 }) {
   return {
     trust: {
-      ...bindMethods(trust, "join", "leave", "createToken", "tokens", "revokeToken"),
-      ...bindMethods(trust, "keys", "rotateKeys", "rotateAuthority", "audit", "audited"),
-      ...bindMethods(trust, "createContext", "revokeContext"),
-      ...bindMethods(trust, "setSecret", "secrets", "revealSecret", "removeSecret"),
+      ...bindMethods(
+        trust,
+        "join",
+        "leave",
+        "rotateAuthority",
+        "createContext",
+        "setSecret",
+        "audit",
+      ),
+      createToken: (options: TokenOptions, by: string) =>
+        trust.require().tokens.create(options, by),
+      tokens: () => trust.require().tokens.list(),
+      revokeToken: (id: string) => trust.require().tokens.revoke(id),
+      keys: () => trust.require().keys.view(),
+      rotateKeys: () => trust.require().keys.rotate(),
+      revokeContext: (name: string) => trust.require().keys.revoke("admin", name),
+      secrets: (namespace?: string) => trust.require().secrets.list(namespace),
+      revealSecret: async (ref: SecretRef) => ({
+        base64: (await trust.openSecret(ref)).toBase64(),
+      }),
+      removeSecret: (ref: SecretRef) => trust.require().secrets.remove(ref),
+      audited: (limit: number) => kernel.store.audit.read(limit),
     },
     certificates: kernel.isolation.guardAll({
       list: (filter: ServiceFilter) =>

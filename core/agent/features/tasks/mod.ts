@@ -5,7 +5,7 @@ import type { ServiceHooks } from "../../engine/hooks.ts";
 import type { Kernel } from "../../engine/mod.ts";
 import { JobDesk } from "./jobs/job_desk.ts";
 import { JobKeeper } from "./jobs/job_keeper.ts";
-import { plannedJobs } from "./jobs/planned_jobs.ts";
+import { plannedJobs } from "./jobs/job_version.ts";
 import { taskHandlers } from "./operations.ts";
 import { Leavings } from "./runs/leavings.ts";
 import { RunDesk } from "./runs/run_desk.ts";
@@ -14,9 +14,8 @@ import { TaskRunner } from "./runs/task_runner.ts";
 import { Triggers } from "./runs/triggers.ts";
 
 export function tasksFeature(kernel: Kernel) {
-  const { random, store } = kernel;
-  const jobs = new JobDesk(kernel, random);
-  const runs = new RunDesk(kernel, random);
+  const jobs = new JobDesk(kernel);
+  const runs = new RunDesk(kernel);
   const leavings = new Leavings(kernel);
   const runner = new Runner(kernel, new TaskRunner(kernel, leavings));
   const triggers = new Triggers(kernel, runs, leavings);
@@ -24,7 +23,7 @@ export function tasksFeature(kernel: Kernel) {
     controllers: [...runner.controllers(), triggers.controller()],
     hooks: {
       forService: (ref) => jobHooks(new JobKeeper(kernel, ref)),
-      previewJobOrders: (snapshot) => plannedJobs(store, snapshot.ref, snapshot),
+      previewJobOrders: (snapshot) => plannedJobs(kernel.store, snapshot.ref, snapshot),
       onService(state) {
         runner.see(state);
         triggers.see(state);

@@ -1,11 +1,11 @@
 import {
+  didYouMean,
   fail,
   formatServiceRef,
   type ServiceRef,
   stableJson,
   toProblem,
 } from "../../../../base/mod.ts";
-import type { Random } from "../../../../ports/mod.ts";
 import { changeDocument, type KeySpec, type ServedSpec } from "../../../../store/mod.ts";
 import {
   certificateValidityMs,
@@ -18,15 +18,21 @@ import { type AgentContext, timeText } from "../../../runtime/context/agent_cont
 import type { Controller } from "../../../runtime/controllers/controller.ts";
 import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
 import { noteFailure } from "../../../services/overview/failures.ts";
-import { phaseOf, readServiceState } from "../../../services/state/service_state.ts";
+import {
+  phaseOf,
+  readServiceState,
+  requireService,
+} from "../../../services/state/service_state.ts";
 import type { CertificateNeed } from "../../../services/state/trusted_ends.ts";
+import { reconcileOnAllHosts } from "../reconcile_on_all_hosts.ts";
 import type { NodeCertificate } from "../trust/trusted_files.ts";
 import { AcmeClient, AcmeError } from "./acme_client.ts";
 import { orderCertificate, type OrderParts } from "./order_certificate.ts";
-import { type CertificateNode, findPrevious } from "./previous_certificate.ts";
 import {
+  type CertificateNode,
   dayMs,
   endMs,
+  findPrevious,
   keyName,
   notBeforeMs,
   orderDueMs,
@@ -37,10 +43,7 @@ import {
   retryMs,
   shortDigest,
 } from "./renewal.ts";
-
-export interface KeeperParts extends Omit<OrderParts, "signal"> {
-  readonly random: Random;
-}
+import { certificateNodes, type CertificateView, viewCertificate } from "./tell_certificates.ts";
 
 /** A Certificate node, and the name of its key in shared storage. */
 interface Subject extends CertificateNode {
@@ -56,12 +59,12 @@ const usersLooksMax = 60;
 /** Issues and renews the certificates of Certificate nodes. A lease in shared storage selects the host that orders. */
 export class CertificateKeeper {
   readonly #context: AgentContext;
-  readonly #parts: KeeperParts;
+  readonly #parts: OrderParts;
   /** Pending work with ACME servers, by key name. */
   readonly #tasks = new Map<string, () => Promise<void>>();
   readonly #queue: WorkQueue<string>;
 
-  constructor(context: AgentContext, parts: KeeperParts) {
+  constructor(context: AgentContext, parts: OrderParts) {
     this.#context = context;
     this.#parts = parts;
     this.#queue = new WorkQueue(context.clock);
@@ -124,7 +127,7 @@ export class CertificateKeeper {
         fix: `See: khutulun why ${formatServiceRef(ref)}`,
       });
     }
-    await this.#tellUsers(ref);
+    await reconcileOnAllHosts(this.#context, ref, "certificate");
   }
 
   /** Talks to ACME servers in the background, so that no pass waits for an order. */
@@ -145,7 +148,7 @@ export class CertificateKeeper {
     const [authority, pair] = [await this.#parts.keys.authority(), await createKeyPair()];
     const certificate = await issueForEdge(authority, pair.publicKey, {
       ...{ name: wish.names[0], service: ref.service, names: wish.names, side: "target" },
-      serial: `1${this.#parts.random.bytes(16).toHex().slice(1)}`,
+      serial: `1${this.#context.random.bytes(16).toHex().slice(1)}`,
       nowMs: clock.nowMs(),
       lifeMs: wish.lifeMs ?? certificateValidityMs,
     });
@@ -200,8 +203,7 @@ export class CertificateKeeper {
     });
     if (!before) return;
     try {
-      const parts = { ...this.#parts, signal: this.#context.shutdown.signal };
-      const made = await orderCertificate(this.#context, parts, subject, { before, hosts });
+      const made = await orderCertificate(this.#context, this.#parts, subject, { before, hosts });
       await this.#change(subject, () => made);
       const issuer = new URL(wish.acme!.directory).host;
       const data = { node, issuer, until: timeText(endMs(made)) };
@@ -209,7 +211,7 @@ export class CertificateKeeper {
     } catch (error) {
       await this.#noteFailed(subject, before, error);
     }
-    await this.#tellUsers(ref);
+    await reconcileOnAllHosts(this.#context, ref, "certificate");
   }
 
   /** Returns the hosts that use the certificate. Waits up to a minute for one of the instances to become ready. */
@@ -294,14 +296,6 @@ export class CertificateKeeper {
     return next;
   }
 
-  async #tellUsers(ref: ServiceRef): Promise<void> {
-    const { bus, membership, store } = this.#context;
-    const generation = (await store.graph(ref).listed())?.generation;
-    if (generation === undefined) return;
-    bus.requestReconcile(ref, "certificate");
-    membership.hint({ ref, generation });
-  }
-
   #warn({ ref }: Subject, error: unknown): void {
     const { what, why } = toProblem(error, "renew a certificate");
     if (!this.#context.shutdown.signal.aborted) {
@@ -312,4 +306,24 @@ export class CertificateKeeper {
 
 function failureKey({ ref, node }: Subject): string {
   return `certificate ${formatServiceRef(ref)} ${node}`;
+}
+
+/** Handles `certificate renew`: requests the renewal of the certificate `node`, or of all certificates of the service. */
+export async function renewCertificates(
+  context: AgentContext,
+  keeper: Pick<CertificateKeeper, "requestRenewal">,
+  ref: ServiceRef,
+  node: string | undefined,
+): Promise<CertificateView[]> {
+  const all = certificateNodes(await requireService(context.store, ref, context.membership));
+  const chosen = all.filter((each) => node === undefined || each.node === node);
+  if (chosen.length === 0) {
+    fail("TRUST_CERTIFICATE_UNKNOWN", {
+      what: `Service "${formatServiceRef(ref)}" has no certificate${node ? ` "${node}"` : ""}`,
+      fix: (node && didYouMean(node, all.map((each) => each.node))) ||
+        "See: khutulun certificate list",
+    });
+  }
+  for (const each of chosen) await keeper.requestRenewal(each);
+  return await Promise.all(chosen.map((each) => viewCertificate(context, each)));
 }

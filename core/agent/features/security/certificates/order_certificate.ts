@@ -1,19 +1,20 @@
-import { fail } from "../../../../base/mod.ts";
-import type { HttpClient } from "../../../../ports/mod.ts";
+import { fail, visibleLine } from "../../../../base/mod.ts";
+import type { HttpClient, Processes } from "../../../../ports/mod.ts";
 import { changeDocument, type KeySpec, type SecretRef } from "../../../../store/mod.ts";
 import {
   createKeyPair,
+  dnsValueOf,
   exportKey,
   type ExternalAccount,
   openAccountKey,
   readCertificate,
 } from "../../../../trust/mod.ts";
 import { type AgentContext, timeText } from "../../../runtime/context/agent_context.ts";
-import { AcmeClient, type Prover } from "./acme_client.ts";
+import { askUpkeep } from "../../../runtime/members/ask_peer.ts";
+import type { MembersContext } from "../../../runtime/members/members_context.ts";
+import { AcmeClient, type Proof, type Prover } from "./acme_client.ts";
 import type { ChallengeServer } from "./challenge_server.ts";
-import type { CertificateNode } from "./previous_certificate.ts";
-import { dnsProver, httpProver } from "./provers.ts";
-import { dayMs, keyName, shortDigest } from "./renewal.ts";
+import { type CertificateNode, dayMs, keyName, shortDigest } from "./renewal.ts";
 import type { SealedKeys } from "./sealed_keys.ts";
 
 export interface OrderParts {
@@ -21,7 +22,6 @@ export interface OrderParts {
   readonly server: ChallengeServer;
   readonly http: HttpClient;
   readonly openSecret: (ref: SecretRef) => Promise<Uint8Array>;
-  readonly signal: AbortSignal;
 }
 
 /** How long the key of an order is stored. Let's Encrypt expires an order after the same time. */
@@ -61,11 +61,11 @@ export async function orderCertificate(
 }
 
 async function signIn(
-  { clock }: AgentContext,
+  { clock, shutdown: { signal } }: AgentContext,
   parts: OrderParts,
   subject: CertificateNode,
 ): Promise<AcmeClient> {
-  const { keys, http, signal } = parts;
+  const { keys, http } = parts;
   const { directory, agrees, email, externalAccount } = subject.wish.acme!;
   const external = await externalAccountOf(parts, subject);
   const account = await keys.ensure(
@@ -131,7 +131,7 @@ async function proverOf(
   for (const [variable, name] of Object.entries(secretValues)) {
     env[variable] = await readSecret(parts, subject, name);
   }
-  return dnsProver(context.processes, { argv, env, signal: parts.signal });
+  return dnsProver(context.processes, { argv, env, signal: context.shutdown.signal });
 }
 
 async function readSecret(
@@ -144,4 +144,71 @@ async function readSecret(
 
 async function newKey(): Promise<string> {
   return await exportKey((await createKeyPair()).privateKey);
+}
+
+/** The timeout of `dns_command`, which waits until its DNS record has propagated. */
+const dnsMsMax = 10 * 60_000;
+
+/** Solves HTTP-01 challenges on all `hosts`, because a name may resolve to any of them. One working host is enough. */
+function httpProver(
+  context: MembersContext,
+  server: ChallengeServer,
+  { hosts, port }: { readonly hosts: readonly string[]; readonly port: number },
+): Prover {
+  const tell = (proofs: readonly Proof[], isShown: boolean) => {
+    const answers = proofs.map((each) => [each.token, isShown ? each.authorization : null]);
+    const challenges = { port, answers: Object.fromEntries(answers) };
+    return Promise.allSettled(
+      hosts.map((host) =>
+        host === context.host
+          ? server.change(challenges)
+          : askUpkeep(context, host, { ask: "challenges", challenges }, "answer the ACME server")
+      ),
+    );
+  };
+  return {
+    type: "http-01",
+    fix:
+      `Check that each name leads to one of ${hosts.join(", ")}, and that port 80 is open there` +
+      (port === 80 ? "" : ` and passes /.well-known/acme-challenge/ on to port ${port}`),
+    async show(proofs) {
+      const results = await tell(proofs, true);
+      if (results.every((each) => each.status === "rejected")) throw results[0].reason;
+    },
+    hide: async (proofs) => void await tell(proofs, false),
+  };
+}
+
+/** Solves DNS-01 challenges with the template's `dns_command`. */
+function dnsProver(
+  processes: Pick<Processes, "run">,
+  { argv, env, signal }: {
+    readonly argv: readonly string[];
+    readonly env: Readonly<Record<string, string>>;
+    readonly signal: AbortSignal;
+  },
+): Prover {
+  const run = async (verb: string, { name, authorization }: Proof) => {
+    const words = [...argv, verb, `_acme-challenge.${name}`, await dnsValueOf(authorization)];
+    return await processes.run({ argv: words, env, timeoutMs: dnsMsMax }, signal);
+  };
+  return {
+    type: "dns-01",
+    fix: 'Let "dns_command" end only once all name servers serve the record',
+    async show(proofs) {
+      for (const proof of proofs) {
+        const { exit, failure, stderr } = await run("add", proof);
+        if (exit === 0) continue;
+        const said = visibleLine(stderr.trim().split("\n").at(-1)!);
+        fail("TRUST_ACME", {
+          what: `Cannot add the record for ${proof.name} to DNS`,
+          why: failure ?? `The command ended with exit code ${exit}${said && `: ${said}`}`,
+          fix: 'Check "dns_command": any host of the certificate\'s users may run it',
+        });
+      }
+    },
+    async hide(proofs) {
+      for (const proof of proofs) await run("remove", proof);
+    },
+  };
 }

@@ -2,9 +2,8 @@ import assert from "node:assert/strict";
 import type { KeySpec, ServedSpec, Store } from "../../../../store/mod.ts";
 import { createAuthority, createKeyPair, issueForEdge } from "../../../../trust/mod.ts";
 import { timeText } from "../../../runtime/context/agent_context.ts";
-import { certificateMetrics } from "./certificate_metrics.ts";
-import { findPrevious } from "./previous_certificate.ts";
-import { dayMs, endMs, keyName, orderDueMs, renewalMs, retryMs } from "./renewal.ts";
+import { dayMs, endMs, findPrevious, keyName, orderDueMs, renewalMs, retryMs } from "./renewal.ts";
+import { certificateMetrics } from "./tell_certificates.ts";
 
 const startMs = Date.UTC(2030, 0, 1);
 const hourMs = dayMs / 24;

@@ -1,10 +1,16 @@
 import { z } from "zod";
+import { mapConcurrently } from "../../../../base/mod.ts";
 import { certificatesIn } from "../../../../plan/mod.ts";
 import { type Infer, serviceRef, texts } from "../../../runtime/api/schemas.ts";
 import { type AgentContext, timeText } from "../../../runtime/context/agent_context.ts";
+import {
+  type MetricFamily,
+  type MetricSample,
+  servicesMax,
+} from "../../../runtime/context/metric_family.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
-import { type CertificateNode, findPrevious } from "./previous_certificate.ts";
-import { endMs, keyName, orderDueMs } from "./renewal.ts";
+import type { ServiceSummaries } from "../../../services/state/summaries.ts";
+import { type CertificateNode, endMs, findPrevious, keyName, orderDueMs } from "./renewal.ts";
 
 export const certificateView = z.strictObject({
   ref: serviceRef,
@@ -70,4 +76,35 @@ export async function certificateNotes(
       : `${state === "valid" ? "is valid until" : "has expired at"} ${until}`;
     return `Certificate "${node}" ${how}${why ? `. ${why}. It is tried again at ${next}` : ""}`;
   });
+}
+
+const readsMax = 16;
+
+/** Returns the earliest expiry of the certificates in use, and with `perService` the expiry of each. */
+export async function certificateMetrics(
+  context: AgentContext & { readonly summaries: Pick<ServiceSummaries, "all"> },
+  perService: boolean,
+): Promise<MetricFamily[]> {
+  const nodes = (await context.summaries.all()).flatMap(({ view: { ref }, certificates = [] }) =>
+    certificates.map((each) => ({ ref, ...each }))
+  );
+  const views = await mapConcurrently(nodes, readsMax, (each) => viewCertificate(context, each));
+  const samples = views.flatMap(({ ref, node, until, previous }): MetricSample[] => {
+    const end = previous?.until ?? until;
+    return end === undefined ? [] : [{ labels: { ...ref, node }, value: Date.parse(end) / 1_000 }];
+  }).sort((a, b) => a.value - b.value);
+  const common = { kind: "gauge", unit: "seconds" } as const;
+  const earliest: MetricFamily = {
+    ...common,
+    name: "khutulun_cluster_certificate_expiry_timestamp_seconds",
+    help: "Unix time at which the first certificate of a service expires",
+    samples: samples.slice(0, 1).map(({ value }) => ({ value })),
+  };
+  const each: MetricFamily = {
+    ...common,
+    name: "khutulun_service_certificate_expiry_timestamp_seconds",
+    help: "Unix time at which the certificate of a Certificate node expires",
+    samples: samples.slice(0, servicesMax),
+  };
+  return perService ? [earliest, each] : [earliest];
 }

@@ -22,10 +22,6 @@ export class AuditTrail {
     await this.#write(entry);
   }
 
-  async read(limit: number): Promise<AuditEntry[]> {
-    return await this.#context.store.audit.read(limit);
-  }
-
   async #mayNote(): Promise<boolean> {
     const nowMs = this.#context.clock.monotonicMs();
     if (nowMs - this.#window.sinceMs >= windowMs) {

@@ -1,8 +1,14 @@
 /** Keeps other users of the host out of the data directory, and gives each workload access to its own files. */
 import type { Item } from "../../../../plugin/mod.ts";
-import { FileError, type Files, type Logger, type Processes } from "../../../../ports/mod.ts";
+import {
+  FileError,
+  type FileInfo,
+  type Files,
+  type Logger,
+  type Processes,
+} from "../../../../ports/mod.ts";
 import { type LocalStore, skipDamaged } from "../../../../store/mod.ts";
-import { DataDirectory } from "./data_directory.ts";
+import { Mutex } from "../../../runtime/controllers/mutex.ts";
 import { restrictInstanceFiles, setArtifactModes } from "./instance_files.ts";
 import { type HostUsers, runningUsers, type UserItem, usersOfService } from "./workload_users.ts";
 
@@ -82,4 +88,102 @@ export class DataAccess {
       });
     }
   }
+}
+
+type DataDirectoryParts = DataAccessParts & { readonly allUsers: () => Promise<HostUsers> };
+
+const closedMode = 0o700;
+/** With an ACL, the group bits show its mask. */
+const aclMode = 0o710;
+/** The fallback: every user can open a path, but cannot list the directory. */
+const traversableMode = 0o711;
+
+const toolMsMax = 10_000;
+
+/**
+ * Access to the data directory, the parent of all default directories and instance files.
+ *
+ * The directories below it keep the modes that templates and images give them, and their names are predictable. So the parent is
+ * closed to other users, and an access control list (ACL) lets the users of workloads traverse it. Entries are only added: an
+ * ejected service or an administrator may rely on one.
+ */
+class DataDirectory {
+  readonly #parts: DataDirectoryParts;
+  /** Identifies the directory after the last change, to detect a newly mounted disk or a manual change of the mode. */
+  #stamp = "";
+  #admitted = new Set<number>();
+  #isTraversable = false;
+  readonly #mutex = new Mutex();
+
+  constructor(parts: DataDirectoryParts) {
+    this.#parts = parts;
+  }
+
+  /** Closes the directory if it is open, and lets these users traverse it. */
+  admit(users: HostUsers): Promise<void> {
+    return this.#mutex.run(() => this.#admit(users));
+  }
+
+  async #admit(users: HostUsers): Promise<void> {
+    const { files, allUsers } = this.#parts;
+    if (await files.stat(this.#parts.path) === undefined) return;
+    const path = await files.realPath(this.#parts.path);
+    const before = (await files.stat(path))!;
+    let wanted = users;
+    if (stampOf(before) !== this.#stamp) {
+      this.#admitted = new Set();
+      this.#isTraversable = false;
+      if (isOpen(before)) wanted = union(users, await allUsers());
+    }
+    if (this.#isTraversable) return;
+    const uids = wanted === "any" ? wanted : wanted.filter((uid) => !this.#admitted.has(uid));
+    if (uids === "any") await this.#leaveTraversable(path, "A workload has a dynamic user");
+    else if (uids.length === 0) {
+      if (isOpen(before)) await files.setMode(path, closedMode);
+    } else if (await this.#extendAcl(path, uids)) {
+      for (const uid of uids) this.#admitted.add(uid);
+    } else {
+      await this.#leaveTraversable(path, "Neither setfacl nor systemd-tmpfiles can set its ACL");
+    }
+    this.#stamp = stampOf((await files.stat(path))!);
+  }
+
+  /** Adds the users and removes the access of all others in one change, so that no running workload is locked out in between. */
+  async #extendAcl(path: string, uids: readonly number[]): Promise<boolean> {
+    const { files, processes } = this.#parts;
+    const acl = [...uids.map((uid) => `u:${uid}:--x`), "g::---", "m::--x", "o::---"].join(",");
+    const quoted = `"${path.replaceAll(/["\\]/g, "\\$&").replaceAll("%", "%%")}"`;
+    const commands = [
+      { argv: ["setfacl", "-m", acl, "--", path] },
+      // Minimal installations lack setfacl. This tool exits with 0 even if the file system has no ACLs.
+      { argv: ["systemd-tmpfiles", "--create", "-"], stdin: `a+ ${quoted} - - - - ${acl}\n` },
+    ];
+    for (const command of commands) {
+      const { exit } = await processes.run({ ...command, timeoutMs: toolMsMax });
+      const mode = (await files.stat(path))?.mode ?? 0;
+      if (exit === 0 && (mode & 0o777) === aclMode) return true;
+    }
+    return false;
+  }
+
+  async #leaveTraversable(path: string, why: string): Promise<void> {
+    await this.#parts.files.setMode(path, traversableMode);
+    this.#isTraversable = true;
+    this.#parts.logger.log("warning", "Other users can open files in the data directory", {
+      path,
+      why,
+    });
+  }
+}
+
+function isOpen({ mode }: FileInfo): boolean {
+  return (mode & 0o007) !== 0;
+}
+
+function stampOf({ device, inode, mode }: FileInfo): string {
+  return `${device} ${inode} ${mode}`;
+}
+
+function union(a: HostUsers, b: HostUsers): HostUsers {
+  return a === "any" || b === "any" ? "any" : [...new Set([...a, ...b])];
 }

@@ -4,7 +4,7 @@ import { isDamaged } from "../../../../store/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import { readServiceState, type ServiceState } from "../../../services/state/service_state.ts";
 import { holdingOf } from "../../../services/state/trusted_holders.ts";
-import type { FindHolding } from "./issue_ends.ts";
+import type { FindHolding } from "./end_certificate.ts";
 import type { TargetNode } from "./target_authorities.ts";
 
 /** Returns a function that checks whether the holder of a client certificate still connects to a node. */

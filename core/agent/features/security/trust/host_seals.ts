@@ -1,5 +1,4 @@
 import type { JsonObject } from "../../../../base/mod.ts";
-import type { Random } from "../../../../ports/mod.ts";
 import { fingerprintOf, openSealed, seal, type Sealed } from "../../../../trust/mod.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import type { HostTrust } from "./host_trust.ts";
@@ -29,12 +28,10 @@ export function reachOf(
 export class HostSeals {
   readonly #context: AgentContext;
   readonly #trust: HostTrust;
-  readonly #random: Random;
 
-  constructor(context: AgentContext, trust: HostTrust, random: Random) {
+  constructor(context: AgentContext, trust: HostTrust) {
     this.#context = context;
     this.#trust = trust;
-    this.#random = random;
   }
 
   /** Encrypts a value for all hosts, or for the hosts in `only`. The ciphertext is bound to `name`. */
@@ -44,7 +41,7 @@ export class HostSeals {
       name,
       authority: this.#trust,
       certificates: certificates.map(({ certificate }) => certificate),
-      random: this.#random,
+      random: this.#context.random,
       nowMs: this.#context.clock.nowMs(),
     });
     const to = Object.fromEntries(certificates.map((each) => [each.host, each.fingerprint]));

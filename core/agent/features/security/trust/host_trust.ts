@@ -21,25 +21,25 @@ import {
   type SealKey,
 } from "../../../../trust/mod.ts";
 import { Mutex } from "../../../runtime/controllers/mutex.ts";
-import { type Authorities, readAuthorities, writeAuthorities } from "./authority_files.ts";
 import {
+  type Authorities,
+  beforeOf,
+  directoryOf,
   issueOwn,
   type OwnParts,
   ownPartsOf,
   parseOwn,
   parseSealKey,
   pemOf,
-  splitPem,
-} from "./own_certificate.ts";
-import {
-  beforeOf,
-  directoryOf,
   putBack,
+  readAuthorities,
   readFile,
   removeDirectory,
   replaceFile,
+  splitPem,
   statOf,
   type TrustOwner,
+  writeAuthorities,
 } from "./trust_files.ts";
 
 export interface TrustPorts {
@@ -87,7 +87,8 @@ export class HostTrust {
   readonly #owner: TrustOwner;
   readonly #listeners = new Set<() => void>();
   #parts: Parts;
-  #refusal: Problem | undefined;
+  /** Set if other hosts last rejected this host's certificate, because the host was removed from the cluster. */
+  refusal: Problem | undefined;
   /** The files that were missing or damaged when the credentials were loaded. */
   readonly #lost: readonly string[];
   /** Serializes changes, so that each change is decided on the result of the previous change. */
@@ -256,17 +257,6 @@ export class HostTrust {
     return this.#parts.ring;
   }
 
-  /**
-   * The problem that other hosts last reported about this host's certificate: the host was removed from the cluster.
-   */
-  get refusal(): Problem | undefined {
-    return this.#refusal;
-  }
-
-  refused(refusal: Problem | undefined): void {
-    this.#refusal = refusal;
-  }
-
   /** Returns how much of the host certificate's lifetime is left. */
   renewal(): Renewal {
     return renewalOf(this.#parts.facts, this.#ports.clock.nowMs());
@@ -283,20 +273,19 @@ export class HostTrust {
    * it lacks the host's address. Returns whether the certificate was renewed.
    */
   renewWhereDue(): Promise<boolean> {
-    return this.#mutex.run(() => this.#renewWhereDue());
-  }
-
-  async #renewWhereDue(): Promise<boolean> {
-    const { authority, ring } = this;
-    const { names, notBeforeMs } = this.#parts.facts;
-    const nowMs = this.#ports.clock.nowMs();
-    const isOurs = names.includes(canonicalName(this.#owner.address));
-    const isAhead = notBeforeMs > issueTimeMs("host", this.#owner.host, ring.revoked ?? [], nowMs);
-    if (this.renewal().state === "fresh" && isOurs && !isAhead) return false;
-    const own = await issueOwn(authority, this.#owner, ring, nowMs);
-    await this.#replace("host.pem", pemOf(own));
-    this.#change({ ...own, facts: readCertificate(own.certificate) });
-    return true;
+    return this.#mutex.run(async () => {
+      const { authority, ring } = this;
+      const { names, notBeforeMs } = this.#parts.facts;
+      const nowMs = this.#ports.clock.nowMs();
+      const isOurs = names.includes(canonicalName(this.#owner.address));
+      const isAhead =
+        notBeforeMs > issueTimeMs("host", this.#owner.host, ring.revoked ?? [], nowMs);
+      if (this.renewal().state === "fresh" && isOurs && !isAhead) return false;
+      const own = await issueOwn(authority, this.#owner, ring, nowMs);
+      await this.#replace("host.pem", pemOf(own));
+      this.#change(ownPartsOf(own));
+      return true;
+    });
   }
 
   /**

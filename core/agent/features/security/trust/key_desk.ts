@@ -1,5 +1,4 @@
 import { assert, fail, type Problem, problem, ProblemError } from "../../../../base/mod.ts";
-import type { Random } from "../../../../ports/mod.ts";
 import {
   addKey,
   formatRing,
@@ -36,11 +35,8 @@ interface HostRing {
 }
 
 /** Selects the hosts to contact: `hosts` (by default all other hosts), except for `without`. */
-interface Asked extends Without {
+interface Asked {
   readonly hosts?: readonly OtherHost[];
-}
-
-interface Without {
   readonly without?: string;
 }
 
@@ -48,12 +44,10 @@ interface Without {
 export class KeyDesk {
   readonly #context: AgentContext;
   readonly #trust: HostTrust;
-  readonly #random: Random;
 
-  constructor(context: AgentContext, trust: HostTrust, random: Random) {
+  constructor(context: AgentContext, trust: HostTrust) {
     this.#context = context;
     this.#trust = trust;
-    this.#random = random;
   }
 
   async view(): Promise<KeysView> {
@@ -83,7 +77,7 @@ export class KeyDesk {
    * Rotates the gossip key in three stages: add the new key, use it, remove the old key. Every live host must confirm
    * each stage, or the call throws and a later call resumes. Dead hosts fetch the keys when they return.
    */
-  async rotate({ without }: Without = {}): Promise<KeysView> {
+  async rotate({ without }: Pick<Asked, "without"> = {}): Promise<KeysView> {
     await this.#learn({ without });
     let isBegun = rotationOf(this.#trust.ring) !== "none";
     for (let rings = 0; rings < ringsMax; rings++) {
@@ -93,7 +87,7 @@ export class KeyDesk {
       if (stage === "none" && isBegun) return await this.view();
       isBegun = true;
       const next = stage === "none"
-        ? addKey(ring, this.#random)
+        ? addKey(ring, this.#context.random)
         : stage === "added"
         ? useNewKey(ring)
         : removeOldKeys(ring);
@@ -135,7 +129,7 @@ export class KeyDesk {
   /** Adopts the newest key ring of a few random hosts, to catch up with changes that this host has missed. */
   async learn(): Promise<void> {
     const hosts = await otherHosts(this.#context);
-    const drawn = hosts.map((host) => ({ host, order: this.#random.next() }))
+    const drawn = hosts.map((host) => ({ host, order: this.#context.random.next() }))
       .sort((a, b) => a.order - b.order).slice(0, learntFromMax);
     await this.#learn({ hosts: drawn.map(({ host }) => host) });
   }
@@ -147,7 +141,7 @@ export class KeyDesk {
     const refusal = answers.map(({ problem }) => problem)
       .find((problem) => problem?.code === "TRUST_CERTIFICATE_REVOKED");
     // A refusal outweighs a success, because another removed host may still accept this host.
-    if (refusal || answers.some(({ ring }) => ring)) this.#trust.refused(refusal);
+    if (refusal || answers.some(({ ring }) => ring)) this.#trust.refusal = refusal;
     await this.#trust.takeRing(newest);
   }
 

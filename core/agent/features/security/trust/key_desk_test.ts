@@ -112,6 +112,7 @@ class Hosts {
     const nowMs = (id: string) => Date.now() + (this.aheadMs.get(id) ?? 0);
     const context = {
       host,
+      random,
       clock: { nowMs: () => nowMs(host) },
       store: {
         hosts: () => Promise.resolve(names),
@@ -126,7 +127,7 @@ class Hosts {
         }),
       },
     };
-    return new KeyDesk(context as unknown as AgentContext, this.#trusts.get(host)!, random);
+    return new KeyDesk(context as unknown as AgentContext, this.#trusts.get(host)!);
   }
 
   async #ask(id: string, question: (trust: HostTrust) => Promise<KeyRing>): Promise<string> {

@@ -1,4 +1,4 @@
-import { assert, problem, ProblemError } from "../../../../base/mod.ts";
+import { assert, fail } from "../../../../base/mod.ts";
 import type { Files, Processes } from "../../../../ports/mod.ts";
 import { findUser, type HostUser } from "../../../runtime/context/find_user.ts";
 import { letOthersPass } from "../../../runtime/context/let_others_pass.ts";
@@ -33,11 +33,11 @@ export class ReaderFiles {
     if (user === undefined) return undefined;
     const found = await findUser(this.#processes, user);
     if (found) return found;
-    throw new ProblemError(problem("TRUST_SECRET_INVALID", {
+    fail("TRUST_SECRET_INVALID", {
       what: `Cannot give a secret to user "${user}"`,
       why: "There is no such user on this host",
       fix: "Create the user (useradd), or run the process as another",
-    }));
+    });
   }
 
   /**

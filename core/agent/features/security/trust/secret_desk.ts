@@ -6,7 +6,6 @@ import {
   nearest,
   ProblemError,
 } from "../../../../base/mod.ts";
-import type { Random } from "../../../../ports/mod.ts";
 import {
   changeDocument,
   isConflict,
@@ -25,9 +24,9 @@ export class SecretDesk {
   readonly #context: AgentContext;
   readonly #seals: HostSeals;
 
-  constructor(context: AgentContext, trust: HostTrust, random: Random) {
+  constructor(context: AgentContext, trust: HostTrust) {
     this.#context = context;
-    this.#seals = new HostSeals(context, trust, random);
+    this.#seals = new HostSeals(context, trust);
   }
 
   async set(ref: SecretRef, { base64, only }: SecretRequest, by: string): Promise<SecretView> {

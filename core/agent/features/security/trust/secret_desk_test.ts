@@ -23,9 +23,9 @@ async function withDesk(
     const owner = { own, cluster: "c1", host: "alpha", address: "10.0.0.1" };
     const trust = await HostTrust.seed(ports, owner);
     const logger = new RecordingLogger();
-    const context = { store, clock: systemClock, logger, host: "alpha" } as unknown as AgentContext;
+    const context = { ...ports, store, logger, host: "alpha" } as unknown as AgentContext;
     await publishKey(store, trust, "alpha");
-    await test({ desk: new SecretDesk(context, trust, systemRandom), store, trust, logger });
+    await test({ desk: new SecretDesk(context, trust), store, trust, logger });
   } finally {
     await Deno.remove(own, { recursive: true });
   }

@@ -50,10 +50,6 @@ export class SecretFiles {
     return problems;
   }
 
-  open(ref: { readonly namespace: string; readonly name: string }): Promise<Uint8Array> {
-    return this.#options.open({ namespace: ref.namespace, name: ref.name });
-  }
-
   /** Removes an item's secret files, if it has any. */
   async remove(item: string): Promise<void> {
     const { files, runtime } = this.#options;

@@ -7,7 +7,6 @@ import {
   sameJson,
   type ServiceRef,
 } from "../../../../base/mod.ts";
-import type { Random } from "../../../../ports/mod.ts";
 import {
   changeDocument,
   isConflict,
@@ -52,17 +51,15 @@ const settledMs = 2 * 60_000;
 export class TargetAuthorities {
   readonly #context: AgentContext;
   readonly #seals: HostSeals;
-  readonly #random: Random;
   readonly #open = new LruCache<Authority>({ entriesMax: openMax });
-  readonly #gone: GoneAuthorities;
+  /** The monotonic time since which each service with a CA has been missing. */
+  #missing: ReadonlyMap<string, number> = new Map();
   /** The hosts' keys at the last scan, since when they are unchanged, and the time of the scan (both monotonic). */
   #looked: { readonly keys: HostKeys; readonly sinceMs: number; readonly atMs: number } | undefined;
 
-  constructor(context: AgentContext, trust: HostTrust, random: Random) {
+  constructor(context: AgentContext, trust: HostTrust) {
     this.#context = context;
-    this.#random = random;
-    this.#seals = new HostSeals(context, trust, random);
-    this.#gone = new GoneAuthorities(context);
+    this.#seals = new HostSeals(context, trust);
   }
 
   /** Returns a node's CA. Creates the CA if it is missing or no host can decrypt its key. */
@@ -99,7 +96,7 @@ export class TargetAuthorities {
     const sinceMs = looked && sameJson(looked.keys, keys) ? looked.sinceMs : atMs;
     if (looked && atMs - sinceMs >= settledMs && atMs - looked.atMs < againMs) return;
     this.#looked = { keys, sinceMs, atMs };
-    for (const ref of await this.#gone.forget(refs)) {
+    for (const ref of await this.#removeOrphans(refs)) {
       const nodes = (await store.trusted(ref).listed())?.spec.nodes ?? {};
       for (const [node, spec] of Object.entries(nodes)) {
         if (reachOf(spec, keys) !== "some") continue;
@@ -113,6 +110,34 @@ export class TargetAuthorities {
         }
       }
     }
+  }
+
+  /**
+   * Removes CAs that a crash or an older agent has left behind when their service was deleted, because a later service
+   * with the same name would trust the old clients. Returns the remaining services.
+   */
+  async #removeOrphans(refs: readonly ServiceRef[]): Promise<readonly ServiceRef[]> {
+    const { clock, store } = this.#context;
+    const there = new Set((await store.services()).map(formatServiceRef));
+    const nowMs = clock.monotonicMs();
+    const since = new Map<string, number>();
+    const left: ServiceRef[] = [];
+    for (const ref of refs) {
+      const name = formatServiceRef(ref);
+      if (there.has(name)) {
+        left.push(ref);
+        continue;
+      }
+      const sinceMs = this.#missing.get(name) ?? nowMs;
+      const isGone = nowMs - sinceMs >= goneMs && await store.asked(ref).newest() === undefined;
+      if (isGone) await store.removeTrusted(ref);
+      else {
+        since.set(name, sinceMs);
+        left.push(ref);
+      }
+    }
+    this.#missing = since;
+    return left;
   }
 
   async #reseal(target: TargetNode): Promise<void> {
@@ -160,7 +185,7 @@ export class TargetAuthorities {
         return await changeDocument(store.trusted(target), decide);
       } catch (error) {
         if (!isConflict(error) || round >= roundsMax) throw error;
-        await clock.sleep(this.#random.next() * pauseMsMax);
+        await clock.sleep(this.#context.random.next() * pauseMsMax);
       }
     }
   }
@@ -215,43 +240,4 @@ function gone(target: TargetNode): Problem {
     why: `Service "${formatServiceRef(target)}" was deleted meanwhile`,
     fix: "Deploy that service again",
   });
-}
-
-/**
- * Garbage collection of CAs that a crash or an older agent has left behind when their service was deleted. A later
- * service with the same name would otherwise trust the old clients.
- */
-class GoneAuthorities {
-  readonly #context: Pick<AgentContext, "clock" | "store">;
-  /** The monotonic time since which each service with a CA has been missing. */
-  #missing: ReadonlyMap<string, number> = new Map();
-
-  constructor(context: Pick<AgentContext, "clock" | "store">) {
-    this.#context = context;
-  }
-
-  /** Removes the CAs of deleted services, and returns the remaining services. */
-  async forget(refs: readonly ServiceRef[]): Promise<readonly ServiceRef[]> {
-    const { clock, store } = this.#context;
-    const there = new Set((await store.services()).map(formatServiceRef));
-    const nowMs = clock.monotonicMs();
-    const since = new Map<string, number>();
-    const left: ServiceRef[] = [];
-    for (const ref of refs) {
-      const name = formatServiceRef(ref);
-      if (there.has(name)) {
-        left.push(ref);
-        continue;
-      }
-      const sinceMs = this.#missing.get(name) ?? nowMs;
-      const isGone = nowMs - sinceMs >= goneMs && await store.asked(ref).newest() === undefined;
-      if (isGone) await store.removeTrusted(ref);
-      else {
-        since.set(name, sinceMs);
-        left.push(ref);
-      }
-    }
-    this.#missing = since;
-    return left;
-  }
 }

@@ -17,12 +17,12 @@ Deno.test("hosts that start concurrently agree on one CA, and all their client c
     const trust = await HostTrust.seed(ports, owner);
     await store.host("alpha").write({ id: "alpha" } as never);
     await store.sealOf("alpha").write({ certificate: trust.sealKey.certificate });
-    const context = { store, clock: systemClock, logger: new RecordingLogger(), host: "alpha" };
+    const context = { ...ports, store, logger: new RecordingLogger(), host: "alpha" };
     const target = { namespace: "default", service: "shop", node: "db" };
     const until = new Date(systemClock.nowMs() + 60_000).toISOString();
     const hosts = Array.from({ length: 24 }, (_, index) => `host-${index}`);
     const certificates = await Promise.all(hosts.map(async (host) => {
-      const authorities = new TargetAuthorities(context as never, trust, systemRandom);
+      const authorities = new TargetAuthorities(context as never, trust);
       const { authority } = await authorities.of(target);
       const issued = { service: "shop", connection: "web-0.connection.0", host, until };
       await authorities.note(target, { [host]: issued });

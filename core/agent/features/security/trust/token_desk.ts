@@ -1,5 +1,4 @@
 import { fail } from "../../../../base/mod.ts";
-import type { Random } from "../../../../ports/mod.ts";
 import { changeDocument, type TokenSpec } from "../../../../store/mod.ts";
 import {
   checkTokenUse,
@@ -24,18 +23,16 @@ const forgottenAtOnceMax = 100;
 export class TokenDesk {
   readonly #context: AgentContext;
   readonly #trust: HostTrust;
-  readonly #random: Random;
   #forgotMs = -Infinity;
 
-  constructor(context: AgentContext, trust: HostTrust, random: Random) {
+  constructor(context: AgentContext, trust: HostTrust) {
     this.#context = context;
     this.#trust = trust;
-    this.#random = random;
   }
 
   async create({ ttlMs, isSingleUse }: TokenOptions, by: string): Promise<TokenAnswer> {
     const { store, clock, cluster, options } = this.#context;
-    const { id, secret } = newSecret(this.#random);
+    const { id, secret } = newSecret(this.#context.random);
     const nowMs = clock.nowMs();
     const record: TokenSpec = {
       id,
@@ -75,7 +72,7 @@ export class TokenDesk {
     const { store, clock } = this.#context;
     const known = await store.tokens();
     const nowMs = clock.nowMs();
-    const record = await this.#change(id, (before) => {
+    const written = await changeDocument(store.token(id), (before) => {
       if (before !== undefined) {
         const { revokedMs = nowMs } = before;
         return Promise.resolve({ ...before, isRevoked: true, revokedMs });
@@ -87,7 +84,7 @@ export class TokenDesk {
         fix: "See them: khutulun cluster token list",
       });
     });
-    return viewOf(record, nowMs);
+    return viewOf(written!.spec, nowMs);
   }
 
   /** Throws unless the token is usable. Called first, so that an unauthenticated caller learns nothing else. */
@@ -100,7 +97,10 @@ export class TokenDesk {
   /** Redeems a token. If hosts join concurrently with a single-use token, only one of them succeeds. */
   async use(id: string, secret: string, host: string): Promise<void> {
     const nowMs = this.#context.clock.nowMs();
-    await this.#change(id, (before) => checkTokenUse(before, { secret, host, nowMs }));
+    await changeDocument(
+      this.#context.store.token(id),
+      (before) => checkTokenUse(before, { secret, host, nowMs }),
+    );
   }
 
   /** Deletes tokens that have been unusable for a month. The first live host does this; a second host is harmless. */
@@ -121,13 +121,6 @@ export class TokenDesk {
     if (old.length > 0) {
       logger.log("info", "Old join tokens were forgotten", { tokens: old.join() });
     }
-  }
-
-  async #change(
-    id: string,
-    decide: (before: TokenSpec | undefined) => Promise<TokenSpec>,
-  ): Promise<TokenSpec> {
-    return (await changeDocument(this.#context.store.token(id), decide))!.spec;
   }
 }
 

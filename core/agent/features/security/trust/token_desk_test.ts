@@ -38,7 +38,7 @@ class Hosts {
       const context = { store, clock, host, membership, logger: hosts.logger };
       desks.set(
         host,
-        new TokenDesk(context as unknown as AgentContext, undefined as never, undefined as never),
+        new TokenDesk(context as unknown as AgentContext, undefined as never),
       );
     }
     return hosts;

@@ -1,5 +1,4 @@
 import { fail, type Problem, ProblemError, toProblem } from "../../../../base/mod.ts";
-import type { Random } from "../../../../ports/mod.ts";
 import type { AuditEntry, SecretRef } from "../../../../store/mod.ts";
 import {
   certificateValidityMs,
@@ -10,12 +9,21 @@ import {
   issueTimeMs,
   openRequest,
   parseRing,
+  ringKeys,
 } from "../../../../trust/mod.ts";
+import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import type { Asking } from "../../../runtime/context/progress.ts";
+import {
+  type Controller,
+  type ControllerTrigger,
+  onStart,
+} from "../../../runtime/controllers/controller.ts";
+import type { Membership } from "../../../runtime/members/membership.ts";
 import { liveEndpoints, type OtherHost, otherHosts } from "../../../runtime/members/other_hosts.ts";
 import { refuseOlderHost } from "../../../services/packages/built_in.ts";
 import type { ServicesContext } from "../../../services/services_context.ts";
 import { usersOfSecret } from "../../../services/state/secrets_read.ts";
+import { reconcileOnAllHosts } from "../reconcile_on_all_hosts.ts";
 import { AuditTrail } from "./audit_trail.ts";
 import { AuthorityDesk } from "./authority_desk.ts";
 import { HostSeals } from "./host_seals.ts";
@@ -31,12 +39,8 @@ import type {
   ContextRequest,
   JoinAnswer,
   JoinRequest,
-  KeysView,
   SecretRequest,
   SecretView,
-  TokenAnswer,
-  TokenOptions,
-  TokenView,
 } from "./views.ts";
 
 /** The handlers that need the host's credentials. */
@@ -45,6 +49,7 @@ interface Desks {
   readonly tokens: TokenDesk;
   readonly keys: KeyDesk;
   readonly rotation: AuthorityDesk;
+  readonly seals: HostSeals;
   readonly secrets: SecretDesk;
   readonly authorities: TargetAuthorities;
 }
@@ -54,26 +59,22 @@ export class TrustDesk {
   readonly #context: ServicesContext;
   readonly #audit: AuditTrail;
   readonly #desks: Desks | undefined;
-  readonly #random: Random;
-  readonly #onLeft: () => void;
 
   constructor(
     context: ServicesContext,
     trust: HostTrust | undefined,
-    random: Random,
-    onLeft: () => void,
   ) {
     this.#context = context;
     this.#audit = new AuditTrail(context);
-    this.#random = random;
-    this.#onLeft = onLeft;
+
     this.#desks = trust && {
       trust,
-      tokens: new TokenDesk(context, trust, random),
-      keys: new KeyDesk(context, trust, random),
+      tokens: new TokenDesk(context, trust),
+      keys: new KeyDesk(context, trust),
       rotation: new AuthorityDesk(context, trust),
-      secrets: new SecretDesk(context, trust, random),
-      authorities: new TargetAuthorities(context, trust, random),
+      seals: new HostSeals(context, trust),
+      secrets: new SecretDesk(context, trust),
+      authorities: new TargetAuthorities(context, trust),
     };
   }
 
@@ -82,7 +83,7 @@ export class TrustDesk {
   }
 
   async join(request: JoinRequest): Promise<JoinAnswer> {
-    const { trust, tokens } = this.#need();
+    const { trust, tokens } = this.require();
     const { host, clock, cluster, stateFiles, options } = this.#context;
     await tokens.check(request.token, request.secret, request.host);
     checkClock(
@@ -161,42 +162,18 @@ export class TrustDesk {
     await membership.leave();
     await own.agent.remove();
     await HostTrust.remove(files, options);
-    this.#onLeft();
-  }
-
-  createToken(options: TokenOptions, by: string): Promise<TokenAnswer> {
-    return this.#need().tokens.create(options, by);
-  }
-
-  tokens(): Promise<TokenView[]> {
-    return this.#need().tokens.list();
-  }
-
-  revokeToken(id: string): Promise<TokenView> {
-    return this.#need().tokens.revoke(id);
-  }
-
-  keys(): Promise<KeysView> {
-    return this.#need().keys.view();
-  }
-
-  rotateKeys(): Promise<KeysView> {
-    return this.#need().keys.rotate();
+    this.#context.shutdown.abort();
   }
 
   async rotateAuthority(): Promise<AuthorityView> {
-    const { keys, rotation } = this.#need();
+    const { keys, rotation } = this.require();
     const view = await rotation.rotate();
     await keys.rotate();
     return view;
   }
 
-  takeAuthority(pem: { readonly certificate: string; readonly privateKey: string }): Promise<void> {
-    return this.#need().rotation.take(pem);
-  }
-
   async createContext({ request, ttlMs }: ContextRequest): Promise<ContextAnswer> {
-    const { trust } = this.#need();
+    const { trust } = this.require();
     const { clock, cluster } = this.#context;
     const { authority, ring } = trust;
     const { name, role } = (await openRequest(request)).subject;
@@ -220,10 +197,6 @@ export class TrustDesk {
     };
   }
 
-  revokeContext(name: string): Promise<KeysView> {
-    return this.#need().keys.revoke("admin", name);
-  }
-
   /**
    * Locks a removed host out: revokes its certificates and rotates the gossip key. Returns the problem if that fails.
    */
@@ -241,7 +214,7 @@ export class TrustDesk {
   }
 
   async setSecret(ref: SecretRef, request: SecretRequest, by: string): Promise<SecretView> {
-    const set = await this.#need().secrets.set(ref, request, by);
+    const set = await this.require().secrets.set(ref, request, by);
     await this.#tellReaders(ref).catch((error) => {
       const { what, why } = toProblem(error, "tell hosts of a secret");
       this.#context.logger.log("warning", what, { why });
@@ -251,53 +224,25 @@ export class TrustDesk {
 
   /** Reconciles the services that read a secret, so that the new value is in place before their next start. */
   async #tellReaders(secret: SecretRef): Promise<void> {
-    const { bus, membership, store } = this.#context;
-    for (const ref of await usersOfSecret(secret, store)) {
-      const generation = (await store.graph(ref).listed())?.generation;
-      if (generation === undefined) continue;
-      bus.requestReconcile(ref, "secret");
-      membership.hint({ ref, generation });
+    for (const ref of await usersOfSecret(secret, this.#context.store)) {
+      await reconcileOnAllHosts(this.#context, ref, "secret");
     }
-  }
-
-  secrets(namespace?: string): Promise<SecretView[]> {
-    return this.#need().secrets.list(namespace);
-  }
-
-  async revealSecret(ref: SecretRef): Promise<{ readonly base64: string }> {
-    return { base64: (await this.#need().secrets.open(ref)).value.toBase64() };
-  }
-
-  removeSecret(ref: SecretRef): Promise<void> {
-    return this.#need().secrets.remove(ref);
   }
 
   audit(entry: Omit<AuditEntry, "at" | "host">): Promise<void> {
     return this.#audit.note(entry);
   }
 
-  audited(limit: number): Promise<AuditEntry[]> {
-    return this.#audit.read(limit);
-  }
-
   /** Returns the serialized key ring, after adopting `offered` if that ring is newer. */
   async ring(offered?: string): Promise<string> {
-    const { trust } = this.#need();
+    const { trust } = this.require();
     return formatRing(
       offered === undefined ? trust.ring : await trust.takeRing(parseRing(offered)),
     );
   }
 
-  get authorities(): TargetAuthorities {
-    return this.#need().authorities;
-  }
-
-  seals(): HostSeals {
-    return new HostSeals(this.#context, this.#need().trust, this.#random);
-  }
-
   async openSecret(ref: SecretRef): Promise<Uint8Array> {
-    return (await this.#need().secrets.open(ref)).value;
+    return (await this.require().secrets.open(ref)).value;
   }
 
   /** Periodic maintenance: renews the host's certificate, syncs the key ring, and re-encrypts secrets for new hosts. */
@@ -328,10 +273,11 @@ export class TrustDesk {
   /** A single host that has lost its gossip keys has no peer to fetch them from, so it creates new keys. */
   async #makeRingWhereAlone(trust: HostTrust): Promise<void> {
     if (!isLostRing(trust.ring) || (await this.#context.store.hosts()).length > 1) return;
-    await trust.takeRing(createRing(this.#random));
+    await trust.takeRing(createRing(this.#context.random));
   }
 
-  #need(): Desks {
+  /** Returns the handlers that need credentials. Throws if the host has no credentials. */
+  require(): Desks {
     return this.#desks ?? fail("TRUST_MATERIAL_MISSING", {
       what: "Cannot do that: the agent has no certificate of its cluster",
       why: "It was started without one",
@@ -340,4 +286,46 @@ export class TrustDesk {
         "the cluster's authority can renew, and tells how to restore the rest, or how to join again",
     });
   }
+}
+
+const intervalMs = 60_000;
+/** A host that has just joined or returned needs secrets and keys soon, so maintenance runs more often after a membership change. */
+const fastIntervalMs = 2_000;
+const fastPeriodMs = 30_000;
+
+/** Renews the host's certificate, learns new gossip keys, and seals secrets and keys for new hosts. */
+export function trustController(
+  { clock, logger, membership }: AgentContext,
+  maintain: () => Promise<void>,
+): Controller {
+  let fastUntilMs = -Infinity;
+  const onChange: ControllerTrigger = (enqueue) =>
+    membership.onChange(() => {
+      if (clock.monotonicMs() >= fastUntilMs) enqueue();
+      fastUntilMs = clock.monotonicMs() + fastPeriodMs;
+    });
+  return {
+    name: "trust",
+    action: "maintain certificates, keys and secrets",
+    triggers: [onStart, onChange],
+    async reconcile() {
+      await maintain().catch((error) => {
+        logger.log("warning", "Certificates, keys or secrets could not be kept up", {
+          error: String(error),
+        });
+      });
+      return { ms: clock.monotonicMs() < fastUntilMs ? fastIntervalMs : intervalMs };
+    },
+  };
+}
+
+/** Updates the keys of the running gossip if the host's key ring changes. Returns the function that unsubscribes. */
+export function followRing(trust: HostTrust, membership: Pick<Membership, "setKeys">): () => void {
+  let before = formatRing(trust.ring);
+  return trust.onChange(() => {
+    const after = formatRing(trust.ring);
+    if (after === before) return;
+    before = after;
+    membership.setKeys(ringKeys(trust.ring));
+  });
 }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { MemoryState } from "../../../../../tests/support/simulation/memory_store.ts";
 import { modelPackages } from "../../../../../tests/support/plugins/model_plugins.ts";
+import { MemoryState } from "../../../../../tests/support/simulation/memory_store.ts";
 import { SimulatedHost } from "../../../../../tests/support/simulation/simulated_host.ts";
 import type { ProblemError } from "../../../../base/mod.ts";
 import { LocalFiles, systemClock, systemRandom } from "../../../../platform/mod.ts";
@@ -37,11 +37,12 @@ Deno.test("join() refuses a host that lacks a registered plugin's contract, with
     );
     const context = {
       ...{ store, host: "alpha", clock: systemClock, stateFiles: options.files },
+      random: systemRandom,
       catalog: new PluginCatalog(store),
       cluster: await store.cluster(),
       options: { state: options.root },
     } as unknown as ServicesContext;
-    const desk = new TrustDesk(context, trust, systemRandom, () => {});
+    const desk = new TrustDesk(context, trust);
     const register = (contract: number) => {
       const files = [...modelPackages.get("tcp")!].map(([path, bytes]) => {
         const text = new TextDecoder().decode(bytes).replace(

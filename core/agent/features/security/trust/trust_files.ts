@@ -1,5 +1,20 @@
 import { fail, toProblem } from "../../../../base/mod.ts";
 import { FileError, type Files } from "../../../../ports/mod.ts";
+import {
+  type Authority,
+  type CertificateFacts,
+  clusterServerName,
+  createKeyPair,
+  createRequest,
+  exportKey,
+  hostServerName,
+  importKey,
+  issueTimeMs,
+  type KeyRing,
+  openAuthority,
+  readCertificate,
+  type SealKey,
+} from "../../../../trust/mod.ts";
 
 /** The host that a set of credentials belongs to. */
 export interface TrustOwner {
@@ -26,7 +41,7 @@ export function putBack(owner: Pick<TrustOwner, "own">): string {
     "another host is alive, join again: khutulun cluster token create there, khutulun join TOKEN here";
 }
 
-export function refuseDamaged(owner: Pick<TrustOwner, "own" | "host">, error: unknown): never {
+function refuseDamaged(owner: Pick<TrustOwner, "own" | "host">, error: unknown): never {
   const { what, why } = toProblem(error, "read the authority");
   fail("TRUST_CERTIFICATE_INVALID", {
     what: `Cannot read the authority in "${directoryOf(owner)}": "ca.crt" or "ca.key" is damaged`,
@@ -89,8 +104,101 @@ export async function replaceFile(
   await files.syncDirectory(directory);
 }
 
-export async function removeFile(files: Files, path: string): Promise<void> {
+async function removeFile(files: Files, path: string): Promise<void> {
   await files.remove(path).catch((error) => {
     if (!(error instanceof FileError && error.code === "ENOENT")) throw error;
   });
+}
+
+/** The issuing CA, followed by the CAs that are also accepted during a rotation. */
+export type Authorities = readonly [Authority, ...Authority[]];
+
+/** Holds all CAs during a rotation, and overrides `ca.crt` and `ca.key`, which cannot be replaced atomically. */
+const rotationFile = "authorities.json";
+
+export async function readAuthorities(files: Files, owner: TrustOwner): Promise<Authorities> {
+  const read = (name: string) => readFile(files, `${directoryOf(owner)}/${name}`, owner);
+  const all = await read(rotationFile);
+  const own = { certificate: await read("ca.crt") ?? "", privateKey: await read("ca.key") ?? "" };
+  try {
+    const [first, ...others]: (typeof own)[] = all === undefined ? [own] : JSON.parse(all);
+    const open = (each: typeof own) => openAuthority(each.certificate, each.privateKey);
+    return [await open(first), ...await Promise.all(others.map(open))];
+  } catch (error) {
+    refuseDamaged(owner, error);
+  }
+}
+
+export async function writeAuthorities(
+  files: Files,
+  owner: TrustOwner,
+  all: Authorities,
+): Promise<void> {
+  const directory = directoryOf(owner);
+  const pairs = all.map(({ certificate, privateKey }) => ({ certificate, privateKey }));
+  await replaceFile(files, directory, rotationFile, JSON.stringify(pairs));
+  await replaceFile(files, directory, "ca.key", all[0].privateKey);
+  await replaceFile(files, directory, "ca.crt", all[0].certificate);
+  if (all.length > 1) return;
+  await removeFile(files, `${directory}/${rotationFile}`);
+  await files.syncDirectory(directory);
+}
+
+/** The content of `host.pem`. */
+export interface OwnParts {
+  readonly certificate: string;
+  readonly privateKey: string;
+  readonly facts: CertificateFacts;
+}
+
+export async function parseOwn(text: string, { host }: TrustOwner): Promise<OwnParts> {
+  const own = ownPartsOf(splitPem(text));
+  await importKey(own.privateKey);
+  if (own.facts.name !== host) throw new Error("It is another host's");
+  return own;
+}
+
+export function ownPartsOf(
+  own: { readonly certificate: string; readonly privateKey: string },
+): OwnParts {
+  return { ...own, facts: readCertificate(own.certificate) };
+}
+
+export function parseSealKey(text: string, { host }: TrustOwner): SealKey {
+  const { certificate, privateKey } = JSON.parse(text) as SealKey;
+  if (readCertificate(certificate).name !== host) throw new Error("It is another host's");
+  JSON.parse(privateKey);
+  return { certificate, privateKey };
+}
+
+export async function issueOwn(
+  authority: Authority,
+  owner: TrustOwner,
+  { revoked = [] }: KeyRing,
+  nowMs: number,
+) {
+  const { cluster, host, address } = owner;
+  const pair = await createKeyPair();
+  const names = [clusterServerName(cluster), hostServerName(cluster, host), address];
+  const request = await createRequest(pair, { role: "host", name: host });
+  return {
+    // Date the certificate after any revocation, so that a removed host can rejoin.
+    certificate: await authority.issue(request, {
+      nowMs: issueTimeMs("host", host, revoked, nowMs),
+      names,
+    }),
+    privateKey: await exportKey(pair.privateKey),
+  };
+}
+
+export function pemOf(own: { readonly certificate: string; readonly privateKey: string }): string {
+  return `${own.certificate.trim()}\n${own.privateKey}`;
+}
+
+export function splitPem(
+  text: string,
+): { readonly certificate: string; readonly privateKey: string } {
+  const found = text.indexOf("-----BEGIN PRIVATE KEY-----");
+  const at = found < 0 ? text.length : found;
+  return { certificate: text.slice(0, at), privateKey: text.slice(at) };
 }

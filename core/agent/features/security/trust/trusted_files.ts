@@ -9,15 +9,17 @@ import {
 } from "../../../../ports/mod.ts";
 import { sha256 } from "../../../../store/mod.ts";
 import type { CertificateNeed, TrustedNeeds } from "../../../services/state/trusted_ends.ts";
-import { type EndCertificate, formatEnd, isOfUse, renewalTimeMs } from "./end_certificate.ts";
 import {
+  type EndCertificate,
   type FindHolding,
   findRefused,
+  formatEnd,
   formatRefused,
   type InstanceEnd,
+  isOfUse,
   issueEnds,
-  type IssuerParts,
-} from "./issue_ends.ts";
+  renewalTimeMs,
+} from "./end_certificate.ts";
 import type { ReaderFiles } from "./reader_files.ts";
 import type { TargetAuthorities, TargetNode } from "./target_authorities.ts";
 import { type EndFolder, TrustedFolders } from "./trusted_folders.ts";
@@ -161,9 +163,8 @@ export class TrustedFiles {
     for (const group of Map.groupBy(seen, ({ authority }) => authority.certificate).values()) {
       const missing = group.filter(({ isFresh }) => !isFresh);
       await attempt(missing.map(({ item }) => item), async () => {
-        for (const [each, certificate] of await issueEnds(this.#issuer(), missing)) {
-          made.set(each, certificate);
-        }
+        const issuer = { ...this.#options, authorities: this.#options.authorities() };
+        for (const [each, issued] of await issueEnds(issuer, missing)) made.set(each, issued);
       });
     }
     for (const [item, look] of looks) {
@@ -207,10 +208,6 @@ export class TrustedFiles {
   async remove(name: string): Promise<undefined> {
     this.#made.delete(name);
     await this.#folders.remove(name);
-  }
-
-  #issuer(): IssuerParts {
-    return { ...this.#options, authorities: this.#options.authorities() };
   }
 
   async #look(item: Item, { ends, certificates, names }: TrustedNeeds): Promise<Look> {

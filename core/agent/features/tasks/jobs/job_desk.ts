@@ -8,7 +8,6 @@ import {
   partsOfInstanceId,
   scheduleOf,
 } from "../../../../plan/mod.ts";
-import type { Random } from "../../../../ports/mod.ts";
 import {
   changeDocument,
   type JobRequestSpec,
@@ -17,8 +16,7 @@ import {
 } from "../../../../store/mod.ts";
 import { type AgentContext, timeText } from "../../../runtime/context/agent_context.ts";
 import { requireService, type ServiceState } from "../../../services/state/service_state.ts";
-import { runsMax } from "./note_runs.ts";
-import { readJobs, runsOf } from "./read_jobs.ts";
+import { readJobs, runsMax, runsOf } from "./note_runs.ts";
 import type { JobAnswer, JobRunView, JobView } from "./views.ts";
 
 type Jobs = ReadonlyMap<string, Readonly<Record<string, JobSpec>>>;
@@ -32,11 +30,9 @@ const contractNeeded = 2;
 /** Handles API requests for jobs. Requests to run or cancel a job reach the job's host through shared storage. */
 export class JobDesk {
   readonly #context: AgentContext;
-  readonly #random: Random;
 
-  constructor(context: AgentContext, random: Random) {
+  constructor(context: AgentContext) {
     this.#context = context;
-    this.#random = random;
   }
 
   async list(states: readonly ServiceState[]): Promise<JobView[]> {
@@ -71,8 +67,7 @@ export class JobDesk {
         fix: `Wait for its end, or cancel it: khutulun job cancel ${formatServiceRef(ref)} ${id}`,
       });
     }
-    const request = this.#name();
-    await this.#ask(state, { id: request, item: id, by, at: this.#now() });
+    const request = await this.#ask(state, { item: id, by });
     return { job: id, host, request };
   }
 
@@ -89,26 +84,12 @@ export class JobDesk {
       });
     }
     await this.#checkHost(state, instance, `cancel run ${current.number} of ${id}`);
-    await this.#ask(state, {
-      id: this.#name(),
-      item: id,
-      cancel: current.number,
-      by,
-      at: this.#now(),
-    });
+    await this.#ask(state, { item: id, cancel: current.number, by });
     return viewRun(state, instance, current);
   }
 
   #read(ref: ServiceRef): Promise<ServiceState> {
     return requireService(this.#context.store, ref, this.#context.membership);
-  }
-
-  #name(): string {
-    return this.#random.bytes(8).toHex();
-  }
-
-  #now(): string {
-    return timeText(this.#context.clock.nowMs());
   }
 
   /** Returns the run in progress, as last reported by the job's host. */
@@ -148,9 +129,13 @@ export class JobDesk {
     });
   }
 
-  /** Stores a request, drops the completed requests, and notifies the hosts. */
-  async #ask({ ref, graph }: ServiceState, request: JobRequestSpec): Promise<void> {
-    const { bus, membership, store } = this.#context;
+  /** Stores a request, drops the completed requests, and notifies the hosts. Returns the request's id. */
+  async #ask(
+    { ref, graph }: ServiceState,
+    fields: Omit<JobRequestSpec, "id" | "at">,
+  ): Promise<string> {
+    const { bus, clock, membership, random, store } = this.#context;
+    const request = { id: random.bytes(8).toHex(), ...fields, at: timeText(clock.nowMs()) };
     const all = [...(await readJobs(store, ref)).values()].flatMap((jobs) => Object.entries(jobs));
     const isOpen = ({ id, item, cancel }: JobRequestSpec) => {
       const runs = all.filter(([job]) => job === item).flatMap(([, { runs }]) => runs);
@@ -164,6 +149,7 @@ export class JobDesk {
     });
     bus.publish({ kind: "ended", ref });
     membership.hint({ ref, generation: graph!.generation });
+    return request.id;
   }
 
   #view(state: ServiceState, instance: Instance, known: Jobs): JobView {

@@ -1,11 +1,17 @@
 import { type JsonObject, sameJson, type ServiceRef } from "../../../../base/mod.ts";
 import { hostZone, scheduleOf } from "../../../../plan/mod.ts";
 import type { Item } from "../../../../plugin/mod.ts";
-import type { BeginningRun, JobRequestSpec, JobRunSpec, JobSpec } from "../../../../store/mod.ts";
+import {
+  changeDocument,
+  type JobRequestSpec,
+  type JobRunSpec,
+  type JobSpec,
+  type Store,
+} from "../../../../store/mod.ts";
 import { type AgentContext, timeText } from "../../../runtime/context/agent_context.ts";
 import type { BuiltItem, ServiceSnapshot } from "../../../services/items/built_item.ts";
 import { jobVersion } from "./job_version.ts";
-import { nextDueMs, nextRun } from "./next_run.ts";
+import { type JobState, nextDueMs, nextRun, tellJob } from "./next_run.ts";
 import {
   cutOff,
   endEarlier,
@@ -13,11 +19,10 @@ import {
   endUnseen,
   noteRuns,
   type NotingFacts,
+  readJobs,
+  runsOf,
 } from "./note_runs.ts";
-import { readJobs, runsOf } from "./read_jobs.ts";
 import { readJournal, readSeenRun, runsCommand, type SeenRun } from "./seen_runs.ts";
-import { type AskedJob, strikeRequests } from "./strike_requests.ts";
-import { type JobState, tellJob } from "./tell_job.ts";
 
 /** The tolerated clock skew for times that other hosts have recorded. */
 const aheadMsMax = 30_000;
@@ -264,23 +269,15 @@ export class JobKeeper {
       return { ...job, runs };
     }
     if (this.#started.has(id)) return job;
-    const begins = job.begins ?? this.#nextRun(id, job, requests);
-    if (begins === undefined || current !== undefined) return job;
-    this.#orders.set(id, { ...since, run: true });
-    return { ...job, begins };
-  }
-
-  #nextRun(
-    id: string,
-    job: JobSpec,
-    requests: readonly JobRequestSpec[],
-  ): BeginningRun | undefined {
-    return nextRun(job, {
+    const begins = job.begins ?? nextRun(job, {
       nowMs: this.#context.clock.nowMs(),
       elsewhere: this.#elsewhere.get(id) ?? [],
       requests,
       hasTimers: this.#context.options.systemd !== "none",
     });
+    if (begins === undefined || current !== undefined) return job;
+    this.#orders.set(id, { ...since, run: true });
+    return { ...job, begins };
   }
 
   #againMs({ item: { id, want } }: Found, job: JobSpec): number[] {
@@ -316,4 +313,48 @@ function foundJob(
 function withoutFuture(job: JobSpec, nowMs: number): JobSpec {
   const past = (time: string) => Date.parse(time) > nowMs + aheadMsMax ? timeText(nowMs) : time;
   return { ...job, at: past(job.at), ...(job.since !== undefined && { since: past(job.since) }) };
+}
+
+/** A job's record before and after a pass. */
+interface AskedJob {
+  readonly before: JobSpec | undefined;
+  readonly now: JobSpec;
+  /** The job's runs on other hosts. */
+  readonly elsewhere: readonly JobRunSpec[];
+  readonly want: Item["want"];
+}
+
+/** Removes completed job requests, which would otherwise run again once their runs have left the history. */
+async function strikeRequests(
+  store: Pick<Store, "jobRequests">,
+  ref: ServiceRef,
+  requests: readonly JobRequestSpec[],
+  jobs: ReadonlyMap<string, AskedJob>,
+): Promise<void> {
+  const over = new Set(
+    requests.filter((each) => {
+      const job = jobs.get(each.item);
+      return job !== undefined && isOver(each, job);
+    }).map(({ id }) => id),
+  );
+  if (over.size === 0) return;
+  await changeDocument(store.jobRequests(ref), (before) => {
+    const left = before?.requests.filter(({ id }) => !over.has(id)) ?? [];
+    return before && left.length < before.requests.length ? { requests: left } : undefined;
+  });
+}
+
+/** Whether a request is completed or obsolete. Stopping a job discards its pending requests. */
+function isOver(
+  { id, cancel }: JobRequestSpec,
+  { before, now, elsewhere, want }: AskedJob,
+): boolean {
+  if (want === "stopped") return true;
+  if (cancel !== undefined) {
+    return !now.runs.some(({ number, result }) => number === cancel && result === "running");
+  }
+  // After a long agent outage, the requested run may already have left the history.
+  const hasBegun = want === "running" && before?.epoch === now.epoch &&
+    before.begins?.request === id && now.begins === undefined;
+  return hasBegun || [...elsewhere, ...now.runs].some(({ request }) => request === id);
 }

@@ -1,6 +1,10 @@
-import { stableJson } from "../../../../base/mod.ts";
-import { type Value, valueMapToJson, type Vertex } from "../../../../clout/mod.ts";
-import { sha256 } from "../../../../store/mod.ts";
+import { type JsonObject, type ServiceRef, stableJson } from "../../../../base/mod.ts";
+import { type Clout, type Value, valueMapToJson, type Vertex } from "../../../../clout/mod.ts";
+import { type Instance, scheduleOf } from "../../../../plan/mod.ts";
+import { sha256, type Store } from "../../../../store/mod.ts";
+import type { ServiceSnapshot } from "../../../services/items/built_item.ts";
+import { firstRun } from "./next_run.ts";
+import { readJobs, runsOf } from "./note_runs.ts";
 
 /** Properties that control how a job runs, and are therefore not part of its version. */
 const besides = new Set([
@@ -30,4 +34,27 @@ export function jobVersion(
 function isEmpty(value: Value): boolean {
   return value === null || value === false || value instanceof Map && value.size === 0 ||
     Array.isArray(value) && value.length === 0;
+}
+
+/** Returns the job instructions for a printed plan: a `once` job runs if its version has not run yet. */
+export async function plannedJobs(
+  store: Store,
+  ref: ServiceRef,
+  { clout, instances, artifact }: {
+    readonly clout: Clout;
+    readonly instances: readonly Instance[];
+    readonly artifact: ServiceSnapshot["artifact"];
+  },
+): Promise<ReadonlyMap<string, JsonObject>> {
+  const once = instances.filter(({ vertex, want }) =>
+    want === "running" && scheduleOf(clout.vertexes.get(vertex)) === "once"
+  );
+  if (once.length === 0) return new Map();
+  const known = await readJobs(store, ref);
+  return new Map(once.map(({ id, vertex }): [string, JsonObject] => {
+    const version = jobVersion(clout.vertexes.get(vertex)!, (file) => artifact(file)?.digest);
+    const isDone = [...known.values()].some((jobs) => jobs[id]?.done === version);
+    const isOwed = !isDone && firstRun({ version }, runsOf(known, id)) !== undefined;
+    return [id, isOwed ? { run: true } : {}];
+  }));
 }

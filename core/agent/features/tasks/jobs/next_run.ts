@@ -1,4 +1,6 @@
+import { formatServiceRef, type ServiceRef } from "../../../../base/mod.ts";
 import { hasTimes, nextTime, parseCalendar } from "../../../../plan/mod.ts";
+import type { Phase } from "../../../../plugin/mod.ts";
 import type { BeginningRun, JobRequestSpec, JobRunSpec, JobSpec } from "../../../../store/mod.ts";
 import { dueAt, starters } from "./note_runs.ts";
 
@@ -38,7 +40,7 @@ export function nextDueMs({ schedule, since, zone }: JobSpec): number | undefine
 }
 
 /** Whether a run was interrupted because its host went down or its job moved away. */
-export function isCutOff(
+function isCutOff(
   run: JobRunSpec | undefined,
   elsewhere: readonly JobRunSpec[],
 ): run is JobRunSpec {
@@ -60,7 +62,7 @@ function isMadeUp({ due }: JobRunSpec, job: JobSpec, runs: readonly JobRunSpec[]
 }
 
 /** Whether the current version of a `once` job has succeeded on any host, even before a rollback to this version. */
-export function isDone(
+function isDone(
   { done, version }: Pick<JobSpec, "done" | "version">,
   runs: readonly JobRunSpec[],
 ): boolean {
@@ -83,9 +85,65 @@ function dueRun(job: JobSpec, nowMs: number): BeginningRun | undefined {
   return { by: starters.schedule, ...dueAt(job, dueMs, nowMs) };
 }
 
-export function lastOf(runs: readonly JobRunSpec[]): JobRunSpec | undefined {
+function lastOf(runs: readonly JobRunSpec[]): JobRunSpec | undefined {
   return runs.reduce<JobRunSpec | undefined>(
     (last, run) => last === undefined || run.number >= last.number ? run : last,
     undefined,
   );
+}
+
+/** A job's status, derived from its runs. */
+export interface JobState {
+  readonly phase: Phase;
+  readonly why?: string;
+  readonly fix?: string;
+  /** Set while dependent instances are waiting for a run to finish. */
+  readonly busy?: string;
+}
+
+/**
+ * Returns a job's status from its runs on all hosts. A `once` job is ready after a run has succeeded. Any other job is
+ * ready unless its last run has failed.
+ */
+export function tellJob(
+  ref: ServiceRef,
+  id: string,
+  job: JobSpec,
+  runs: readonly JobRunSpec[],
+): JobState {
+  const { schedule, version } = job;
+  if (schedule === "once" && isDone(job, runs)) return { phase: "ready" };
+  const own = runs.filter((run) => run.version === version && run.result !== "canceled");
+  const last = lastOf(schedule === "once" ? runs.filter((run) => run.version === version) : own);
+  const hasFailed = last?.result === "failed";
+  if (schedule !== "once" && !hasFailed) return { phase: "ready" };
+  const isUnderWay = last === undefined || last.result === "running" || job.begins !== undefined;
+  if (isUnderWay && schedule === "once") {
+    const busy = last?.result === "running" && job.begins === undefined
+      ? `Run ${last.number} of it is under way`
+      : "Its run is about to begin";
+    return { phase: "starting", why: busy, busy };
+  }
+  const target = `${formatServiceRef(ref)} ${id}`;
+  return {
+    phase: schedule === "once" ? "failed" : "degraded",
+    why: tellRun(last!),
+    fix: `See its log: khutulun service logs ${target} --run ${last!.number}. To run it again: ` +
+      `khutulun job run ${target}`,
+  };
+}
+
+function tellRun({ number, result, exit, signal, why, canceledBy }: JobRunSpec): string {
+  const run = `Run ${number}`;
+  if (result === "running") return `${run} is under way`;
+  if (result === "succeeded") return `${run} succeeded`;
+  if (result === "canceled") return `${run} was canceled by ${canceledBy}`;
+  if (result === "interrupted") return `${run} was interrupted${why ? `: ${lower(why)}` : ""}`;
+  if (why) return `${run} failed: ${lower(why)}`;
+  if (signal !== undefined) return `${run} was ended by signal ${signal}`;
+  return exit === undefined ? `${run} failed` : `${run} ended with exit code ${exit}`;
+}
+
+function lower(text: string): string {
+  return text[0].toLowerCase() + text.slice(1);
 }

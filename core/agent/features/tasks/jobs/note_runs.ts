@@ -1,6 +1,7 @@
+import type { ServiceRef } from "../../../../base/mod.ts";
 import { countTimes, hasTimes, nextTime, parseCalendar } from "../../../../plan/mod.ts";
 import type { Item } from "../../../../plugin/mod.ts";
-import type { JobRunSpec, JobSpec } from "../../../../store/mod.ts";
+import { type JobRunSpec, type JobSpec, skipDamaged, type Store } from "../../../../store/mod.ts";
 import { timeText } from "../../../runtime/context/agent_context.ts";
 import type { SeenRun } from "./seen_runs.ts";
 
@@ -170,4 +171,27 @@ function withDone(job: JobSpec): JobSpec {
 /** Normalizes a boot id to the journal's format, which has no dashes. */
 export function plain(boot: string): string {
   return boot.replaceAll("-", "");
+}
+
+/** Reads the job records of a service, by host. */
+export async function readJobs(
+  store: Store,
+  ref: ServiceRef,
+): Promise<ReadonlyMap<string, Readonly<Record<string, JobSpec>>>> {
+  const hosts = await store.jobHosts(ref);
+  const specs = await Promise.all(
+    hosts.map((host) => store.jobs(ref, host).read().catch(skipDamaged)),
+  );
+  return new Map(hosts.map((host, at) => [host, specs[at]?.jobs ?? {}]));
+}
+
+/** Returns a job's runs on the selected hosts, ordered by run number. */
+export function runsOf(
+  jobs: ReadonlyMap<string, Readonly<Record<string, JobSpec>>>,
+  id: string,
+  isMeant: (host: string) => boolean = () => true,
+): (JobRunSpec & { readonly host: string })[] {
+  return [...jobs].filter(([host]) => isMeant(host))
+    .flatMap(([host, specs]) => (specs[id]?.runs ?? []).map((run) => ({ ...run, host })))
+    .sort((a, b) => a.number - b.number);
 }

@@ -3,8 +3,7 @@ import type { RunTask } from "../../../../plan/mod.ts";
 import type { TaskResult } from "../../../../store/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import { Mutex } from "../../../runtime/controllers/mutex.ts";
-import type { RunState } from "./run_state.ts";
-import { tellRuns } from "./tell_runs.ts";
+import { type RunState, tellRuns } from "./run_state.ts";
 
 /** The time that a task waits for an unresolved value before it fails. */
 const valueMsMax = 60_000;

@@ -1,4 +1,5 @@
 import {
+  compareStrings,
   fail,
   formatServiceRef,
   type JsonObject,
@@ -6,10 +7,10 @@ import {
   type ServiceRef,
 } from "../../../../base/mod.ts";
 import { hasOperations, type RunStep, tasksOf } from "../../../../plan/mod.ts";
-import type { Random } from "../../../../ports/mod.ts";
 import { changeDocument, isConflict, type RunSpec, type Store } from "../../../../store/mod.ts";
 import { askedNow } from "../../../engine/deploy/write_draft.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
+import type { StatusNotes } from "../../../engine/feature.ts";
 import { type Asking, knownAsker, type Progress } from "../../../runtime/context/progress.ts";
 import { findHost } from "../../../runtime/members/find_host.ts";
 import {
@@ -17,15 +18,12 @@ import {
   requireService,
   type ServiceState,
 } from "../../../services/state/service_state.ts";
-import { followRun } from "./follow_run.ts";
 import { makeSteps } from "./make_run.ts";
 import type { RunChange, RunRequest, RunView } from "./requests.ts";
-import { type RunNotes, runNotes } from "./run_notes.ts";
-import { readRun, RunState } from "./run_state.ts";
+import { followRun, runNotes } from "./run_notes.ts";
+import { readRun, RunState, tellRuns } from "./run_state.ts";
 import { snapshotWithLeft } from "./task_runner.ts";
-import { tellRuns } from "./tell_runs.ts";
 
-const hostsAtOnceMax = 16;
 const idBytes = 4;
 
 /** The maximum number of concurrent reads from shared storage. */
@@ -37,11 +35,9 @@ const runsMax = 500;
 /** Handles API requests for runs of operations and workflows. The instances' hosts execute the tasks. */
 export class RunDesk {
   readonly #context: EngineContext;
-  readonly #random: Random;
 
-  constructor(context: EngineContext, random: Random) {
+  constructor(context: EngineContext) {
     this.#context = context;
-    this.#random = random;
   }
 
   /** Starts a run, and returns its initial state. */
@@ -68,7 +64,7 @@ export class RunDesk {
     };
     if (request.dryRun) return await this.#plan(ref, spec);
     await refuseOlder(store, steps, forgotten);
-    const id = this.#random.bytes(idBytes).toHex();
+    const id = this.#context.random.bytes(idBytes).toHex();
     await this.write(ref, id, spec, request.by);
     return await this.get(ref, id);
   }
@@ -116,11 +112,11 @@ export class RunDesk {
     const ids = await store.runs.list(ref);
     const runs = await mapConcurrently(ids, readsMax, (id) => readRun(store, ref, id));
     return runs.flatMap((run) => run ? [run.view(nameOf)] : [])
-      .sort((a, b) => a.at < b.at ? -1 : a.at > b.at ? 1 : 0);
+      .sort((a, b) => compareStrings(a.at, b.at));
   }
 
   /** Returns the lines that `why` prints about a service's runs. */
-  async notes({ ref, graph }: ServiceState): Promise<RunNotes> {
+  async notes({ ref, graph }: ServiceState): Promise<StatusNotes> {
     if (graph === undefined || !hasOperations(graph.spec.clout)) return { lines: [] };
     const { membership, store } = this.#context;
     const ids = await store.runs.list(ref);
@@ -219,7 +215,7 @@ async function hostNames(
   store: Pick<Store, "host" | "hosts">,
 ): Promise<(host: string) => string> {
   const names = new Map(
-    await mapConcurrently(await store.hosts(), hostsAtOnceMax, async (id) => {
+    await mapConcurrently(await store.hosts(), readsMax, async (id) => {
       const spec = await store.host(id).read().catch(() => undefined);
       return [id, spec?.name ?? id] as const;
     }),

@@ -14,6 +14,8 @@ import type {
   Store,
   TaskResult,
 } from "../../../../store/mod.ts";
+import type { AgentContext } from "../../../runtime/context/agent_context.ts";
+import { runHint } from "../../../runtime/members/hint_text.ts";
 import type { RunTaskView, RunView } from "./requests.ts";
 
 /** A run as read from shared storage: its steps, and the task results of all hosts. */
@@ -138,4 +140,14 @@ export async function readRun(
     ...Object.values(document.spec.moved ?? {}),
   ];
   return new RunState(ref, id, document, await store.runs.resultsOf(ref, id, hosts));
+}
+
+/** Notifies all hosts that a run has changed. The hint names the run, because a listing on NFS may not show the run for a while. */
+export async function tellRuns(
+  { bus, membership, store }: Pick<AgentContext, "bus" | "membership" | "store">,
+  { ref, id }: { readonly ref: ServiceRef; readonly id: string },
+): Promise<void> {
+  const generation = (await store.graph(ref).listed())?.generation ?? 0;
+  membership.hint(runHint(ref, generation, id));
+  bus.publish({ kind: "run", ref, id });
 }

@@ -156,11 +156,6 @@ export class Runner {
     }
   }
 
-  #work(work: () => Promise<void>): void {
-    const working = work().finally(() => this.#working.delete(working));
-    this.#working.add(working);
-  }
-
   /** Advances all runs of a service. Returns whether any run is unfinished. */
   async #lookAt(ref: ServiceRef): Promise<boolean> {
     const { clock, store } = this.#context;
@@ -217,7 +212,7 @@ export class Runner {
     if (this.#busy.size >= tasksAtOnceMax) return;
     part.active.add(task.id);
     this.#busy.add(instance);
-    this.#work(async () => {
+    const work = async () => {
       let isNews = false;
       try {
         isNews = await this.#do(run, task, part);
@@ -228,7 +223,9 @@ export class Runner {
       this.#busy.delete(instance);
       // Tasks of other runs may have been waiting for the instance or for a free slot.
       if (isNews) { for (const ref of this.#queue.keys()) this.look(ref); }
-    });
+    };
+    const working = work().finally(() => this.#working.delete(working));
+    this.#working.add(working);
   }
 
   /** Executes a task. Returns whether its result has changed. */
