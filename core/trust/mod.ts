@@ -4,22 +4,15 @@
  *
  * The functions use WebCrypto and do no I/O. The agent stores the keys, `platform/` implements TLS, and callers pass in
  * the current time. X.509 certificates (RFC 5280) are parsed by the runtime, and created with `@peculiar/x509`, which
- * is loaded on first use.
+ * is loaded on first use. `acme/` is an ACME client (RFC 8555), which sends its requests through the `HttpClient` port.
  *
  *     const authority = await createAuthority({ cluster: "…", nowMs });
  *     const pair = await createKeyPair();
  *     const request = await createRequest(pair, { role: "host", name: "alpha" });
  *     const certificate = await authority.issue(request, { names: ["10.0.0.1"], nowMs });
  */
-export {
-  type AccountKey,
-  bindExternalAccount,
-  dnsValueOf,
-  type ExternalAccount,
-  openAccountKey,
-  renewalIdOf,
-  requestForNames,
-} from "./acme_keys.ts";
+export { AcmeClient, AcmeError, type Proof, type Prover } from "./acme/client.ts";
+export { dnsValueOf, type ExternalAccount, openAccountKey } from "./acme/keys.ts";
 export {
   type Authority,
   authorityValidityMs,

@@ -8,6 +8,8 @@ import {
 } from "../../../../base/mod.ts";
 import { changeDocument, type KeySpec, type ServedSpec } from "../../../../store/mod.ts";
 import {
+  AcmeClient,
+  AcmeError,
   certificateValidityMs,
   createKeyPair,
   exportKey,
@@ -26,7 +28,6 @@ import {
 import type { CertificateNeed } from "../../../services/state/trusted_ends.ts";
 import { reconcileOnAllHosts } from "../reconcile_on_all_hosts.ts";
 import type { NodeCertificate } from "../trust/trusted_files.ts";
-import { AcmeClient, AcmeError } from "./acme_client.ts";
 import { orderCertificate, type OrderParts } from "./order_certificate.ts";
 import {
   type CertificateNode,

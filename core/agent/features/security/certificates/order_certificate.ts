@@ -2,17 +2,19 @@ import { fail, visibleLine } from "../../../../base/mod.ts";
 import type { HttpClient, Processes } from "../../../../ports/mod.ts";
 import { changeDocument, type KeySpec, type SecretRef } from "../../../../store/mod.ts";
 import {
+  AcmeClient,
   createKeyPair,
   dnsValueOf,
   exportKey,
   type ExternalAccount,
   openAccountKey,
+  type Proof,
+  type Prover,
   readCertificate,
 } from "../../../../trust/mod.ts";
 import { type AgentContext, timeText } from "../../../runtime/context/agent_context.ts";
 import { askUpkeep } from "../../../runtime/members/ask_peer.ts";
 import type { MembersContext } from "../../../runtime/members/members_context.ts";
-import { AcmeClient, type Proof, type Prover } from "./acme_client.ts";
 import type { ChallengeServer } from "./challenge_server.ts";
 import { type CertificateNode, dayMs, keyName, shortDigest } from "./renewal.ts";
 import type { SealedKeys } from "./sealed_keys.ts";

@@ -4,15 +4,15 @@ import {
   problem,
   ProblemError,
   visibleLine,
-} from "../../../../base/mod.ts";
-import type { Clock, HttpAnswer, HttpClient, HttpRequest } from "../../../../ports/mod.ts";
+} from "../../base/mod.ts";
+import type { Clock, HttpAnswer, HttpClient, HttpRequest } from "../../ports/mod.ts";
 import {
   type AccountKey,
   bindExternalAccount,
   type ExternalAccount,
   renewalIdOf,
   requestForNames,
-} from "../../../../trust/mod.ts";
+} from "./keys.ts";
 
 /** The response to one ACME challenge, which proves control of a domain name. */
 export interface Proof {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import type { HttpAnswer, HttpRequest } from "../../../../ports/mod.ts";
-import type { AccountKey } from "../../../../trust/mod.ts";
-import { AcmeClient, type Prover } from "./acme_client.ts";
+import type { HttpAnswer, HttpRequest } from "../../ports/mod.ts";
+import type { AccountKey } from "./keys.ts";
+import { AcmeClient, type Prover } from "./client.ts";
 
 const urls = { newNonce: "https://acme.test/nonce", newAccount: "https://acme.test/account" };
 
