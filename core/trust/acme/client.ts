@@ -136,7 +136,7 @@ export class AcmeClient {
     // The server rejects `replaces` if the certificate has another account, or was already replaced.
     if (replaces && isRejected(answer)) answer = await this.#send(newOrder, { identifiers });
     this.#read(answer);
-    return answer.headers?.location ?? this.#refuse("It does not answer as an ACME server");
+    return answer.headers?.location ?? this.#refuse("The response is not from an ACME server");
   }
 
   /** Whether an earlier order can still produce a certificate. */
@@ -191,7 +191,7 @@ export class AcmeClient {
       const challenge = challenges?.find(({ type }) => type === prover.type);
       const token = challenge?.token ?? "";
       if (!/^[\w-]+$/.test(token)) {
-        this.#refuse(`It offers no challenge ${prover.type} for ${name}`);
+        this.#refuse(`The server offers no ${prover.type} challenge for ${name}`);
       }
       // In a resumed order, the server may already be validating the challenge.
       const url = challenge?.status === "pending" ? challenge.url : undefined;
@@ -257,7 +257,7 @@ export class AcmeClient {
     },
   ): Promise<Answered> {
     this.#parts.signal.throwIfAborted();
-    if (url === undefined) this.#refuse("It does not answer as an ACME server");
+    if (url === undefined) this.#refuse("The response is not from an ACME server");
     const answer = await this.#parts.http.request({
       ...{ ...request, url, timeoutMs, bodyBytesMax },
       headers: { "user-agent": "khutulun", ...headers },
@@ -279,7 +279,8 @@ export class AcmeClient {
     if (status < 300 && found) return found;
     const isBusy = status === 429 || status === 503;
     this.#refuse(
-      found?.detail ?? `It answered ${status}${isBusy ? "" : ", and not as an ACME server"}`,
+      found?.detail ??
+        `The server returned HTTP ${status}${isBusy ? "" : " without a valid ACME response"}`,
       isBusy ? "Wait: the order is retried when the server allows it" : fix,
       this.#retryAfterMs(answer),
     );
@@ -296,7 +297,7 @@ export class AcmeClient {
 
   #refuse(
     why: string,
-    fix = 'Check "acme", and that each host reaches and trusts it',
+    fix = 'Check "acme", and that each host can reach the server and trusts its certificate',
     retryAfterMs?: number,
   ): never {
     const found = problem("TRUST_ACME", {

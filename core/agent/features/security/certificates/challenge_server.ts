@@ -74,8 +74,8 @@ export class ChallengeServer {
       fail("TRUST_ACME", {
         what: `Cannot answer the ACME server on port ${port} of host "${this.#host}"`,
         why: toProblem(error, "listen").why,
-        fix: 'Set "challenge_port" to a free port, and let the program that has port 80 pass ' +
-          "/.well-known/acme-challenge/ on to it",
+        fix: 'Set "challenge_port" to a free port, and make the program on port 80 forward ' +
+          "/.well-known/acme-challenge/ to that port",
       });
     }
   }

@@ -171,8 +171,10 @@ function httpProver(
   return {
     type: "http-01",
     fix:
-      `Check that each name leads to one of ${hosts.join(", ")}, and that port 80 is open there` +
-      (port === 80 ? "" : ` and passes /.well-known/acme-challenge/ on to port ${port}`),
+      `Check that each name resolves to one of ${
+        hosts.join(", ")
+      }, and that port 80 is open there` +
+      (port === 80 ? "" : ` and forwards /.well-known/acme-challenge/ to port ${port}`),
     async show(proofs) {
       const results = await tell(proofs, true);
       if (results.every((each) => each.status === "rejected")) throw results[0].reason;
@@ -196,7 +198,7 @@ function dnsProver(
   };
   return {
     type: "dns-01",
-    fix: 'Let "dns_command" end only once all name servers serve the record',
+    fix: 'Make "dns_command" wait until all name servers serve the record',
     async show(proofs) {
       for (const proof of proofs) {
         const { exit, failure, stderr } = await run("add", proof);
@@ -205,7 +207,7 @@ function dnsProver(
         fail("TRUST_ACME", {
           what: `Cannot add the record for ${proof.name} to DNS`,
           why: failure ?? `The command ended with exit code ${exit}${said && `: ${said}`}`,
-          fix: 'Check "dns_command": any host of the certificate\'s users may run it',
+          fix: 'Check "dns_command": it may run on any host that uses the certificate',
         });
       }
     },

@@ -42,9 +42,9 @@ export class SealedKeys {
   async #require(name: string, spec: KeySpec): Promise<OpenKey> {
     const { sealed: _, to: __, ...rest } = spec;
     const key = await this.#open(name, spec) ?? fail("TRUST_CONNECTION", {
-      what: "This host cannot open the key of the certificate yet",
-      why: "It has joined a moment ago, or the hosts that have the key are down",
-      fix: "Wait until another host has passed the key on",
+      what: "This host cannot decrypt the certificate's key yet",
+      why: "The host has just joined, or the hosts that have the key are down",
+      fix: "Wait until another host has re-encrypted the key for this host",
     });
     return { ...rest, key };
   }

@@ -26,7 +26,10 @@ export const certificateView = z.strictObject({
   /** The time of the next order. */
   next: z.string().optional(),
   why: z.string().optional(),
-}).meta({ id: "Certificate", description: "A certificate that programs show to their clients" });
+}).meta({
+  id: "Certificate",
+  description: "A TLS certificate that programs present to their clients",
+});
 export type CertificateView = Infer<typeof certificateView>;
 
 export function certificateNodes({ ref, graph }: ServiceState): CertificateNode[] {
@@ -72,9 +75,9 @@ export async function certificateNotes(
       ? `is not issued yet: the previous one, for ${previous.names.join(", ")}, is in use and ` +
         `valid until ${previous.until}`
       : state === "waiting"
-      ? "is not issued yet: clients refuse the one that stands in for it"
-      : `${state === "valid" ? "is valid until" : "has expired at"} ${until}`;
-    return `Certificate "${node}" ${how}${why ? `. ${why}. It is tried again at ${next}` : ""}`;
+      ? "is not issued yet: clients will reject the temporary certificate"
+      : `${state === "valid" ? "is valid until" : "expired at"} ${until}`;
+    return `Certificate "${node}" ${how}${why ? `. ${why}. The order is retried at ${next}` : ""}`;
   });
 }
 

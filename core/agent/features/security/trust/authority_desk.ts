@@ -46,8 +46,8 @@ export class AuthorityDesk {
     const { fingerprint, stage } = (await store.maintenance.rotation().newest())?.spec ?? {};
     if (fingerprint !== authority.facts.fingerprint) {
       fail("STATE_CONFLICT", {
-        what: "Cannot take the new authority: another rotation has begun meanwhile",
-        fix: "Let that one finish",
+        what: "Cannot install the new certificate authority: another rotation has started",
+        fix: "Wait for the other rotation to finish",
       });
     }
     const others = trust.authorities.filter(({ facts }) => facts.fingerprint !== fingerprint);
@@ -71,7 +71,7 @@ export class AuthorityDesk {
     if (stage === "use" || stage === "drop") {
       fail("TRUST_KEYS_UNFINISHED", {
         what: "Cannot resume the rotation of the authority",
-        why: "This host does not have the new one",
+        why: "This host does not have the new certificate authority",
         fix: "Run the command on another host",
       });
     }

@@ -374,5 +374,6 @@ const fixes: Readonly<Record<string, string>> = {
   "seal.json":
     "Nothing to do if other hosts are alive: they encrypt the secrets for this host again. " +
     "Otherwise restore the file from a backup, or set the secrets again: khutulun secret set",
-  "gossip.keys": "Nothing to do: this host gets them from other hosts, once they answer",
+  "gossip.keys":
+    "Nothing to do: this host fetches the gossip keys as soon as another host is reachable",
 };

@@ -95,8 +95,8 @@ export class KeyDesk {
     }
     return fail("TRUST_KEYS_UNFINISHED", {
       what: "Cannot complete the rotation of the gossip keys",
-      why: "Other rotations are under way at the same time",
-      fix: "Let one of them finish, then look: khutulun cluster key list",
+      why: "Other rotations are running at the same time",
+      fix: "Wait for the other rotations to finish, then check: khutulun cluster key list",
     });
   }
 

@@ -36,7 +36,7 @@ export class ReaderFiles {
     fail("TRUST_SECRET_INVALID", {
       what: `Cannot give a secret to user "${user}"`,
       why: "There is no such user on this host",
-      fix: "Create the user (useradd), or run the process as another",
+      fix: "Create the user (useradd), or run the process as another user",
     });
   }
 

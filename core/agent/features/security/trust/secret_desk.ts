@@ -36,8 +36,8 @@ export class SecretDesk {
       if (hosts.includes(host)) continue;
       const close = nearest(host, hosts);
       fail("AGENT_HOST_UNKNOWN", {
-        what: `Cannot seal the secret "${ref.name}" to "${host}": there is no such host`,
-        fix: close ? `Did you mean "${close}"?` : "See them: khutulun host list",
+        what: `Cannot encrypt the secret "${ref.name}" for "${host}": there is no such host`,
+        fix: close ? `Did you mean "${close}"?` : "List the hosts: khutulun host list",
       });
     }
     const value = Uint8Array.fromBase64(base64);
@@ -127,7 +127,7 @@ export class SecretDesk {
         if (isConflict(error)) continue;
         const { code, what, why } = error instanceof ProblemError ? error.problem : {};
         if (!code?.startsWith("TRUST_")) throw error;
-        logger.log("warning", `${what}: a host that has joined does not have it`, { why });
+        logger.log("warning", `${what}: it cannot be re-encrypted for a new host`, { why });
       }
     }
   }

@@ -97,6 +97,6 @@ function problemOf(item: Item, error: ProblemError | FileError): Problem {
     what: `Cannot give "${item.id}" its secrets`,
     where: { subject: item.id },
     why: error.message,
-    fix: "Look at the host's runtime directory",
+    fix: "Check the host's runtime directory",
   });
 }

@@ -106,7 +106,7 @@ export class TargetAuthorities {
           if (isConflict(error)) continue;
           if (!(error instanceof ProblemError)) throw error;
           const { what, why } = error.problem;
-          logger.log("warning", `${what}: a host that has joined does not have it`, { why });
+          logger.log("warning", `${what}: it cannot be re-encrypted for a new host`, { why });
         }
       }
     }
@@ -209,12 +209,13 @@ export class TargetAuthorities {
       if (!(error instanceof ProblemError)) throw error;
       const isNew = spec.to[this.#context.host] === undefined;
       throw new ProblemError(problem("TRUST_CONNECTION", {
-        what: `Cannot make certificates for connections to "${target.node}" of service ` +
+        what: `Cannot issue certificates for connections to "${target.node}" of service ` +
           `"${formatServiceRef(target)}"`,
         why: isNew
-          ? "This host has joined since its authority was made, and has not got that yet"
-          : "This host has other keys since its authority was made, and has not got that again yet",
-        fix: "Wait a minute: a host that has the authority hands it on. See that one is up: " +
+          ? "This host joined after the node's certificate authority was created, and does not have its key yet"
+          : "This host has a new encryption key, and cannot decrypt the node's certificate authority yet",
+        fix:
+          "Wait a minute: another host re-encrypts the key for this host. Check that other hosts are up: " +
           "khutulun host list",
       }));
     }
@@ -236,7 +237,7 @@ function withNode(
 
 function gone(target: TargetNode): Problem {
   return problem("TRUST_CONNECTION", {
-    what: `Cannot make a certificate for a connection to "${target.node}"`,
+    what: `Cannot issue a certificate for a connection to "${target.node}"`,
     why: `Service "${formatServiceRef(target)}" was deleted meanwhile`,
     fix: "Deploy that service again",
   });

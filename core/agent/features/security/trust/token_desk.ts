@@ -79,9 +79,11 @@ export class TokenDesk {
       }
       const others = known.filter((each) => each !== id);
       return fail("TRUST_TOKEN_UNKNOWN", {
-        what: `Cannot revoke the join token "${id}": there is none`,
-        why: others.length > 0 ? `There are ${others.join(", ")}` : "There are none at all",
-        fix: "See them: khutulun cluster token list",
+        what: `Cannot revoke the join token "${id}": it does not exist`,
+        why: others.length > 0
+          ? `The existing tokens are ${others.join(", ")}`
+          : "The cluster has no join tokens",
+        fix: "List the tokens: khutulun cluster token list",
       });
     });
     return viewOf(written!.spec, nowMs);
@@ -119,7 +121,7 @@ export class TokenDesk {
     }
     for (const id of old) await store.removeToken(id);
     if (old.length > 0) {
-      logger.log("info", "Old join tokens were forgotten", { tokens: old.join() });
+      logger.log("info", "Old join tokens were deleted", { tokens: old.join() });
     }
   }
 }

@@ -94,21 +94,23 @@ export class TrustDesk {
       fail("TRUST_OTHER_CLUSTER", {
         what: `Cannot join cluster "${cluster.name}"`,
         why:
-          `The state of "${request.host}" is of cluster ${request.cluster}; ours is ${cluster.id}`,
+          `The state on "${request.host}" belongs to cluster ${request.cluster}, not to ${cluster.id}`,
         fix: "Mount the state of this cluster there, or use a token of the other cluster",
       });
     }
     if (trust.authorities.length > 1) {
       fail("TRUST_KEYS_UNFINISHED", {
         what: `Cannot join cluster "${cluster.name}" while its authority is being replaced`,
-        fix: "Finish that: khutulun cluster authority rotate --confirm; then create a new token",
+        fix:
+          "Finish the rotation: khutulun cluster authority rotate --confirm; then create a new token",
       });
     }
     const proof = proofPath(options.state, request.proof);
     if (!proof || !await stateFiles.stat(proof)) {
       fail("TRUST_STATE_DIFFERS", {
         what: `Cannot let "${request.host}" join: it does not see the same state as "${host}"`,
-        why: `What it has written is not in "${options.state}" here: one of the two is a copy`,
+        why:
+          `The joining host's test file is missing from "${options.state}" here, so one of the two directories is a copy`,
         fix: "Mount the same shared directory on both hosts; name it with --state",
       });
     }
@@ -128,7 +130,7 @@ export class TrustDesk {
     const spec = await store.host(name).read();
     if (!spec) return;
     fail("TRUST_NAME_TAKEN", {
-      what: `Cannot join as "${name}": there is a host of that name, and it is ${liveness}`,
+      what: `Cannot join as "${name}": a host with that name exists, and is ${liveness}`,
       why: `It is at ${spec.address}`,
       fix: "Give this machine another name (hostnamectl hostname NAME), then join again; " +
         "if it is the same host, join again once the others see it as down",
@@ -144,7 +146,7 @@ export class TrustDesk {
         what: `Cannot leave: "${host}" is the last live host of its cluster`,
         why: "Its services would keep running without an agent",
         fix:
-          "To end the cluster, delete its services and end the agent (where it is installed: khutulun uninstall), then: " +
+          "To end the cluster, delete its services and stop the agent (where it is installed: khutulun uninstall), then: " +
           `rm -rf ${options.state} ${options.config}/agent.yaml ${options.own}/trust`,
       });
     }
@@ -179,7 +181,7 @@ export class TrustDesk {
     const { name, role } = (await openRequest(request)).subject;
     if (role !== "admin" && role !== "reader") {
       fail("TRUST_REQUEST_INVALID", {
-        what: "Cannot make a context",
+        what: "Cannot create a context",
         why: "The request is for a host",
         fix: "Use: khutulun context create",
       });
@@ -216,7 +218,7 @@ export class TrustDesk {
   async setSecret(ref: SecretRef, request: SecretRequest, by: string): Promise<SecretView> {
     const set = await this.require().secrets.set(ref, request, by);
     await this.#tellReaders(ref).catch((error) => {
-      const { what, why } = toProblem(error, "tell hosts of a secret");
+      const { what, why } = toProblem(error, "notify hosts of a changed secret");
       this.#context.logger.log("warning", what, { why });
     });
     return set;
@@ -279,11 +281,11 @@ export class TrustDesk {
   /** Returns the handlers that need credentials. Throws if the host has no credentials. */
   require(): Desks {
     return this.#desks ?? fail("TRUST_MATERIAL_MISSING", {
-      what: "Cannot do that: the agent has no certificate of its cluster",
-      why: "It was started without one",
+      what: "Cannot handle the request: the agent has no cluster certificate",
+      why: "The agent was started without credentials",
       fix:
-        "Start the agent again (systemctl restart khutulun, where it is installed): it renews what " +
-        "the cluster's authority can renew, and tells how to restore the rest, or how to join again",
+        "Start the agent again (systemctl restart khutulun, where it is installed): it regenerates " +
+        "lost credentials if possible, and otherwise explains how to restore them or rejoin",
     });
   }
 }
@@ -310,7 +312,7 @@ export function trustController(
     triggers: [onStart, onChange],
     async reconcile() {
       await maintain().catch((error) => {
-        logger.log("warning", "Certificates, keys or secrets could not be kept up", {
+        logger.log("warning", "The maintenance of certificates, keys and secrets failed", {
           error: String(error),
         });
       });

@@ -293,7 +293,7 @@ function problemOf(item: Item, error: ProblemError | FileError): Problem {
   const what = `Cannot give "${item.id}" its certificates`;
   const where = { subject: item.id };
   if (error instanceof FileError) {
-    const fix = "See that the host's disk has room and can be written to";
+    const fix = "Check that the host's disk is writable and has free space";
     return problem("TRUST_CONNECTION", { what, where, why: error.message, fix });
   }
   const { code, why, fix } = error.problem;

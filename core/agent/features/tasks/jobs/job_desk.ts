@@ -78,7 +78,7 @@ export class JobDesk {
     const current = await this.#current(state, instance);
     if (current === undefined) {
       fail("AGENT_JOB_IDLE", {
-        what: `${id} does not run now`,
+        what: `${id} is not running`,
         where: { host, subject: id },
         fix: `See its runs: khutulun job history ${formatServiceRef(ref)} ${id}`,
       });
@@ -117,7 +117,7 @@ export class JobDesk {
         what,
         where,
         why: `Its host "${name}" is down`,
-        fix: "Try again when the host is back, or when another has taken the job over",
+        fix: "Try again when the host is back, or when another host has taken the job over",
       });
     }
     if (spec?.contracts?.includes(contractNeeded)) return;
@@ -185,7 +185,7 @@ export function findJob(state: ServiceState, name: string): Instance {
   const service = formatServiceRef(state.ref);
   if (found.length > 1) {
     fail("AGENT_NAME_AMBIGUOUS", {
-      what: `Cannot tell which "${name}" is meant`,
+      what: `The name "${name}" matches several jobs`,
       fix: `Name one of: ${found.map(({ id }) => id).join(", ")}`,
     });
   }
@@ -194,7 +194,7 @@ export function findJob(state: ServiceState, name: string): Instance {
   );
   fail("AGENT_JOB_UNKNOWN", {
     what: `Service "${service}" has no job "${name}"`,
-    ...(isOther && { why: `"${name}" has no schedule: it runs on` }),
+    ...(isOther && { why: `"${name}" has no schedule, so it runs continuously` }),
     fix: didYouMean(name, jobs.map(({ id }) => id)) ??
       (jobs.length > 0
         ? `Name one of: ${jobs.map(({ id }) => id).join(", ")}`

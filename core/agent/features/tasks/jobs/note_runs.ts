@@ -157,7 +157,7 @@ function advance(run: JobRunSpec, seen: SeenRun, { boot, nowMs }: NotingFacts): 
     ...run,
     ...how,
     result: "failed",
-    ...(isUnknown && { why: "Nothing tells how it ended" }),
+    ...(isUnknown && { why: "Its exit status is unknown" }),
   };
 }
 

@@ -30,7 +30,9 @@ export async function findRunSpan(
     fail("AGENT_JOB_UNKNOWN", {
       what: `Run ${number} of ${id} is not known`,
       where,
-      why: runs.length > 0 ? `Known are ${runs[0].number} to ${runs.at(-1)!.number}` : undefined,
+      why: runs.length > 0
+        ? `The history has runs ${runs[0].number} to ${runs.at(-1)!.number}`
+        : undefined,
       fix: `See: khutulun job history ${job}`,
     });
   }
@@ -40,9 +42,9 @@ export async function findRunSpan(
       where,
       why: run.host === host
         ? "Without systemd, the runs of a job share one log without times"
-        : `It ran on host "${run.host}", which has the job no more`,
+        : `It ran on host "${run.host}", and the job has moved since`,
       fix: run.host === host
-        ? `For all of it: khutulun service logs ${job}`
+        ? `For the whole log: khutulun service logs ${job}`
         : `On host "${run.host}": journalctl INVOCATION_ID=${run.invocation} + ` +
           `_SYSTEMD_INVOCATION_ID=${run.invocation}`,
     });

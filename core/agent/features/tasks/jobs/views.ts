@@ -31,7 +31,10 @@ export const jobView = z.strictObject({
   next: z.string().optional(),
   isStopped: z.literal(true).optional(),
   last: jobRunView.optional(),
-}).meta({ id: "Job", description: "An instance that is to end, and runs when it is due" });
+}).meta({
+  id: "Job",
+  description: "An instance that runs to completion: once, on a schedule or on request",
+});
 export type JobView = Infer<typeof jobView>;
 
 export const jobAnswer = z.strictObject({

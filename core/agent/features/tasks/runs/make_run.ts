@@ -24,15 +24,15 @@ export function makeSteps(
   if (workflow === undefined) return [operationStep(snapshot, maker, request)];
   if (request.instances?.length) {
     fail("AGENT_RUN_INPUT", {
-      what: `Cannot run workflow "${workflow.name}" for some instances`,
-      why: "Its steps say for which instances they are",
+      what: `Cannot run workflow "${workflow.name}" on selected instances`,
+      why: "The workflow's steps define their own targets",
       fix: "Leave the instances out",
     });
   }
   if (request.parallel !== undefined) {
     fail("AGENT_RUN_INPUT", {
-      what: `Cannot run workflow "${workflow.name}" at ${request.parallel} instances at a time`,
-      why: "Each of its steps runs at all instances that it is for",
+      what: `Cannot run workflow "${workflow.name}" on ${request.parallel} instances at a time`,
+      why: "Each step of a workflow runs on all of its targets at once",
       fix: "Leave out --parallel, or run an operation",
     });
   }
@@ -56,7 +56,7 @@ export function makeSteps(
           : "problem" in found
           ? found.problem
           : undefined,
-        fix: `See how the service is: khutulun why ${formatServiceRef(snapshot.ref)}`,
+        fix: `Check the service's status: khutulun why ${formatServiceRef(snapshot.ref)}`,
       });
     }
   }
@@ -166,7 +166,7 @@ function typed(input: string, value: Json, type = "string"): Value {
     return new Float(Number(value));
   }
   fail("AGENT_RUN_INPUT", {
-    what: `Cannot take "${value}" as input "${input}": it must be of the type "${type}"`,
+    what: `Cannot use "${value}" as input "${input}": it must be of the type "${type}"`,
   });
 }
 

@@ -61,7 +61,7 @@ export class StepMaker {
     if (depth > depthMax) {
       refuse(
         `workflow "${workflow.name}"`,
-        `Workflows contain each other more than ${depthMax} deep`,
+        `Workflows are nested more than ${depthMax} levels deep`,
       );
     }
     if (workflow.implementation !== undefined) {
@@ -173,7 +173,7 @@ export class StepMaker {
     if (workflow === undefined) {
       refuse(
         scope.label,
-        `It has the workflow "${name}" run, and the service has no such workflow`,
+        `It calls the workflow "${name}", which the service does not define`,
       );
     }
     const given = this.#bindAll(inputs, self, scope);

@@ -47,7 +47,7 @@ export class OwnPart {
     const found = problem("AGENT_VALUE_WRONG", {
       what: `Cannot run "${task.name}" of ${task.instance}`,
       why: `After ${formatDurationMs(valueMsMax)}, ${outcome.why}`,
-      fix: "Give the value by an input, or run first what sets it",
+      fix: "Pass the value as an input, or first run the operation that sets it",
     });
     return { state: "failed", problem: found };
   }

@@ -49,7 +49,7 @@ export const runView = z.strictObject({
   inputs: jsonObject,
   tasks: z.array(runTask),
   problem: problem.optional(),
-}).meta({ id: "Run", description: "An operation or workflow that is carried out once" });
+}).meta({ id: "Run", description: "One execution of an operation or workflow" });
 export type RunView = Infer<typeof runView>;
 
 export type RunTaskView = Infer<typeof runTask>;

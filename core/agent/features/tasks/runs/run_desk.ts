@@ -47,9 +47,7 @@ export class RunDesk {
     if (state.graph === undefined || state.asked?.spec.deleting) {
       fail("AGENT_RUN_REFUSED", {
         what: `Cannot run "${request.name}" of service "${formatServiceRef(ref)}"`,
-        why: state.graph
-          ? "The service is being deleted"
-          : "Nothing of the service has started yet",
+        why: state.graph ? "The service is being deleted" : "The service has not started yet",
         fix: `See: khutulun why ${formatServiceRef(ref)}`,
       });
     }
@@ -80,7 +78,8 @@ export class RunDesk {
     if ((await store.runs.list(ref)).length >= runsMax) {
       fail("AGENT_RUN_REFUSED", {
         what: `Cannot run "${spec.name}" of service "${formatServiceRef(ref)}" yet`,
-        why: `${runsMax} runs of it are kept, each for an hour after its end`,
+        why:
+          `The service has reached the limit of ${runsMax} stored runs. Each run is kept for an hour after it ends`,
         fix: "Wait, or run less often",
       });
     }
@@ -148,7 +147,7 @@ export class RunDesk {
     const run = await this.#read(ref, id);
     if (run.isOver) {
       fail("AGENT_RUN_REFUSED", {
-        what: `Cannot change run "${id}" of service "${formatServiceRef(ref)}": it is over`,
+        what: `Cannot change run "${id}" of service "${formatServiceRef(ref)}": the run has ended`,
         fix: `Run it again: khutulun service run ${formatServiceRef(ref)} ${run.spec.name}`,
       });
     }
@@ -173,7 +172,7 @@ export class RunDesk {
     await requireService(store, ref, membership);
     fail("AGENT_RUN_UNKNOWN", {
       what: `Service "${formatServiceRef(ref)}" has no run "${id}"`,
-      why: "The newest 20 and those younger than an hour are kept",
+      why: "Only the newest 20 runs and the runs of the last hour are kept",
       fix: `See: khutulun service runs ${formatServiceRef(ref)}`,
     });
   }

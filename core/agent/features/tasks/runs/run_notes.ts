@@ -35,7 +35,7 @@ export function runNotes(
       const command = `khutulun service runs ${formatServiceRef(run.ref)} ${id}`;
       return [{
         lines: [`${subject} waits for host "${nameOf(lost)}", which is down`],
-        fix: `Start the host, or skip what it was to do: ${command} --forget ${nameOf(lost)}`,
+        fix: `Start the host, or skip its tasks: ${command} --forget ${nameOf(lost)}`,
       }];
     }
     const waiting = tasks.find((each) => each.state === "waiting" && each.why !== undefined);

@@ -65,7 +65,7 @@ export class Runner {
     const { bus, isolation } = this.#context;
     return [{
       name: "runs",
-      action: "go over the runs of a service",
+      action: "process the runs of a service",
       queue: this.#queue,
       concurrency: Infinity,
       triggers: [
@@ -287,7 +287,7 @@ export class Runner {
   }
 
   #note(error: unknown, ref: ServiceRef): true {
-    const { what, why } = toProblem(error, "go over the runs of a service");
+    const { what, why } = toProblem(error, "process the runs of a service");
     this.#context.logger.log("warning", what, { ...ref, ...(why !== undefined && { why }) });
     return true;
   }

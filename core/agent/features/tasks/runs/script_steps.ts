@@ -40,7 +40,7 @@ export function scriptSteps(
   // The wrapper cannot collide with a script's name, because scripts are in the subfolder `files/`.
   const run = `${folder}/run`;
   return [
-    step("run", `write what runs the script of ${item}`, {
+    step("run", `write the wrapper for the script of ${item}`, {
       write: { path: run, mode: "0755", text: runner },
     }),
     ...files.map(({ path, digest, fileName }) =>

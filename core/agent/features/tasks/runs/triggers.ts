@@ -78,7 +78,7 @@ export class Triggers {
       });
     return {
       name: "triggers",
-      action: "look for what triggers wait for",
+      action: "check the triggers of a service",
       queue: this.#queue,
       triggers: [onProgress],
       concurrency: Infinity,
@@ -186,7 +186,7 @@ export class Triggers {
     if (!isHeld) return undefined;
     return isTold
       ? ""
-      : `It has run ${firesMax} times within an hour: it runs again after an hour without its event`;
+      : `It has run ${firesMax} times within an hour, and is paused until its event has not occurred for an hour`;
   }
 }
 
