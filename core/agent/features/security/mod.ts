@@ -8,19 +8,19 @@ import type { Feature } from "../../engine/feature.ts";
 import type { ReconcileHooks } from "../../engine/hooks.ts";
 import type { Kernel } from "../../engine/mod.ts";
 import type { GossipMembership } from "../../runtime/members/gossip_membership.ts";
-import { CertificateKeeper } from "./certificates/certificate_keeper.ts";
+import { CertificateController } from "./certificates/certificate_keeper.ts";
 import { ChallengeServer } from "./certificates/challenge_server.ts";
-import { isOver } from "./certificates/renewal.ts";
+import { isObsolete } from "./certificates/renewal.ts";
 import { SealedKeys } from "./certificates/sealed_keys.ts";
 import { certificateMetrics, certificateNotes } from "./certificates/tell_certificates.ts";
 import { securityHandlers } from "./operations.ts";
 import { auditOfGossip } from "./trust/audit_trail.ts";
 import { DataAccess } from "./trust/data_access.ts";
-import { findHolding } from "./trust/find_holding.ts";
+import { holderChecker } from "./trust/find_holding.ts";
 import type { HostTrust } from "./trust/host_trust.ts";
 import { ReaderFiles } from "./trust/reader_files.ts";
 import { SecretFiles } from "./trust/secret_files.ts";
-import { followRing, trustController, TrustDesk } from "./trust/trust_desk.ts";
+import { followRing, trustController, TrustHandler } from "./trust/trust_desk.ts";
 import { TrustedFiles } from "./trust/trusted_files.ts";
 
 export type SecurityFeature = Awaited<ReturnType<typeof securityFeature>>;
@@ -32,17 +32,18 @@ export async function securityFeature(
   gossip: Pick<GossipMembership, "onRefusal">,
 ) {
   const { clock, host, membership, ports } = kernel;
-  const trust = new TrustDesk(kernel, hostTrust);
+  const trust = new TrustHandler(kernel, hostTrust);
   const openSecret = (ref: SecretRef) => trust.openSecret(ref);
   const keys = new SealedKeys(kernel, () => trust.require().seals);
   const server = new ChallengeServer(ports, host);
-  const certificates = new CertificateKeeper(kernel, {
+  const certificates = new CertificateController(kernel, {
     keys,
     server,
     http: ports.http,
     openSecret,
   });
-  const maintain = () => trust.keep().then(() => keys.keep((spec) => isOver(spec, clock.nowMs())));
+  const maintain = () =>
+    trust.maintain().then(() => keys.maintain((spec) => isObsolete(spec, clock.nowMs())));
   return {
     trust,
     openSecret,
@@ -70,8 +71,8 @@ export async function securityFeature(
 
 async function securityHooks(
   kernel: Kernel,
-  trust: TrustDesk,
-  certificates: CertificateKeeper,
+  trust: TrustHandler,
+  certificates: CertificateController,
 ): Promise<ReconcileHooks> {
   const { mode, paths: { data, runtime }, systemd } = kernel.options;
   const dataAccess = new DataAccess({ ...kernel, mode, path: data });
@@ -92,10 +93,10 @@ async function securityHooks(
       const items = built.map(({ item }) => item);
       const problems = new Map([
         ...await secrets.provide(items),
-        ...await trustedFiles.provide(built, findHolding(kernel, state)),
+        ...await trustedFiles.provide(built, holderChecker(kernel, state)),
       ]);
       await dataAccess.updateModes(items);
-      return { problems, requeueAfterMs: trustedFiles.againMs(built) };
+      return { problems, requeueAfterMs: trustedFiles.requeueAfterMs(built) };
     },
     async releaseFiles(items) {
       for (const { name } of items) await trustedFiles.remove(name);

@@ -12,10 +12,13 @@ import {
   serviceQuery,
 } from "../../runtime/api/schemas.ts";
 import { viewEachService } from "../../services/state/read_services.ts";
-import { type CertificateKeeper, renewCertificates } from "./certificates/certificate_keeper.ts";
+import {
+  type CertificateController,
+  renewCertificates,
+} from "./certificates/certificate_keeper.ts";
 import type { SealedKeys } from "./certificates/sealed_keys.ts";
 import { certificateView, viewCertificates } from "./certificates/tell_certificates.ts";
-import type { TrustDesk } from "./trust/trust_desk.ts";
+import type { TrustHandler } from "./trust/trust_desk.ts";
 import {
   auditEntry,
   authorityView,
@@ -33,8 +36,8 @@ import {
 } from "./trust/views.ts";
 
 export function securityHandlers(kernel: Kernel, { trust, certificates, keys }: {
-  readonly trust: TrustDesk;
-  readonly certificates: CertificateKeeper;
+  readonly trust: TrustHandler;
+  readonly certificates: CertificateController;
   readonly keys: SealedKeys;
 }) {
   return {

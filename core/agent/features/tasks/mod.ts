@@ -3,30 +3,30 @@
 import type { Feature } from "../../engine/feature.ts";
 import type { ServiceHooks } from "../../engine/hooks.ts";
 import type { Kernel } from "../../engine/mod.ts";
-import { JobDesk } from "./jobs/job_desk.ts";
-import { JobKeeper } from "./jobs/job_keeper.ts";
+import { JobHandler } from "./jobs/job_desk.ts";
+import { JobController } from "./jobs/job_keeper.ts";
 import { plannedJobs } from "./jobs/job_version.ts";
 import { taskHandlers } from "./operations.ts";
-import { Leavings } from "./runs/leavings.ts";
-import { RunDesk } from "./runs/run_desk.ts";
-import { Runner } from "./runs/runner.ts";
+import { PersistedRunState } from "./runs/leavings.ts";
+import { RunHandler } from "./runs/run_desk.ts";
+import { RunController } from "./runs/runner.ts";
 import { TaskRunner } from "./runs/task_runner.ts";
-import { Triggers } from "./runs/triggers.ts";
+import { TriggerController } from "./runs/triggers.ts";
 
 export function tasksFeature(kernel: Kernel) {
-  const jobs = new JobDesk(kernel);
-  const runs = new RunDesk(kernel);
-  const leavings = new Leavings(kernel);
-  const runner = new Runner(kernel, new TaskRunner(kernel, leavings));
-  const triggers = new Triggers(kernel, runs, leavings);
+  const jobs = new JobHandler(kernel);
+  const runs = new RunHandler(kernel);
+  const runState = new PersistedRunState(kernel);
+  const runner = new RunController(kernel, new TaskRunner(kernel, runState));
+  const triggers = new TriggerController(kernel, runs, runState);
   return {
     controllers: [...runner.controllers(), triggers.controller()],
     hooks: {
-      forService: (ref) => jobHooks(new JobKeeper(kernel, ref)),
+      forService: (ref) => jobHooks(new JobController(kernel, ref)),
       previewJobOrders: (snapshot) => plannedJobs(kernel.store, snapshot.ref, snapshot),
       onService(state) {
-        runner.see(state);
-        triggers.see(state);
+        runner.onServiceChanged(state);
+        triggers.onServiceChanged(state);
       },
     },
     handlers: taskHandlers(kernel, { jobs, runs }),
@@ -34,13 +34,13 @@ export function tasksFeature(kernel: Kernel) {
   } satisfies Feature & Record<string, unknown>;
 }
 
-function jobHooks(jobs: JobKeeper): ServiceHooks {
+function jobHooks(jobs: JobController): ServiceHooks {
   return {
-    onUnitChanged: (unit) => jobs.noteChange(unit),
-    afterObserve: (snapshot, items) => jobs.settle(snapshot, items),
+    onUnitChanged: (unit) => jobs.onUnitChanged(unit),
+    afterObserve: (snapshot, items) => jobs.reconcile(snapshot, items),
     jobOrders: () => jobs.orders,
-    jobStatus: (item) => jobs.tell(item),
+    jobStatus: (item) => jobs.status(item),
     afterStart: (item) => jobs.started(item),
-    requeueAfterMs: () => jobs.againMs,
+    requeueAfterMs: () => jobs.requeueAfterMs,
   };
 }

@@ -12,14 +12,14 @@ import {
 } from "../../runtime/api/schemas.ts";
 import { type Progress, progress } from "../../runtime/context/progress.ts";
 import { readNamedServices } from "../../services/state/read_services.ts";
-import type { JobDesk } from "./jobs/job_desk.ts";
+import type { JobHandler } from "./jobs/job_desk.ts";
 import { jobAnswer, jobRunView, jobView } from "./jobs/views.ts";
 import { runChange, runRequest, runView } from "./runs/requests.ts";
-import type { RunDesk } from "./runs/run_desk.ts";
+import type { RunHandler } from "./runs/run_desk.ts";
 
 export function taskHandlers(
   kernel: Kernel,
-  { jobs, runs }: { readonly jobs: JobDesk; readonly runs: RunDesk },
+  { jobs, runs }: { readonly jobs: JobHandler; readonly runs: RunHandler },
 ) {
   return {
     services: {

@@ -32,12 +32,12 @@ import { orderCertificate, type OrderParts } from "./order_certificate.ts";
 import {
   type CertificateNode,
   dayMs,
-  endMs,
+  expiryMs,
   findPrevious,
   keyName,
   notBeforeMs,
   orderDueMs,
-  orderMs,
+  orderLeaseMs,
   renewalInfoDueMs,
   renewalInfoEveryMs,
   renewalMs,
@@ -55,10 +55,10 @@ interface Subject extends CertificateNode {
 const overdueMs = 60_000;
 
 /** The seconds that an order waits for an instance to become ready, because the instance may proxy the challenges. */
-const usersLooksMax = 60;
+const readyWaitSecondsMax = 60;
 
 /** Issues and renews the certificates of Certificate nodes. A lease in shared storage selects the host that orders. */
-export class CertificateKeeper {
+export class CertificateController {
   readonly #context: AgentContext;
   readonly #parts: OrderParts;
   /** Pending work with ACME servers, by key name. */
@@ -79,7 +79,7 @@ export class CertificateKeeper {
     const nowMs = this.#context.clock.nowMs();
     const known = await this.#parts.keys.ensure(
       subject.name,
-      (before) => this.#issueOwn(subject, before),
+      (before) => this.#issueWithClusterCa(subject, before),
       (spec) => need.wish.acme === undefined && renewalMs(spec, nowMs) <= nowMs,
     );
     const renewMs = renewalMs(known, nowMs);
@@ -144,7 +144,7 @@ export class CertificateKeeper {
     };
   }
 
-  async #issueOwn({ ref, node, wish }: Subject, before: KeySpec | undefined) {
+  async #issueWithClusterCa({ ref, node, wish }: Subject, before: KeySpec | undefined) {
     const { clock } = this.#context;
     const [authority, pair] = [await this.#parts.keys.authority(), await createKeyPair()];
     const certificate = await issueForEdge(authority, pair.publicKey, {
@@ -199,7 +199,7 @@ export class CertificateKeeper {
     const hosts = await this.#hostsOfUsers(subject);
     const before = hosts.length > 0 && await this.#change(subject, (spec) => {
       const count = isCorrected(spec) ? 1 : (spec.served!.attempts?.count ?? 0) + 1;
-      const attempts = { count, asked, next: timeText(clock.nowMs() + orderMs) };
+      const attempts = { count, asked, next: timeText(clock.nowMs() + orderLeaseMs) };
       return isDue(spec) ? { ...spec, served: { ...spec.served!, attempts } } : undefined;
     });
     if (!before) return;
@@ -207,10 +207,10 @@ export class CertificateKeeper {
       const made = await orderCertificate(this.#context, this.#parts, subject, { before, hosts });
       await this.#change(subject, () => made);
       const issuer = new URL(wish.acme!.directory).host;
-      const data = { node, issuer, until: timeText(endMs(made)) };
+      const data = { node, issuer, until: timeText(expiryMs(made)) };
       await recorder.record({ ref, type: "certified", data });
     } catch (error) {
-      await this.#noteFailed(subject, before, error);
+      await this.#recordFailure(subject, before, error);
     }
     await reconcileOnAllHosts(this.#context, ref, "certificate");
   }
@@ -219,7 +219,7 @@ export class CertificateKeeper {
   async #hostsOfUsers(subject: Subject): Promise<string[]> {
     for (let look = 1;; look++) {
       const { hosts, isStarting } = await this.#users(subject);
-      if (!isStarting || look >= usersLooksMax) return hosts;
+      if (!isStarting || look >= readyWaitSecondsMax) return hosts;
       await this.#context.clock.sleep(1_000, this.#context.shutdown.signal);
     }
   }
@@ -241,7 +241,7 @@ export class CertificateKeeper {
     };
   }
 
-  async #noteFailed(subject: Subject, begun: KeySpec, error: unknown): Promise<void> {
+  async #recordFailure(subject: Subject, begun: KeySpec, error: unknown): Promise<void> {
     const { clock, recorder, store } = this.#context;
     const { ref, node, wish } = subject;
     const { what, why: reason, fix } = toProblem(error, "order a certificate");
@@ -272,7 +272,7 @@ export class CertificateKeeper {
       ? `is not issued, and the previous one ends at ${timeText(previous.endMs)}`
       : isStandIn
       ? "is not issued"
-      : `is not renewed, and ends at ${timeText(endMs(begun))}`;
+      : `is not renewed, and ends at ${timeText(expiryMs(begun))}`;
     const retry = `To retry at once: khutulun certificate renew ${name} ${node}`;
     await noteFailure(this.#context, failureKey(subject), {
       kind: "certificate",
@@ -312,7 +312,7 @@ function failureKey({ ref, node }: Subject): string {
 /** Handles `certificate renew`: requests the renewal of the certificate `node`, or of all certificates of the service. */
 export async function renewCertificates(
   context: AgentContext,
-  keeper: Pick<CertificateKeeper, "requestRenewal">,
+  controller: Pick<CertificateController, "requestRenewal">,
   ref: ServiceRef,
   node: string | undefined,
 ): Promise<CertificateView[]> {
@@ -325,6 +325,6 @@ export async function renewCertificates(
         "See: khutulun certificate list",
     });
   }
-  for (const each of chosen) await keeper.requestRenewal(each);
+  for (const each of chosen) await controller.requestRenewal(each);
   return await Promise.all(chosen.map((each) => viewCertificate(context, each)));
 }

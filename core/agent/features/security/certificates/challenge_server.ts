@@ -6,13 +6,13 @@ import type { Challenges } from "../../../runtime/members/upkeep_requests.ts";
 /** Challenge responses expire after this time, because the host that ordered the certificate may have crashed. */
 const answerMs = 5 * 60_000;
 /** Limits the connections, because the port is public. */
-const visitorsMax = 64;
-const visitMs = 10_000;
+const connectionsMax = 64;
+const connectionTimeoutMs = 10_000;
 const requestBytesMax = 8_192;
 
 const challengePath = /^GET \/\.well-known\/acme-challenge\/([\w-]+) HTTP\/1/;
 
-interface Door {
+interface Listener {
   readonly transport: Transport;
   readonly answers: Map<string, string>;
 }
@@ -22,9 +22,9 @@ export class ChallengeServer {
   readonly #clock: Clock;
   readonly #transports: Transports;
   readonly #host: string;
-  readonly #doors = new Map<number, Door>();
+  readonly #listeners = new Map<number, Listener>();
   readonly #ended = new AbortController();
-  #visitors = 0;
+  #connections = 0;
   readonly #mutex = new Mutex();
 
   constructor(ports: { readonly clock: Clock; readonly transports: Transports }, host: string) {
@@ -40,28 +40,28 @@ export class ChallengeServer {
   async close(): Promise<void> {
     this.#ended.abort();
     await this.#mutex.idle();
-    for (const { transport } of this.#doors.values()) await transport.close();
+    for (const { transport } of this.#listeners.values()) await transport.close();
   }
 
   async #change({ port, answers }: Challenges): Promise<void> {
     const shown = Object.keys(answers).filter((token) => answers[token] !== null);
-    if (this.#ended.signal.aborted || shown.length === 0 && !this.#doors.has(port)) return;
-    const door = this.#doors.get(port) ?? await this.#open(port);
-    this.#doors.set(port, door);
+    if (this.#ended.signal.aborted || shown.length === 0 && !this.#listeners.has(port)) return;
+    const listener = this.#listeners.get(port) ?? await this.#open(port);
+    this.#listeners.set(port, listener);
     for (const [token, answer] of Object.entries(answers)) {
-      if (answer === null) door.answers.delete(token);
-      else door.answers.set(token, answer);
+      if (answer === null) listener.answers.delete(token);
+      else listener.answers.set(token, answer);
     }
     if (shown.length > 0) {
       const over = { port, answers: Object.fromEntries(shown.map((token) => [token, null])) };
       this.#clock.sleep(answerMs, this.#ended.signal).then(() => this.change(over)).catch(() => {});
     }
-    if (door.answers.size > 0) return;
-    this.#doors.delete(port);
-    await door.transport.close();
+    if (listener.answers.size > 0) return;
+    this.#listeners.delete(port);
+    await listener.transport.close();
   }
 
-  async #open(port: number): Promise<Door> {
+  async #open(port: number): Promise<Listener> {
     const answers = new Map<string, string>();
     const listen = (host: string) =>
       this.#transports.listen({ host, port }, {
@@ -82,9 +82,9 @@ export class ChallengeServer {
 
   async #serve(connection: Connection, answers: ReadonlyMap<string, string>): Promise<void> {
     const over = new AbortController();
-    this.#clock.sleep(visitMs, over.signal).then(() => connection.close(), () => {});
+    this.#clock.sleep(connectionTimeoutMs, over.signal).then(() => connection.close(), () => {});
     try {
-      if (++this.#visitors > visitorsMax) return;
+      if (++this.#connections > connectionsMax) return;
       let text = "";
       while (!text.includes("\r\n\r\n")) {
         const bytes = await connection.read();
@@ -99,7 +99,7 @@ export class ChallengeServer {
     } catch {
       // The client has disconnected.
     } finally {
-      this.#visitors--;
+      this.#connections--;
       over.abort();
       connection.close();
     }

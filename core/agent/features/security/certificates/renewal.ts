@@ -8,7 +8,7 @@ const hourMs = 60 * minuteMs;
 export const dayMs = 24 * hourMs;
 
 /** The lease time of an order: other hosts do not order the same certificate during this time. */
-export const orderMs = 15 * minuteMs;
+export const orderLeaseMs = 15 * minuteMs;
 
 /** Backoff after failed orders. Let's Encrypt allows five failures per name and hour. */
 const retriesMs = [1, 5, 20, 60, 120, 240, 480, 24 * 60].map((minutes) => minutes * minuteMs);
@@ -21,7 +21,7 @@ const shortLifeMs = 10 * dayMs;
 /** The longest interval between two requests for renewal information. */
 export const renewalInfoEveryMs = 12 * hourMs;
 
-type Known = Pick<KeySpec, "certificate" | "served">;
+type StoredCertificate = Pick<KeySpec, "certificate" | "served">;
 
 /**
  * Returns a certificate's name in shared storage. The name is stable, so a redeployed service reuses its certificate.
@@ -34,12 +34,12 @@ export function shortDigest(text: string): string {
   return sha256(text).slice(-24);
 }
 
-export function endMs({ certificate }: Known): number {
+export function expiryMs({ certificate }: StoredCertificate): number {
   return readCertificate(certificate!).notAfterMs;
 }
 
 /** Returns when a certificate is due for renewal; 0 if it is due at once. */
-export function renewalMs(known: Known, nowMs: number): number {
+export function renewalMs(known: StoredCertificate, nowMs: number): number {
   const { acme, isStandIn, isRenewalRequested, renewalInfo } = known.served!;
   const { notBeforeMs: validFromMs, notAfterMs } = readCertificate(known.certificate!);
   if (isStandIn || isRenewalRequested || !acme && validFromMs > nowMs) return 0;
@@ -49,7 +49,7 @@ export function renewalMs(known: Known, nowMs: number): number {
 }
 
 /** Returns when to request renewal information. The first request is delayed, so that a faulty server cannot cause a renewal loop. */
-export function renewalInfoDueMs(known: Known, nowMs: number): number {
+export function renewalInfoDueMs(known: StoredCertificate, nowMs: number): number {
   const { acme, isStandIn, issued, renewalInfo } = known.served!;
   if (!acme || isStandIn) return Infinity;
   const dueMs = renewalInfo
@@ -59,32 +59,35 @@ export function renewalInfoDueMs(known: Known, nowMs: number): number {
 }
 
 /** Returns the earliest time for the next ACME order. */
-export function orderDueMs(known: Known, nowMs: number): number {
+export function orderDueMs(known: StoredCertificate, nowMs: number): number {
   const { next = "", pauseMs = hourMs } = known.served!.attempts ?? {};
   return Math.max(renewalMs(known, nowMs), unlessSkewed(Date.parse(next) || 0, pauseMs, nowMs));
 }
 
 /** Returns until when the server has asked not to be contacted; 0 if it has not. */
-export function notBeforeMs({ served }: Known, nowMs: number): number {
+export function notBeforeMs({ served }: StoredCertificate, nowMs: number): number {
   return unlessSkewed(Date.parse(served!.attempts?.notBefore ?? "") || 0, dayMs, nowMs);
 }
 
 /** Returns the backoff after `count` failed orders. It is shorter around the certificate's expiry. */
-export function retryMs(known: Known, count: number, nowMs: number): number {
+export function retryMs(known: StoredCertificate, count: number, nowMs: number): number {
   const backoffMs = retriesMs[Math.min(count, retriesMs.length) - 1];
-  return Math.min(backoffMs, Math.max(Math.abs(endMs(known) - nowMs) / 10, urgentRetryMs));
+  return Math.min(backoffMs, Math.max(Math.abs(expiryMs(known) - nowMs) / 10, urgentRetryMs));
 }
 
 /** Whether a key can be deleted: its order has expired, or its certificate expired a day ago and was not ordered since. */
-export function isOver(known: Known & Pick<KeySpec, "order">, nowMs: number): boolean {
+export function isObsolete(
+  known: StoredCertificate & Pick<KeySpec, "order">,
+  nowMs: number,
+): boolean {
   if (known.order) return Date.parse(known.order.expires) < nowMs;
   if (known.served === undefined) return false;
   const askedMs = Date.parse(known.served.attempts?.next ?? "") || 0;
-  return Math.max(endMs(known), askedMs) < nowMs - dayMs;
+  return Math.max(expiryMs(known), askedMs) < nowMs - dayMs;
 }
 
-function lifeMsOf(known: Known): number {
-  return Math.max(0, endMs(known) - Date.parse(known.served!.issued));
+function lifeMsOf(known: StoredCertificate): number {
+  return Math.max(0, expiryMs(known) - Date.parse(known.served!.issued));
 }
 
 /** Returns the end of a pause, or 0 if the end is so far ahead that a wrong clock must have written it. */
@@ -113,15 +116,17 @@ interface PreviousCertificate {
  * order of preference: issued for this node, issued by the same server, valid for the most names, issued last.
  */
 export async function findPrevious(
-  { maintenance: upkeep }: Pick<Store, "maintenance">,
+  { maintenance }: Pick<Store, "maintenance">,
   { ref, node, wish }: CertificateNode,
   known: Pick<KeySpec, "certificate" | "served"> | undefined,
   nowMs: number,
 ): Promise<PreviousCertificate | undefined> {
   if (!wish.acme || known && isUsable(known, nowMs)) return undefined;
   const candidates: (PreviousCertificate & { readonly rank: readonly number[] })[] = [];
-  for (const name of await upkeep.keys()) {
-    const spec = name === keyName(ref, wish) ? undefined : (await upkeep.key(name).listed())?.spec;
+  for (const name of await maintenance.keys()) {
+    const spec = name === keyName(ref, wish)
+      ? undefined
+      : (await maintenance.key(name).listed())?.spec;
     const served = spec?.served;
     if (!served?.acme || served.ref.namespace !== ref.namespace || !isUsable(spec!, nowMs)) {
       continue;
@@ -132,7 +137,7 @@ export async function findPrevious(
     if (!isOwn && shared.length === 0) continue;
     const isSameServer = served.acme === wish.acme.directory;
     const rank = [Number(isOwn), Number(isSameServer), shared.length, Date.parse(served.issued)];
-    candidates.push({ name, names, endMs: endMs(spec!), rank });
+    candidates.push({ name, names, endMs: expiryMs(spec!), rank });
   }
   return candidates.sort((a, b) =>
     b.rank.map((value, at) => value - a.rank[at]).find((difference) => difference !== 0) ?? 0
@@ -140,7 +145,7 @@ export async function findPrevious(
 }
 
 function isUsable(known: Pick<KeySpec, "certificate" | "served">, nowMs: number): boolean {
-  return !known.served!.isStandIn && endMs(known) > nowMs;
+  return !known.served!.isStandIn && expiryMs(known) > nowMs;
 }
 
 /** Whether two names are equal, or one is the wildcard for the other. */

@@ -2,7 +2,15 @@ import assert from "node:assert/strict";
 import type { KeySpec, ServedSpec, Store } from "../../../../store/mod.ts";
 import { createAuthority, createKeyPair, issueForEdge } from "../../../../trust/mod.ts";
 import { timeText } from "../../../runtime/context/agent_context.ts";
-import { dayMs, endMs, findPrevious, keyName, orderDueMs, renewalMs, retryMs } from "./renewal.ts";
+import {
+  dayMs,
+  expiryMs,
+  findPrevious,
+  keyName,
+  orderDueMs,
+  renewalMs,
+  retryMs,
+} from "./renewal.ts";
 import { certificateMetrics } from "./tell_certificates.ts";
 
 const startMs = Date.UTC(2030, 0, 1);
@@ -56,12 +64,12 @@ Deno.test("renewalMs() follows the lifetime, the server's suggestion and a user'
 Deno.test("retryMs() allows at most five failures in any hour, and backs off to a day", async () => {
   const known = await issued(["a.test"], 90);
   for (const leftMs of [30 * dayMs, 2 * hourMs, hourMs / 2]) {
-    const times = [endMs(known) - leftMs];
-    while (times.at(-1)! < endMs(known) + 20 * dayMs) {
+    const times = [expiryMs(known) - leftMs];
+    while (times.at(-1)! < expiryMs(known) + 20 * dayMs) {
       times.push(times.at(-1)! + retryMs(known, times.length, times.at(-1)!));
     }
     assert(times.slice(5).every((time, at) => time - times[at] > hourMs));
-    assert(times.some((time) => time >= endMs(known) - hourMs && time < endMs(known)));
+    assert(times.some((time) => time >= expiryMs(known) - hourMs && time < expiryMs(known)));
     assert.equal(times.at(-1)! - times.at(-2)!, dayMs);
   }
 });

@@ -65,18 +65,18 @@ export class SealedKeys {
   }
 
   /** Deletes obsolete keys, and re-encrypts the other keys for hosts that have joined. */
-  async keep(isOver: (spec: KeySpec) => boolean): Promise<void> {
-    const { maintenance: upkeep } = this.#context.store;
-    const names = await upkeep.keys();
+  async maintain(isOver: (spec: KeySpec) => boolean): Promise<void> {
+    const { maintenance } = this.#context.store;
+    const names = await maintenance.keys();
     const hosts = names.length > 0 ? await this.#seals().keys() : {};
     for (const name of names) {
-      const found = await upkeep.key(name).listed();
+      const found = await maintenance.key(name).listed();
       if (found === undefined) continue;
-      if (isOver(found.spec)) await upkeep.removeKey(name);
+      if (isOver(found.spec)) await maintenance.removeKey(name);
       else if (reachOf(found.spec, hosts) !== "all") {
         const key = await this.#open(name, found.spec);
         if (key === undefined) continue;
-        await upkeep.key(name).write(
+        await maintenance.key(name).write(
           await this.seal(name, { ...found.spec, key }),
           found.generation,
         )

@@ -10,7 +10,7 @@ import {
 } from "../../../runtime/context/metric_family.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import type { ServiceSummaries } from "../../../services/state/summaries.ts";
-import { type CertificateNode, endMs, findPrevious, keyName, orderDueMs } from "./renewal.ts";
+import { type CertificateNode, expiryMs, findPrevious, keyName, orderDueMs } from "./renewal.ts";
 
 export const certificateView = z.strictObject({
   ref: serviceRef,
@@ -55,8 +55,8 @@ export async function viewCertificate(
   return {
     ...{ ref, node, names: wish.names },
     ...(wish.acme && { acme: wish.acme.directory }),
-    state: isStandIn ? "waiting" : endMs(known!) > nowMs ? "valid" : "expired",
-    ...(!isStandIn && { until: timeText(endMs(known!)) }),
+    state: isStandIn ? "waiting" : expiryMs(known!) > nowMs ? "valid" : "expired",
+    ...(!isStandIn && { until: timeText(expiryMs(known!)) }),
     ...(previous && { previous: { names: previous.names, until: timeText(previous.endMs) } }),
     ...(isRenewalRequested && !attempts?.why && { renewing: true }),
     ...(known && { next: timeText(Math.max(nowMs, orderDueMs(known, nowMs))) }),

@@ -17,12 +17,12 @@ export class AuditTrail {
     this.#context = context;
   }
 
-  async note(entry: Omit<AuditEntry, "at" | "host">): Promise<void> {
-    if (entry.outcome === "refused" && !await this.#mayNote()) return;
+  async record(entry: Omit<AuditEntry, "at" | "host">): Promise<void> {
+    if (entry.outcome === "refused" && !await this.#isWithinRateLimit()) return;
     await this.#write(entry);
   }
 
-  async #mayNote(): Promise<boolean> {
+  async #isWithinRateLimit(): Promise<boolean> {
     const nowMs = this.#context.clock.monotonicMs();
     if (nowMs - this.#window.sinceMs >= windowMs) {
       const { dropped } = this.#window;

@@ -12,7 +12,7 @@ const nextStage = { add: "use", use: "drop", drop: "done" } as const;
 const askedMax = 16;
 
 /** Rotates the cluster's CA in three stages: all hosts accept the new CA, then use it, then drop the old CA. */
-export class AuthorityDesk {
+export class CaRotationHandler {
   readonly #context: AgentContext;
   readonly #trust: HostTrust;
 
@@ -24,12 +24,12 @@ export class AuthorityDesk {
   /** Starts or resumes a rotation. Every host must respond, because a skipped host would be locked out. */
   async rotate(): Promise<AuthorityView> {
     const document = this.#context.store.maintenance.rotation();
-    await this.#askAll({ ask: "look" });
+    await this.#sendToAll({ ask: "look" });
     let { rotation, authority } = await this.#begin(await document.newest());
     const { certificate, privateKey, facts } = authority;
     for (let { stage } = rotation.spec; stage !== "done"; stage = nextStage[stage]) {
       await this.take(authority);
-      await this.#askAll({ ask: "authority", certificate, privateKey });
+      await this.#sendToAll({ ask: "authority", certificate, privateKey });
       const next = { fingerprint: facts.fingerprint, stage: nextStage[stage] };
       rotation = await document.write(next, rotation.generation);
     }
@@ -52,7 +52,7 @@ export class AuthorityDesk {
     }
     const others = trust.authorities.filter(({ facts }) => facts.fingerprint !== fingerprint);
     const isUsed = trust.authority.facts.fingerprint === fingerprint;
-    await trust.takeAuthorities(
+    await trust.replaceAuthorities(
       stage === "add" && !isUsed
         ? [trust.authority, authority]
         : stage === "add" || stage === "use"
@@ -81,7 +81,7 @@ export class AuthorityDesk {
     return { rotation, authority };
   }
 
-  async #askAll(request: UpkeepRequest): Promise<void> {
+  async #sendToAll(request: UpkeepRequest): Promise<void> {
     const hosts = (await otherHosts(this.#context)).filter(({ liveness }) => liveness !== "left");
     await mapConcurrently(hosts, askedMax, async ({ id }) => {
       try {

@@ -49,7 +49,7 @@ export function parseEnd(text: string): EndCertificate | undefined {
 }
 
 /** Whether a certificate is signed by the CA, is valid now, and has exactly these names. */
-export async function isOfUse(
+export async function isValidFor(
   { certificate, facts }: EndCertificate,
   { authority, names, nowMs }: {
     readonly authority: Authority;
@@ -82,13 +82,13 @@ export interface InstanceEnd extends TargetAuthority {
 }
 
 /** Checks whether the holder of a client certificate still connects to the target. */
-export type FindHolding = (issued: IssuedSpec) => Promise<"there" | "leaving" | "gone">;
+export type CheckHolder = (issued: IssuedSpec) => Promise<"there" | "leaving" | "gone">;
 
 export interface IssuerParts {
   readonly clock: Pick<Clock, "nowMs">;
   readonly random: Random;
   readonly host: string;
-  readonly authorities: Pick<TargetAuthorities, "note">;
+  readonly authorities: Pick<TargetAuthorities, "recordIssued">;
 }
 
 /**
@@ -108,7 +108,7 @@ export async function issueEnds<End extends InstanceEnd>(
     const connection = `${item.id}.${end.folder}`;
     return [serial, { service: item.service, connection, host, until }];
   });
-  if (issued.length > 0) await authorities.note(ends[0].target, Object.fromEntries(issued));
+  if (issued.length > 0) await authorities.recordIssued(ends[0].target, Object.fromEntries(issued));
   return await Promise.all(all.map(async ({ each, serial }) => {
     const { authority, end, item, known, names } = each;
     const key = await keyOf(each);
@@ -137,7 +137,7 @@ async function keyOf({ authority, known }: InstanceEnd): Promise<string> {
 }
 
 /** The client certificates that a server must reject. */
-export interface Refused {
+export interface RevokedCertificates {
   /** The comment at the top of the revocation list, which names the serial numbers. */
   readonly heading: string;
   readonly serials: readonly string[];
@@ -146,11 +146,11 @@ export interface Refused {
 }
 
 /** Returns the unexpired certificates whose holders do not connect to the target any more. */
-export async function findRefused(
+export async function findRevoked(
   { authority, issued }: TargetAuthority,
-  find: FindHolding,
+  find: CheckHolder,
   nowMs: number,
-): Promise<Refused> {
+): Promise<RevokedCertificates> {
   const serials: string[] = [];
   let hasLeaving = false;
   for (const [serial, each] of Object.entries(issued).sort()) {
@@ -164,9 +164,9 @@ export async function findRefused(
 }
 
 /** Returns the revocation list file. The list is signed again only if its content has changed. */
-export async function formatRefused(
+export async function formatRevocationList(
   { authority }: TargetAuthority,
-  { heading, serials }: Refused,
+  { heading, serials }: RevokedCertificates,
   before: string | undefined,
 ): Promise<string> {
   if (before?.startsWith(heading)) return before;

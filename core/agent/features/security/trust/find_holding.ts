@@ -4,14 +4,14 @@ import { isDamaged } from "../../../../store/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import { readServiceState, type ServiceState } from "../../../services/state/service_state.ts";
 import { holdingOf } from "../../../services/state/trusted_holders.ts";
-import type { FindHolding } from "./end_certificate.ts";
+import type { CheckHolder } from "./end_certificate.ts";
 import type { TargetNode } from "./target_authorities.ts";
 
 /** Returns a function that checks whether the holder of a client certificate still connects to a node. */
-export function findHolding(
+export function holderChecker(
   { store, membership }: Pick<EngineContext, "store" | "membership">,
   own: ServiceState,
-): (target: TargetNode) => FindHolding {
+): (target: TargetNode) => CheckHolder {
   const read = new Map<string, Promise<ServiceState | "damaged">>();
   const stateOf = (service: string) => {
     if (service === own.ref.service) return own;

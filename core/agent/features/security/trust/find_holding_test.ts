@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { jsonToClout } from "../../../../clout/mod.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
-import { findHolding } from "./find_holding.ts";
+import { holderChecker } from "./find_holding.ts";
 
 const typed = (...names: string[]) => names.map((name) => `org.khutulun:1.0::${name}`);
 
@@ -34,7 +34,7 @@ Deno.test("client certificates of other services are revoked once the template s
     const safe = stateOf("safe", [
       node("vault", { types: typed("Process"), capabilities: { connectable } }),
     ]);
-    return findHolding({ store, membership } as never, safe as unknown as ServiceState)(
+    return holderChecker({ store, membership } as never, safe as unknown as ServiceState)(
       { namespace: "default", service: "safe", node: "vault" },
     )(issued);
   };

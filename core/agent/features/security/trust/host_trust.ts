@@ -23,22 +23,22 @@ import {
 import { Mutex } from "../../../runtime/controllers/mutex.ts";
 import {
   type Authorities,
-  beforeOf,
+  backupDirectoryOf,
   directoryOf,
-  issueOwn,
-  type OwnParts,
-  ownPartsOf,
-  parseOwn,
+  type HostCertificate,
+  issueHostCertificate,
+  parseHostCertificate,
   parseSealKey,
   pemOf,
-  putBack,
   readAuthorities,
   readFile,
   removeDirectory,
   replaceFile,
+  restoreAdvice,
   splitPem,
   statOf,
   type TrustOwner,
+  withFacts,
   writeAuthorities,
 } from "./trust_files.ts";
 
@@ -65,7 +65,7 @@ export interface SharedTrust {
   readonly ring: KeyRing;
 }
 
-interface Parts extends OwnParts {
+interface Parts extends HostCertificate {
   readonly authorities: Authorities;
   readonly sealKey: SealKey;
   readonly ring: KeyRing;
@@ -129,7 +129,7 @@ export class HostTrust {
   ): Promise<HostTrust> {
     const nowMs = ports.clock.nowMs();
     const authority = await openAuthority(shared.authorityCertificate, shared.authorityKey);
-    const own = await issueOwn(authority, owner, shared.ring, nowMs);
+    const own = await issueHostCertificate(authority, owner, shared.ring, nowMs);
     const sealKey = await createSealKey(authority, owner.host, nowMs);
     await ports.files.makeDirectory(owner.own, { parents: true, mode: 0o700 });
     // Write to a temporary directory and rename it, so that the credentials appear atomically.
@@ -146,14 +146,14 @@ export class HostTrust {
     await ports.files.syncDirectory(aside);
     // Keep the replaced credentials, because they may be the last copy of some cluster's CA.
     if (await ports.files.stat(directoryOf(owner))) {
-      await removeDirectory(ports.files, beforeOf(owner));
-      await ports.files.rename(directoryOf(owner), beforeOf(owner));
+      await removeDirectory(ports.files, backupDirectoryOf(owner));
+      await ports.files.rename(directoryOf(owner), backupDirectoryOf(owner));
     }
     await ports.files.rename(aside, directoryOf(owner));
     await ports.files.syncDirectory(owner.own);
     const parts: Parts = {
       authorities: [authority],
-      ...ownPartsOf(own),
+      ...withFacts(own),
       sealKey,
       ring: shared.ring,
     };
@@ -183,8 +183,8 @@ export class HostTrust {
       lost.push(name);
     };
     const ring = await whole("gossip.keys", parseRing) ?? lostRing(ports.random);
-    const own = await whole("host.pem", (text) => parseOwn(text, owner)) ??
-      ownPartsOf(await issueOwn(authority, owner, ring, nowMs));
+    const own = await whole("host.pem", (text) => parseHostCertificate(text, owner)) ??
+      withFacts(await issueHostCertificate(authority, owner, ring, nowMs));
     const sealKey = await whole("seal.json", (text) => parseSealKey(text, owner)) ??
       await createSealKey(authority, owner.host, nowMs);
     return new HostTrust(ports, owner, { authorities, ...own, sealKey, ring }, lost);
@@ -210,14 +210,14 @@ export class HostTrust {
   /** Deletes the credentials, so that the host belongs to no cluster. */
   static async remove(files: Files, owner: Pick<TrustOwner, "own">): Promise<void> {
     await removeDirectory(files, directoryOf(owner));
-    await removeDirectory(files, beforeOf(owner));
+    await removeDirectory(files, backupDirectoryOf(owner));
   }
 
   /**
    * Writes the regenerated files, and returns the names of the lost files. Gossip keys are fetched from other hosts
    * instead, or created later if this is the only host.
    */
-  async mend(): Promise<readonly string[]> {
+  async repair(): Promise<readonly string[]> {
     for (const name of this.#lost) {
       if (name === "host.pem") await this.#replace(name, pemOf(this.#parts));
       if (name === "seal.json") await this.#replace(name, JSON.stringify(this.sealKey));
@@ -272,7 +272,7 @@ export class HostTrust {
    * Renews the host's certificate after two thirds of its lifetime, if it was issued by a clock that was ahead, or if
    * it lacks the host's address. Returns whether the certificate was renewed.
    */
-  renewWhereDue(): Promise<boolean> {
+  renewIfDue(): Promise<boolean> {
     return this.#mutex.run(async () => {
       const { authority, ring } = this;
       const { names, notBeforeMs } = this.#parts.facts;
@@ -281,9 +281,9 @@ export class HostTrust {
       const isAhead =
         notBeforeMs > issueTimeMs("host", this.#owner.host, ring.revoked ?? [], nowMs);
       if (this.renewal().state === "fresh" && isOurs && !isAhead) return false;
-      const own = await issueOwn(authority, this.#owner, ring, nowMs);
+      const own = await issueHostCertificate(authority, this.#owner, ring, nowMs);
       await this.#replace("host.pem", pemOf(own));
-      this.#change(ownPartsOf(own));
+      this.#change(withFacts(own));
       return true;
     });
   }
@@ -292,7 +292,7 @@ export class HostTrust {
    * Replaces the CAs. If the first CA is new, it signs the host's certificate and encryption key. After a crash in
    * between, the host has certificates of the old CA, which is still accepted.
    */
-  takeAuthorities(authorities: Authorities): Promise<void> {
+  replaceAuthorities(authorities: Authorities): Promise<void> {
     return this.#mutex.run(async () => {
       const { clock, files } = this.#ports;
       const [authority] = authorities;
@@ -306,16 +306,16 @@ export class HostTrust {
         parts = { ...parts, sealKey };
       }
       if (!await isIssued(this.#parts.certificate)) {
-        const own = await issueOwn(authority, this.#owner, this.ring, clock.nowMs());
+        const own = await issueHostCertificate(authority, this.#owner, this.ring, clock.nowMs());
         await this.#replace("host.pem", pemOf(own));
-        parts = { ...parts, ...ownPartsOf(own) };
+        parts = { ...parts, ...withFacts(own) };
       }
       this.#change(parts);
     });
   }
 
   /** Adopts a key ring if it is newer than the local ring. Returns the resulting ring. */
-  takeRing(ring: KeyRing): Promise<KeyRing> {
+  adoptRing(ring: KeyRing): Promise<KeyRing> {
     return this.#mutex.run(async () => {
       const newer = newerRing(this.ring, ring);
       if (formatRing(newer) !== formatRing(this.ring)) await this.#putRing(newer);
@@ -324,7 +324,7 @@ export class HostTrust {
   }
 
   /** Compare-and-swap: replaces the key ring with `next` if the ring is still `before`. */
-  followRing(before: KeyRing, next: KeyRing): Promise<void> {
+  compareAndSetRing(before: KeyRing, next: KeyRing): Promise<void> {
     return this.#mutex.run(async () => {
       if (formatRing(this.ring) === formatRing(before)) await this.#putRing(next);
     });
@@ -356,7 +356,7 @@ export async function openTrust(
   owner: TrustOwner,
 ): Promise<HostTrust> {
   const trust = await HostTrust.open(ports, owner);
-  for (const name of await trust?.mend() ?? []) {
+  for (const name of await trust?.repair() ?? []) {
     ports.logger?.log("warning", `"${directoryOf(owner)}/${name}" was lost or damaged`, {
       fix: fixes[name],
     });
@@ -364,7 +364,7 @@ export async function openTrust(
   return trust ?? fail("TRUST_MATERIAL_MISSING", {
     what: `Cannot start the agent of host "${owner.host}"`,
     why: `Its certificate and keys are not in "${directoryOf(owner)}"`,
-    fix: putBack(owner),
+    fix: restoreAdvice(owner),
   });
 }
 

@@ -18,14 +18,14 @@ const dayMs = 86_400_000;
 const cluster = "0123456789abcdef0123456789abcdef";
 
 /** A temporary directory and a manual clock. */
-interface ServiceSnapshot {
+interface Fixture {
   readonly ports: TrustPorts;
   readonly owner: { own: string; cluster: string; host: string; address: string };
   nowMs: number;
 }
 
 Deno.test("seed() creates private credential files only once, and open() loads them", async () => {
-  await withScene(async ({ ports, owner }) => {
+  await withFixture(async ({ ports, owner }) => {
     const made = await HostTrust.seed(ports, owner);
     assert.equal(Deno.statSync(`${owner.own}/trust`).mode! & 0o777, 0o700);
     for (const { name } of Deno.readDirSync(`${owner.own}/trust`)) {
@@ -41,7 +41,7 @@ Deno.test("seed() creates private credential files only once, and open() loads t
 });
 
 Deno.test("accept() adds a host to the same cluster, and replaces the files of an interrupted attempt", async () => {
-  await withScene(async ({ ports, owner }) => {
+  await withFixture(async ({ ports, owner }) => {
     const first = await HostTrust.seed(ports, owner);
     const beta = { ...owner, own: `${owner.own}/beta`, host: "beta" };
     await Deno.mkdir(`${beta.own}/trust.new`, { recursive: true });
@@ -56,16 +56,16 @@ Deno.test("accept() adds a host to the same cluster, and replaces the files of a
 });
 
 Deno.test("the host certificate is renewed after two thirds of its lifetime, after expiry, and for a new address", async () => {
-  await withScene(async (snapshot) => {
+  await withFixture(async (snapshot) => {
     const { ports, owner } = snapshot;
     const trust = await HostTrust.seed(ports, owner);
     let changes = 0;
     trust.onChange(() => changes++);
     snapshot.nowMs += certificateValidityMs / 2;
-    assert.equal(await trust.renewWhereDue(), false);
+    assert.equal(await trust.renewIfDue(), false);
     snapshot.nowMs += certificateValidityMs / 4;
     const before = trust.facts.fingerprint;
-    assert.equal(await trust.renewWhereDue(), true);
+    assert.equal(await trust.renewIfDue(), true);
     assert.notEqual(trust.facts.fingerprint, before);
     assert.equal(trust.facts.notAfterMs, snapshot.nowMs + certificateValidityMs);
     assert.equal(changes, 1);
@@ -73,15 +73,15 @@ Deno.test("the host certificate is renewed after two thirds of its lifetime, aft
     assert.equal(opened.facts.fingerprint, trust.facts.fingerprint);
     snapshot.nowMs += certificateValidityMs * 2;
     assert.equal(opened.renewal().state, "expired");
-    assert.equal(await opened.renewWhereDue(), true);
+    assert.equal(await opened.renewIfDue(), true);
     const moved = (await HostTrust.open(ports, { ...owner, address: "10.9.9.9" }))!;
-    assert.equal(await moved.renewWhereDue(), true);
+    assert.equal(await moved.renewIfDue(), true);
     assert(moved.facts.names.includes("10.9.9.9"));
   });
 });
 
 Deno.test("a host certificate that was issued by a clock years ahead is renewed once", async () => {
-  await withScene(async (snapshot) => {
+  await withFixture(async (snapshot) => {
     const { ports, owner } = snapshot;
     const rightMs = snapshot.nowMs;
     snapshot.nowMs += 3_000 * dayMs;
@@ -89,29 +89,29 @@ Deno.test("a host certificate that was issued by a clock years ahead is renewed 
     snapshot.nowMs = rightMs;
     const verify = () => trust.authority.verify(trust.credentials.certificate, rightMs);
     await assert.rejects(verify());
-    assert.deepEqual([await trust.renewWhereDue(), await trust.renewWhereDue()], [true, false]);
+    assert.deepEqual([await trust.renewIfDue(), await trust.renewIfDue()], [true, false]);
     await verify();
     assert(trust.authority.facts.notBeforeMs < rightMs, "others take what it has issued");
     // A revocation that is dated in the future must not cause a renewal loop.
     const revocation = { role: "host", name: "alpha", beforeMs: rightMs + 9 * dayMs } as const;
-    await trust.followRing(trust.ring, revokeIn(trust.ring, revocation));
+    await trust.compareAndSetRing(trust.ring, revokeIn(trust.ring, revocation));
     snapshot.nowMs += certificateValidityMs;
-    await trust.renewWhereDue();
+    await trust.renewIfDue();
     snapshot.nowMs = rightMs;
-    assert.equal(await trust.renewWhereDue(), true);
-    assert.equal(await trust.renewWhereDue(), false);
+    assert.equal(await trust.renewIfDue(), true);
+    assert.equal(await trust.renewIfDue(), false);
   });
 });
 
 Deno.test("a host adopts only newer key rings, and passes each one to gossip", async () => {
-  await withScene(async ({ ports, owner }) => {
+  await withFixture(async ({ ports, owner }) => {
     const trust = await HostTrust.seed(ports, owner);
     const followed: Uint8Array[][] = [];
     followRing(trust, { setKeys: (keys) => void followed.push([...keys]) });
     const added = addKey(trust.ring, ports.random);
     const used = { ...added, generation: 3, primary: 1 };
     const removed = { generation: 4, keys: [added.keys[1]], primary: 0 };
-    for (const ring of [added, used, removed, added]) await trust.takeRing(ring);
+    for (const ring of [added, used, removed, added]) await trust.adoptRing(ring);
     assert.deepEqual(trust.ring, removed);
     assert.deepEqual(followed, [added, used, removed].map(ringKeys));
     const opened = (await HostTrust.open(ports, owner))!;
@@ -120,7 +120,7 @@ Deno.test("a host adopts only newer key rings, and passes each one to gossip", a
 });
 
 Deno.test("openTrust() regenerates a lost or damaged credential file, and keeps the other files", async () => {
-  await withScene(async ({ ports, owner }) => {
+  await withFixture(async ({ ports, owner }) => {
     const made = await HostTrust.seed(ports, owner);
     const newer = addKey(made.ring, ports.random);
     for (const name of ["host.pem", "seal.json", "gossip.keys"]) {
@@ -134,15 +134,15 @@ Deno.test("openTrust() regenerates a lost or damaged credential file, and keeps 
         assert.equal(trust.authority.facts.fingerprint, made.authority.facts.fingerprint);
         const isRing = name === "gossip.keys";
         assert.equal(isLostRing(trust.ring), isRing);
-        assert.deepEqual((await trust.mend()).length, 1);
-        if (isRing) assert.deepEqual(await trust.takeRing(newer), newer);
+        assert.deepEqual((await trust.repair()).length, 1);
+        if (isRing) assert.deepEqual(await trust.adoptRing(newer), newer);
         const again = (await HostTrust.open(ports, owner))!;
-        assert.deepEqual(await again.mend(), []);
+        assert.deepEqual(await again.repair(), []);
         assert.deepEqual(again.credentials, trust.credentials);
         assert.deepEqual(again.sealKey, trust.sealKey);
         assert.deepEqual(again.ring, trust.ring);
         if (!isRing) await Deno.writeTextFile(path, text);
-        else await trust.takeRing(newer);
+        else await trust.adoptRing(newer);
       }
     }
     // After a restore from another host's backup, the host-specific files are regenerated.
@@ -153,7 +153,7 @@ Deno.test("openTrust() regenerates a lost or damaged credential file, and keeps 
 });
 
 Deno.test("open() fails if the CA files are damaged or unreadable", async () => {
-  await withScene(async ({ ports, owner }) => {
+  await withFixture(async ({ ports, owner }) => {
     const { authority, ring } = await HostTrust.seed(ports, owner);
     const refusal = async (files = ports.files) => {
       const error = await HostTrust.open({ ...ports, files }, owner).catch((error) => error);
@@ -183,7 +183,7 @@ Deno.test("open() fails if the CA files are damaged or unreadable", async () => 
 });
 
 Deno.test("remove() deletes all credentials, and openTrust() then reports them as missing", async () => {
-  await withScene(async ({ ports, owner }) => {
+  await withFixture(async ({ ports, owner }) => {
     await HostTrust.seed(ports, owner);
     await HostTrust.remove(ports.files, owner);
     assert.deepEqual([...Deno.readDirSync(owner.own)], []);
@@ -195,7 +195,7 @@ Deno.test("remove() deletes all credentials, and openTrust() then reports them a
 });
 
 Deno.test("doctor warns long before the host certificate or the CA expires", async () => {
-  await withScene(async ({ ports, owner }) => {
+  await withFixture(async ({ ports, owner }) => {
     const { facts, authority } = await HostTrust.seed(ports, owner);
     const statusAt = (days: number) =>
       examineCertificate(facts, ports.clock.nowMs() + days * dayMs).status;
@@ -206,9 +206,9 @@ Deno.test("doctor warns long before the host certificate or the CA expires", asy
   });
 });
 
-async function withScene(test: (snapshot: ServiceSnapshot) => Promise<void>): Promise<void> {
+async function withFixture(test: (snapshot: Fixture) => Promise<void>): Promise<void> {
   const own = await Deno.makeTempDir({ prefix: "khutulun-test-" });
-  const snapshot: ServiceSnapshot = {
+  const snapshot: Fixture = {
     nowMs: Date.UTC(2030, 0, 1),
     owner: { own, cluster, host: "alpha", address: "10.0.0.1" },
     ports: {

@@ -25,7 +25,7 @@ import type { KeysView } from "./views.ts";
 const ringsMax = 24;
 
 /** The number of random hosts that the periodic key ring sync contacts. */
-const learntFromMax = 3;
+const syncPeersMax = 3;
 
 /** A host's key ring, or the problem that prevented reading it. */
 interface HostRing {
@@ -35,13 +35,13 @@ interface HostRing {
 }
 
 /** Selects the hosts to contact: `hosts` (by default all other hosts), except for `without`. */
-interface Asked {
+interface HostSelection {
   readonly hosts?: readonly OtherHost[];
   readonly without?: string;
 }
 
 /** Lists, rotates and distributes the gossip keys and the certificate revocations, which form the key ring. */
-export class KeyDesk {
+export class GossipKeyHandler {
   readonly #context: AgentContext;
   readonly #trust: HostTrust;
 
@@ -77,11 +77,11 @@ export class KeyDesk {
    * Rotates the gossip key in three stages: add the new key, use it, remove the old key. Every live host must confirm
    * each stage, or the call throws and a later call resumes. Dead hosts fetch the keys when they return.
    */
-  async rotate({ without }: Pick<Asked, "without"> = {}): Promise<KeysView> {
+  async rotate({ without }: Pick<HostSelection, "without"> = {}): Promise<KeysView> {
     await this.#learn({ without });
     let isBegun = rotationOf(this.#trust.ring) !== "none";
     for (let rings = 0; rings < ringsMax; rings++) {
-      await this.#spread(without);
+      await this.#distribute(without);
       const { ring } = this.#trust;
       const stage = rotationOf(ring);
       if (stage === "none" && isBegun) return await this.view();
@@ -91,7 +91,7 @@ export class KeyDesk {
         : stage === "added"
         ? useNewKey(ring)
         : removeOldKeys(ring);
-      await this.#trust.followRing(ring, next);
+      await this.#trust.compareAndSetRing(ring, next);
     }
     return fail("TRUST_KEYS_UNFINISHED", {
       what: "Cannot complete the rotation of the gossip keys",
@@ -111,9 +111,9 @@ export class KeyDesk {
         each.role === role && each.name === name && each.beforeMs >= revocation.beforeMs
       );
       if (isIn) break;
-      await this.#trust.followRing(ring, revokeIn(ring, revocation));
+      await this.#trust.compareAndSetRing(ring, revokeIn(ring, revocation));
     }
-    await this.#spread(without);
+    await this.#distribute(without);
     return await this.view();
   }
 
@@ -130,11 +130,11 @@ export class KeyDesk {
   async learn(): Promise<void> {
     const hosts = await otherHosts(this.#context);
     const drawn = hosts.map((host) => ({ host, order: this.#context.random.next() }))
-      .sort((a, b) => a.order - b.order).slice(0, learntFromMax);
+      .sort((a, b) => a.order - b.order).slice(0, syncPeersMax);
     await this.#learn({ hosts: drawn.map(({ host }) => host) });
   }
 
-  async #learn(asked: Asked): Promise<void> {
+  async #learn(asked: HostSelection): Promise<void> {
     let newest = this.#trust.ring;
     const answers = await this.#ask((peer) => peer.ring(), asked);
     for (const { ring } of answers) if (ring) newest = newerRing(newest, ring);
@@ -142,11 +142,11 @@ export class KeyDesk {
       .find((problem) => problem?.code === "TRUST_CERTIFICATE_REVOKED");
     // A refusal outweighs a success, because another removed host may still accept this host.
     if (refusal || answers.some(({ ring }) => ring)) this.#trust.refusal = refusal;
-    await this.#trust.takeRing(newest);
+    await this.#trust.adoptRing(newest);
   }
 
   /** Sends the key ring to every host. If a host returns a newer ring, adopts that ring and repeats. */
-  async #spread(without?: string): Promise<void> {
+  async #distribute(without?: string): Promise<void> {
     for (let round = 0; round < ringsMax; round++) {
       const text = formatRing(this.#trust.ring);
       const answers = await this.#ask((peer) => peer.offerRing(text), { without });
@@ -155,14 +155,14 @@ export class KeyDesk {
       let newest = this.#trust.ring;
       for (const { ring } of answers) if (ring) newest = newerRing(newest, ring);
       if (formatRing(newest) === text) return;
-      await this.#trust.takeRing(newest);
+      await this.#trust.adoptRing(newest);
     }
     assert(false, "hosts agree on the newest ring after a few rounds");
   }
 
   async #ask(
     question: (peer: ReturnType<AgentContext["peers"]["of"]>) => Promise<string>,
-    { hosts, without }: Asked = {},
+    { hosts, without }: HostSelection = {},
   ): Promise<HostRing[]> {
     const asked = hosts ?? await otherHosts(this.#context);
     return await Promise.all(

@@ -4,7 +4,7 @@ import { LocalFiles } from "../../../../platform/mod.ts";
 import { formatRing, type KeyRing, parseRing } from "../../../../trust/mod.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import { HostTrust } from "./host_trust.ts";
-import { KeyDesk } from "./key_desk.ts";
+import { GossipKeyHandler } from "./key_desk.ts";
 
 const names = ["alpha", "beta", "gamma"];
 const random = {
@@ -19,10 +19,10 @@ Deno.test("a key rotation that crashes at any request keeps gossip working, and 
       assert(questions < 50, "a rotation asks a bounded number of questions");
       const before = hosts.rings()[0].keys[0];
       hosts.allow(questions);
-      isCut = await hosts.desk("alpha").rotate().then(() => false, () => true);
+      isCut = await hosts.handler("alpha").rotate().then(() => false, () => true);
       hosts.check();
       hosts.allow(Infinity);
-      const view = await hosts.desk("gamma").rotate();
+      const view = await hosts.handler("gamma").rotate();
       hosts.check();
       assert.equal(view.rotation, "none");
       assert.equal(new Set(hosts.rings().map(formatRing)).size, 1);
@@ -35,8 +35,8 @@ Deno.test("concurrent key rotations never partition the hosts, and end with one 
   for (let round = 0; round < 5; round++) {
     await withHosts(async (hosts) => {
       hosts.watch();
-      await Promise.all(names.map((name) => hosts.desk(name).rotate()));
-      await hosts.desk("gamma").rotate();
+      await Promise.all(names.map((name) => hosts.handler(name).rotate()));
+      await hosts.handler("gamma").rotate();
       assert.equal(new Set(hosts.rings().map(formatRing)).size, 1);
       assert.equal(hosts.rings()[0].keys.length, 1);
     });
@@ -47,15 +47,15 @@ Deno.test("a key rotation fails for an unreachable live host, and skips a dead h
   await withHosts(async (hosts) => {
     hosts.silent.add("beta");
     await assert.rejects(
-      hosts.desk("alpha").rotate(),
+      hosts.handler("alpha").rotate(),
       (error) => (error as ProblemError).problem.code === "TRUST_KEYS_UNFINISHED",
     );
     hosts.dead.add("beta");
-    const { hosts: seen } = await hosts.desk("alpha").rotate();
+    const { hosts: seen } = await hosts.handler("alpha").rotate();
     assert.equal(seen.find(({ host }) => host === "beta")!.generation, undefined);
     hosts.silent.clear();
     hosts.dead.clear();
-    await hosts.desk("beta").learn();
+    await hosts.handler("beta").learn();
     assert.equal(new Set(hosts.rings().map(formatRing)).size, 1);
   });
 });
@@ -64,11 +64,11 @@ Deno.test("revoke() also covers administrator certificates that were issued by a
   await withHosts(async (hosts) => {
     const dayMs = 86_400_000;
     hosts.aheadMs.set("alpha", -2 * dayMs);
-    await hosts.desk("alpha").revoke("admin", "laptop");
+    await hosts.handler("alpha").revoke("admin", "laptop");
     const [{ beforeMs }] = hosts.rings()[2].revoked!;
     assert(Math.abs(beforeMs - Date.now()) < dayMs);
     hosts.aheadMs.set("beta", 900 * dayMs);
-    await hosts.desk("gamma").revoke("host", "delta");
+    await hosts.handler("gamma").revoke("host", "delta");
     const host = hosts.rings()[2].revoked!.find(({ role }) => role === "host")!;
     assert(host.beforeMs < Date.now() + dayMs, "it can come back");
   });
@@ -108,7 +108,7 @@ class Hosts {
     for (const trust of this.#trusts.values()) trust.onChange(() => this.check());
   }
 
-  desk(host: string): KeyDesk {
+  handler(host: string): GossipKeyHandler {
     const nowMs = (id: string) => Date.now() + (this.aheadMs.get(id) ?? 0);
     const context = {
       host,
@@ -123,11 +123,11 @@ class Hosts {
       peers: {
         of: ({ id }: { id: string }) => ({
           ring: () => this.#ask(id, (trust) => Promise.resolve(trust.ring)),
-          offerRing: (ring: string) => this.#ask(id, (trust) => trust.takeRing(parseRing(ring))),
+          offerRing: (ring: string) => this.#ask(id, (trust) => trust.adoptRing(parseRing(ring))),
         }),
       },
     };
-    return new KeyDesk(context as unknown as AgentContext, this.#trusts.get(host)!);
+    return new GossipKeyHandler(context as unknown as AgentContext, this.#trusts.get(host)!);
   }
 
   async #ask(id: string, question: (trust: HostTrust) => Promise<KeyRing>): Promise<string> {

@@ -5,7 +5,7 @@ import { letOthersPass } from "../../../runtime/context/let_others_pass.ts";
 import type { SecretReader } from "../../../services/state/secrets_read.ts";
 
 /** The owner and mode of a file. */
-export interface Reading {
+export interface FilePermissions {
   /** The agent's user. */
   readonly uid: number;
   /** The workload's user, if it differs from the agent's user. */
@@ -68,7 +68,11 @@ export class ReaderFiles {
   }
 
   /** Writes a file atomically, unless its content, owner and mode are already correct. */
-  async put(path: string, value: Uint8Array, { uid, owner, mode }: Reading): Promise<boolean> {
+  async put(
+    path: string,
+    value: Uint8Array,
+    { uid, owner, mode }: FilePermissions,
+  ): Promise<boolean> {
     const files = this.#files;
     if (await this.#isThere(path, value, { uid: owner?.uid ?? uid, mode })) return true;
     const at = path.lastIndexOf("/") + 1;

@@ -20,7 +20,7 @@ import type { HostTrust } from "./host_trust.ts";
 import type { SecretRequest, SecretView } from "./views.ts";
 
 /** Handles secrets. Each secret is in shared storage, encrypted for the hosts that may read it. */
-export class SecretDesk {
+export class SecretHandler {
   readonly #context: AgentContext;
   readonly #seals: HostSeals;
 
@@ -116,7 +116,7 @@ export class SecretDesk {
   }
 
   /** Re-encrypts secrets for hosts that have joined or have a new key. A damaged secret does not block the others. */
-  async resealWhereMissing(): Promise<void> {
+  async resealForNewHosts(): Promise<void> {
     const { store, logger } = this.#context;
     const refs = await store.secrets();
     const keys = refs.length > 0 ? await this.#seals.keys() : {};

@@ -8,11 +8,11 @@ import { openStore, type Store } from "../../../../store/mod.ts";
 import { createSealKey } from "../../../../trust/mod.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import { HostTrust } from "./host_trust.ts";
-import { SecretDesk } from "./secret_desk.ts";
+import { SecretHandler } from "./secret_desk.ts";
 
-async function withDesk(
+async function withHandler(
   test: (
-    parts: { desk: SecretDesk; store: Store; trust: HostTrust; logger: RecordingLogger },
+    parts: { handler: SecretHandler; store: Store; trust: HostTrust; logger: RecordingLogger },
   ) => Promise<void>,
 ): Promise<void> {
   const state = await MemoryState.seeded();
@@ -25,7 +25,7 @@ async function withDesk(
     const logger = new RecordingLogger();
     const context = { ...ports, store, logger, host: "alpha" } as unknown as AgentContext;
     await publishKey(store, trust, "alpha");
-    await test({ desk: new SecretDesk(context, trust), store, trust, logger });
+    await test({ handler: new SecretHandler(context, trust), store, trust, logger });
   } finally {
     await Deno.remove(own, { recursive: true });
   }
@@ -41,10 +41,10 @@ async function publishKey(store: Store, { authority, sealKey }: HostTrust, host:
 }
 
 Deno.test("resealing gives a new host all readable secrets, and logs a warning for a damaged secret", async () => {
-  await withDesk(async ({ desk, store, trust, logger }) => {
+  await withHandler(async ({ handler, store, trust, logger }) => {
     const names = ["aged", "broken", "cared"];
     for (const name of names) {
-      await desk.set({ namespace: "shop", name }, { base64: btoa(name) }, "admin:root");
+      await handler.set({ namespace: "shop", name }, { base64: btoa(name) }, "admin:root");
     }
     const broken = store.secret({ namespace: "shop", name: "broken" });
     const { spec, generation } = (await broken.listed())!;
@@ -53,8 +53,8 @@ Deno.test("resealing gives a new host all readable secrets, and logs a warning f
       generation,
     );
     await publishKey(store, trust, "bravo");
-    await desk.resealWhereMissing();
-    const hosts = (await desk.list("shop")).map(({ name, hosts }) => `${name}: ${hosts}`);
+    await handler.resealForNewHosts();
+    const hosts = (await handler.list("shop")).map(({ name, hosts }) => `${name}: ${hosts}`);
     assert.deepEqual(hosts, ["aged: alpha,bravo", "broken: alpha", "cared: alpha,bravo"]);
     assert(
       logger.lines.some(({ level, message }) => level === "warning" && message.includes("broken")),
@@ -64,32 +64,32 @@ Deno.test("resealing gives a new host all readable secrets, and logs a warning f
 });
 
 Deno.test("remove() refuses a secret that a service in the same namespace reads", async () => {
-  await withDesk(async ({ desk, store }) => {
+  await withHandler(async ({ handler, store }) => {
     const ref = { namespace: "shop", name: "pw" };
     const clout = jsonToClout(
       JSON.parse(helloGraph({ properties: { secrets: { PW: "pw" } } })),
     );
     for (const namespace of ["shop", "other"]) {
-      await desk.set({ namespace, name: "pw" }, { base64: btoa("x") }, "admin:root");
+      await handler.set({ namespace, name: "pw" }, { base64: btoa("x") }, "admin:root");
     }
     await store.graph({ namespace: "shop", service: "web" }).write(
       { serviceGeneration: 1, clout, instances: [] },
       0,
     );
-    await assert.rejects(desk.remove(ref), /TRUST_SECRET_IN_USE/);
-    await desk.remove({ namespace: "other", name: "pw" });
-    assert.deepEqual((await desk.list()).map(({ namespace }) => namespace), ["shop"]);
+    await assert.rejects(handler.remove(ref), /TRUST_SECRET_IN_USE/);
+    await handler.remove({ namespace: "other", name: "pw" });
+    assert.deepEqual((await handler.list()).map(({ namespace }) => namespace), ["shop"]);
   });
 });
 
 Deno.test("remove() keeps a secret that an alert receiver needs", async () => {
-  await withDesk(async ({ desk, store }) => {
+  await withHandler(async ({ handler, store }) => {
     const receivers = [{ name: "chat", webhookSecret: "url", tokenSecret: "token" }];
     await store.maintenance.receivers().write({ receivers }, 0);
     for (const name of ["url", "token"]) {
       const ref = { namespace: "default", name };
-      await desk.set(ref, { base64: btoa("x") }, "admin:root");
-      await assert.rejects(desk.remove(ref), /TRUST_SECRET_IN_USE/);
+      await handler.set(ref, { base64: btoa("x") }, "admin:root");
+      await assert.rejects(handler.remove(ref), /TRUST_SECRET_IN_USE/);
     }
   });
 });

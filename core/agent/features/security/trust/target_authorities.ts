@@ -40,7 +40,7 @@ const roundsMax = 10;
 const pauseMsMax = 1_000;
 
 /** The interval between scans of all CAs while the hosts' keys are unchanged. */
-const againMs = 10 * 60_000;
+const rescanIntervalMs = 10 * 60_000;
 /** After a change of keys, every call scans for this long, because some host may not know the new key yet. */
 const settledMs = 2 * 60_000;
 
@@ -55,7 +55,9 @@ export class TargetAuthorities {
   /** The monotonic time since which each service with a CA has been missing. */
   #missing: ReadonlyMap<string, number> = new Map();
   /** The hosts' keys at the last scan, since when they are unchanged, and the time of the scan (both monotonic). */
-  #looked: { readonly keys: HostKeys; readonly sinceMs: number; readonly atMs: number } | undefined;
+  #lastScan:
+    | { readonly keys: HostKeys; readonly sinceMs: number; readonly atMs: number }
+    | undefined;
 
   constructor(context: AgentContext, trust: HostTrust) {
     this.#context = context;
@@ -66,12 +68,14 @@ export class TargetAuthorities {
   async of(target: TargetNode): Promise<TargetAuthority> {
     const { store } = this.#context;
     const known = (await store.trusted(target).listed())?.spec.nodes[target.node];
-    const spec = known && await this.#isOfUse(known) ? known : await this.#make(target, known);
+    const spec = known && await this.#isDecryptable(known)
+      ? known
+      : await this.#create(target, known);
     return { authority: await this.#openKey(target, spec), issued: spec.issued };
   }
 
   /** Records client certificates before they are handed out, because an unrecorded certificate cannot be revoked. */
-  async note(target: TargetNode, issued: TrustedNodeSpec["issued"]): Promise<void> {
+  async recordIssued(target: TargetNode, issued: TrustedNodeSpec["issued"]): Promise<void> {
     const nowMs = this.#context.clock.nowMs();
     await this.#change(target, (before) => {
       const found = before?.nodes[target.node];
@@ -87,15 +91,15 @@ export class TargetAuthorities {
   }
 
   /** Re-encrypts CA keys for hosts that have joined or have a new key, and removes the CAs of deleted services. */
-  async resealWhereMissing(): Promise<void> {
+  async resealForNewHosts(): Promise<void> {
     const { clock, store, logger } = this.#context;
     const refs = await store.trustedServices();
     if (refs.length === 0) return;
     const keys = await this.#seals.keys();
-    const [looked, atMs] = [this.#looked, clock.monotonicMs()];
+    const [looked, atMs] = [this.#lastScan, clock.monotonicMs()];
     const sinceMs = looked && sameJson(looked.keys, keys) ? looked.sinceMs : atMs;
-    if (looked && atMs - sinceMs >= settledMs && atMs - looked.atMs < againMs) return;
-    this.#looked = { keys, sinceMs, atMs };
+    if (looked && atMs - sinceMs >= settledMs && atMs - looked.atMs < rescanIntervalMs) return;
+    this.#lastScan = { keys, sinceMs, atMs };
     for (const ref of await this.#removeOrphans(refs)) {
       const nodes = (await store.trusted(ref).listed())?.spec.nodes ?? {};
       for (const [node, spec] of Object.entries(nodes)) {
@@ -154,12 +158,15 @@ export class TargetAuthorities {
   }
 
   /** Whether any host can decrypt a CA's key. A cache hit avoids reading the keys of all hosts. */
-  async #isOfUse(spec: TrustedNodeSpec): Promise<boolean> {
+  async #isDecryptable(spec: TrustedNodeSpec): Promise<boolean> {
     return this.#open.get(spec.certificate) !== undefined ||
       reachOf(spec, await this.#seals.keys()) !== "none";
   }
 
-  async #make(target: TargetNode, useless: TrustedNodeSpec | undefined): Promise<TrustedNodeSpec> {
+  async #create(
+    target: TargetNode,
+    useless: TrustedNodeSpec | undefined,
+  ): Promise<TrustedNodeSpec> {
     const cluster = `${target.node} of ${target.service}`;
     const made = await createAuthority({ cluster, nowMs: this.#context.clock.nowMs() });
     const sealed = await this.#sealKey(target, made.privateKey);

@@ -25,7 +25,7 @@ Deno.test("hosts that start concurrently agree on one CA, and all their client c
       const authorities = new TargetAuthorities(context as never, trust);
       const { authority } = await authorities.of(target);
       const issued = { service: "shop", connection: "web-0.connection.0", host, until };
-      await authorities.note(target, { [host]: issued });
+      await authorities.recordIssued(target, { [host]: issued });
       return authority.certificate;
     }));
     assert.equal(new Set(certificates).size, 1);

@@ -16,14 +16,14 @@ import type { TokenAnswer, TokenOptions, TokenView } from "./views.ts";
 const endpointsMax = 5;
 
 /** The interval and the batch size for deleting old join tokens. */
-const forgetEveryMs = 60 * 60 * 1_000;
-const forgottenAtOnceMax = 100;
+const pruneIntervalMs = 60 * 60 * 1_000;
+const pruneBatchSize = 100;
 
 /** Creates, lists, revokes and redeems join tokens. */
-export class TokenDesk {
+export class TokenHandler {
   readonly #context: AgentContext;
   readonly #trust: HostTrust;
-  #forgotMs = -Infinity;
+  #lastPruneMs = -Infinity;
 
   constructor(context: AgentContext, trust: HostTrust) {
     this.#context = context;
@@ -106,18 +106,18 @@ export class TokenDesk {
   }
 
   /** Deletes tokens that have been unusable for a month. The first live host does this; a second host is harmless. */
-  async forgetWhereDue(): Promise<void> {
+  async pruneIfDue(): Promise<void> {
     const { store, clock, host, logger } = this.#context;
     const nowMs = clock.monotonicMs();
-    if (nowMs - this.#forgotMs < forgetEveryMs) return;
-    this.#forgotMs = nowMs;
+    if (nowMs - this.#lastPruneMs < pruneIntervalMs) return;
+    this.#lastPruneMs = nowMs;
     const others = await otherHosts(this.#context);
     if (others.some(({ id, liveness }) => liveness === "alive" && id < host)) return;
     const old: string[] = [];
     for (const id of await store.tokens()) {
       const latest = await store.token(id).newest();
       if (latest && isPastRetention(latest.spec, clock.nowMs())) old.push(id);
-      if (old.length === forgottenAtOnceMax) break;
+      if (old.length === pruneBatchSize) break;
     }
     for (const id of old) await store.removeToken(id);
     if (old.length > 0) {

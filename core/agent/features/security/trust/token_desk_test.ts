@@ -5,7 +5,7 @@ import type { Liveness } from "../../../../gossip/mod.ts";
 import { RecordingLogger } from "../../../../sim/mod.ts";
 import { openStore, type Store, type TokenSpec } from "../../../../store/mod.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
-import { TokenDesk } from "./token_desk.ts";
+import { TokenHandler } from "./token_desk.ts";
 
 const hourMs = 60 * 60 * 1_000;
 const dayMs = 24 * hourMs;
@@ -19,14 +19,14 @@ class Hosts {
   private constructor(
     readonly state: MemoryState,
     readonly stores: ReadonlyMap<string, Store>,
-    readonly desks: ReadonlyMap<string, TokenDesk>,
+    readonly handlers: ReadonlyMap<string, TokenHandler>,
   ) {}
 
   static async open(): Promise<Hosts> {
     const state = await MemoryState.seeded();
     const stores = new Map<string, Store>();
-    const desks = new Map<string, TokenDesk>();
-    const hosts = new Hosts(state, stores, desks);
+    const handlers = new Map<string, TokenHandler>();
+    const hosts = new Hosts(state, stores, handlers);
     for (const host of names) {
       const { options } = state.life({}, { host, boot: "b1" });
       const store = await state.clock.run(openStore(options));
@@ -36,9 +36,9 @@ class Hosts {
       const membership = { liveness: (each: string) => hosts.liveness.get(each)! };
       const { clock } = state;
       const context = { store, clock, host, membership, logger: hosts.logger };
-      desks.set(
+      handlers.set(
         host,
-        new TokenDesk(context as unknown as AgentContext, undefined as never),
+        new TokenHandler(context as unknown as AgentContext, undefined as never),
       );
     }
     return hosts;
@@ -64,7 +64,7 @@ class Hosts {
   /** Advances the clock, prunes tokens concurrently on the given hosts, and returns the remaining tokens. */
   async after(ms: number, ...who: string[]): Promise<string[]> {
     await this.state.clock.advance(ms);
-    const all = Promise.all(who.map((name) => this.desks.get(name)!.forgetWhereDue()));
+    const all = Promise.all(who.map((name) => this.handlers.get(name)!.pruneIfDue()));
     await this.state.clock.run(all);
     return await this.tokens();
   }
@@ -84,7 +84,7 @@ Deno.test("join tokens are deleted a month after they became unusable, and usabl
   await hosts.make("reused", { ...longMs, uses });
   await hosts.make("revoked", longMs);
   await hosts.make("usable", longMs);
-  const revoked = await hosts.state.clock.run(hosts.desks.get("beta")!.revoke("revoked"));
+  const revoked = await hosts.state.clock.run(hosts.handlers.get("beta")!.revoke("revoked"));
   assert.equal(revoked.state, "revoked");
   const all = ["expired", "reused", "revoked", "usable", "used"];
   assert.deepEqual(await hosts.after(30 * dayMs - 1, "alpha"), all);
@@ -121,7 +121,7 @@ Deno.test("revoke() fails and writes nothing if the token was deleted in the mea
   Object.assign(beta, { tokens: () => Promise.resolve(["old"]) });
   await clock.run(hosts.stores.get("alpha")!.removeToken("old"));
   await assert.rejects(
-    clock.run(hosts.desks.get("beta")!.revoke("old")),
+    clock.run(hosts.handlers.get("beta")!.revoke("old")),
     (error) => (error as ProblemError).problem.code === "TRUST_TOKEN_UNKNOWN",
   );
   assert.deepEqual(await clock.run(hosts.stores.get("alpha")!.tokens()), []);

@@ -25,14 +25,14 @@ import type { ServicesContext } from "../../../services/services_context.ts";
 import { usersOfSecret } from "../../../services/state/secrets_read.ts";
 import { reconcileOnAllHosts } from "../reconcile_on_all_hosts.ts";
 import { AuditTrail } from "./audit_trail.ts";
-import { AuthorityDesk } from "./authority_desk.ts";
+import { CaRotationHandler } from "./authority_desk.ts";
 import { HostSeals } from "./host_seals.ts";
 import { HostTrust } from "./host_trust.ts";
-import { KeyDesk } from "./key_desk.ts";
+import { GossipKeyHandler } from "./key_desk.ts";
 import { contractsOf, proofPath } from "./proof.ts";
-import { SecretDesk } from "./secret_desk.ts";
+import { SecretHandler } from "./secret_desk.ts";
 import { TargetAuthorities } from "./target_authorities.ts";
-import { TokenDesk } from "./token_desk.ts";
+import { TokenHandler } from "./token_desk.ts";
 import type {
   AuthorityView,
   ContextAnswer,
@@ -44,21 +44,21 @@ import type {
 } from "./views.ts";
 
 /** The handlers that need the host's credentials. */
-interface Desks {
+interface Handlers {
   readonly trust: HostTrust;
-  readonly tokens: TokenDesk;
-  readonly keys: KeyDesk;
-  readonly rotation: AuthorityDesk;
+  readonly tokens: TokenHandler;
+  readonly keys: GossipKeyHandler;
+  readonly rotation: CaRotationHandler;
   readonly seals: HostSeals;
-  readonly secrets: SecretDesk;
+  readonly secrets: SecretHandler;
   readonly authorities: TargetAuthorities;
 }
 
 /** Handles joining, leaving, contexts and credential maintenance. A simulated agent has no credentials, and refuses. */
-export class TrustDesk {
+export class TrustHandler {
   readonly #context: ServicesContext;
   readonly #audit: AuditTrail;
-  readonly #desks: Desks | undefined;
+  readonly #handlers: Handlers | undefined;
 
   constructor(
     context: ServicesContext,
@@ -67,19 +67,19 @@ export class TrustDesk {
     this.#context = context;
     this.#audit = new AuditTrail(context);
 
-    this.#desks = trust && {
+    this.#handlers = trust && {
       trust,
-      tokens: new TokenDesk(context, trust),
-      keys: new KeyDesk(context, trust),
-      rotation: new AuthorityDesk(context, trust),
+      tokens: new TokenHandler(context, trust),
+      keys: new GossipKeyHandler(context, trust),
+      rotation: new CaRotationHandler(context, trust),
       seals: new HostSeals(context, trust),
-      secrets: new SecretDesk(context, trust),
+      secrets: new SecretHandler(context, trust),
       authorities: new TargetAuthorities(context, trust),
     };
   }
 
   get host(): HostTrust | undefined {
-    return this.#desks?.trust;
+    return this.#handlers?.trust;
   }
 
   async join(request: JoinRequest): Promise<JoinAnswer> {
@@ -203,8 +203,8 @@ export class TrustDesk {
    * Locks a removed host out: revokes its certificates and rotates the gossip key. Returns the problem if that fails.
    */
   async evict(host: string): Promise<Problem | undefined> {
-    if (!this.#desks) return undefined;
-    const { keys } = this.#desks;
+    if (!this.#handlers) return undefined;
+    const { keys } = this.#handlers;
     try {
       await keys.revoke("host", host);
       await keys.rotate({ without: host });
@@ -217,7 +217,7 @@ export class TrustDesk {
 
   async setSecret(ref: SecretRef, request: SecretRequest, by: string): Promise<SecretView> {
     const set = await this.require().secrets.set(ref, request, by);
-    await this.#tellReaders(ref).catch((error) => {
+    await this.#notifyReaders(ref).catch((error) => {
       const { what, why } = toProblem(error, "notify hosts of a changed secret");
       this.#context.logger.log("warning", what, { why });
     });
@@ -225,21 +225,21 @@ export class TrustDesk {
   }
 
   /** Reconciles the services that read a secret, so that the new value is in place before their next start. */
-  async #tellReaders(secret: SecretRef): Promise<void> {
+  async #notifyReaders(secret: SecretRef): Promise<void> {
     for (const ref of await usersOfSecret(secret, this.#context.store)) {
       await reconcileOnAllHosts(this.#context, ref, "secret");
     }
   }
 
   audit(entry: Omit<AuditEntry, "at" | "host">): Promise<void> {
-    return this.#audit.note(entry);
+    return this.#audit.record(entry);
   }
 
   /** Returns the serialized key ring, after adopting `offered` if that ring is newer. */
   async ring(offered?: string): Promise<string> {
     const { trust } = this.require();
     return formatRing(
-      offered === undefined ? trust.ring : await trust.takeRing(parseRing(offered)),
+      offered === undefined ? trust.ring : await trust.adoptRing(parseRing(offered)),
     );
   }
 
@@ -248,11 +248,11 @@ export class TrustDesk {
   }
 
   /** Periodic maintenance: renews the host's certificate, syncs the key ring, and re-encrypts secrets for new hosts. */
-  async keep(): Promise<void> {
-    if (!this.#desks) return;
-    const { trust, tokens, keys, secrets, authorities } = this.#desks;
+  async maintain(): Promise<void> {
+    if (!this.#handlers) return;
+    const { trust, tokens, keys, secrets, authorities } = this.#handlers;
     const { store, host, logger } = this.#context;
-    if (await trust.renewWhereDue()) {
+    if (await trust.renewIfDue()) {
       const until = new Date(trust.facts.notAfterMs).toISOString();
       logger.log("info", "The host's certificate was renewed", { until });
     }
@@ -262,25 +262,25 @@ export class TrustDesk {
     }
     const before = trust.refusal;
     await keys.learn();
-    await this.#makeRingWhereAlone(trust);
+    await this.#createRingIfAlone(trust);
     if (trust.refusal && !before) {
       const { what, why, fix } = trust.refusal;
       logger.log("warning", `Other hosts refuse this one: ${what}: ${why}`, { fix });
     }
-    await secrets.resealWhereMissing();
-    await authorities.resealWhereMissing();
-    await tokens.forgetWhereDue();
+    await secrets.resealForNewHosts();
+    await authorities.resealForNewHosts();
+    await tokens.pruneIfDue();
   }
 
   /** A single host that has lost its gossip keys has no peer to fetch them from, so it creates new keys. */
-  async #makeRingWhereAlone(trust: HostTrust): Promise<void> {
+  async #createRingIfAlone(trust: HostTrust): Promise<void> {
     if (!isLostRing(trust.ring) || (await this.#context.store.hosts()).length > 1) return;
-    await trust.takeRing(createRing(this.#context.random));
+    await trust.adoptRing(createRing(this.#context.random));
   }
 
   /** Returns the handlers that need credentials. Throws if the host has no credentials. */
-  require(): Desks {
-    return this.#desks ?? fail("TRUST_MATERIAL_MISSING", {
+  require(): Handlers {
+    return this.#handlers ?? fail("TRUST_MATERIAL_MISSING", {
       what: "Cannot handle the request: the agent has no cluster certificate",
       why: "The agent was started without credentials",
       fix:

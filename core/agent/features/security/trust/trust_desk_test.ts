@@ -10,7 +10,7 @@ import { PluginCatalog } from "../../../services/packages/plugin_catalog.ts";
 import type { ServicesContext } from "../../../services/services_context.ts";
 import { HostTrust } from "./host_trust.ts";
 import { proofPath, proofText } from "./proof.ts";
-import { TrustDesk } from "./trust_desk.ts";
+import { TrustHandler } from "./trust_desk.ts";
 
 Deno.test("an agent without a certificate advises a restart, and does not advise leaving the cluster", async () => {
   const host = await SimulatedHost.seeded();
@@ -42,7 +42,7 @@ Deno.test("join() refuses a host that lacks a registered plugin's contract, with
       cluster: await store.cluster(),
       options: { state: options.root },
     } as unknown as ServicesContext;
-    const desk = new TrustDesk(context, trust);
+    const handler = new TrustHandler(context, trust);
     const register = (contract: number) => {
       const files = [...modelPackages.get("tcp")!].map(([path, bytes]) => {
         const text = new TextDecoder().decode(bytes).replace(
@@ -63,7 +63,7 @@ Deno.test("join() refuses a host that lacks a registered plugin's contract, with
       const proof = systemRandom.bytes(16).toHex();
       await options.files.writeNew(proofPath(options.root, proof)!, written);
       const request = { token, secret: "s", host: "bravo", cluster: "c1", proof };
-      return await desk.join({ ...request, nowMs: Date.now() })
+      return await handler.join({ ...request, nowMs: Date.now() })
         .then(({ by }) => by, (error: ProblemError) => error.problem.code);
     };
     await register(1);

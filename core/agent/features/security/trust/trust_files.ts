@@ -31,12 +31,12 @@ export function directoryOf({ own }: Pick<TrustOwner, "own">): string {
 }
 
 /** Returns the backup directory for credentials that a join has replaced. */
-export function beforeOf({ own }: Pick<TrustOwner, "own">): string {
+export function backupDirectoryOf({ own }: Pick<TrustOwner, "own">): string {
   return `${own}/trust.before`;
 }
 
 /** Returns the fix for a host that has lost its CA. The host cannot leave the cluster, because its agent cannot run. */
-export function putBack(owner: Pick<TrustOwner, "own">): string {
+export function restoreAdvice(owner: Pick<TrustOwner, "own">): string {
   return `Restore "${directoryOf(owner)}" from a backup of any host of the cluster; or, while ` +
     "another host is alive, join again: khutulun cluster token create there, khutulun join TOKEN here";
 }
@@ -47,7 +47,7 @@ function refuseDamaged(owner: Pick<TrustOwner, "own" | "host">, error: unknown):
     what: `Cannot read the authority in "${directoryOf(owner)}": "ca.crt" or "ca.key" is damaged`,
     where: { host: owner.host },
     why: why === undefined ? what : `${what}: ${why}`,
-    fix: putBack(owner),
+    fix: restoreAdvice(owner),
   });
 }
 
@@ -145,22 +145,25 @@ export async function writeAuthorities(
 }
 
 /** The content of `host.pem`. */
-export interface OwnParts {
+export interface HostCertificate {
   readonly certificate: string;
   readonly privateKey: string;
   readonly facts: CertificateFacts;
 }
 
-export async function parseOwn(text: string, { host }: TrustOwner): Promise<OwnParts> {
-  const own = ownPartsOf(splitPem(text));
+export async function parseHostCertificate(
+  text: string,
+  { host }: TrustOwner,
+): Promise<HostCertificate> {
+  const own = withFacts(splitPem(text));
   await importKey(own.privateKey);
   if (own.facts.name !== host) throw new Error("It is another host's");
   return own;
 }
 
-export function ownPartsOf(
+export function withFacts(
   own: { readonly certificate: string; readonly privateKey: string },
-): OwnParts {
+): HostCertificate {
   return { ...own, facts: readCertificate(own.certificate) };
 }
 
@@ -171,7 +174,7 @@ export function parseSealKey(text: string, { host }: TrustOwner): SealKey {
   return { certificate, privateKey };
 }
 
-export async function issueOwn(
+export async function issueHostCertificate(
   authority: Authority,
   owner: TrustOwner,
   { revoked = [] }: KeyRing,

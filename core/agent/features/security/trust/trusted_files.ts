@@ -10,14 +10,14 @@ import {
 import { sha256 } from "../../../../store/mod.ts";
 import type { CertificateNeed, TrustedNeeds } from "../../../services/state/trusted_ends.ts";
 import {
+  type CheckHolder,
   type EndCertificate,
-  type FindHolding,
-  findRefused,
+  findRevoked,
   formatEnd,
-  formatRefused,
+  formatRevocationList,
   type InstanceEnd,
-  isOfUse,
   issueEnds,
+  isValidFor,
   renewalTimeMs,
 } from "./end_certificate.ts";
 import type { ReaderFiles } from "./reader_files.ts";
@@ -55,21 +55,21 @@ export interface TrustedFilesOptions {
 }
 
 /** One end of an instance's connections, with its folder. */
-interface Seen extends InstanceEnd {
+interface InspectedEnd extends InstanceEnd {
   readonly folder: EndFolder;
   /** Whether the existing certificate can be kept. */
   readonly isFresh: boolean;
 }
 
 /** The certificates that an instance must have. */
-interface Look {
-  readonly ends: readonly Seen[];
+interface DesiredFiles {
+  readonly ends: readonly InspectedEnd[];
   /** The certificates of Certificate nodes. */
   readonly shown: readonly (NodeCertificate & { readonly folder: EndFolder })[];
 }
 
 /** A summary of the files that were written for an instance. */
-interface Made {
+interface WrittenFiles {
   /** Changes whenever a file changes. */
   readonly digest: string;
   readonly renewals: number;
@@ -79,9 +79,9 @@ interface Made {
 }
 
 /** The poll interval while a former client is still stopping. */
-const leavingAgainMs = 15_000;
+const leavingPollMs = 15_000;
 
-const againMsMax = 24 * 60 * 60 * 1_000;
+const requeueMsMax = 24 * 60 * 60 * 1_000;
 
 /** A change of this variable restarts a program that cannot reload its renewed certificates. */
 const renewalsVariable = "KHUTULUN_CERTIFICATES";
@@ -94,7 +94,7 @@ export class TrustedFiles {
   readonly #options: TrustedFilesOptions;
   readonly #folders: TrustedFolders;
   /** By item name. */
-  readonly #made = new Map<string, Made>();
+  readonly #written = new Map<string, WrittenFiles>();
 
   constructor(options: TrustedFilesOptions) {
     this.#options = options;
@@ -104,23 +104,26 @@ export class TrustedFiles {
   /** Writes the items' files, and returns the problems by item id. A failed renewal is only logged until the expiry. */
   async provide(
     items: readonly TrustedItem[],
-    holding: (target: TargetNode) => FindHolding,
+    holding: (target: TargetNode) => CheckHolder,
   ): Promise<ReadonlyMap<string, Problem>> {
-    const problems = await this.#bring(items, holding);
+    const problems = await this.#update(items, holding);
     for (const { item, trusted } of items) {
       const found = problems.get(item.id);
       if (found === undefined || trusted === undefined) continue;
-      const before = await this.#before(item, trusted).catch(() => undefined);
+      const before = await this.#summarizeExisting(item, trusted).catch(() => undefined);
       if (before === undefined) continue;
       this.#options.logger.log("warning", found.what, { why: found.why });
-      this.#made.set(item.name, before);
+      this.#written.set(item.name, before);
       problems.delete(item.id);
     }
     return problems;
   }
 
   /** Summarizes an instance's existing certificates. Returns `undefined` if any of them is missing or has expired. */
-  async #before(item: Item, { ends, certificates }: TrustedNeeds): Promise<Made | undefined> {
+  async #summarizeExisting(
+    item: Item,
+    { ends, certificates }: TrustedNeeds,
+  ): Promise<WrittenFiles | undefined> {
     const nowMs = this.#options.clock.nowMs();
     let renewals = 0;
     for (const { folder } of [...ends, ...certificates]) {
@@ -129,16 +132,16 @@ export class TrustedFiles {
       renewals += known.renewals;
     }
     return {
-      digest: this.#made.get(item.name)?.digest ?? "",
+      digest: this.#written.get(item.name)?.digest ?? "",
       renewals,
       dueMs: 0,
       hasLeaving: false,
     };
   }
 
-  async #bring(
+  async #update(
     items: readonly TrustedItem[],
-    holding: (target: TargetNode) => FindHolding,
+    holding: (target: TargetNode) => CheckHolder,
   ): Promise<Map<string, Problem>> {
     const problems = new Map<string, Problem>();
     const attempt = async <T>(concerned: readonly Item[], act: () => Promise<T>) => {
@@ -149,17 +152,17 @@ export class TrustedFiles {
         for (const item of concerned) problems.set(item.id, problemOf(item, error));
       }
     };
-    const looks = new Map<Item, Look>();
+    const looks = new Map<Item, DesiredFiles>();
     for (const { item, trusted } of items) {
       const found = await attempt(
         [item],
         () =>
-          item.want !== "absent" && trusted ? this.#look(item, trusted) : this.remove(item.name),
+          item.want !== "absent" && trusted ? this.#inspect(item, trusted) : this.remove(item.name),
       );
       if (found) looks.set(item, found);
     }
     const seen = [...looks.values()].flatMap(({ ends }) => ends);
-    const made = new Map<Seen, EndCertificate>();
+    const made = new Map<InspectedEnd, EndCertificate>();
     for (const group of Map.groupBy(seen, ({ authority }) => authority.certificate).values()) {
       const missing = group.filter(({ isFresh }) => !isFresh);
       await attempt(missing.map(({ item }) => item), async () => {
@@ -170,7 +173,7 @@ export class TrustedFiles {
     for (const [item, look] of looks) {
       if (problems.has(item.id) || look.ends.length + look.shown.length === 0) continue;
       await attempt([item], async () => {
-        this.#made.set(item.name, await this.#write(look, made, holding));
+        this.#written.set(item.name, await this.#write(look, made, holding));
       });
     }
     return problems;
@@ -180,7 +183,7 @@ export class TrustedFiles {
   describe<T extends TrustedItem>(items: readonly T[]): readonly T[] {
     return items.map((built) => {
       const { item, trusted } = built;
-      const made = trusted && this.#made.get(item.name);
+      const made = trusted && this.#written.get(item.name);
       if (made === undefined) return built;
       const { environment, reload_signal: signal } = item.properties;
       // Only systemd can send the reload signal.
@@ -194,23 +197,23 @@ export class TrustedFiles {
   }
 
   /** Returns the delay until the items' certificates must be checked again. */
-  againMs(items: readonly TrustedItem[]): number | undefined {
+  requeueAfterMs(items: readonly TrustedItem[]): number | undefined {
     const nowMs = this.#options.clock.nowMs();
     const waits = items.flatMap(({ item }) => {
-      const made = this.#made.get(item.name);
+      const made = this.#written.get(item.name);
       if (made === undefined) return [];
-      return made.hasLeaving ? [leavingAgainMs] : [Math.max(made.dueMs - nowMs, leavingAgainMs)];
+      return made.hasLeaving ? [leavingPollMs] : [Math.max(made.dueMs - nowMs, leavingPollMs)];
     });
-    return waits.length === 0 ? undefined : Math.min(againMsMax, ...waits);
+    return waits.length === 0 ? undefined : Math.min(requeueMsMax, ...waits);
   }
 
   /** Removes an item's files, if it has any. */
   async remove(name: string): Promise<undefined> {
-    this.#made.delete(name);
+    this.#written.delete(name);
     await this.#folders.remove(name);
   }
 
-  async #look(item: Item, { ends, certificates, names }: TrustedNeeds): Promise<Look> {
+  async #inspect(item: Item, { ends, certificates, names }: TrustedNeeds): Promise<DesiredFiles> {
     const { authorities, certificateOf, clock } = this.#options;
     const nowMs = clock.nowMs();
     const folders = await this.#folders.prepare(
@@ -229,12 +232,12 @@ export class TrustedFiles {
     }));
     const all = ends.map((end, index) => ({ end, folder: folders[index] }));
     const open = all.filter(({ end }) => !end.isBarred);
-    const seen = await Promise.all(open.map(async ({ end, folder }): Promise<Seen> => {
+    const seen = await Promise.all(open.map(async ({ end, folder }): Promise<InspectedEnd> => {
       const target = { namespace: item.namespace, ...end.target };
       const found = await authorities().of(target);
       const known = await this.#folders.certificate(item, end.folder);
       const isFresh = known !== undefined &&
-        await isOfUse(known, { authority: found.authority, names, nowMs }) &&
+        await isValidFor(known, { authority: found.authority, names, nowMs }) &&
         nowMs < renewalTimeMs(known.facts, spreadOf(item)) &&
         (end.side === "target" || found.issued[known.facts.serial] !== undefined);
       return { ...found, item, end, target, names, folder, known, isFresh };
@@ -243,10 +246,10 @@ export class TrustedFiles {
   }
 
   async #write(
-    { ends, shown }: Look,
-    made: ReadonlyMap<Seen, EndCertificate>,
-    holding: (target: TargetNode) => FindHolding,
-  ): Promise<Made> {
+    { ends, shown }: DesiredFiles,
+    made: ReadonlyMap<InspectedEnd, EndCertificate>,
+    holding: (target: TargetNode) => CheckHolder,
+  ): Promise<WrittenFiles> {
     const nowMs = this.#options.clock.nowMs();
     const told: string[] = [];
     let [renewals, dueMs, hasLeaving] = [0, Infinity, false];
@@ -256,9 +259,9 @@ export class TrustedFiles {
       await this.#folders.write(each.folder, "key", own.key);
       await this.#folders.write(each.folder, "certificate", formatEnd(own));
       if (each.end.side === "target") {
-        const refused = await findRefused(each, holding(each.target), nowMs);
+        const refused = await findRevoked(each, holding(each.target), nowMs);
         const before = await this.#folders.read(each.folder, "revoked");
-        const text = await formatRefused(each, refused, before);
+        const text = await formatRevocationList(each, refused, before);
         await this.#folders.write(each.folder, "revoked", text);
         hasLeaving ||= refused.hasLeaving;
         told.push(refused.heading);

@@ -10,7 +10,7 @@ import { openStore, type Store } from "../../../../store/mod.ts";
 import { createSealKey } from "../../../../trust/mod.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import type { TrustedEnd } from "../../../services/state/trusted_ends.ts";
-import type { FindHolding } from "./end_certificate.ts";
+import type { CheckHolder } from "./end_certificate.ts";
 import { HostTrust } from "./host_trust.ts";
 import { ReaderFiles } from "./reader_files.ts";
 import { TargetAuthorities } from "./target_authorities.ts";
@@ -43,7 +43,7 @@ class Hosts {
   readonly #made: string[] = [];
   #authority: HostTrust | undefined;
   nowMs = Date.UTC(2026, 0, 1);
-  holding: Awaited<ReturnType<FindHolding>> = "there";
+  holding: Awaited<ReturnType<CheckHolder>> = "there";
 
   private constructor(readonly store: Store) {}
 
@@ -148,7 +148,7 @@ Deno.test("a certificate is renewed with a third of its lifetime left, and its p
     hosts.nowMs += 50 * dayMs;
     await alpha.provide(web, reloading);
     assert.deepEqual(told(), [{}, { reload_signal: "HUP", trusted_files: digest }]);
-    assert.ok(alpha.trusted.againMs([web])! <= dayMs);
+    assert.ok(alpha.trusted.requeueAfterMs([web])! <= dayMs);
     hosts.nowMs += 11 * dayMs;
     await alpha.provide(web, reloading);
     const [second, { trusted_files: after }] = told();
@@ -169,7 +169,7 @@ Deno.test("the certificate of a former client is revoked once the client has sto
     hosts.holding = "leaving";
     await alpha.provide(db);
     assert.equal(await refused(), "# Refused: none");
-    assert.equal(alpha.trusted.againMs([db]), 15_000);
+    assert.equal(alpha.trusted.requeueAfterMs([db]), 15_000);
     hosts.holding = "gone";
     await alpha.provide(db, { item: { ...web.item, want: "absent" } });
     assert.equal(await refused(), `# Refused: ${serialNumber.toLowerCase()}`);
@@ -192,10 +192,10 @@ Deno.test("a certificate that cannot be renewed stays in use until it expires", 
     const alpha = await hosts.add("alpha");
     await alpha.provide(web);
     hosts.nowMs += 70 * dayMs;
-    alpha.authorities.note = () => fail("STATE_CONFLICT", { what: "Others were faster" });
+    alpha.authorities.recordIssued = () => fail("STATE_CONFLICT", { what: "Others were faster" });
     assert.equal((await alpha.provide(web)).size, 0);
     assert.equal(alpha.logger.lines.length, 1);
-    assert.equal(alpha.trusted.againMs([web]), 15_000);
+    assert.equal(alpha.trusted.requeueAfterMs([web]), 15_000);
     hosts.nowMs += 21 * dayMs;
     assert.equal((await alpha.provide(web)).get("web-0")?.code, "STATE_CONFLICT");
   });
@@ -222,7 +222,7 @@ Deno.test("a new host gets no certificate until another host has re-encrypted th
     const found = (await bravo.provide(web)).get("web-0")!;
     assert.equal(found.code, "TRUST_CONNECTION");
     assert.match(found.why!, /joined/);
-    await alpha.authorities.resealWhereMissing();
+    await alpha.authorities.resealForNewHosts();
     assert.equal((await bravo.provide(web)).size, 0);
   });
 });
@@ -237,7 +237,7 @@ Deno.test("the CAs are rescanned when the hosts change, and the CAs of deleted s
     const trusted = async () => (await hosts.store.trustedServices()).map(({ service }) => service);
     const look = async (afterMs: number) => {
       hosts.nowMs += afterMs;
-      await authorities.resealWhereMissing();
+      await authorities.resealForNewHosts();
       return (await trusted()).join();
     };
     assert.equal(await look(0), "gone,shop");

@@ -3,14 +3,14 @@ import type { Files } from "../../../../ports/mod.ts";
 import { secretReaderOf } from "../../../services/state/secrets_read.ts";
 import { trustedDirectory, trustedFileNames } from "../../../services/state/trusted_ends.ts";
 import { type EndCertificate, parseEnd } from "./end_certificate.ts";
-import type { ReaderFiles, Reading } from "./reader_files.ts";
+import type { FilePermissions, ReaderFiles } from "./reader_files.ts";
 
 type FileName = keyof typeof trustedFileNames;
 
 /** The folder with the TLS files for one end of an instance's connections. */
 export interface EndFolder {
   readonly path: string;
-  readonly reading: Reading;
+  readonly reading: FilePermissions;
 }
 
 /** Manages the local folders from which programs read their TLS keys and certificates. */
@@ -19,7 +19,7 @@ export class TrustedFolders {
   readonly #readers: ReaderFiles;
   readonly #data: string;
   /** The names of the items that have folders, including folders from before the agent restarted. */
-  #there: Set<string> | undefined;
+  #itemNames: Set<string> | undefined;
 
   constructor(files: Files, readers: ReaderFiles, data: string) {
     this.#files = files;
@@ -31,7 +31,7 @@ export class TrustedFolders {
   async prepare(item: Item, names: readonly string[]): Promise<readonly EndFolder[]> {
     const reader = secretReaderOf(item);
     const owner = await this.#readers.ownerOf(reader);
-    (this.#there ??= await this.#list()).add(item.name);
+    (this.#itemNames ??= await this.#list()).add(item.name);
     const uid = await this.#readers.prepare(trustedDirectory(this.#data, item.name), {
       above: trustedDirectory(this.#data),
       mode: owner ? 0o711 : 0o700,
@@ -67,7 +67,7 @@ export class TrustedFolders {
 
   /** Removes all folders of an item, if it has any. */
   async remove(item: string): Promise<void> {
-    const there = this.#there ??= await this.#list();
+    const there = this.#itemNames ??= await this.#list();
     if (!there.has(item)) return;
     await this.#removeTree(trustedDirectory(this.#data, item));
     there.delete(item);

@@ -28,7 +28,7 @@ const requestsMax = 100;
 const contractNeeded = 2;
 
 /** Handles API requests for jobs. Requests to run or cancel a job reach the job's host through shared storage. */
-export class JobDesk {
+export class JobHandler {
   readonly #context: AgentContext;
 
   constructor(context: AgentContext) {
@@ -67,7 +67,7 @@ export class JobDesk {
         fix: `Wait for its end, or cancel it: khutulun job cancel ${formatServiceRef(ref)} ${id}`,
       });
     }
-    const request = await this.#ask(state, { item: id, by });
+    const request = await this.#submit(state, { item: id, by });
     return { job: id, host, request };
   }
 
@@ -84,7 +84,7 @@ export class JobDesk {
       });
     }
     await this.#checkHost(state, instance, `cancel run ${current.number} of ${id}`);
-    await this.#ask(state, { item: id, cancel: current.number, by });
+    await this.#submit(state, { item: id, cancel: current.number, by });
     return viewRun(state, instance, current);
   }
 
@@ -130,7 +130,7 @@ export class JobDesk {
   }
 
   /** Stores a request, drops the completed requests, and notifies the hosts. Returns the request's id. */
-  async #ask(
+  async #submit(
     { ref, graph }: ServiceState,
     fields: Omit<JobRequestSpec, "id" | "at">,
   ): Promise<string> {

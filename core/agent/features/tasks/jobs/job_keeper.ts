@@ -11,23 +11,23 @@ import {
 import { type AgentContext, timeText } from "../../../runtime/context/agent_context.ts";
 import type { BuiltItem, ServiceSnapshot } from "../../../services/items/built_item.ts";
 import { jobVersion } from "./job_version.ts";
-import { type JobState, nextDueMs, nextRun, tellJob } from "./next_run.ts";
+import { type JobState, jobStatus, nextDueMs, nextRun } from "./next_run.ts";
 import {
-  cutOff,
-  endEarlier,
+  abortRun,
   endedSince,
+  endRunsOfEarlierBoots,
   endUnseen,
-  noteRuns,
-  type NotingFacts,
   readJobs,
+  type RecordingFacts,
+  recordRuns,
   runsOf,
 } from "./note_runs.ts";
-import { readJournal, readSeenRun, runsCommand, type SeenRun } from "./seen_runs.ts";
+import { type ObservedRun, readJournal, readObservedRun, runsCommand } from "./seen_runs.ts";
 
 /** The tolerated clock skew for times that other hosts have recorded. */
 const aheadMsMax = 30_000;
 /** The delay before checking again for a run's result, because the journal lags slightly. */
-const doubtMs = 500;
+const resultPollMs = 500;
 
 /** The longest sleep before a scheduled run, because the wall clock may be changed in the meantime. */
 const sleepMsMax = 15 * 60_000;
@@ -35,7 +35,7 @@ const sleepMsMax = 15 * 60_000;
 const journalMsMax = 20_000;
 
 /** A job on this host, as observed by a reconcile pass. */
-interface Found {
+interface LocalJob {
   readonly item: Item;
   readonly schedule: string;
   readonly version: string;
@@ -47,21 +47,21 @@ interface Found {
  * systemd timers start scheduled runs even without the agent, which later reads them from the journal. The agent starts
  * all other runs.
  */
-export class JobKeeper {
+export class JobController {
   readonly #context: AgentContext;
   readonly #ref: ServiceRef;
   /** This host's job records, as last written to shared storage. */
   #jobs: Readonly<Record<string, JobSpec>> = {};
-  #elsewhere = new Map<string, readonly JobRunSpec[]>();
+  #remoteRuns = new Map<string, readonly JobRunSpec[]>();
   #orders = new Map<string, JsonObject>();
   /** The jobs with a run that this agent process has started but not yet observed. */
   readonly #started = new Set<string>();
   /** The jobs whose run appears to have ended, but has no result yet. */
-  readonly #doubted = new Set<string>();
-  readonly #hasLooked = new Set<string>();
+  readonly #awaitingResult = new Set<string>();
+  readonly #observed = new Set<string>();
   #units: ReadonlySet<string> = new Set();
   /** The units that have changed since their journal was last read. */
-  readonly #news = new Set<string>();
+  readonly #changedUnits = new Set<string>();
 
   constructor(context: AgentContext, ref: ServiceRef) {
     this.#context = context;
@@ -76,11 +76,11 @@ export class JobKeeper {
   /**
    * Records the observed runs, and persists the next action before it is taken. Returns the delay until the next check.
    */
-  async settle(
+  async reconcile(
     snapshot: ServiceSnapshot,
     items: readonly BuiltItem[],
   ): Promise<number | undefined> {
-    const found = items.flatMap(({ item }) => foundJob(snapshot, item) ?? []);
+    const found = items.flatMap(({ item }) => toLocalJob(snapshot, item) ?? []);
     this.#orders = new Map();
     this.#units = new Set(found.map(({ item }) => item.name));
     if (found.length === 0 && Object.keys(this.#jobs).length === 0) return undefined;
@@ -90,27 +90,27 @@ export class JobKeeper {
     const before = all.get(host) ?? {};
     const jobs: Record<string, JobSpec> = { ...before };
     const asked = new Map<string, AskedJob>();
-    let againMs: number | undefined;
+    let requeueAfterMs: number | undefined;
     for (const each of found) {
       const { id } = each.item;
       const others = new Map([...all].filter(([other]) => other !== host));
-      this.#elsewhere.set(id, runsOf(others, id));
+      this.#remoteRuns.set(id, runsOf(others, id));
       const taken = this.#takeOver(
         each,
         before[id],
         [...others.values()].flatMap((it) => it[id] ?? []),
       );
-      const seen = await this.#look(each, taken);
-      const noted = this.#renew(each, this.#note(each, taken, seen));
+      const seen = await this.#observe(each, taken);
+      const noted = this.#renew(each, this.#record(each, taken, seen));
       jobs[id] = this.#decide(each, noted, requests.filter(({ item }) => item === id));
       asked.set(id, {
         before: before[id],
         now: jobs[id],
-        elsewhere: this.#elsewhere.get(id)!,
+        elsewhere: this.#remoteRuns.get(id)!,
         want: each.item.want,
       });
-      for (const afterMs of this.#againMs(each, jobs[id])) {
-        againMs = Math.min(againMs ?? Infinity, afterMs);
+      for (const afterMs of this.#requeueDelaysMs(each, jobs[id])) {
+        requeueAfterMs = Math.min(requeueAfterMs ?? Infinity, afterMs);
       }
     }
     this.#jobs = jobs;
@@ -119,12 +119,12 @@ export class JobKeeper {
       this.#context.bus.publish({ kind: "jobs", ref: this.#ref });
       for (const { result } of endedSince(before, jobs)) this.#context.tallies.jobRuns.add(result);
     }
-    await strikeRequests(store, this.#ref, requests, asked);
-    return againMs;
+    await removeCompletedRequests(store, this.#ref, requests, asked);
+    return requeueAfterMs;
   }
 
-  noteChange(unit: string): void {
-    if (this.#units.has(unit)) this.#news.add(unit);
+  onUnitChanged(unit: string): void {
+    if (this.#units.has(unit)) this.#changedUnits.add(unit);
   }
 
   /** Records that the plugin has started the run that was ordered. */
@@ -136,19 +136,19 @@ export class JobKeeper {
   }
 
   /** Requests another pass for new runs, because a short run may end without causing a further event. */
-  get againMs(): number | undefined {
-    return this.#started.size > 0 || this.#news.size > 0 ? doubtMs : undefined;
+  get requeueAfterMs(): number | undefined {
+    return this.#started.size > 0 || this.#changedUnits.size > 0 ? resultPollMs : undefined;
   }
 
   /** Returns a job's status, or `undefined` if the instance is not a job. */
-  tell(id: string): JobState | undefined {
+  status(id: string): JobState | undefined {
     const job = this.#orders.has(id) ? this.#jobs[id] : undefined;
-    return job && tellJob(this.#ref, id, job, [...this.#elsewhere.get(id) ?? [], ...job.runs]);
+    return job && jobStatus(this.#ref, id, job, [...this.#remoteRuns.get(id) ?? [], ...job.runs]);
   }
 
   /** Returns a job's record for the current epoch. A job that has moved here inherits from the newest host's record. */
   #takeOver(
-    { item: { epoch }, schedule, version }: Found,
+    { item: { epoch }, schedule, version }: LocalJob,
     before: JobSpec | undefined,
     others: readonly JobSpec[],
   ): JobSpec {
@@ -178,27 +178,27 @@ export class JobKeeper {
    * Applies the current schedule and version. Runs that were missed while stopped or under another schedule are
    * dropped.
    */
-  #renew({ item: { want }, schedule, version }: Found, { since, ...job }: JobSpec): JobSpec {
+  #renew({ item: { want }, schedule, version }: LocalJob, { since, ...job }: JobSpec): JobSpec {
     const at = timeText(this.#context.clock.nowMs());
     const known = job.schedule === schedule ? since ?? at : at;
     return { ...job, schedule, version, ...(want === "running" && { since: known }) };
   }
 
   /** Returns the runs from the journal and from the plugin's observation, oldest first. */
-  async #look({ item }: Found, job: JobSpec): Promise<readonly SeenRun[]> {
-    const told = readSeenRun(item.attributes);
+  async #observe({ item }: LocalJob, job: JobSpec): Promise<readonly ObservedRun[]> {
+    const told = readObservedRun(item.attributes);
     const isOpen = job.begins !== undefined || job.runs.some(({ result }) => result === "running");
-    const isNews = isOpen || !this.#hasLooked.has(item.id) || this.#news.has(item.name) ||
+    const isNews = isOpen || !this.#observed.has(item.id) || this.#changedUnits.has(item.name) ||
       told.id !== undefined && !job.runs.some(({ invocation }) => invocation === told.id);
     const written = isNews ? await this.#readJournal(item, job) : [];
-    this.#hasLooked.add(item.id);
-    this.#news.delete(item.name);
+    this.#observed.add(item.id);
+    this.#changedUnits.delete(item.name);
     return written.some(({ id, isRunning }) => id === told.id && (!isRunning || told.isRunning))
       ? written
       : [...written, told];
   }
 
-  async #readJournal({ name }: Item, { at, runs }: JobSpec): Promise<readonly SeenRun[]> {
+  async #readJournal({ name }: Item, { at, runs }: JobSpec): Promise<readonly ObservedRun[]> {
     const { clock, options, processes } = this.#context;
     const { systemd } = options;
     if (systemd === "none") return [];
@@ -220,36 +220,36 @@ export class JobKeeper {
       );
   }
 
-  #note(
-    { item: { attributes, id, want } }: Found,
+  #record(
+    { item: { attributes, id, want } }: LocalJob,
     job: JobSpec,
-    seen: readonly SeenRun[],
+    seen: readonly ObservedRun[],
   ): JobSpec {
     const { clock, options } = this.#context;
-    const numbers = [...this.#elsewhere.get(id) ?? [], ...job.runs].map(({ number }) => number);
+    const numbers = [...this.#remoteRuns.get(id) ?? [], ...job.runs].map(({ number }) => number);
     const lastNumber = Math.max(0, ...numbers);
     const facts = { nowMs: clock.nowMs(), boot: options.boot, lastNumber };
-    let noted = endEarlier(noteRuns(job, seen, facts), options.boot);
+    let noted = endRunsOfEarlierBoots(recordRuns(job, seen, facts), options.boot);
     if (noted.begins === undefined) this.#started.delete(id);
     const isOpen = this.#started.has(id) || noted.runs.some(({ result }) => result === "running");
-    if (!isOpen || readSeenRun(attributes).isRunning) this.#doubted.delete(id);
-    else if (!this.#doubted.has(id)) this.#doubted.add(id);
-    else noted = this.#endDoubted(id, noted, facts);
-    if (want !== "running") noted = cutOff(noted, want, timeText(facts.nowMs));
+    if (!isOpen || readObservedRun(attributes).isRunning) this.#awaitingResult.delete(id);
+    else if (!this.#awaitingResult.has(id)) this.#awaitingResult.add(id);
+    else noted = this.#endWithoutResult(id, noted, facts);
+    if (want !== "running") noted = abortRun(noted, want, timeText(facts.nowMs));
     return noted;
   }
 
   /** Records a run that the service manager has forgotten as succeeded, because the manager remembers failures. */
-  #endDoubted(id: string, job: JobSpec, facts: NotingFacts): JobSpec {
-    this.#doubted.delete(id);
+  #endWithoutResult(id: string, job: JobSpec, facts: RecordingFacts): JobSpec {
+    this.#awaitingResult.delete(id);
     const isUnseen = this.#started.delete(id) && job.begins !== undefined;
     const seen = { id: `unseen-${facts.lastNumber + 1}`, isRunning: true };
-    return endUnseen(isUnseen ? noteRuns(job, [seen], facts) : job, facts);
+    return endUnseen(isUnseen ? recordRuns(job, [seen], facts) : job, facts);
   }
 
   /** Decides whether the plugin must start or stop a run, and records the reason. */
   #decide(
-    { item: { id, want } }: Found,
+    { item: { id, want } }: LocalJob,
     job: JobSpec,
     requests: readonly JobRequestSpec[],
   ): JobSpec {
@@ -271,7 +271,7 @@ export class JobKeeper {
     if (this.#started.has(id)) return job;
     const begins = job.begins ?? nextRun(job, {
       nowMs: this.#context.clock.nowMs(),
-      elsewhere: this.#elsewhere.get(id) ?? [],
+      elsewhere: this.#remoteRuns.get(id) ?? [],
       requests,
       hasTimers: this.#context.options.systemd !== "none",
     });
@@ -280,8 +280,8 @@ export class JobKeeper {
     return { ...job, begins };
   }
 
-  #againMs({ item: { id, want } }: Found, job: JobSpec): number[] {
-    const times = this.#doubted.has(id) || this.#started.has(id) ? [doubtMs] : [];
+  #requeueDelaysMs({ item: { id, want } }: LocalJob, job: JobSpec): number[] {
+    const times = this.#awaitingResult.has(id) || this.#started.has(id) ? [resultPollMs] : [];
     const { clock, options } = this.#context;
     // No timer is needed during a run, because the end of the run triggers a pass.
     const isUnderWay = job.begins !== undefined ||
@@ -295,10 +295,10 @@ export class JobKeeper {
   }
 }
 
-function foundJob(
+function toLocalJob(
   { clout, artifact }: Pick<ServiceSnapshot, "clout" | "artifact">,
   item: Item,
-): Found | undefined {
+): LocalJob | undefined {
   if (item.kind !== "instance") return undefined;
   const node = item.id.slice(0, item.id.lastIndexOf("-"));
   const vertex = [...clout.vertexes.values()].find(({ name }) => name === node);
@@ -325,7 +325,7 @@ interface AskedJob {
 }
 
 /** Removes completed job requests, which would otherwise run again once their runs have left the history. */
-async function strikeRequests(
+async function removeCompletedRequests(
   store: Pick<Store, "jobRequests">,
   ref: ServiceRef,
   requests: readonly JobRequestSpec[],

@@ -7,7 +7,7 @@ import { firstRun } from "./next_run.ts";
 import { readJobs, runsOf } from "./note_runs.ts";
 
 /** Properties that control how a job runs, and are therefore not part of its version. */
-const besides = new Set([
+const unversionedProperties = new Set([
   ...["schedule", "retries", "retry_delay", "time_limit", "restart", "restart_delay"],
   ...["stop_timeout", "drain_timeout", "exclusive", "memory", "cpus", "memory_limit", "cpu_limit"],
 ]);
@@ -23,7 +23,7 @@ export function jobVersion(
   digestOf: (file: string) => string | undefined,
 ): string {
   const program = new Map(
-    [...properties].filter(([name, value]) => !besides.has(name) && !isEmpty(value)),
+    [...properties].filter(([name, value]) => !unversionedProperties.has(name) && !isEmpty(value)),
   );
   const files = [...artifacts].map(([name, { file }]) => [name, digestOf(file) ?? file]);
   const text = stableJson([valueMapToJson(program), files]);

@@ -23,7 +23,8 @@ export function nextRun(job: JobSpec, facts: RunFacts): BeginningRun | undefined
   if (asked) return { by: asked.by, request: asked.id };
   const last = lastOf(all);
   if (
-    isCutOff(last, facts.elsewhere) && isToRepeat(last, job.version) && !isMadeUp(last, job, all)
+    isInterrupted(last, facts.elsewhere) && isToRepeat(last, job.version) &&
+    !isMadeUp(last, job, all)
   ) {
     const { by, due, number } = last;
     return { by, ...(due !== undefined && { due }), repeats: number };
@@ -40,7 +41,7 @@ export function nextDueMs({ schedule, since, zone }: JobSpec): number | undefine
 }
 
 /** Whether a run was interrupted because its host went down or its job moved away. */
-function isCutOff(
+function isInterrupted(
   run: JobRunSpec | undefined,
   elsewhere: readonly JobRunSpec[],
 ): run is JobRunSpec {
@@ -105,7 +106,7 @@ export interface JobState {
  * Returns a job's status from its runs on all hosts. A `once` job is ready after a run has succeeded. Any other job is
  * ready unless its last run has failed.
  */
-export function tellJob(
+export function jobStatus(
   ref: ServiceRef,
   id: string,
   job: JobSpec,
@@ -127,13 +128,13 @@ export function tellJob(
   const target = `${formatServiceRef(ref)} ${id}`;
   return {
     phase: schedule === "once" ? "failed" : "degraded",
-    why: tellRun(last!),
+    why: formatRunResult(last!),
     fix: `See its log: khutulun service logs ${target} --run ${last!.number}. To run it again: ` +
       `khutulun job run ${target}`,
   };
 }
 
-function tellRun({ number, result, exit, signal, why, canceledBy }: JobRunSpec): string {
+function formatRunResult({ number, result, exit, signal, why, canceledBy }: JobRunSpec): string {
   const run = `Run ${number}`;
   if (result === "running") return `${run} is under way`;
   if (result === "succeeded") return `${run} succeeded`;

@@ -3,7 +3,7 @@ import { countTimes, hasTimes, nextTime, parseCalendar } from "../../../../plan/
 import type { Item } from "../../../../plugin/mod.ts";
 import { type JobRunSpec, type JobSpec, skipDamaged, type Store } from "../../../../store/mod.ts";
 import { timeText } from "../../../runtime/context/agent_context.ts";
-import type { SeenRun } from "./seen_runs.ts";
+import type { ObservedRun } from "./seen_runs.ts";
 
 /** The number of runs of a job that each host keeps, and that the history shows. */
 export const runsMax = 50;
@@ -17,7 +17,7 @@ const leftOutMax = 1_000;
 /** The values of `by` for runs that were not requested through the API. */
 export const starters = { schedule: "schedule", deploy: "deploy", hand: "systemctl" } as const;
 
-export interface NotingFacts {
+export interface RecordingFacts {
   readonly nowMs: number;
   readonly boot: string;
   /** The highest number that a run of this job has had on any host. */
@@ -25,7 +25,11 @@ export interface NotingFacts {
 }
 
 /** Adds observed runs (oldest first) to a job's record, and updates the results of known runs. */
-export function noteRuns(job: JobSpec, seen: readonly SeenRun[], facts: NotingFacts): JobSpec {
+export function recordRuns(
+  job: JobSpec,
+  seen: readonly ObservedRun[],
+  facts: RecordingFacts,
+): JobSpec {
   let now = job;
   let { lastNumber } = facts;
   for (const each of seen) {
@@ -41,9 +45,9 @@ export function noteRuns(job: JobSpec, seen: readonly SeenRun[], facts: NotingFa
 }
 
 /** Marks unfinished runs from earlier boots as interrupted. */
-export function endEarlier(job: JobSpec, boot: string): JobSpec {
+export function endRunsOfEarlierBoots(job: JobSpec, boot: string): JobSpec {
   const isCut = ({ boot: then, result }: JobRunSpec) =>
-    result === "running" && then !== plain(boot);
+    result === "running" && then !== normalizeBootId(boot);
   if (!job.runs.some(isCut)) return job;
   const runs = job.runs.map((run): JobRunSpec =>
     isCut(run) ? { ...run, result: "interrupted", why: "Its host went down" } : run
@@ -52,7 +56,7 @@ export function endEarlier(job: JobSpec, boot: string): JobSpec {
 }
 
 /** Marks unfinished runs as succeeded, because the service manager would have remembered a failure. */
-export function endUnseen(job: JobSpec, { nowMs }: Pick<NotingFacts, "nowMs">): JobSpec {
+export function endUnseen(job: JobSpec, { nowMs }: Pick<RecordingFacts, "nowMs">): JobSpec {
   const runs = job.runs.map((run): JobRunSpec =>
     run.result === "running"
       ? { ...run, result: "succeeded", exit: 0, ended: timeText(nowMs) }
@@ -62,7 +66,7 @@ export function endUnseen(job: JobSpec, { nowMs }: Pick<NotingFacts, "nowMs">): 
 }
 
 /** Ends the current run because its job is stopped or leaves this host. */
-export function cutOff(job: JobSpec, want: Item["want"], ended: string): JobSpec {
+export function abortRun(job: JobSpec, want: Item["want"], ended: string): JobSpec {
   const { begins: _, ...rest } = job;
   const runs = rest.runs.map((run): JobRunSpec => {
     if (run.result !== "running") return run;
@@ -86,16 +90,16 @@ export function endedSince(
   });
 }
 
-function begin(job: JobSpec, seen: SeenRun, facts: NotingFacts): JobSpec {
+function begin(job: JobSpec, seen: ObservedRun, facts: RecordingFacts): JobSpec {
   const begunMs = seen.begunMs ?? facts.nowMs;
   const { begins, ...rest } = job;
-  const why = begins ?? whyBegun(job, begunMs);
+  const why = begins ?? inferStarter(job, begunMs);
   const run: JobRunSpec = {
     ...why,
     number: facts.lastNumber + 1,
     invocation: seen.id,
     version: job.version,
-    boot: plain(seen.boot ?? facts.boot),
+    boot: normalizeBootId(seen.boot ?? facts.boot),
     begun: timeText(begunMs),
     result: "running",
   };
@@ -108,7 +112,7 @@ function begin(job: JobSpec, seen: SeenRun, facts: NotingFacts): JobSpec {
 }
 
 /** Infers whether the timer or a local user has started a run that the agent did not start. */
-function whyBegun(
+function inferStarter(
   { runs, schedule, since, zone }: JobSpec,
   begunMs: number,
 ): Pick<JobRunSpec, "by" | "due" | "leftOut"> {
@@ -134,7 +138,7 @@ export function dueAt(
   return { due: timeText(dueMs), ...(leftOut > 0 && { leftOut }) };
 }
 
-function advance(run: JobRunSpec, seen: SeenRun, { boot, nowMs }: NotingFacts): JobRunSpec {
+function advance(run: JobRunSpec, seen: ObservedRun, { boot, nowMs }: RecordingFacts): JobRunSpec {
   if (run.result !== "running" || seen.isRunning) return run;
   const ended = timeText(seen.endedMs ?? nowMs);
   const { exit, signal } = seen;
@@ -148,7 +152,7 @@ function advance(run: JobRunSpec, seen: SeenRun, { boot, nowMs }: NotingFacts): 
   if (seen.isLate) {
     return { ...run, ...how, result: "failed", why: "It took longer than its time limit" };
   }
-  if (seen.isStopped && plain(seen.boot ?? boot) !== plain(boot)) {
+  if (seen.isStopped && normalizeBootId(seen.boot ?? boot) !== normalizeBootId(boot)) {
     return { ...run, ...how, result: "interrupted", why: "Its host went down" };
   }
   if (seen.isStopped) return { ...run, ...how, result: "canceled", canceledBy: starters.hand };
@@ -169,7 +173,7 @@ function withDone(job: JobSpec): JobSpec {
 }
 
 /** Normalizes a boot id to the journal's format, which has no dashes. */
-export function plain(boot: string): string {
+export function normalizeBootId(boot: string): string {
   return boot.replaceAll("-", "");
 }
 

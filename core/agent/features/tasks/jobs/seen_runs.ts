@@ -1,7 +1,7 @@
 import type { Json, JsonObject } from "../../../../base/mod.ts";
 
 /** A run of a job, as observed in the journal or by the plugin. */
-export interface SeenRun {
+export interface ObservedRun {
   /** The service manager's invocation id. Absent if no run is known. */
   readonly id?: string;
   readonly isRunning: boolean;
@@ -18,7 +18,7 @@ export interface SeenRun {
 }
 
 /** Parses the `run` attribute that a plugin reports for a job. */
-export function readSeenRun({ run }: JsonObject): SeenRun {
+export function readObservedRun({ run }: JsonObject): ObservedRun {
   const told = isObject(run) ? run : {};
   return {
     ...(typeof told.id === "string" && told.id !== "" && { id: told.id }),
@@ -65,8 +65,8 @@ export function runsCommand(
 }
 
 /** Parses the output of `runsCommand` into runs, oldest first. */
-export function readJournal(text: string): SeenRun[] {
-  const runs = new Map<string, SeenRun>();
+export function readJournal(text: string): ObservedRun[] {
+  const runs = new Map<string, ObservedRun>();
   for (const line of text.split("\n").reverse()) {
     const entry = parse(line);
     const id = entry?.INVOCATION_ID ?? entry?.USER_INVOCATION_ID;
@@ -77,7 +77,7 @@ export function readJournal(text: string): SeenRun[] {
   return [...runs.values()];
 }
 
-function advance(run: SeenRun, entry: JsonObject, atMs: number): SeenRun {
+function advance(run: ObservedRun, entry: JsonObject, atMs: number): ObservedRun {
   const boot = typeof entry._BOOT_ID === "string" ? { boot: entry._BOOT_ID } : {};
   const known = { ...run, ...boot };
   const ended = { ...known, isRunning: false, endedMs: run.endedMs ?? atMs };

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { JobSpec } from "../../../../store/mod.ts";
 import { nextRun } from "./next_run.ts";
-import { endEarlier, noteRuns } from "./note_runs.ts";
+import { endRunsOfEarlierBoots, recordRuns } from "./note_runs.ts";
 import { readJournal } from "./seen_runs.ts";
 
 const ids = {
@@ -64,7 +64,7 @@ const job: JobSpec = {
 const facts = { nowMs: startMs + 60_000, boot: "b-1", lastNumber: 7 };
 
 Deno.test("job runs that happened while the agent was down are read from the journal", () => {
-  const { runs } = noteRuns(job, readJournal(written), facts);
+  const { runs } = recordRuns(job, readJournal(written), facts);
   assert.deepEqual(
     runs.map(({ number, result, exit, signal, by }) => [number, result, exit ?? signal, by]),
     [
@@ -77,7 +77,7 @@ Deno.test("job runs that happened while the agent was down are read from the jou
   );
   // Yesterday's run was missed, so one run replaces both yesterday's and today's.
   assert.deepEqual([runs[0].due, runs[0].leftOut], ["2026-12-31T03:15:00.000Z", 1]);
-  assert.deepEqual(noteRuns({ ...job, runs }, readJournal(written), facts).runs, runs);
+  assert.deepEqual(recordRuns({ ...job, runs }, readJournal(written), facts).runs, runs);
 });
 
 Deno.test("a job run that a host shutdown has stopped counts as interrupted, and is repeated once", () => {
@@ -85,7 +85,7 @@ Deno.test("a job run that a host shutdown has stopped counts as interrupted, and
   const seen = readJournal(
     journal(["starting", "one"], ["exited", "one", killed], ["stopped", "one"]),
   );
-  const before = noteRuns(asked, seen, { ...facts, boot: "b2" });
+  const before = recordRuns(asked, seen, { ...facts, boot: "b2" });
   assert.equal(before.runs[0].result, "interrupted");
   const options = { nowMs: facts.nowMs, elsewhere: [], requests: [], hasTimers: true };
   const begins = nextRun(before, options);
@@ -93,15 +93,15 @@ Deno.test("a job run that a host shutdown has stopped counts as interrupted, and
   const again = readJournal(
     journal(["starting", "two"], ["exited", "two", killed], ["stopped", "two"]),
   );
-  const after = noteRuns({ ...before, begins }, again, { ...facts, boot: "b2", lastNumber: 8 });
+  const after = recordRuns({ ...before, begins }, again, { ...facts, boot: "b2", lastNumber: 8 });
   assert.equal(nextRun(after, options), undefined);
 });
 
 Deno.test("a job run from an earlier boot that has no end in the journal counts as interrupted", () => {
   const seen = readJournal(journal(["starting", "one"]));
-  const noted = endEarlier(noteRuns(job, seen, { ...facts, boot: "b2" }), "b2");
+  const noted = endRunsOfEarlierBoots(recordRuns(job, seen, { ...facts, boot: "b2" }), "b2");
   assert.deepEqual(noted.runs.map(({ result }) => result), ["interrupted"]);
-  assert.equal(endEarlier(noteRuns(job, seen, facts), "b1").runs[0].result, "running");
+  assert.equal(endRunsOfEarlierBoots(recordRuns(job, seen, facts), "b1").runs[0].result, "running");
 });
 
 Deno.test("an interrupted job run is not repeated if an equivalent run has succeeded on another host", () => {

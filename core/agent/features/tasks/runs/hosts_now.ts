@@ -4,7 +4,7 @@ import { wire, type Wiring } from "../../../services/state/wiring.ts";
 import { scriptOf } from "./make_steps.ts";
 
 /** Returns a function that finds a task's current host. A relationship's task runs at the end that owns the script. */
-export function hostsNow(
+export function taskHostResolver(
   clout: Clout,
   instances: readonly Instance[],
 ): (task: RunTask) => string | undefined {

@@ -2,7 +2,7 @@ import { equal } from "node:assert/strict";
 import type { Json } from "../../../../base/mod.ts";
 import { jsonToClout } from "../../../../clout/mod.ts";
 import type { Instance, RunTask } from "../../../../plan/mod.ts";
-import { hostsNow } from "./hosts_now.ts";
+import { taskHostResolver } from "./hosts_now.ts";
 
 const typed = (name: string) => `org.khutulun:1.0::${name}`;
 const script = { inputs: {}, implementation: { primary: "admit.sh", dependencies: [] } };
@@ -34,7 +34,7 @@ const instance = (vertex: string, host: string) =>
   ({ id: `${vertex}-0`, vertex, index: 0, epoch: 1, host, want: "running" }) as Instance;
 
 Deno.test("a relationship's task runs on the current host of the end that owns the script", () => {
-  const hostOf = hostsNow(clout, [instance("web", "alpha"), instance("db", "bravo")]);
+  const hostOf = taskHostResolver(clout, [instance("web", "alpha"), instance("db", "bravo")]);
   const task = (name: string, link?: string) =>
     ({ id: name, does: "call", name, instance: "web-0", host: "charlie", link }) as RunTask;
   equal(hostOf(task("standard.start")), "alpha");

@@ -12,7 +12,7 @@ import { instancesOf } from "../../../services/state/service_state.ts";
 /**
  * Persists the state that outlives runs on this host: script outputs, node states, and the last event of each trigger.
  */
-export class Leavings {
+export class PersistedRunState {
   readonly #context: Pick<EngineContext, "bus" | "host" | "recent" | "store">;
   /** Serializes the changes of each service. */
   readonly #mutex = new Mutex();
@@ -37,7 +37,7 @@ export class Leavings {
   }
 
   /** Records the last event that each trigger has handled. */
-  see(ref: ServiceRef, seen: Readonly<Record<string, string>>): Promise<void> {
+  recordEvents(ref: ServiceRef, seen: Readonly<Record<string, string>>): Promise<void> {
     return this.#write(ref, (spec) => ({ ...spec, seen }));
   }
 

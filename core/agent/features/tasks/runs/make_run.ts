@@ -6,20 +6,20 @@ import type { Language } from "../../../services/packages/language.ts";
 import type { EvaluationPlace } from "../../../services/state/evaluation.ts";
 import { jsonToValue } from "../../../services/state/values.ts";
 import { isOrdering, placeOf, wire } from "../../../services/state/wiring.ts";
-import { prefixOf, type Scope, scriptOf, StepMaker, withoutNulls } from "./make_steps.ts";
+import { prefixOf, type Scope, scriptOf, StepBuilder, withoutNulls } from "./make_steps.ts";
 import type { RunRequest } from "./requests.ts";
 
 /** The maximum number of names in an error message. */
 const namedMax = 12;
 
 /** Expands a run request into steps for the service's current instances. Throws if the request cannot be run. */
-export function makeSteps(
+export function buildSteps(
   snapshot: ServiceSnapshot,
   language: Language,
   request: RunRequest,
 ): RunStep[] {
   const wiring = wire(snapshot.clout, snapshot.instances);
-  const maker = new StepMaker(snapshot, wiring, language);
+  const maker = new StepBuilder(snapshot, wiring, language);
   const workflow = maker.workflow(request.name);
   if (workflow === undefined) return [operationStep(snapshot, maker, request)];
   if (request.instances?.length) {
@@ -66,7 +66,7 @@ export function makeSteps(
 /** Returns the step that runs an operation on instances in dependency order, like a deploy. */
 function operationStep(
   snapshot: ServiceSnapshot,
-  maker: StepMaker,
+  maker: StepBuilder,
   { name, instances: named = [], inputs = {}, parallel = Infinity }: RunRequest,
 ): RunStep {
   const { clout } = snapshot;

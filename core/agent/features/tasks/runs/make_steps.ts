@@ -40,7 +40,7 @@ export interface Scope {
 }
 
 /** Expands a template's workflow steps and activities into tasks for hosts. */
-export class StepMaker {
+export class StepBuilder {
   readonly #snapshot: ServiceSnapshot;
   readonly #wiring: Wiring;
   readonly #language: Pick<Language, "bind">;

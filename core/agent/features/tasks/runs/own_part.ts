@@ -3,13 +3,13 @@ import type { RunTask } from "../../../../plan/mod.ts";
 import type { TaskResult } from "../../../../store/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import { Mutex } from "../../../runtime/controllers/mutex.ts";
-import { type RunState, tellRuns } from "./run_state.ts";
+import { notifyRunChanged, type RunState } from "./run_state.ts";
 
 /** The time that a task waits for an unresolved value before it fails. */
 const valueMsMax = 60_000;
 
 /** This host's task results for one run, and the tasks that it is currently executing. */
-export class OwnPart {
+export class LocalRunResults {
   readonly active = new Set<string>();
   readonly #context: EngineContext;
   readonly #run: Pick<RunState, "ref" | "id">;
@@ -29,9 +29,9 @@ export class OwnPart {
   }
 
   /** Loads the results that were written before the agent restarted. */
-  static async read(context: EngineContext, run: RunState): Promise<OwnPart> {
+  static async read(context: EngineContext, run: RunState): Promise<LocalRunResults> {
     const known = await context.store.runs.results(run.ref, run.id, context.host).read();
-    return new OwnPart(context, run, known?.tasks ?? {});
+    return new LocalRunResults(context, run, known?.tasks ?? {});
   }
 
   resultOf({ id }: RunTask): TaskResult | undefined {
@@ -39,7 +39,7 @@ export class OwnPart {
   }
 
   /** Turns a `waiting` outcome into a failure after the timeout. */
-  unlessLate(task: RunTask, outcome: Omit<TaskResult, "at">): Omit<TaskResult, "at"> {
+  applyTimeout(task: RunTask, outcome: Omit<TaskResult, "at">): Omit<TaskResult, "at"> {
     const nowMs = this.#context.clock.monotonicMs();
     const sinceMs = this.#waitingSince.get(task.id) ?? nowMs;
     this.#waitingSince.set(task.id, sinceMs);
@@ -65,7 +65,7 @@ export class OwnPart {
       store.runs.results(ref, id, host).write({ tasks: { ...this.#results } })
     );
 
-    await tellRuns(this.#context, this.#run);
+    await notifyRunChanged(this.#context, this.#run);
     return true;
   }
 }

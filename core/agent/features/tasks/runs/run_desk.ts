@@ -18,11 +18,11 @@ import {
   requireService,
   type ServiceState,
 } from "../../../services/state/service_state.ts";
-import { makeSteps } from "./make_run.ts";
+import { buildSteps } from "./make_run.ts";
 import type { RunChange, RunRequest, RunView } from "./requests.ts";
 import { followRun, runNotes } from "./run_notes.ts";
-import { readRun, RunState, tellRuns } from "./run_state.ts";
-import { snapshotWithLeft } from "./task_runner.ts";
+import { notifyRunChanged, readRun, RunState } from "./run_state.ts";
+import { snapshotWithRunState } from "./task_runner.ts";
 
 const idBytes = 4;
 
@@ -33,7 +33,7 @@ const readsMax = 16;
 const runsMax = 500;
 
 /** Handles API requests for runs of operations and workflows. The instances' hosts execute the tasks. */
-export class RunDesk {
+export class RunHandler {
   readonly #context: EngineContext;
 
   constructor(context: EngineContext) {
@@ -51,7 +51,7 @@ export class RunDesk {
         fix: `See: khutulun why ${formatServiceRef(ref)}`,
       });
     }
-    const steps = makeSteps(await snapshotWithLeft(this.#context, state), language, request);
+    const steps = buildSteps(await snapshotWithRunState(this.#context, state), language, request);
     const forgotten = await this.#hostsOf(request.forget);
     const spec = {
       name: request.name,
@@ -99,7 +99,7 @@ export class RunDesk {
       by,
       data: { run: id, name, ...(why !== undefined && { why }), ...(askedBy && { askedBy }) },
     });
-    await tellRuns(this.#context, { ref, id });
+    await notifyRunChanged(this.#context, { ref, id });
     return true;
   }
 
@@ -161,7 +161,7 @@ export class RunDesk {
         }),
         ...(change.cancel && { cancelled: now }),
       });
-    await tellRuns(this.#context, { ref, id });
+    await notifyRunChanged(this.#context, { ref, id });
     return await this.get(ref, id);
   }
 

@@ -97,7 +97,7 @@ export class RunState {
       id: task.id,
       instance: task.instance,
       host: nameOf(host),
-      what: whatOf(task),
+      what: describeTask(task),
       state: isLeftOut ? "skipped" : state ?? "waiting",
       ...(at !== undefined && { at }),
       ...(tookMs !== undefined && { tookMs }),
@@ -113,7 +113,7 @@ export class RunState {
     const host = failed && nameOf(this.hostOf(failed));
     return problem("AGENT_RUN_FAILED", {
       what: failed
-        ? `"${whatOf(failed)}" failed for ${failed.instance} on host "${host}"`
+        ? `"${describeTask(failed)}" failed for ${failed.instance} on host "${host}"`
         : `"${this.spec.name}" failed`,
       where: { ...(host && { host }), ...(failed && { subject: failed.instance }) },
       why: result?.problem?.why ?? result?.problem?.what,
@@ -122,7 +122,7 @@ export class RunState {
   }
 }
 
-export function whatOf({ does, name }: RunTask): string {
+export function describeTask({ does, name }: RunTask): string {
   return does === "set" ? `state is ${name}` : name;
 }
 
@@ -143,7 +143,7 @@ export async function readRun(
 }
 
 /** Notifies all hosts that a run has changed. The hint names the run, because a listing on NFS may not show the run for a while. */
-export async function tellRuns(
+export async function notifyRunChanged(
   { bus, membership, store }: Pick<AgentContext, "bus" | "membership" | "store">,
   { ref, id }: { readonly ref: ServiceRef; readonly id: string },
 ): Promise<void> {

@@ -14,10 +14,10 @@ import { Backoff } from "../../../runtime/controllers/backoff.ts";
 import { type Controller, onStart } from "../../../runtime/controllers/controller.ts";
 import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
 import { instancesOf, type ServiceState } from "../../../services/state/service_state.ts";
-import { hostsNow } from "./hosts_now.ts";
-import { OwnPart } from "./own_part.ts";
+import { taskHostResolver } from "./hosts_now.ts";
+import { LocalRunResults } from "./own_part.ts";
 import { pruneRuns } from "./prune_runs.ts";
-import { readRun, type RunState, whatOf } from "./run_state.ts";
+import { describeTask, readRun, type RunState } from "./run_state.ts";
 import type { TaskRunner } from "./task_runner.ts";
 
 /** The delay between polls for the progress of other hosts, because the gossip notification can be lost. */
@@ -30,26 +30,26 @@ const tasksAtOnceMax = 16;
 const overMax = 10_000;
 
 /** Limits the cache of announced runs: the number of services, and the number of runs for each service. */
-const heardOfMax = 1_000;
+const announcedServicesMax = 1_000;
 const namedMax = 20;
 
 /**
  * Executes this host's tasks of each run once their predecessors have ended on any host. There is no leader: each
  * result is written to shared storage before any dependent task starts.
  */
-export class Runner {
+export class RunController {
   readonly #context: EngineContext;
   readonly #tasks: TaskRunner;
   readonly #queue: WorkQueue<ServiceRef>;
   /** By service with an unfinished run: the number of polls since the last notification. */
   readonly #polls = new Map<string, number>();
-  readonly #parts = new Map<string, OwnPart>();
+  readonly #parts = new Map<string, LocalRunResults>();
   /** The monotonic time since which each run is known to have ended. */
-  readonly #over = new LruCache<number>({ entriesMax: overMax });
+  readonly #endedSince = new LruCache<number>({ entriesMax: overMax });
   /** Run ids from gossip hints, which a directory listing on NFS may not show yet. */
-  readonly #heardOf = new LruCache<readonly string[]>({ entriesMax: heardOfMax });
+  readonly #announced = new LruCache<readonly string[]>({ entriesMax: announcedServicesMax });
   /** The services that have operations and instances on this host. */
-  readonly #concerned = new Map<string, ServiceRef>();
+  readonly #services = new Map<string, ServiceRef>();
   /** The instances that are currently running a task. */
   readonly #busy = new Set<string>();
   readonly #working = new Set<Promise<void>>();
@@ -70,13 +70,13 @@ export class Runner {
       concurrency: Infinity,
       triggers: [
         () => bus.listen((signal) => this.#onSignal(signal)),
-        () => isolation.onLifted(() => this.#concerned.forEach((ref) => this.look(ref))),
+        () => isolation.onLifted(() => this.#services.forEach((ref) => this.enqueue(ref))),
       ],
       reconcile: async (ref) => {
         const key = formatServiceRef(ref);
         const polls = (this.#polls.get(key) ?? 0) + 1;
         this.#polls.set(key, polls);
-        const isOpen = await this.#lookAt(ref).catch((error) => this.#note(error, ref));
+        const isOpen = await this.#reconcile(ref).catch((error) => this.#logFailure(error, ref));
         if (isOpen) return { ms: pollBackoff.delayMs(polls) };
         this.#polls.delete(key);
       },
@@ -85,44 +85,44 @@ export class Runner {
       name: "run-folders",
       action: "remove the folders of old runs",
       triggers: [onStart],
-      reconcile: () => this.#tidy().catch(() => {}),
+      reconcile: () => this.#recover().catch(() => {}),
     }];
   }
 
   #onSignal(signal: Signal): void {
     if (signal.kind !== "observed" && signal.kind !== "graph" && signal.kind !== "run") return;
-    if (!this.#concerned.has(formatServiceRef(signal.ref))) return;
+    if (!this.#services.has(formatServiceRef(signal.ref))) return;
     if (signal.kind === "graph") void this.#forgetGone(signal.ref).catch(() => {});
-    if (signal.kind === "run") this.#hearOf(signal.ref, signal.id);
-    this.look(signal.ref);
+    if (signal.kind === "run") this.#onAnnounced(signal.ref, signal.id);
+    this.enqueue(signal.ref);
   }
 
   /** Called at the start of each reconcile pass over a service. */
-  see({ ref, graph, instances }: ServiceState): void {
+  onServiceChanged({ ref, graph, instances }: ServiceState): void {
     const key = formatServiceRef(ref);
     const isHere = instances.some(({ host }) => host === this.#context.host) ||
       // This host must still report the results of tasks that it has started.
       [...this.#parts.keys()].some((each) => each.startsWith(`${key} `));
     if (!isHere || !graph || !hasOperations(graph.spec.clout)) return void this.#forget(ref);
-    this.#concerned.set(key, ref);
-    this.look(ref);
+    this.#services.set(key, ref);
+    this.enqueue(ref);
   }
 
-  #hearOf(ref: ServiceRef, id: string): void {
+  #onAnnounced(ref: ServiceRef, id: string): void {
     const key = formatServiceRef(ref);
-    const others = (this.#heardOf.get(key) ?? []).filter((each) => each !== id);
-    this.#heardOf.set(key, [...others, id].slice(-namedMax));
+    const others = (this.#announced.get(key) ?? []).filter((each) => each !== id);
+    this.#announced.set(key, [...others, id].slice(-namedMax));
   }
 
   /** Queues a check of a service's runs, and resets the poll backoff. */
-  look(ref: ServiceRef): void {
+  enqueue(ref: ServiceRef): void {
     this.#polls.delete(formatServiceRef(ref));
     this.#queue.add(ref);
   }
 
   #forget(ref: ServiceRef): void {
     const key = formatServiceRef(ref);
-    this.#concerned.delete(key);
+    this.#services.delete(key);
     for (const each of this.#parts.keys()) if (each.startsWith(`${key} `)) this.#parts.delete(each);
     this.#polls.delete(key);
     this.#queue.remove(ref);
@@ -138,7 +138,7 @@ export class Runner {
    * At startup, removes the script folders of deleted runs, and resumes interrupted runs. If an instance has moved in
    * the meantime, its new host is waiting for this host to release the task.
    */
-  async #tidy(): Promise<void> {
+  async #recover(): Promise<void> {
     const { files, options, store } = this.#context;
     const above = `${options.own}/runs`;
     if (await files.stat(above) === undefined) return;
@@ -150,21 +150,21 @@ export class Runner {
       if (run === undefined) await removeFolder(files, `${above}/${name}`);
       else if (!run.isOver) {
         await this.#partOf(run);
-        this.#concerned.set(formatServiceRef(ref), ref);
-        this.look(ref);
+        this.#services.set(formatServiceRef(ref), ref);
+        this.enqueue(ref);
       }
     }
   }
 
   /** Advances all runs of a service. Returns whether any run is unfinished. */
-  async #lookAt(ref: ServiceRef): Promise<boolean> {
+  async #reconcile(ref: ServiceRef): Promise<boolean> {
     const { clock, store } = this.#context;
     const listed = await store.runs.list(ref);
-    const ids = new Set([...listed, ...this.#heardOf.get(formatServiceRef(ref)) ?? []]);
+    const ids = new Set([...listed, ...this.#announced.get(formatServiceRef(ref)) ?? []]);
     let isOpen = false;
     for (const id of ids) {
       const key = keyOf(ref, id);
-      if (this.#over.get(key) !== undefined) continue;
+      if (this.#endedSince.get(key) !== undefined) continue;
       const run = await readRun(store, ref, id);
       if (run === undefined) continue;
       if (run.isOver && !this.#parts.get(key)?.active.size) await this.#end(run);
@@ -173,7 +173,7 @@ export class Runner {
         await this.#advance(run);
       }
     }
-    const known = listed.map((id) => [id, this.#over.get(keyOf(ref, id))] as const);
+    const known = listed.map((id) => [id, this.#endedSince.get(keyOf(ref, id))] as const);
     await pruneRuns(store, ref, known, clock.monotonicMs());
     return isOpen;
   }
@@ -184,7 +184,7 @@ export class Runner {
     if (due.length === 0) return;
     const part = await this.#partOf(run);
     const graph = await store.graph(run.ref).listed();
-    const hostOf = graph && hostsNow(graph.spec.clout, instancesOf(graph));
+    const hostOf = graph && taskHostResolver(graph.spec.clout, instancesOf(graph));
     const moved: Record<string, string> = {};
     for (const task of due) {
       const now = hostOf?.(task);
@@ -192,7 +192,7 @@ export class Runner {
       const hasMoved = now !== undefined && now !== owner;
       if (hasMoved && now === host && run.resultOf(task) === undefined) moved[task.id] = host;
       if (owner !== host || hasMoved && part.resultOf(task) === undefined) continue;
-      this.#take(run, task, part);
+      this.#start(run, task, part);
     }
     if (Object.keys(moved).length === 0) return;
     // The old and the new host each write their claim and then read the other's, so at most one of them runs the task.
@@ -202,11 +202,11 @@ export class Runner {
         ? { ...before, moved: known }
         : undefined;
     });
-    this.look(run.ref);
+    this.enqueue(run.ref);
   }
 
   /** Starts a task, unless the task is already running or its instance is busy. */
-  #take(run: RunState, task: RunTask, part: OwnPart): void {
+  #start(run: RunState, task: RunTask, part: LocalRunResults): void {
     const instance = `${formatServiceRef(run.ref)}/${task.instance}`;
     if (part.active.has(task.id) || this.#busy.has(instance)) return;
     if (this.#busy.size >= tasksAtOnceMax) return;
@@ -215,21 +215,21 @@ export class Runner {
     const work = async () => {
       let isNews = false;
       try {
-        isNews = await this.#do(run, task, part);
+        isNews = await this.#execute(run, task, part);
       } catch (error) {
-        this.#note(error, run.ref);
+        this.#logFailure(error, run.ref);
       }
       part.active.delete(task.id);
       this.#busy.delete(instance);
       // Tasks of other runs may have been waiting for the instance or for a free slot.
-      if (isNews) { for (const ref of this.#queue.keys()) this.look(ref); }
+      if (isNews) { for (const ref of this.#queue.keys()) this.enqueue(ref); }
     };
     const working = work().finally(() => this.#working.delete(working));
     this.#working.add(working);
   }
 
   /** Executes a task. Returns whether its result has changed. */
-  async #do(run: RunState, task: RunTask, part: OwnPart): Promise<boolean> {
+  async #execute(run: RunState, task: RunTask, part: LocalRunResults): Promise<boolean> {
     const { clock, store, host } = this.#context;
     const at = () => timeText(clock.nowMs());
     const before = part.resultOf(task);
@@ -238,7 +238,7 @@ export class Runner {
     const prepared = await this.#tasks.prepare(run, task);
     if (prepared === "elsewhere") return await part.write(task, undefined);
     if ("outcome" in prepared) {
-      const outcome = part.unlessLate(task, prepared.outcome);
+      const outcome = part.applyTimeout(task, prepared.outcome);
       return await part.write(task, { ...outcome, at: at() });
     }
     if (before?.state !== "running") {
@@ -255,16 +255,16 @@ export class Runner {
     if (this.#context.shutdown.signal.aborted && outcome.state !== "done") return false;
     const tookMs = Math.round(clock.monotonicMs() - sinceMs);
     const { ref, id } = run;
-    const text = `${whatOf(task)} of ${task.instance}: ${outcome.state}`;
+    const text = `${describeTask(task)} of ${task.instance}: ${outcome.state}`;
     this.#context.logger.log("info", text, { ...ref, run: id });
     return await part.write(task, { ...outcome, at: at(), tookMs });
   }
 
-  async #partOf(run: RunState): Promise<OwnPart> {
+  async #partOf(run: RunState): Promise<LocalRunResults> {
     const key = keyOf(run.ref, run.id);
     const known = this.#parts.get(key);
     if (known) return known;
-    const part = await OwnPart.read(this.#context, run);
+    const part = await LocalRunResults.read(this.#context, run);
     this.#parts.set(key, part);
     return part;
   }
@@ -274,7 +274,7 @@ export class Runner {
     const { clock, files, host, recorder } = this.#context;
     const key = keyOf(run.ref, run.id);
     const hadPart = this.#parts.delete(key);
-    this.#over.set(key, clock.monotonicMs());
+    this.#endedSince.set(key, clock.monotonicMs());
     await removeFolder(files, this.#tasks.folderOf(run));
     const last = run.tasks.filter((task) => run.resultOf(task)).at(-1);
     if (!hadPart || last === undefined || run.hostOf(last) !== host) return;
@@ -286,7 +286,7 @@ export class Runner {
     });
   }
 
-  #note(error: unknown, ref: ServiceRef): true {
+  #logFailure(error: unknown, ref: ServiceRef): true {
     const { what, why } = toProblem(error, "process the runs of a service");
     this.#context.logger.log("warning", what, { ...ref, ...(why !== undefined && { why }) });
     return true;

@@ -19,8 +19,8 @@ import { leftOf, readLeft, withLeft } from "../../../services/items/left_values.
 import { endsAsInputs } from "../../../services/state/edge_scripts.ts";
 import { readServiceState, type ServiceState } from "../../../services/state/service_state.ts";
 import { wire } from "../../../services/state/wiring.ts";
-import { hostsNow } from "./hosts_now.ts";
-import type { Leavings } from "./leavings.ts";
+import { taskHostResolver } from "./hosts_now.ts";
+import type { PersistedRunState } from "./leavings.ts";
 import { scriptOf } from "./make_steps.ts";
 import type { RunState } from "./run_state.ts";
 import { doneFile, readOutputs, scriptSteps } from "./script_steps.ts";
@@ -41,11 +41,11 @@ const variableName = /^[A-Za-z_]\w*$/;
 /** Executes single tasks of runs on this host. */
 export class TaskRunner {
   readonly #context: EngineContext;
-  readonly #leavings: Leavings;
+  readonly #runState: PersistedRunState;
 
-  constructor(context: EngineContext, leavings: Leavings) {
+  constructor(context: EngineContext, runState: PersistedRunState) {
     this.#context = context;
-    this.#leavings = leavings;
+    this.#runState = runState;
   }
 
   folderOf({ ref, id }: Pick<RunState, "ref" | "id">): string {
@@ -57,21 +57,21 @@ export class TaskRunner {
     try {
       const { store, membership } = this.#context;
       const state = await readServiceState(store, run.ref, membership);
-      const snapshot = state.graph && await snapshotWithLeft(this.#context, state);
+      const snapshot = state.graph && await snapshotWithRunState(this.#context, state);
       const instance = snapshot?.instances.find(({ id, want }) =>
         id === task.instance && want !== "absent"
       );
       if (snapshot === undefined || instance === undefined) {
         return { outcome: { state: "skipped", why: `${task.instance} no longer exists` } };
       }
-      const at = hostsNow(snapshot.clout, snapshot.instances)(task);
+      const at = taskHostResolver(snapshot.clout, snapshot.instances)(task);
       const isElsewhere = at !== undefined && at !== this.#context.host;
       if (isElsewhere && !await this.#isDone(run, task)) return "elsewhere";
       if (task.does === "set") {
         const set = (before?: InstanceRunStateSpec) => ({ ...before, state: task.name });
         return {
           begin: async () => {
-            await this.#leavings.change(run.ref, instance, set);
+            await this.#runState.change(run.ref, instance, set);
             return { state: "done" };
           },
         };
@@ -135,9 +135,9 @@ export class TaskRunner {
     return {
       begin: async (signal) => {
         try {
-          const outputs = await this.#carryOut(steps, folder, signal);
+          const outputs = await this.#runScript(steps, folder, signal);
           if (Object.keys(outputs).length === 0) return { state: "done" };
-          if (link === undefined) await this.#keep(run, instance, outputs, given ?? {});
+          if (link === undefined) await this.#persistOutputs(run, instance, outputs, given ?? {});
           return { state: "done", outputs };
         } catch (error) {
           return withoutFolder(failed(error, task), folder);
@@ -147,7 +147,7 @@ export class TaskRunner {
   }
 
   /** Runs a script, and returns its outputs. */
-  async #carryOut(
+  async #runScript(
     steps: readonly Step[],
     folder: string,
     signal: AbortSignal,
@@ -159,13 +159,13 @@ export class TaskRunner {
   }
 
   /** Persists a script's outputs, which become attributes of the instance. */
-  #keep(
+  #persistOutputs(
     { ref }: RunState,
     instance: ServiceSnapshot["instances"][number],
     outputs: Readonly<Record<string, string>>,
     now: JsonObject,
   ): Promise<void> {
-    return this.#leavings.change(ref, instance, (before) => {
+    return this.#runState.change(ref, instance, (before) => {
       const entries = Object.entries(outputs).map(([name, value]) => {
         const earlier = before?.outputs?.[name];
         const isOfRun = earlier !== undefined && sameJson(now[name] ?? null, earlier.value);
@@ -183,7 +183,7 @@ export class TaskRunner {
 }
 
 /** Returns a service's snapshot with the persisted outputs of runs, which other hosts may not have published yet. */
-export async function snapshotWithLeft(
+export async function snapshotWithRunState(
   context: EngineContext,
   state: ServiceState,
 ): Promise<ServiceSnapshot> {

@@ -19,10 +19,10 @@ import {
   type ServiceState,
 } from "../../../services/state/service_state.ts";
 import { wire } from "../../../services/state/wiring.ts";
-import type { Leavings } from "./leavings.ts";
-import { prefixOf, type Scope, StepMaker } from "./make_steps.ts";
-import type { RunDesk } from "./run_desk.ts";
-import { snapshotWithLeft } from "./task_runner.ts";
+import type { PersistedRunState } from "./leavings.ts";
+import { prefixOf, type Scope, StepBuilder } from "./make_steps.ts";
+import type { RunHandler } from "./run_desk.ts";
+import { snapshotWithRunState } from "./task_runner.ts";
 
 /**
  * Rate limit: after this many runs for one instance in an hour, a trigger pauses until an hour passes without events.
@@ -52,19 +52,23 @@ interface Occurrence {
 }
 
 /** Starts runs when an event of a local instance matches a policy's trigger. */
-export class Triggers {
+export class TriggerController {
   readonly #context: EngineContext;
-  readonly #desk: Pick<RunDesk, "write">;
-  readonly #leavings: Leavings;
+  readonly #runs: Pick<RunHandler, "write">;
+  readonly #runState: PersistedRunState;
   readonly #fired = new LruCache<Fired>({ entriesMax: firedMax });
   /** The services that have triggers. */
   readonly #services = new Set<string>();
   readonly #queue: WorkQueue<ServiceRef>;
 
-  constructor(context: EngineContext, desk: Pick<RunDesk, "write">, leavings: Leavings) {
+  constructor(
+    context: EngineContext,
+    runs: Pick<RunHandler, "write">,
+    runState: PersistedRunState,
+  ) {
     this.#context = context;
-    this.#desk = desk;
-    this.#leavings = leavings;
+    this.#runs = runs;
+    this.#runState = runState;
     this.#queue = new WorkQueue(context.clock, formatServiceRef);
   }
 
@@ -88,7 +92,7 @@ export class Triggers {
   }
 
   /** Called at the start of each reconcile pass over a service. */
-  see({ ref, graph }: ServiceState): void {
+  onServiceChanged({ ref, graph }: ServiceState): void {
     const key = formatServiceRef(ref);
     const isConcerned = graph?.spec.clout.service.policies.some(({ triggers = [] }) =>
       triggers.some((each) => triggerEventOf(each) !== undefined)
@@ -105,7 +109,7 @@ export class Triggers {
     const state = await readServiceState(store, ref, membership);
     if (state.graph === undefined) return void this.#services.delete(formatServiceRef(ref));
     if (state.asked?.spec.deleting) return;
-    const { seen: before = {} } = await this.#leavings.of(ref);
+    const { seen: before = {} } = await this.#runState.of(ref);
     const now = occurrencesIn(state, this.#context.host);
     const seen: Record<string, string> = { ...before };
     for (const each of now) {
@@ -117,7 +121,7 @@ export class Triggers {
     }
     const known = knownKeys(state, this.#context.host);
     const kept = Object.fromEntries(Object.entries(seen).filter(([key]) => known.has(key)));
-    if (!sameJson(kept, before)) await this.#leavings.see(ref, kept);
+    if (!sameJson(kept, before)) await this.#runState.recordEvents(ref, kept);
   }
 
   async #fire(state: ServiceState, occurrence: Occurrence): Promise<void> {
@@ -134,14 +138,14 @@ export class Triggers {
     try {
       const steps = await this.#stepsOf(state, occurrence, name);
       if (steps === undefined) return;
-      const held = this.#whyHeld(`${formatServiceRef(ref)} ${key}`);
+      const held = this.#checkRateLimit(`${formatServiceRef(ref)} ${key}`);
       if (held !== undefined) return void (held !== "" && await tell(held));
       const id = sha256(stableJson([key, event])).slice(-idLength);
       const why = `${instance.id} ${
         triggerEventOf(trigger) === "changed" ? "has changed" : `is ${triggerEventOf(trigger)}`
       }`;
       const asked = { ...askedNow(this.#context, name), why };
-      await this.#desk.write(ref, id, { name, asked, inputs: {}, steps });
+      await this.#runs.write(ref, id, { name, asked, inputs: {}, steps });
     } catch (error) {
       if (!(error instanceof ProblemError) || error.problem.code.startsWith("STATE_")) throw error;
       await tell(error.problem.why ?? error.problem.what);
@@ -150,10 +154,10 @@ export class Triggers {
 
   /** Returns the steps of a trigger's action, or `undefined` if the trigger's condition is not true. */
   async #stepsOf(state: ServiceState, { policy, trigger, instance }: Occurrence, name: string) {
-    const snapshot = await snapshotWithLeft(this.#context, state);
+    const snapshot = await snapshotWithRunState(this.#context, state);
     const { attributes, clout, elsewhere, instances } = snapshot;
     const wiring = wire(clout, instances);
-    const maker = new StepMaker(snapshot, wiring, this.#context.language);
+    const maker = new StepBuilder(snapshot, wiring, this.#context.language);
     const label = `trigger "${name}"`;
     const inputs = clout.service.inputs;
     const scope: Scope = { inputs, prefix: prefixOf(policy.name), path: name, depth: 0, label };
@@ -174,7 +178,7 @@ export class Triggers {
    * Applies the rate limit, because a trigger's action may cause its own event. Returns the reason if the trigger is
    * paused, or an empty string if that was already reported.
    */
-  #whyHeld(key: string): string | undefined {
+  #checkRateLimit(key: string): string | undefined {
     const nowMs = this.#context.clock.monotonicMs();
     const before = this.#fired.get(key);
     const isQuiet = before === undefined || nowMs - before.lastMs >= quietMs;
