@@ -16,7 +16,7 @@ import { certificateMetrics, certificateNotes } from "./certificates/tell_certif
 import { securityHandlers } from "./operations.ts";
 import { auditOfGossip } from "./trust/audit_trail.ts";
 import { DataAccess } from "./trust/data_access.ts";
-import { holderChecker } from "./trust/find_holding.ts";
+import { holderChecker } from "./trust/holder_checker.ts";
 import type { HostTrust } from "./trust/host_trust.ts";
 import { ReaderFiles } from "./trust/reader_files.ts";
 import { SecretFiles } from "./trust/secret_files.ts";

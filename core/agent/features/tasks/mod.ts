@@ -7,11 +7,11 @@ import { JobHandler } from "./jobs/job_desk.ts";
 import { JobController } from "./jobs/job_keeper.ts";
 import { plannedJobs } from "./jobs/job_version.ts";
 import { taskHandlers } from "./operations.ts";
-import { PersistedRunState } from "./runs/leavings.ts";
-import { RunHandler } from "./runs/run_desk.ts";
+import { PersistedRunState } from "./runs/persisted_run_state.ts";
+import { RunHandler } from "./runs/run_handler.ts";
 import { RunController } from "./runs/runner.ts";
 import { TaskRunner } from "./runs/task_runner.ts";
-import { TriggerController } from "./runs/triggers.ts";
+import { TriggerController } from "./runs/trigger_controller.ts";
 
 export function tasksFeature(kernel: Kernel) {
   const jobs = new JobHandler(kernel);

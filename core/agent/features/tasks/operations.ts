@@ -15,7 +15,7 @@ import { readNamedServices } from "../../services/state/read_services.ts";
 import type { JobHandler } from "./jobs/job_desk.ts";
 import { jobAnswer, jobRunView, jobView } from "./jobs/views.ts";
 import { runChange, runRequest, runView } from "./runs/requests.ts";
-import type { RunHandler } from "./runs/run_desk.ts";
+import type { RunHandler } from "./runs/run_handler.ts";
 
 export function taskHandlers(
   kernel: Kernel,

@@ -19,9 +19,9 @@ import { leftOf, readLeft, withLeft } from "../../../services/items/left_values.
 import { endsAsInputs } from "../../../services/state/edge_scripts.ts";
 import { readServiceState, type ServiceState } from "../../../services/state/service_state.ts";
 import { wire } from "../../../services/state/wiring.ts";
-import { taskHostResolver } from "./hosts_now.ts";
-import type { PersistedRunState } from "./leavings.ts";
-import { scriptOf } from "./make_steps.ts";
+import { taskHostResolver } from "./task_hosts.ts";
+import type { PersistedRunState } from "./persisted_run_state.ts";
+import { scriptOf } from "./step_builder.ts";
 import type { RunState } from "./run_state.ts";
 import { doneFile, readOutputs, scriptSteps } from "./script_steps.ts";
 

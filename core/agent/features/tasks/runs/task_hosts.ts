@@ -1,7 +1,7 @@
 import { type Instance, operationSide, type RunTask } from "../../../../plan/mod.ts";
 import type { Clout } from "../../../../clout/mod.ts";
 import { wire, type Wiring } from "../../../services/state/wiring.ts";
-import { scriptOf } from "./make_steps.ts";
+import { scriptOf } from "./step_builder.ts";
 
 /** Returns a function that finds a task's current host. A relationship's task runs at the end that owns the script. */
 export function taskHostResolver(

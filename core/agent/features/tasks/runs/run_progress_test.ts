@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { runNotes } from "./run_notes.ts";
+import { runNotes } from "./run_progress.ts";
 import { RunState } from "./run_state.ts";
 
 /** Builds a run of "backup" with one task. The run's number is also its start time in seconds. */

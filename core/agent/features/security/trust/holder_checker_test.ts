@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { jsonToClout } from "../../../../clout/mod.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
-import { holderChecker } from "./find_holding.ts";
+import { holderChecker } from "./holder_checker.ts";
 
 const typed = (...names: string[]) => names.map((name) => `org.khutulun:1.0::${name}`);
 

@@ -2,7 +2,7 @@ import { equal } from "node:assert/strict";
 import type { Json } from "../../../../base/mod.ts";
 import { jsonToClout } from "../../../../clout/mod.ts";
 import type { Instance, RunTask } from "../../../../plan/mod.ts";
-import { taskHostResolver } from "./hosts_now.ts";
+import { taskHostResolver } from "./task_hosts.ts";
 
 const typed = (name: string) => `org.khutulun:1.0::${name}`;
 const script = { inputs: {}, implementation: { primary: "admit.sh", dependencies: [] } };

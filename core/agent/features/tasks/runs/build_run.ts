@@ -6,7 +6,7 @@ import type { Language } from "../../../services/packages/language.ts";
 import type { EvaluationPlace } from "../../../services/state/evaluation.ts";
 import { jsonToValue } from "../../../services/state/values.ts";
 import { isOrdering, placeOf, wire } from "../../../services/state/wiring.ts";
-import { prefixOf, type Scope, scriptOf, StepBuilder, withoutNulls } from "./make_steps.ts";
+import { prefixOf, type Scope, scriptOf, StepBuilder, withoutNulls } from "./step_builder.ts";
 import type { RunRequest } from "./requests.ts";
 
 /** The maximum number of names in an error message. */

@@ -19,9 +19,9 @@ import {
   type ServiceState,
 } from "../../../services/state/service_state.ts";
 import { wire } from "../../../services/state/wiring.ts";
-import type { PersistedRunState } from "./leavings.ts";
-import { prefixOf, type Scope, StepBuilder } from "./make_steps.ts";
-import type { RunHandler } from "./run_desk.ts";
+import type { PersistedRunState } from "./persisted_run_state.ts";
+import { prefixOf, type Scope, StepBuilder } from "./step_builder.ts";
+import type { RunHandler } from "./run_handler.ts";
 import { snapshotWithRunState } from "./task_runner.ts";
 
 /**

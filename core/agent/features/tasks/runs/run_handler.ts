@@ -18,9 +18,9 @@ import {
   requireService,
   type ServiceState,
 } from "../../../services/state/service_state.ts";
-import { buildSteps } from "./make_run.ts";
+import { buildSteps } from "./build_run.ts";
 import type { RunChange, RunRequest, RunView } from "./requests.ts";
-import { followRun, runNotes } from "./run_notes.ts";
+import { followRun, runNotes } from "./run_progress.ts";
 import { notifyRunChanged, readRun, RunState } from "./run_state.ts";
 import { snapshotWithRunState } from "./task_runner.ts";
 
