@@ -12,7 +12,7 @@
  *     const certificate = await authority.issue(request, { names: ["10.0.0.1"], nowMs });
  */
 export { AcmeClient, AcmeError, type Proof, type Prover } from "./acme/client.ts";
-export { dnsValueOf, type ExternalAccount, openAccountKey } from "./acme/keys.ts";
+export { dnsValueOf, type ExternalAccount, openAccountKey } from "./acme_keys.ts";
 export {
   type Authority,
   authorityValidityMs,

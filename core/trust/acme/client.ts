@@ -12,7 +12,7 @@ import {
   type ExternalAccount,
   renewalIdOf,
   requestForNames,
-} from "./keys.ts";
+} from "../acme_keys.ts";
 
 /** The response to one ACME challenge, which proves control of a domain name. */
 export interface Proof {

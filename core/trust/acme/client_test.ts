@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { HttpAnswer, HttpRequest } from "../../ports/mod.ts";
-import type { AccountKey } from "./keys.ts";
+import type { AccountKey } from "../acme_keys.ts";
 import { AcmeClient, type Prover } from "./client.ts";
 
 const urls = { newNonce: "https://acme.test/nonce", newAccount: "https://acme.test/account" };

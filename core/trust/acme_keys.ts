@@ -1,6 +1,6 @@
-import { x509 } from "../_x509.ts";
-import { readCertificate } from "../certificate.ts";
-import { importKey, publicKeyOf, signingAlgorithm } from "../keys.ts";
+import { x509 } from "./_x509.ts";
+import { readCertificate } from "./certificate.ts";
+import { importKey, publicKeyOf, signingAlgorithm } from "./keys.ts";
 
 /** The key of an account at an ACME server (RFC 8555). */
 export interface AccountKey {
