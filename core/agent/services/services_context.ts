@@ -17,7 +17,6 @@ export interface ServicesContext extends AgentContext {
   readonly language: Language;
   readonly snapshots: SnapshotMaker;
   readonly summaries: ServiceSummaries;
-  /** The sockets that listen on this host. */
   readonly listeners: Listeners;
 }
 

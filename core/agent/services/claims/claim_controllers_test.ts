@@ -11,7 +11,7 @@ function claimOf(service: string, key: string) {
   return { kind: "tcp", key, holder };
 }
 
-/** A host with a claim of a service whose graph is damaged, and one of a service that is gone. */
+/** A host with one claim of a service whose graph is damaged, and one claim of a deleted service. */
 function hostWithClaims(clock: VirtualClock, freed: string[]): EngineContext {
   const nothing = () => Promise.resolve(undefined);
   const listed = ({ service }: ServiceRef) =>

@@ -2,19 +2,17 @@ import { FileError, type Files } from "../../../ports/mod.ts";
 
 const tables = ["/proc/net/tcp", "/proc/net/tcp6"];
 
-/** States of the kernel's tables: those that listen, and those that are over and kept for a while. */
+/** Socket states in `/proc/net/tcp`: LISTEN, and the closed states TIME_WAIT and CLOSE. */
 const listening = "0A";
 const over: ReadonlySet<string> = new Set(["06", "07"]);
 
-/** Who is connected to ports of this host. */
 export interface Connections {
-  /** All that the kernel still knows, by both of their ends. */
+  /** The local and remote address of each connection, including recently closed connections. */
   readonly all: ReadonlySet<string>;
-  /** Whether any of them is open. */
   readonly isAnyOpen: boolean;
 }
 
-/** Returns the TCP connections to ports of this host; none on a host without the kernel's tables. */
+/** Returns the TCP connections to the given local ports. The result is empty on a host without `/proc/net/tcp`. */
 export async function connectionsTo(
   ports: ReadonlySet<number>,
   files: Pick<Files, "readText">,
@@ -32,7 +30,7 @@ function nothingThere(error: unknown): string {
   return "";
 }
 
-/** Reads the connections to ports in a table of the kernel; see `parseSockets`. */
+/** Parses the connections to the given ports from `/proc/net/tcp`. `parseSockets` shows the format. */
 export function parseConnections(
   text: string,
   ports: ReadonlySet<number>,

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { parseConnections } from "./connections.ts";
 
-Deno.test("parseConnections() tells what is open from what is over, and leaves out who listens and other ports", () => {
+Deno.test("parseConnections() distinguishes open from closed connections, and skips listeners and other ports", () => {
   const line = (ends: string, state: string) =>
     `   0: ${ends} ${state} 00000000:00000000 00:00000000 00000000     0        0 12 1 0`;
   const text = [

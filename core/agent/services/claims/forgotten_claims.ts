@@ -8,35 +8,31 @@ import {
   type ServiceState,
 } from "../state/service_state.ts";
 
-/** Tells whether a service is being changed by this agent: its claims are not yet in a graph then. */
 interface Deploying {
   isUnderway(ref: ServiceRef): boolean;
 }
 
 /**
- * A claim that no graph has is left alone for so long: its deploy may be under way on another host. Counted from when it was
- * first seen so, for wall clocks jump and differ.
+ * Grace period for a claim that is in no graph, because another host may still be deploying its service. It is measured
+ * on the local monotonic clock, because wall clocks jump and differ.
  */
 const claimGraceMs = 60_000;
 
 /**
- * Claims that all were those of graphs are looked at again when there are others or graphs have changed, and every so many
- * looks in any case: another host's change may have been told to nobody.
+ * Unchanged claims are also checked on every 60th review, because a change notification from another host can be lost.
  */
 const looksPerReview = 60;
 
-/** Since when (monotonic) each claim has been seen without a graph that has it. */
 type ForgottenClaims = Map<string, number>;
 
-/** What is kept between looks at the claims. */
 export interface ClaimReview {
   readonly forgotten: ForgottenClaims;
-  /** The claims when all of them were those of graphs. */
+  /** The claims as JSON, if the last review found every claim in a graph. */
   placed?: string;
   looks: number;
 }
 
-/** Looks at the claims where there are others than those that were looked at before. */
+/** Frees this host's stale claims. Skips the check if neither the claims nor the graphs have changed. */
 export async function reviewClaims(
   context: AgentContext,
   deployer: Deploying,
@@ -49,7 +45,10 @@ export async function reviewClaims(
   review.placed = areAllPlaced ? text : undefined;
 }
 
-/** Frees those of this host's claims that their holders' graphs have not had for a while; `forgotten` is kept between calls. */
+/**
+ * Frees the claims that have been in no graph for the grace period. `forgotten` holds the time when each was first
+ * seen.
+ */
 async function freeForgottenClaims(
   context: AgentContext,
   deployer: Deploying,
@@ -89,7 +88,10 @@ async function freeForgottenClaims(
   return { areAllPlaced };
 }
 
-/** Reads a service; nothing where its documents are damaged: what it claims stays, and what others claim is looked at all the same. */
+/**
+ * Returns `undefined` for a service with damaged documents, so that its claims stay and other services are still
+ * checked.
+ */
 async function readWhereWhole(
   { store, membership, logger }: AgentContext,
   ref: ServiceRef,
@@ -104,7 +106,7 @@ async function readWhereWhole(
   }
 }
 
-/** Whether the graph has the claim on this host: it is its holder's as long as that is so. */
+/** Whether an instance on this host has the claim in the graph, and has not been removed. */
 function isPlaced(state: ServiceState, host: string, claim: string): boolean {
   return state.instances.some((each) =>
     each.host === host && !(each.want === "absent" && isRemoved(state, each)) &&
@@ -113,8 +115,7 @@ function isPlaced(state: ServiceState, host: string, claim: string): boolean {
 }
 
 /**
- * Whether this host has not acted on the newest graph yet: what it has made for the service may use what the graph before
- * gave it.
+ * Whether this host has yet to apply the newest graph. Its resources may then still use the previous graph's claims.
  */
 function isBehind(state: ServiceState, host: string): boolean {
   const acted = state.observed.get(host)?.acted ?? 0;

@@ -5,23 +5,21 @@ import type { AgentContext } from "../../runtime/context/agent_context.ts";
 import { instancesOf, type ServiceState } from "../state/service_state.ts";
 
 /**
- * All that frees ports, paths and whatever else instances have claimed on a host, a function for each reason. A claim whose
- * holder no graph knows is freed by `forgotten_claims.ts`.
+ * Frees the ports, paths and other resources that instances have claimed. `claim_controllers.ts` frees stale claims.
  */
 
-/** A new claim: before this deploy, no instance had it. */
 export interface TakenClaim extends Pick<Claim, "kind" | "key"> {
   readonly host: string;
   readonly holder: ClaimHolder;
 }
 
-/** A claim that an instance of a service had on this host. */
+/** A claim that an instance had on this host. */
 export interface OldClaim {
   readonly claim: Claim;
   readonly holder: Pick<Instance, "id" | "epoch">;
 }
 
-/** Returns the claims of a service's instances on a host, those of its tombstones among them. */
+/** Returns the claims of the instances on a host, including the claims of tombstones. */
 export function claimsOn(instances: readonly Instance[], host: string): OldClaim[] {
   return instances.filter((each) => each.host === host).flatMap(({ id, epoch, claims }) =>
     claims.map((claim) => ({ claim, holder: { id, epoch } }))
@@ -29,10 +27,10 @@ export function claimsOn(instances: readonly Instance[], host: string): OldClaim
 }
 
 /**
- * Frees what the service's instances on this host had claimed (`before`) and no longer have, once all of them are as its
- * newest graph wants them: an instance that got another port has let go of the one before. Returns whether that was done;
- * where a newer graph is there or on its way it is not, for that may want them again. One that is made on another host
- * meanwhile takes over what it wants again, and what is freed is what was there before the newest graph was read.
+ * Frees the claims in `before` that no instance has any more. Call it when all local instances match the newest graph.
+ *
+ * Returns false if a newer graph exists or is being deployed, because that graph may need the claims. The claims are
+ * listed before the graph is read, so a claim that a concurrent deploy takes over is not freed.
  */
 export async function freeReplacedClaims(
   { host, store }: AgentContext,
@@ -54,7 +52,7 @@ export async function freeReplacedClaims(
   return true;
 }
 
-/** Frees claims that the current graph does not have, and no other attempt has taken over. */
+/** Frees the claims of a failed deploy, unless the current graph has them or another attempt has taken them over. */
 export async function freeTakenClaims(
   { store }: AgentContext,
   ref: ServiceRef,
@@ -67,10 +65,7 @@ export async function freeTakenClaims(
   }
 }
 
-/**
- * Frees what removed instances had on this host, but for what a graph wants here again that was written while they were being
- * removed.
- */
+/** Frees the claims of removed instances, unless a graph that was written during the removal needs them again. */
 export async function freeRemovedClaims(
   { host, store }: AgentContext,
   ref: ServiceRef,
@@ -89,7 +84,7 @@ export async function freeRemovedClaims(
   }
 }
 
-/** Frees what instances of a service had on this host that no graph knows any more. */
+/** Frees this host's claims for instances that are no longer in any graph. */
 export async function freeOrphanedClaims(
   { host, store }: AgentContext,
   { namespace, service }: ServiceRef,
@@ -104,8 +99,7 @@ export async function freeOrphanedClaims(
 }
 
 /**
- * Frees the claims on a host that is given up: nothing there holds anything any more. What no other host takes keeps its
- * own: should the host return after all, it is started there again.
+ * Frees the claims on a lost host. Instances that are still placed there keep their claims, in case the host returns.
  */
 export async function freeLostClaims(
   { store }: AgentContext,
@@ -126,14 +120,12 @@ export async function freeLostClaims(
   }
 }
 
-/** Returns the claims of instances, each with its host. */
 export function claimNames(instances: readonly Instance[]): Set<string> {
   return new Set(
     instances.flatMap(({ host, claims }) => claims.map((claim) => nameOf(host, claim))),
   );
 }
 
-/** Names a claim among those of all hosts. */
 export function nameOf(host: string, { kind, key }: Pick<Claim, "kind" | "key">): string {
   return `${host} ${kind}/${key}`;
 }

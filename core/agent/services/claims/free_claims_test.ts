@@ -17,7 +17,7 @@ async function deploy(host: SimulatedHost, life: AgentProcess, port: number): Pr
   assert.equal(end?.kind, "settled");
 }
 
-Deno.test("freeReplacedClaims() frees a port as soon as the instance that has another one is ready", async () => {
+Deno.test("freeReplacedClaims() frees the old port once the instance is ready on its new port", async () => {
   const host = await SimulatedHost.seeded();
   const life = await host.start();
   await deploy(host, life, 9001);
@@ -29,7 +29,7 @@ Deno.test("freeReplacedClaims() frees a port as soon as the instance that has an
   await life.stop();
 });
 
-Deno.test("freeReplacedClaims() keeps a port while the instance that has another one is not ready", async () => {
+Deno.test("freeReplacedClaims() keeps the old port while the instance is not ready on its new port", async () => {
   const host = await SimulatedHost.seeded({
     program: (_argv, env) => env.PORT === "9002" ? { exitsAfterMs: 10, exitCode: 3 } : {},
   });

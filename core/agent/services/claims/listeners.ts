@@ -1,16 +1,14 @@
 import { FileError, type Files, type Processes } from "../../../ports/mod.ts";
 
-/** A socket that something listens on. */
 export interface Listener {
-  /** `tcp/9001` */
+  /** The protocol and port, such as `tcp/9001`. */
   readonly key: string;
-  /** Who listens, for people: `nginx (pid 812)`. */
+  /** The listening process, for display: `nginx (pid 812)`. */
   readonly holder: string;
-  /** The unit whose program that is: `nginx.service`. */
+  /** The systemd unit of the process, such as `nginx.service`. */
   readonly unit?: string;
 }
 
-/** Where the kernel tells of its sockets, and the state of those that listen there. */
 const tables = [
   { path: "/proc/net/tcp", protocol: "tcp", listening: "0A" },
   { path: "/proc/net/tcp6", protocol: "tcp", listening: "0A" },
@@ -19,15 +17,13 @@ const tables = [
 ] as const;
 
 /**
- * Tells which sockets this host listens on, and who holds them.
- *
- * The kernel's tables say what there is at next to no cost, but not who holds it: that is asked of `ss`, which looks into
- * every process of the host, and only when there is a socket that was not there before.
+ * Lists this host's listening sockets and their processes. Reading `/proc/net` is cheap but names no processes, and
+ * `ss` scans every process, so `ss` runs only when a new socket appears.
  */
 export class Listeners {
   readonly #files: Pick<Files, "readText">;
   readonly #processes: Pick<Processes, "run">;
-  /** By the socket's inode, as `ss` told last. */
+  /** The last result of `ss`, by socket inode. */
   #holders: ReadonlyMap<string, Omit<Listener, "key">> = new Map();
 
   constructor(files: Pick<Files, "readText">, processes: Pick<Processes, "run">) {
@@ -36,8 +32,7 @@ export class Listeners {
   }
 
   /**
-   * Returns the sockets but those whose keys are in `except`, each key once; none on a host without these tables and without
-   * `ss`, and then a plugin finds out at the start.
+   * Returns one listener for each key that is not in `except`. The result is empty without both `/proc/net` and `ss`.
    */
   async find(except: ReadonlySet<string>): Promise<Listener[]> {
     const sockets = (await this.#sockets())?.filter(({ key }) => !except.has(key));
@@ -52,7 +47,7 @@ export class Listeners {
     return [...byKey.values()];
   }
 
-  /** Asks `ss` who holds what; a socket that it does not show has gone meanwhile, or is of somebody whom it cannot see. */
+  /** Runs `ss`. A socket that `ss` omits has either closed or belongs to a process that the agent cannot see. */
   async #ask(sockets: readonly Socket[]): Promise<Listener[]> {
     const command = { argv: ["ss", "-Hlntupe"], timeoutMs: 5_000 };
     const { exit, stdout } = await this.#processes.run(command).catch(() => noAnswer);
@@ -73,7 +68,7 @@ export class Listeners {
       const text = await this.#files.readText(table.path).catch(nothingThere);
       return text === undefined ? undefined : parseSockets(text, table);
     }));
-    // A kernel without version 6 of the protocol has no such table; one without the first has none at all.
+    // A kernel without IPv6 lacks the IPv6 tables. If `/proc/net/tcp` is missing, the host has no tables at all.
     return found[0] && found.flatMap((each) => each ?? []);
   }
 }
@@ -91,10 +86,10 @@ function nothingThere(error: unknown): undefined {
 }
 
 /**
- * Reads what listens in a table of the kernel:
+ * Parses the listening sockets from a table in `/proc/net`:
  *
- *       sl  local_address rem_address   st tx_queue:rx_queue tr:tm->when retrnsmt   uid  timeout inode
- *        0: 0100007F:1F90 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0        0 26130 1 …
+ *     sl local_address rem_address st tx_queue:rx_queue tr:tm->when retrnsmt uid timeout inode
+ *     0: 0100007F:1F90 00000000:0000 0A 00000000:00000000 00:00000000 00000000 0 0 26130 1 …
  */
 export function parseSockets(
   text: string,
@@ -110,9 +105,9 @@ export function parseSockets(
 }
 
 /**
- * Reads the lines of `ss -Hlntupe`, with and without the column of the protocol:
+ * Parses the output of `ss -Hlntupe`, with or without the protocol column:
  *
- *     tcp LISTEN 0 128 0.0.0.0:8080 0.0.0.0:* users:(("nginx",pid=812,fd=6)) ino:26130 sk:1 cgroup:/system.slice/nginx.service <->
+ *     tcp LISTEN 0 128 0.0.0.0:80 0.0.0.0:* users:(("nginx",pid=812,fd=6)) ino:26130 cgroup:/system.slice/nginx.service
  */
 export function parseListeners(
   text: string,

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { FileError } from "../../../ports/mod.ts";
 import { Listeners, parseListeners, parseSockets } from "./listeners.ts";
 
-Deno.test("parseListeners() reads what ss prints", () => {
+Deno.test("parseListeners() parses the output of ss", () => {
   const text = [
     `udp   UNCONN 0 0      127.0.0.53%lo:53   0.0.0.0:* users:(("resolved",pid=7,fd=12)) uid:101 ino:11 sk:1 cgroup:/ <->`,
     `tcp   LISTEN 0 128          0.0.0.0:8080 0.0.0.0:* users:(("nginx",pid=812,fd=6),("nginx",pid=813,fd=6)) ino:12 sk:2 cgroup:/system.slice/nginx.service <->`,
@@ -29,7 +29,7 @@ function socketLine(address: string, state: string, inode: string): string {
   return `   0: ${address} 00000000:0000 ${state} 00000000:00000000 00:00000000 00000000     0        0 ${inode} 1 0`;
 }
 
-Deno.test("parseSockets() reads what listens in a table of the kernel, of both versions of the protocol", () => {
+Deno.test("parseSockets() parses listening IPv4 and IPv6 sockets from /proc/net", () => {
   const text = [
     head,
     socketLine("0100007F:1F90", "0A", "12"),
@@ -43,7 +43,7 @@ Deno.test("parseSockets() reads what listens in a table of the kernel, of both v
   ]);
 });
 
-/** A host whose tables and `ss` can be changed, and which counts how often `ss` was asked. */
+/** A fake host with configurable `/proc/net` tables and `ss` output. It counts the calls of `ss`. */
 class Host {
   sockets: readonly string[] | undefined = [];
   told = "";
@@ -67,7 +67,7 @@ class Host {
 const nginx = `tcp LISTEN 0 128 0.0.0.0:8080 0.0.0.0:* users:(("nginx",pid=812,fd=6)) ino:12 sk:2`;
 const sshd = `tcp LISTEN 0 128 0.0.0.0:22 0.0.0.0:* ino:14 sk:2`;
 
-Deno.test("find() asks who holds a socket once", async () => {
+Deno.test("find() runs ss only once while the sockets are unchanged", async () => {
   const host = new Host();
   host.sockets = [socketLine("00000000:1F90", "0A", "12"), socketLine("00000000:0016", "0A", "14")];
   host.told = `${nginx}\n${sshd}`;
@@ -83,7 +83,7 @@ Deno.test("find() asks who holds a socket once", async () => {
   assert.equal(host.asked, 1, "one that has gone is nothing new");
 });
 
-Deno.test("find() asks again where there is another socket, also of the same port", async () => {
+Deno.test("find() runs ss again for a new socket, even on the same port", async () => {
   const host = new Host();
   host.sockets = [socketLine("00000000:1F90", "0A", "12")];
   host.told = nginx;
@@ -96,7 +96,7 @@ Deno.test("find() asks again where there is another socket, also of the same por
   assert.equal(host.asked, 2);
 });
 
-Deno.test("find() does not ask who holds what is left out", async () => {
+Deno.test("find() does not run ss for excluded sockets", async () => {
   const host = new Host();
   host.sockets = [socketLine("00000000:1F90", "0A", "12")];
   host.told = nginx;
@@ -104,7 +104,7 @@ Deno.test("find() does not ask who holds what is left out", async () => {
   assert.equal(host.asked, 0);
 });
 
-Deno.test("find() believes ss alone on a host without the kernel's tables", async () => {
+Deno.test("find() runs ss on every call if the host has no /proc/net tables", async () => {
   const host = new Host();
   host.sockets = undefined;
   host.told = nginx;

@@ -4,11 +4,9 @@ import { type AgentContext, timeText } from "../../runtime/context/agent_context
 import { claimNames, freeTakenClaims, nameOf, type TakenClaim } from "./free_claims.ts";
 
 /**
- * Takes every claim of the plan, or none. Returns those that were new.
+ * Takes all claims of a plan or none, and returns the new claims. `before` holds the instances of the current graph.
  *
- * `before` are the instances of the graph that the plan starts from: what they have claimed is not taken again. What
- * another attempt at the same has claimed is taken over, and it is neither's to free: where no graph comes to have it, it is
- * freed with the forgotten ones.
+ * A claim of another attempt at the same deploy is taken over. Neither attempt frees that claim; the claim review does.
  */
 export async function takeClaims(
   context: AgentContext,

@@ -9,23 +9,21 @@ import {
 } from "../../../base/mod.ts";
 import { type HostDataSpec, skipDamaged, type Store } from "../../../store/mod.ts";
 
-/** A directory that a host has set aside. */
+/** A data directory that a host has set aside. */
 export type Copy = HostDataSpec["aside"][number] & { readonly host: string };
 
-/** How many directories are named. */
 const namedMax = 5;
 
-/** How many hosts' documents are read at the same time. */
 const readsMax = 16;
 
-/** Returns what hosts have set aside of services that are called so, oldest first. */
+/** Returns the set-aside directories of the matching services on all hosts, oldest first. */
 export async function copiesOf(
   store: Pick<Store, "data" | "hosts">,
   { namespace, service }: Partial<ServiceRef>,
 ): Promise<Copy[]> {
   const hosts = await store.hosts();
   const found = await mapConcurrently(hosts, readsMax, async (host) => {
-    // One that cannot be read hides no other.
+    // One host's damaged document must not hide the directories of other hosts.
     const data = await store.data(host).read().catch(skipDamaged);
     return (data?.aside ?? []).map((each): Copy => ({ ...each, host }));
   });
@@ -36,7 +34,9 @@ export async function copiesOf(
   return copies.sort((a, b) => compareStrings(a.at, b.at));
 }
 
-/** Tells whoever deploys a new service that one of the same name has left data, which it does not use by itself. */
+/**
+ * Warns if an earlier service of the same name has left set-aside data, which a new service does not use automatically.
+ */
 export async function earlierData(
   ref: ServiceRef,
   store: Pick<Store, "data" | "hosts">,

@@ -5,7 +5,7 @@ import type { ServiceState } from "../state/service_state.ts";
 import { placeOf, wire, type Wiring } from "../state/wiring.ts";
 import { isEmptyKey } from "./restore_keys.ts";
 
-/** Returns which instances may have written to directories, and on which hosts. */
+/** Returns the directories that may hold data, each with its host and the instances that may have written to it. */
 export function heldData(state: ServiceState): HeldData[] {
   const told = [...state.observed].flatMap(([host, { holds }]): readonly HeldData[] =>
     holds ? holds.map((each) => ({ ...each, host })) : usedSoFar(state, host)
@@ -13,7 +13,9 @@ export function heldData(state: ServiceState): HeldData[] {
   return [...told, ...broughtSoFar(state)];
 }
 
-/** Returns what was moved to hosts, or is to be restored there, and they have not told yet: they may be down since. */
+/**
+ * Returns directories that were moved or restored to a host that has not reported them yet, perhaps because it is down.
+ */
 function broughtSoFar(state: ServiceState): HeldData[] {
   const brought = state.instances.filter(({ id, host, want, rests, restores }) =>
     (want !== "absent" || rests) && restores !== undefined && !isEmptyKey(restores) &&
@@ -34,8 +36,8 @@ function usersIn({ graph, instances }: ServiceState, directory: Instance): reado
 }
 
 /**
- * Returns who uses a directory, or comes back to it where it waits. An instance that is to go may lead to another one than its
- * own, which waits for it: it uses nothing any more.
+ * Returns the instances that use a directory, or that will use an idle directory when they return. Instances that are
+ * being removed do not count, because they may be linked to another replica's directory.
  */
 export function usersOf(clout: Clout, wiring: Wiring, directory: Instance): readonly string[] {
   if (directory.rests) return usersAtRest(clout, directory);
@@ -44,7 +46,6 @@ export function usersOf(clout: Clout, wiring: Wiring, directory: Instance): read
   return [...new Set(users.map(({ id }) => id))];
 }
 
-/** Returns who comes back to a directory that nothing uses now: each copy has one of its own. */
 function usersAtRest(
   { vertexes }: Clout,
   { vertex, index }: Pick<Instance, "vertex" | "index">,
@@ -55,10 +56,7 @@ function usersAtRest(
   return users.map(({ name }) => instanceId(name, index));
 }
 
-/**
- * Returns the same for a host that does not tell, as its agent is of an earlier version: whatever is there may have been written
- * to.
- */
+/** Fallback for older agents, which do not report their data: assumes that every directory in use holds data. */
 function usedSoFar(state: ServiceState, host: string): HeldData[] {
   const clout = state.graph?.spec.clout;
   if (clout === undefined) return [];

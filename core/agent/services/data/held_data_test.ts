@@ -5,7 +5,7 @@ import { heldData } from "./held_data.ts";
 
 const clout = graph({ db: { to: { directory: "data" } }, data: { type: "Directory" } });
 
-Deno.test("heldData() names who comes back to data that was brought to a host and rests there", () => {
+Deno.test("heldData() lists the future users of an idle directory that was moved to a host", () => {
   const instances = plan(clout, [host("a")]).instances.map((each) => ({
     ...each,
     want: "absent" as const,
@@ -18,7 +18,7 @@ Deno.test("heldData() names who comes back to data that was brought to a host an
   ]);
 });
 
-Deno.test("heldData() does not take data that was brought to a host for that of an instance that went before", () => {
+Deno.test("heldData() does not attribute moved data to a removed instance", () => {
   const placed = plan(clout, [host("a")]).instances;
   const brought = placed.map((each) => ({
     ...each,

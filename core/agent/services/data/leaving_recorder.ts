@@ -4,8 +4,8 @@ import type { LocalStore } from "../../../store/mod.ts";
 import { Mutex } from "../../runtime/controllers/mutex.ts";
 
 /**
- * Returns a hook to call before each step of a plan. The hook marks a data directory that the step removes: if the agent is killed
- * after the step, the next agent must not report the missing directory as lost data.
+ * Returns a hook that runs before each plan step and records the data directory that the step removes. If the agent is
+ * killed after the step, the restarted agent then does not report the directory as lost data.
  */
 export function leavingRecorder(
   own: Pick<LocalStore, "marks">,

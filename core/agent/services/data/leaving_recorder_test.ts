@@ -3,7 +3,7 @@ import type { Step } from "../../../plan/mod.ts";
 import type { DataDirectorySpec } from "../../../store/mod.ts";
 import { leavingRecorder } from "./leaving_recorder.ts";
 
-Deno.test("leavingRecorder() marks every directory if steps run concurrently", async () => {
+Deno.test("leavingRecorder() records every removed directory if steps run concurrently", async () => {
   const marks: readonly DataDirectorySpec[] = ["/a", "/b", "/c"].map((
     path,
   ) => ({ path } as DataDirectorySpec));

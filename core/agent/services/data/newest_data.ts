@@ -1,8 +1,7 @@
 import type { ServiceState } from "../state/service_state.ts";
 
 /**
- * Whether a host has the data of a directory that the service has used last. A host that was away may have an older copy, and take
- * that away later than the others theirs. Where it is not certain, it is not so.
+ * Whether a host certainly has the most recently used data of a directory. A host that was down may hold older data.
  */
 export function hasNewestData(
   { instances, observed }: Pick<ServiceState, "instances" | "observed">,

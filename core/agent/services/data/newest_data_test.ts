@@ -10,14 +10,14 @@ function isNewest(instances: readonly unknown[], observed: Record<string, unknow
   return hasNewestData(state as unknown as ServiceState, "alpha", "data-0");
 }
 
-Deno.test("hasNewestData() is true only of the host that the service has used last", () => {
+Deno.test("hasNewestData() is true only for the host that used the directory last", () => {
   const alpha = { removed: [], holds: [hold(2)] };
   equal(isNewest([gone("alpha", 2)], { alpha }), true);
   equal(isNewest([gone("alpha", 2), gone("beta", 1)], { alpha }), true);
   equal(isNewest([gone("alpha", 2), gone("beta", 3)], { alpha }), false);
   equal(isNewest([{ ...gone("beta", 1), want: "running" }], { alpha }), false);
   equal(isNewest([gone("alpha", 2)], { alpha: { removed: [] } }), false);
-  // A later plan no longer names what beta has removed.
+  // A later plan no longer lists the directory that beta has removed.
   const beta = { removed: [{ id: "data-0", epoch: 3 }] };
   equal(isNewest([gone("alpha", 2)], { alpha, beta }), false);
   equal(isNewest([gone("alpha", 2)], { alpha, beta: { removed: [], holds: [hold(3)] } }), false);

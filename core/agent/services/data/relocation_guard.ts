@@ -1,18 +1,20 @@
 /**
- * Keeps an instance with data from starting on its host while a change moves it as if it had no data (Dekker's algorithm).
+ * Prevents an instance with data from starting while a deploy moves it as if it had no data (Dekker's algorithm).
  *
- * 1. The change records the graph on which it is based, then reads which hosts hold data, then writes the next graph.
+ * 1. The deploy records its base graph, then reads which hosts hold data, then writes the next graph.
  * 2. The host reports its data directory, then reads that record, then starts the instance.
  *
- * So at least one side sees the other. If the host sees the record, it writes the next graph itself, unchanged. Only one of the two
- * graphs can be written: either the instance has moved before it started, or the change is planned again and sees the data.
+ * So at least one side sees the other. If the host sees the record, it writes the next graph itself, unchanged. Only
+ * one write succeeds: either the instance moves before it starts, or the deploy is planned again and sees the data.
  */
 import { type Instance, mayHoldData } from "../../../plan/mod.ts";
 import { changeDocument, isConflict, type RelocationSpec, type Store } from "../../../store/mod.ts";
 import type { ServiceState } from "../state/service_state.ts";
 import { heldData } from "./held_data.ts";
 
-/** The change's side. Call it before the last check of the hosts' data; `after` are the instances of the new graph. */
+/**
+ * The deploy's side of the guard. Call it before the last check of the hosts' data. `after` holds the new instances.
+ */
 export async function recordRelocation(
   store: Pick<Store, "relocation">,
   state: ServiceState,
@@ -31,7 +33,7 @@ export async function recordRelocation(
   );
 }
 
-/** The host's side. Call it after reporting the data directories. Returns true if the graph of `state` is no longer the newest. */
+/** The host's side of the guard. Call it after reporting the data directories. Returns true if `state` is outdated. */
 export async function supersedeRelocation(
   store: Pick<Store, "relocation" | "graph">,
   { ref, graph }: ServiceState,

@@ -1,6 +1,8 @@
 import type { AsideSpec } from "../../../store/mod.ts";
 
-/** Names data that was set aside in a graph: the same copy may be restored, and set aside again, more than once. */
+/**
+ * Identifies set-aside data in a graph. It includes the time, because data can be restored and set aside repeatedly.
+ */
 export function restoreKey({ copy, at }: Pick<AsideSpec, "copy" | "at">): string {
   return `${copy} ${at}`;
 }
@@ -9,10 +11,7 @@ const emptyPrefix = "empty ";
 
 const needsDiskSuffix = " on its disk";
 
-/**
- * Returns the graph's key for a request to start with an empty directory. With `needsDisk`, the request does not permit a start
- * while the directory's disk is not mounted.
- */
+/** Returns the key that requests an empty directory. With `needsDisk`, the directory's disk must be mounted first. */
 export function emptyKey(
   at: string,
   { needsDisk = false }: { readonly needsDisk?: boolean } = {},

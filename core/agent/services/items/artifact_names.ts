@@ -5,22 +5,20 @@ const archiveType = "org.khutulun:1.0::Archive";
 
 const renderedType = "org.khutulun:1.0::RenderedFile";
 
-/** Whether an artifact is a Jinja file, of which its host has what that gives. */
+/** Whether an artifact is a Jinja template that the host renders. */
 export function isRendered({ types }: { readonly types: readonly string[] }): boolean {
   return types.includes(renderedType);
 }
 
-/** Whether any node of a graph has such a file. */
 export function hasRendered({ vertexes }: Clout): boolean {
   return [...vertexes.values()].some(({ artifacts }) => [...artifacts.values()].some(isRendered));
 }
 
-/** Whether an artifact is unpacked on its host. */
 export function isUnpacked(artifact: Artifact): boolean {
   return hasType(artifact, archiveType);
 }
 
-/** Returns the name of an artifact's file on a host. */
+/** Returns an artifact's file name on the host, without a URL's query or a template's `.j2` suffix. */
 export function fileNameOf(artifact: Pick<Artifact, "file" | "types">): string {
   const { file } = artifact;
   const path = /^https?:/i.test(file) ? file.replace(/[?#].*$/, "") : file;
@@ -29,8 +27,7 @@ export function fileNameOf(artifact: Pick<Artifact, "file" | "types">): string {
 }
 
 /**
- * Returns the name of the folder of an unpacked archive. It is another one for another content, so that a program has what it
- * started with until it is restarted.
+ * Names an unpacked archive's folder after its content, so that a running program keeps its files until it restarts.
  */
 export function folderNameOf(artifact: Artifact, digest: string, strip: number): string {
   const stem = fileNameOf(artifact).replace(/(\.tar)?\.[A-Za-z0-9]+$/, "");

@@ -11,105 +11,105 @@ import type { TrustedNeeds } from "../state/trusted_ends.ts";
 import type { KnownValues } from "../state/values.ts";
 import type { MeshSocket } from "./mesh_socket.ts";
 
-/** An item with what the agent has to know beside it. */
+/** An item that is sent to a plugin, with the facts about it that only the agent needs. */
 export interface BuiltItem {
   /** Mount points that the start script checks. */
   readonly requiredMounts?: readonly string[];
   readonly item: Item;
   readonly plugin: PinnedPlugin;
-  /** Items that have to be ready before this one is started, on whichever host. */
+  /** Items on any host that must be ready before this item starts. */
   readonly needs: readonly string[];
-  /** Where it asks the agent, if it may. */
+  /** The instance's mesh socket, if it has one. */
   readonly socket?: MeshSocket;
-  /** The ends of its trusted connections. */
+  /** The certificates and keys that the instance needs. */
   readonly trusted?: TrustedNeeds;
-  /** Items on other hosts that need this one and are to go as it is: they stop before. */
+  /** Dependent items on other hosts that must stop before this item stops. */
   readonly remoteUsers: readonly string[];
-  /** Whether instances of other hosts wait for it: they start after it, or stop after it. */
+  /** Whether instances on other hosts wait for this item to start or stop. */
   readonly isAwaitedElsewhere?: boolean;
-  /** The instances of its whole service, as its plugin may look them up. */
+  /** The service's instances, for the plugin's `lookup` calls. */
   readonly seen?: () => readonly SeenInstance[];
-  /** Evaluates what policies say of it, as seen from where it is. */
+  /** Evaluates policy values in the context of this instance. */
   readonly evaluate?: (values: ReadonlyMap<string, Value>) => KnownValues;
-  /** Why it cannot be reconciled yet: a value that is not known. */
+  /** The unknown value that prevents reconciling this item for now. */
   readonly waitsFor?: string;
-  /** `waitsFor` is the reason why one of its files cannot be rendered. */
+  /** Whether `waitsFor` refers to a file that cannot be rendered yet. */
   readonly isFileHeldBack?: boolean;
-  /** Why it cannot be reconciled at all, until the service is changed. */
+  /** An error that prevents reconciling this item until the service is changed. */
   readonly problem?: string;
-  /** Of a port that is open to connections: the hosts that it will refuse once they have made the newest change. */
+  /** For a port that is open to connections: the hosts that lose access once they have applied the newest change. */
   readonly leaving?: Callers["leaving"];
-  /** That may be over once other instances are there: it holds back no change of the service, such as a failover. */
+  /** `problem` may resolve when other instances appear, so it does not block changes such as a failover. */
   readonly mayPass?: boolean;
 }
 
-/** All that items are made from: one service as it is wanted, and what is known of it so far. */
+/** The input for building items: a service's desired state and its observed values. */
 export interface ServiceSnapshot {
   readonly ref: ServiceRef;
   readonly clout: Clout;
   readonly instances: readonly Instance[];
   /** Address of each host, by id. */
   readonly addresses: ReadonlyMap<string, string>;
-  /** Observed or foreseen attributes, by item id, on whichever host. */
+  /** Observed or predicted attributes from all hosts, by item id. */
   readonly attributes: ReadonlyMap<string, JsonObject>;
-  /** What the ledger of the host that items are made for says, by item id. */
+  /** The resources that each item owns according to the local ledger, by item id. */
   readonly owned: ReadonlyMap<string, readonly string[]>;
   readonly realisers: Realisers;
-  /** Instances that run and do not do their work: their plugins are to restart them. */
+  /** Running instances that are unhealthy, and that their plugins must restart. */
   readonly unwell?: ReadonlySet<string>;
-  /** Instances that have failed, or whose hosts are down: who has others like them does not wait for them. */
+  /** Instances that have failed or whose host is down. Clients with other replicas do not wait for them. */
   readonly failed?: () => ReadonlySet<string>;
-  /** The copies of other services' nodes, by the vertexes that stand for these. */
+  /** The replicas of nodes in other services, by placeholder vertex. */
   readonly elsewhere?: ReadonlyMap<string, ExternalReplicas>;
   /** The services that `elsewhere` was made from. */
   readonly remote?: RemoteServices;
   /** Reads the other services that connect to this one, on the first call. Absent if the template allows no such connection. */
   readonly consumers?: () => Promise<readonly ServiceState[]>;
-  /** See `FoundElsewhere`. */
+  /** See `ExternalNodes.openedBy`. */
   readonly openedBy?: ReadonlyMap<Edge, readonly string[]>;
   /** Programs of other services that connect to nodes of this one. */
   readonly callers?: readonly CallerElsewhere[];
-  /** What hosts have observed of the service. Rendered files and views need it, questions to plugins do not. */
+  /** The service's observed state. Only rendered files and views need it. */
   readonly state?: ServiceState;
-  /** What is to be taken away here, and no instance or relationship stands for any more. */
+  /** Leftover items to remove from this host, whose instance or relationship no longer exists. */
   readonly left?: readonly BuiltItem[];
-  /** Of a plan for people: texts of Jinja files, and files of modules in base64, that are not stored yet, by the paths that they will have. */
+  /** For a plan preview: Jinja templates and base64 module files that are not stored yet, by their future paths. */
   readonly unstored?: ReadonlyMap<string, string>;
-  /** What the jobs of this host are to do, by instance; nothing is known of those that are missing. */
+  /** The instructions for this host's jobs, by instance. */
   readonly jobs?: ReadonlyMap<string, JsonObject>;
-  /** Which copies get work already, or still: those that are ready where absent. */
+  /** Determines which replicas receive traffic. Without it, the ready replicas do. */
   readonly steadiness?: Pick<FlapDamper, "isServing">;
-  /** The DNS names of the cluster. */
+  /** The cluster's DNS zone. */
   readonly zone?: Zone;
-  /** A file of the service's package; nothing where there is no such file. */
+  /** Looks up a file in the service's package. */
   readonly artifact: (
     file: string,
   ) => { readonly path: string; readonly digest: string } | undefined;
   readonly evaluate: Evaluate;
-  /** The name for whatever is made of an item (see `Item.name`). */
+  /** Returns the name for an item's resources (see `Item.name`). */
   readonly nameOf: (item: string) => string;
 }
 
-/** The other services that a graph names. */
+/** The other services that a graph refers to. */
 export interface RemoteServices extends Pick<FoundElsewhere, "problems"> {
   /** The services that exist. */
   readonly services: readonly RemoteService[];
-  /** The vertexes whose service cannot be read. Such a node may have replicas, unlike a node that is known to be missing. */
+  /** The vertexes whose service cannot be read. Unlike a missing node, such a node may have replicas. */
   readonly unreadable: ReadonlySet<string>;
 }
 
-/** The nodes of other services that a graph names, by the vertexes that stand for them. */
+/** The nodes of other services that a graph refers to, by placeholder vertex. */
 export interface FoundElsewhere {
   readonly copies: ReadonlyMap<string, ExternalReplicas>;
-  /** The ports there that relationships open to the hosts of their sources, as `SERVICE/INSTANCE`. */
+  /** The remote ports that each relationship opens to its source's host, as `SERVICE/INSTANCE`. */
   readonly openedBy: ReadonlyMap<Edge, readonly string[]>;
-  /** Why nodes cannot be used: they do not exist, or their template lets no other service connect. */
+  /** One problem for each node that does not exist or does not accept connections from other services. */
   readonly problems: readonly Problem[];
 }
 
 export interface RemoteService {
   readonly state: ServiceState;
   readonly observed: ObservedService;
-  /** The names of its nodes that can be connected to, by the vertexes that stand for them. */
+  /** The names of the connectable nodes, by placeholder vertex. */
   readonly nodes: ReadonlyMap<string, string>;
 }

@@ -3,17 +3,16 @@ import { externalNodesIn } from "../../../plan/mod.ts";
 import type { Store } from "../../../store/mod.ts";
 import { type Presence, readServiceState, type ServiceState } from "../state/service_state.ts";
 
-/** How many graphs are read at the same time. */
 const readsMax = 16;
 
 interface Sources {
   readonly store: Store;
   readonly presence: Presence;
-  /** Handles an error in reading one service. If it does not throw, that service is left out. */
+  /** Handles an error in reading one service. If the handler does not throw, the service is skipped. */
   readonly onError?: (error: unknown) => undefined;
 }
 
-/** Reads the other services that name a node of a service. This reads the graph of every service in the namespace. */
+/** Reads the other services that refer to a node of this service. This reads every graph in the namespace. */
 export async function readConsumerServices(
   ref: ServiceRef,
   { store, presence, onError }: Sources,

@@ -13,7 +13,7 @@ import type { ServiceState } from "../state/service_state.ts";
 import { isOrdering } from "../state/wiring.ts";
 import { isRendered } from "./artifact_names.ts";
 
-/** A service as it is placed, to find who uses which copies. */
+/** A service's graph with its placed instances. */
 export interface PlacedCopies {
   readonly ref: ServiceRef;
   readonly clout: Clout;
@@ -25,7 +25,7 @@ export function placedCopiesOf({ ref, graph, instances }: ServiceState): PlacedC
   return { ref, clout: graph!.spec.clout, instances };
 }
 
-/** Whether anything in a service may send work to a copy as one of several: mostly nothing does. */
+/** Whether any node of a graph sends traffic to all replicas of another node. */
 export function hasCopyUsers({ vertexes }: Clout): boolean {
   return [...vertexes.values()].some(({ edges }) => edges.some(leadsToCopies));
 }
@@ -35,11 +35,11 @@ function leadsToCopies(edge: Edge): boolean {
 }
 
 /**
- * Returns the instances of `consumer` that send work to a replica of `owner`, and can switch to the other replicas. The two services
- * may be the same. The result is empty if there is no other replica.
+ * Returns the instances of `consumer` that send traffic to a replica of `owner` and can switch to other replicas. The
+ * two services may be the same.
  *
- * Such an instance has a rendered file or variables that list the replicas. Variables change only if a replica is removed, and no
- * instance is restarted for a replica that only restarts.
+ * A client lists the replicas in a rendered file or in variables. Variables change only if a replica is removed, and no
+ * client is restarted for a replica that merely restarts.
  */
 export function usersOfCopy(
   copy: Instance,
@@ -79,18 +79,18 @@ export function usersOfCopy(
   );
 }
 
-/** Returns how `viewer` refers to something of the service `owner`: `web-0` within that service, else `shop/web-0`. */
+/** Returns the name by which `viewer` refers to a part of `owner`: `web-0` in the same service, else `shop/web-0`. */
 export function qualifiedName(name: string, owner: ServiceRef, viewer: ServiceRef): string {
   return owner.service === viewer.service ? name : `${owner.service}/${name}`;
 }
 
-/** Whether a step ends what runs, to stop it or to start it again. */
+/** Whether a step stops or restarts a running program. */
 export function endsProgram({ gate, do: effect }: Pick<Step, "gate" | "do">): boolean {
   if (gate === undefined) return false;
   return gate === "stop" || "end" in effect || isCommandOf("restart", effect);
 }
 
-/** Whether a step has a program read its files: it starts it, or tells it to. */
+/** Whether a step makes a program read its files, by starting or reloading the program. */
 export function hasFilesRead({ gate, do: effect }: Pick<Step, "gate" | "do">): boolean {
   return gate === "start" || isCommandOf("reload", effect);
 }

@@ -44,7 +44,7 @@ function usersOf(copy: Instance, systemd: "system" | "none" = "system", ...other
   return usersOfCopy(copy, service, service, { systemd }).map(({ vertex }) => vertex).join();
 }
 
-Deno.test("usersOfCopy() finds who can do without a copy, and none where there is no other", () => {
+Deno.test("clientsOfReplica() returns the clients that can switch replicas, and none if there is no other replica", () => {
   const web1 = instance("web-1");
   assert.equal(usersOf(instance("web-0", "absent"), "system", web1), "reader,writer,balancer");
   assert.equal(usersOf(instance("web-0", "stopped"), "system", web1), "writer,balancer");

@@ -3,7 +3,7 @@ import type { ServiceState } from "../state/service_state.ts";
 import type { ServiceSnapshot } from "./built_item.ts";
 import { observedAttributes } from "./observed_attributes.ts";
 
-/** Returns the snapshot of a service as it is in the state, pinned to the plugins that it was deployed with. */
+/** Returns a snapshot of a stored service, with the plugin versions that the service was deployed with. */
 export async function currentSnapshot(
   context: ServicesContext,
   state: ServiceState,

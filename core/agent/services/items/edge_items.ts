@@ -7,17 +7,17 @@ import type { BuiltItem } from "./built_item.ts";
 import { type ItemValues, obstacleOf, withParts } from "./item_values.ts";
 import { tellValues } from "./tell_values.ts";
 
-/** Runs the scripts of relationships, whatever their types. */
+/** The plugin that runs the scripts of all relationship types. */
 const scriptPlugin = "script";
 
-/** Returns what a relationship is at one of its ends, if that is on this host: what its type has a plugin do, and its scripts. */
+/** Returns the plugin item and the script item for one end of a relationship, if that end is on this host. */
 export function edgeItems(known: ItemValues, link: Link, side: "source" | "target"): BuiltItem[] {
   const end = side === "source" ? link.source : link.target;
   if (end.host !== known.host.id) return [];
   return [...edgeItem(known, link, side), ...edgeScripts(known, link, side)];
 }
 
-/** Returns the items of a relationship's scripts: its target's side is ready before its source's side. */
+/** Returns the ids of a relationship's script items, in execution order: the target's side before the source's side. */
 export function scriptsOf(
   known: ItemValues,
   { id, edge }: Link,

@@ -4,16 +4,16 @@ import { placeOf, wire } from "../state/wiring.ts";
 import type { BuiltItem, ServiceSnapshot } from "./built_item.ts";
 import { buildItems } from "./items.ts";
 
-/** Items of another host that items of this one lead to. */
+/** Items on another host that local items depend on. */
 export interface FarEnds {
-  /** That host, as far as plugins have to know it to say where an item is placed. */
+  /** The facts about the remote host that plugins need to predict attributes. */
   readonly host: HostFacts;
   readonly items: readonly BuiltItem[];
 }
 
 /**
- * Returns what items of a host lead to on other hosts, as far as nothing has been observed of it yet. What follows from places
- * and claims is known as soon as these are: nobody has to wait for another host to say so.
+ * Returns the remote dependencies of a host's items that have no observed attributes yet. Their attributes can be
+ * predicted from placement and claims, so the host need not wait for the remote host's report.
  */
 export function farEnds(snapshot: ServiceSnapshot, host: HostFacts): readonly FarEnds[] {
   const { addresses, attributes, instances } = snapshot;
@@ -25,19 +25,19 @@ export function farEnds(snapshot: ServiceSnapshot, host: HostFacts): readonly Fa
   return [...Map.groupBy(unknown, (each) => each.host)].map(([id, there]) => {
     const far: HostFacts = { ...host, id, address: addresses.get(id)!, facts: {} };
     const ids = new Set(there.map((each) => each.id));
-    // What this host's ledger says is of this host.
+    // The local ledger does not apply to the remote host.
     const items = buildItems({ ...snapshot, owned: new Map() }, far);
     return { host: far, items: items.filter(({ item }) => ids.has(item.id)) };
   });
 }
 
-/** Returns the instances that those of a host lead to, and those that these lead to in turn. */
+/** Returns a host's instances and their transitive dependencies. */
 function reachedFrom({ clout, instances }: ServiceSnapshot, host: string): Instance[] {
   const { outgoing } = wire(clout, instances);
   const reached = new Set(
     instances.filter((each) => each.host === host && each.want !== "absent"),
   );
-  // A set is gone over with what is added to it meanwhile.
+  // Iterating a `Set` also visits the elements that are added during the loop.
   for (const each of reached) {
     for (const { target } of outgoing.get(placeOf(each)) ?? []) reached.add(target);
   }

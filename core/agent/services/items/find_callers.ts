@@ -7,14 +7,14 @@ import { type CallerElsewhere, isOpenToConnections } from "../state/open_ports.t
 import { isAsWanted, type Presence, type ServiceState } from "../state/service_state.ts";
 import { readConsumerServices } from "./consumer_services.ts";
 
-/** Whether programs of other services may be let in at a port of a service, because they connect to its user. */
+/** Whether connections from other services can open a port of this service. */
 export function isOpenToOthers({ vertexes }: Clout): boolean {
   const nodes = [...vertexes.values()];
   return nodes.some(isOpenToConnections) &&
     nodes.some((each) => [...each.capabilities.values()].some(({ isExternal }) => isExternal));
 }
 
-/** Finds the programs of other services that connect to nodes of this one. Where none may, nothing is read. */
+/** Finds the programs of other services that connect to this service. Reads nothing if they cannot open a port. */
 export async function findCallers(
   ref: ServiceRef,
   clout: Clout,
@@ -33,7 +33,7 @@ export async function findCallers(
   });
 }
 
-/** Returns the programs of a service that connect to nodes of another one, which are given by the vertexes that stand for them. */
+/** Returns the programs of a service that connect to `nodes`, which maps placeholder vertexes to node names. */
 function callersIn(
   state: ServiceState,
   nodes: ReadonlyMap<string, string>,

@@ -15,14 +15,13 @@ import type { FoundElsewhere, RemoteService, RemoteServices } from "./built_item
 import { observedService } from "./known_service.ts";
 import { observedAttributes } from "./observed_attributes.ts";
 
-/** What is needed to find nodes of other services. */
 export interface ElsewhereSources {
   readonly store: Store;
   readonly presence: Presence;
   readonly addressesOf: (instances: readonly Instance[]) => Promise<ReadonlyMap<string, string>>;
 }
 
-/** Finds the nodes of other services that a graph names. Where there are none, nothing is read. */
+/** Resolves the nodes of other services that a graph refers to. Reads nothing if there are none. */
 export async function findElsewhere(
   ref: ServiceRef,
   clout: Clout,
@@ -36,7 +35,7 @@ export async function findElsewhere(
   for (const [service, nodes] of wanted) {
     const other = { ...ref, service };
     const state = await readServiceState(store, other, presence).catch((error) => {
-      // One that is damaged holds back no change of others.
+      // A damaged service must not block changes to other services.
       if (!isDamaged(error)) throw error;
       const { what: why, fix } = error.problem;
       problems.push(...nodes.map((each) => cannotConnect(other, each, { why, fix })));
@@ -63,7 +62,7 @@ export async function findElsewhere(
   return { copies: remoteReplicas(services), openedBy, problems, services, unreadable };
 }
 
-/** Returns the replicas of the nodes of other services, by the vertexes that stand for those nodes. */
+/** Returns the replicas of nodes in other services, by placeholder vertex. */
 export function remoteReplicas(
   services: readonly RemoteService[],
   dampingOf?: (state: ServiceState) => ObservedService["steadiness"],
@@ -82,7 +81,7 @@ function edgesTo({ vertexes }: Clout, target: string): readonly Edge[] {
   );
 }
 
-/** Returns which ports of a service are opened by relationships of another one that lead to a node. */
+/** Returns the ports of `node` that each of another service's relationships opens. */
 function portsOpened(
   { graph, instances }: ServiceState,
   node: string,
@@ -110,7 +109,7 @@ function cannotConnect(
   });
 }
 
-/** Returns the copies of a service's nodes, by what its graph and its hosts say. */
+/** Returns the replicas of a service's nodes, according to its graph and its hosts' status. */
 export async function copiesOf(
   state: ServiceState,
   addressesOf: ElsewhereSources["addressesOf"],
@@ -125,7 +124,7 @@ async function observedOf(
 ): Promise<ObservedService> {
   const { graph, instances } = state;
   const attributes = observedAttributes(state);
-  // The port is taken from the claim: this host is not told when the other host has observed it.
+  // Take the port from the claim, because this host is not notified when the remote host observes the port.
   for (const { id, want, claims } of instances) {
     const port = claims.find(({ name }) => name === "port")?.key;
     if (port === undefined || want === "absent") continue;

@@ -20,7 +20,7 @@ import {
 import type { BuiltItem, ServiceSnapshot } from "./built_item.ts";
 import type { ItemValues } from "./item_values.ts";
 
-/** Returns what an instance needs for its connections over TLS; nothing where it has none. */
+/** Returns the certificates and keys that an instance needs, or `undefined` if it needs none. */
 export function trustedOf(known: ItemValues, instance: Instance): TrustedNeeds | undefined {
   const { snapshot, vertex } = known.parts(instance);
   if (vertex === undefined) return undefined;
@@ -92,7 +92,7 @@ function certificatesOf(
   });
 }
 
-/** Returns why an instance cannot have what it needs for them, or not yet. */
+/** Returns the reason why an instance cannot get its certificates, either permanently or for now. */
 export function trustedObstacle(
   known: ItemValues,
   instance: Instance,
@@ -108,7 +108,7 @@ export function trustedObstacle(
   return { waitsFor: `its certificate waits for node "${node}" of service "${service}"` };
 }
 
-/** Returns what a plugin is told of where the files are: a container has the directory mounted. */
+/** Returns the plugin properties that mount the certificate directory into a container. */
 export function toldOfTrusted(known: ItemValues, instance: Instance): JsonObject {
   const { directory, seenAt } = known.trustedPlace(instance);
   return directory === seenAt ? {} : { trusted_directory: directory, trusted_seen_at: seenAt };

@@ -8,7 +8,7 @@ import { buildItems } from "./items.ts";
 
 const typed = (...names: string[]) => names.map((name) => `org.khutulun:1.0::${name}`);
 
-/** Returns the item of a program that connects to `vault` of the service `safe`, as that is found. */
+/** Returns the item of a program that connects to the node `vault` of the service `safe`. */
 function clientOf(elsewhere: ServiceSnapshot["elsewhere"]) {
   const connection = {
     ...{ name: "connection", index: 0, target: "vault", capability: "connectable" },
@@ -41,7 +41,7 @@ function clientOf(elsewhere: ServiceSnapshot["elsewhere"]) {
   return buildItems(snapshot, host)[0];
 }
 
-Deno.test("a program gets a certificate for a node of another service only where that lets it connect", () => {
+Deno.test("a program gets a certificate for another service's node only if that node accepts connections", () => {
   const refused = clientOf(new Map());
   assert.match(refused.waitsFor!, /"vault" of service "safe"/);
   assert.equal(refused.trusted!.ends[0].isBarred, true);

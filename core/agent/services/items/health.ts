@@ -6,34 +6,33 @@ import type { Command, Probes, Processes } from "../../../ports/mod.ts";
 import { describeFailure } from "../../runtime/context/commands.ts";
 import type { BuiltItem } from "./built_item.ts";
 
-/** A health check as a policy of type `HealthCheck` gives it. */
+/** A parsed `HealthCheck` policy. */
 export interface HealthCheck {
-  /** Where it looks: evaluated for each instance, as a port is another for each. */
+  /** The check's target. It is evaluated for each instance, because each instance has its own port. */
   readonly properties: ReadonlyMap<string, Value>;
   readonly intervalMs: number;
   readonly timeoutMs: number;
-  /** How long an instance may take to pass it for the first time. */
+  /** How long an instance may take to pass the check for the first time. */
   readonly startMs: number;
-  /** An instance is restarted after so many failures in a row; it runs on where absent. */
+  /** The number of consecutive failures after which the instance is restarted. By default it is never restarted. */
   readonly restartAfter?: number;
 }
 
-/** Where a check looks: a command, else a URL, else a path on the port by HTTP, else a connection to the port. */
+/** The target of a check, in order of precedence: a command, a URL, an HTTP path on the port, or a TCP connection. */
 interface Target {
   readonly command?: readonly string[];
-  /** Whether the command begins with what enters the instance: its user and environment are then those in there. */
+  /** Whether `command` already has the prefix that runs it inside the instance. */
   readonly isInside?: boolean;
   readonly url?: string;
   readonly path?: string;
-  /** The name of a Port node that the instance reserves, or a number; its first port where absent. */
+  /** A port number, or the name of a reserved Port node. Defaults to the instance's first port. */
   readonly port?: string;
 }
 
-/** What runs checks. */
 export interface CheckPorts {
   readonly probes: Probes;
   readonly processes: Pick<Processes, "run">;
-  /** Returns a command as the instance itself would run it: with its user, environment and directory. */
+  /** Wraps a command so that it runs with the instance's user, environment and working directory. */
   readonly enter: (
     built: BuiltItem,
     argv: readonly string[],
@@ -48,7 +47,6 @@ const targetProperties: ReadonlySet<string> = new Set([
   ...["command", "inside", "url", "path", "port"],
 ]);
 
-/** Returns the health checks of a service by node template name. */
 export function readHealthChecks(clout: Clout): ReadonlyMap<string, HealthCheck> {
   const checks = new Map<string, HealthCheck>();
   for (const policy of clout.service.policies) {
@@ -73,13 +71,11 @@ function readCheck({ properties }: Policy): HealthCheck {
   };
 }
 
-/** What one run of a health check saw. */
 export interface CheckResult {
   readonly ok: boolean;
   readonly detail: string;
 }
 
-/** Runs a health check of an instance once. */
 export async function runCheck(
   check: HealthCheck,
   built: BuiltItem,
@@ -110,10 +106,7 @@ export async function runCheck(
   return at(`${hostIn(address)}:${port}`, await ports.probes.tcp(address, port, timeoutMs, signal));
 }
 
-/**
- * Returns a command that ends with 0 where an instance passes its check, for when there is no agent to ask; nothing where the
- * check is of no use on this instance.
- */
+/** Returns a command that performs the check without an agent, or `undefined` if the check has no valid target. */
 export async function commandOf(
   check: HealthCheck,
   built: BuiltItem,
@@ -130,11 +123,11 @@ export async function commandOf(
   const url = urlOf(found, built.item);
   if (url !== undefined) return ["curl", "-fsS", "--output", "/dev/null", url];
   const place = addressOf(found.port, built.item);
-  // The shell that connects to what is written so (bash(1), "Redirection").
+  // Bash opens a TCP connection for this path (bash(1), "Redirection").
   return place && ["bash", "-c", ': < "/dev/tcp/$0/$1"', place.address, String(place.port)];
 }
 
-/** Returns what is asked by HTTP; nothing where a connection is enough. */
+/** Returns the URL to request, or `undefined` for a TCP check. */
 function urlOf({ url, path, port }: Target, item: Item): string | undefined {
   if (url !== undefined) return url;
   const place = path === undefined ? undefined : addressOf(port, item);
@@ -145,7 +138,7 @@ function hostIn(address: string): string {
   return address.includes(":") ? `[${address}]` : address;
 }
 
-/** Returns where a check looks for one instance, or why that is not known. */
+/** Evaluates a check's target for one instance. Returns the reason as a string if that fails. */
 function targetOf({ properties }: HealthCheck, { item, evaluate }: BuiltItem): Target | string {
   assert(evaluate !== undefined, "only instances have health checks");
   const { json, waits, problems } = evaluate(properties);
@@ -167,12 +160,11 @@ function targetOf({ properties }: HealthCheck, { item, evaluate }: BuiltItem): T
   };
 }
 
-/** Says what was looked at, beside what it answered. */
 function at(place: string, { ok, detail }: CheckResult): CheckResult {
   return { ok, detail: `${place}: ${detail}` };
 }
 
-/** Finds the port to look at: by number, or among those that the instance reserves; the first where none is named. */
+/** Resolves a port number or Port node name to an address. Defaults to the first reserved port. */
 function addressOf(
   wanted: string | undefined,
   item: Item,

@@ -1,4 +1,4 @@
-/** A test for each property of a HealthCheck: it fails where the property is ignored. */
+/** Tests that each property of a HealthCheck has an effect. */
 import assert from "node:assert/strict";
 import { item, relation } from "../../../../tests/support/plugins/plugin_requests.ts";
 import type { JsonObject } from "../../../base/mod.ts";
@@ -35,7 +35,7 @@ const instance: Item = item({
   ),
 });
 
-/** What is known of other nodes: the port of one, and nothing of the rest. */
+/** Resolves the port of the node `http`; all other values are unknown. */
 const known = { read: ({ path }: GraphCall) => path.vertex === "http" ? 20_000n : undefined };
 
 const web: BuiltItem = {
@@ -46,7 +46,7 @@ const web: BuiltItem = {
   evaluate: (values) => evaluateAll(values, (value) => evaluateValue(value, known)),
 };
 
-/** Runs a check, and returns what was asked of the world. */
+/** Runs a check, and returns a description of the probe or command that the check used. */
 async function asked(properties: JsonObject, ok = true, built = web): Promise<string> {
   let what = "";
   const say = (text: string) => {
@@ -70,7 +70,7 @@ async function asked(properties: JsonObject, ok = true, built = web): Promise<st
   return ok ? what : result.detail;
 }
 
-Deno.test("runCheck() looks where its properties say: command, url, path, or a port", async () => {
+Deno.test("runCheck() probes the configured command, URL, path or port", async () => {
   assert.equal(await asked({}), "tcp 10.0.0.1:20000 in 2000 ms");
   assert.equal(await asked({ port: "admin" }), "tcp 10.0.0.1:20001 in 2000 ms");
   assert.equal(await asked({ port: "20001" }), "tcp 10.0.0.1:20001 in 2000 ms");
@@ -87,7 +87,7 @@ Deno.test("runCheck() looks where its properties say: command, url, path, or a p
   );
 });
 
-Deno.test("runCheck() runs a command inside an instance, where its plugin says how", async () => {
+Deno.test("runCheck() runs a command inside an instance if the plugin reports how to enter the instance", async () => {
   const check = { command: ["pg_isready"], inside: true };
   assert.match(await asked(check, false), /does not say how to enter it/);
   const box = { ...web, item: { ...instance, attributes: { enter: ["podman", "exec", "db-0"] } } };
@@ -97,7 +97,7 @@ Deno.test("runCheck() runs a command inside an instance, where its plugin says h
   assert.deepEqual(command, ["podman", "exec", "db-0", "pg_isready"]);
 });
 
-Deno.test("runCheck() looks at what is known of other nodes, and says what it waits for", async () => {
+Deno.test("runCheck() uses attributes of other nodes, and reports an attribute that is not known yet", async () => {
   const portOf = (node: string) => ({ $text: [{ $get_attribute: [[node], "port"] }] });
   assert.equal(
     await asked({ command: ["probe", portOf("http")] }),
@@ -110,12 +110,12 @@ Deno.test("runCheck() looks at what is known of other nodes, and says what it wa
   );
 });
 
-Deno.test("runCheck() says what it saw where it is not well", async () => {
+Deno.test("runCheck() reports the details of a failed check", async () => {
   assert.equal(await asked({}, false), "10.0.0.1:20000: so it is");
   assert.match(await asked({ command: ["false"] }, false), /no such table/);
 });
 
-Deno.test("runCheck() says that it names no port that the instance has", async () => {
+Deno.test("runCheck() fails if the instance does not have the named port", async () => {
   const { ok, detail } = await runCheck(checkOf({ port: "other" }), web, {
     probes: {} as never,
     processes: {} as never,
@@ -124,7 +124,7 @@ Deno.test("runCheck() says that it names no port that the instance has", async (
   assert.deepEqual([ok, detail], [false, "it names no port that the instance has"]);
 });
 
-Deno.test("readHealthChecks() reads how often, and how long the first time may take", () => {
+Deno.test("readHealthChecks() reads the interval, timeout and start period", () => {
   const { intervalMs, timeoutMs, startMs } = checkOf({});
   assert.deepEqual([intervalMs, timeoutMs, startMs], [10_000, 2_000, 60_000]);
   const other = checkOf({ interval: "1 s", timeout: "2 m", start: "90 s" });

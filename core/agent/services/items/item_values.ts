@@ -13,7 +13,7 @@ import type { BuiltItem, ServiceSnapshot } from "./built_item.ts";
 import { type OperationOwner, tellOperations } from "./operations.ts";
 import { tellValues } from "./tell_values.ts";
 
-/** What is known of the nodes and relationships of a service, as plugins of one host are told of it. */
+/** Evaluates and caches the values of a service's nodes and relationships, as the plugins on one host receive them. */
 export class ItemValues {
   readonly wiring: Wiring;
   readonly instances: ReadonlyMap<string, Instance>;
@@ -24,7 +24,6 @@ export class ItemValues {
     this.instances = new Map(snapshot.instances.map((each) => [each.id, each]));
   }
 
-  /** Returns instances of the service, on whichever host, as others see them. */
   see(instances: readonly Instance[]): readonly SeenInstance[] {
     return instances.map((each) => this.#see(each));
   }
@@ -46,7 +45,7 @@ export class ItemValues {
     };
   }
 
-  /** Returns the scripts of a node or of a relationship, with what keeps them from being run. */
+  /** Returns the scripts of a node or relationship, and the reason if they cannot run. */
   operations(
     instance: Instance,
     of: Pick<Vertex, "interfaces"> | undefined,
@@ -63,7 +62,7 @@ export class ItemValues {
     });
   }
 
-  /** Whether an instance is to go from here because another host has it now, or has had it since. */
+  /** Whether an instance is being removed from this host because it has moved to another host. */
   isMoved({ epoch, id, want }: Instance): boolean {
     return want === "absent" &&
       this.snapshot.instances.some((each) =>
@@ -71,7 +70,6 @@ export class ItemValues {
       );
   }
 
-  /** Returns what items of an instance and of its relationships have in common. */
   head(instance: Instance, id: string) {
     const { ref, nameOf } = this.snapshot;
     return {
@@ -84,7 +82,7 @@ export class ItemValues {
     };
   }
 
-  /** Returns those that a plugin makes something of. There is nothing to wait for in the others. */
+  /** Returns the items that a plugin implements. Other items never become ready, so nothing waits for them. */
   realised(items: readonly string[]): string[] {
     const { snapshot } = this.parts();
     return [...new Set(items)].filter((id) => {
@@ -96,7 +94,7 @@ export class ItemValues {
     });
   }
 
-  /** Returns a relationship as the item at one side is told of it; `deep` with those that the other end has. */
+  /** Returns a relationship as seen from one side. With `deep`, includes the other end's relationships. */
   relation(
     link: Link,
     side: "source" | "target",
@@ -105,7 +103,7 @@ export class ItemValues {
   ): Relation {
     const other = side === "source" ? link.target : link.source;
     const { vertex } = this.parts(other);
-    // Where many lead to many, an item would be told of all pairs: only what runs inside it matters so much.
+    // Omit edges to all replicas, which would list all pairs, except for programs that run inside this item.
     const isToldAll = side === "target" && isInside(link.edge);
     const relations = deep
       ? this.outgoing(other).filter(({ edge }) => isToldAll || !targetsAllReplicas(edge))
@@ -145,7 +143,7 @@ export class ItemValues {
     );
   }
 
-  /** Declared first values, then what follows from the place, then what was observed. */
+  /** Returns the declared attributes, overridden by predicted and observed attributes. */
   attributes(instance: Instance, plugin?: PinnedPlugin): JsonObject {
     const { vertex, snapshot } = this.parts(instance);
     const declared = this.#memo(
@@ -200,7 +198,7 @@ export class ItemValues {
     return result;
   }
 
-  /** Evaluates values as seen from where an instance is. */
+  /** Evaluates values in the context of an instance. */
   evaluate(values: ReadonlyMap<string, Value> | undefined, instance: Instance): KnownValues {
     const { vertex, snapshot } = this.parts(instance);
     if (values === undefined || vertex === undefined) {
@@ -226,7 +224,7 @@ export class ItemValues {
     return evaluateAll(values, (value) => snapshot.evaluate(value, place));
   }
 
-  /** Returns where an instance has the files of its trusted connections. */
+  /** Returns the directory of an instance's certificates. */
   trustedPlace(instance: Instance): TrustedPlace {
     const { snapshot, vertex } = this.parts(instance);
     const named = { name: snapshot.nameOf(instance.id), types: vertex?.types ?? [] };
@@ -247,7 +245,6 @@ export class ItemValues {
     return known;
   }
 
-  /** Returns what an instance is made from. */
   parts(instance?: Instance) {
     const snapshot = this.snapshot;
     const vertex = instance && snapshot.clout.vertexes.get(instance.vertex);
@@ -268,12 +265,12 @@ export class ItemValues {
   }
 }
 
-/** A plugin can tell much of an item while a part of it is not known yet. */
+/** Includes partially known values, so that a plugin can describe an item that still waits for a value. */
 export function withParts({ json, parts }: KnownValues): JsonObject {
   return { ...json, ...parts };
 }
 
-/** An instance that is to go needs no values: its host knows what to remove from its ledger. */
+/** Returns the first invalid or unknown property. Removal needs only the ledger, so no property blocks a removal. */
 export function obstacleOf(
   instance: Instance,
   values: KnownValues,

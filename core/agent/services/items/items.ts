@@ -28,8 +28,9 @@ import { isAwaitedElsewhere, needsOf, remoteUsersOf } from "./start_order.ts";
 import { tellOwn, tellValues } from "./tell_values.ts";
 
 /**
- * Returns the items of one host in a deterministic order: instances by id, each followed by its edges. Nodes and edges
- * that no plugin realises are no items.
+ * Items: the instances and relationship ends of one host, in the form that plugins receive.
+ *
+ * Returns the instances by id, each followed by its edges. Nodes and edges that no plugin implements are omitted.
  */
 export function buildItems(snapshot: ServiceSnapshot, host: HostFacts): BuiltItem[] {
   const known = new ItemValues(snapshot, host);
@@ -46,7 +47,7 @@ export function buildItems(snapshot: ServiceSnapshot, host: HostFacts): BuiltIte
   return left ? [...items, ...left] : items;
 }
 
-/** Returns instances of a snapshot as others see them: all, unless told which. */
+/** Returns instances as `lookup` shows them. Defaults to all instances of the snapshot. */
 export function seeInstances(
   snapshot: ServiceSnapshot,
   host: HostFacts,
@@ -122,8 +123,7 @@ function instanceItem(known: ItemValues, instance: Instance): BuiltItem[] {
 }
 
 /**
- * A workload is told where its secrets are, as other paths: in its environment. Its plugin is told where the file is with the
- * variables that have values of secrets.
+ * Adds the paths of a workload's secrets to its environment, and the path of the `secret_values` file for its plugin.
  */
 function withSecrets(
   known: ItemValues,
@@ -147,7 +147,6 @@ function withSecrets(
   };
 }
 
-/** Says of a job what is to be done now. */
 function jobOf({ snapshot, host }: ItemValues, instance: Instance): JsonObject {
   const schedule = scheduleOf(snapshot.clout.vertexes.get(instance.vertex));
   if (schedule === undefined || instance.host !== host.id) return {};
@@ -161,10 +160,7 @@ function callersAt(known: ItemValues, instance: Instance): Callers | undefined {
   return callersOf(placed, instance, before);
 }
 
-/**
- * A source that moved has two ends here of what is one relationship: that of the copy which goes, and that of the one which
- * stays. The latter is meant.
- */
+/** A source that has moved has two items for one relationship, for the old and the new instance. Keeps the new item. */
 function withoutDoubles(items: BuiltItem[]): BuiltItem[] {
   const kept = new Map<string, BuiltItem>();
   for (const each of items) {
@@ -174,7 +170,7 @@ function withoutDoubles(items: BuiltItem[]): BuiltItem[] {
   return kept.size === items.length ? items : [...kept.values()];
 }
 
-/** Returns where an instance asks the agent, if it may. A program in a container has its socket there, if that has one itself. */
+/** Returns an instance's mesh socket. A program inside a container has one only if the container also has one. */
 function socketOf(known: ItemValues, instance: Instance): MeshSocket | undefined {
   if (!mayAsk(known, instance)) return undefined;
   const { runtime } = known.host.paths;

@@ -9,7 +9,7 @@ import { buildItems } from "./items.ts";
 
 const type = (name: string) => `org.khutulun:1.0::${name}`;
 
-/** A node whose instance may ask the agent, inside another one. */
+/** A node with a mesh socket, optionally inside another node. */
 function node(id: string, kind: string, target = "", mesh = true) {
   const edge = {
     ...{ name: "inside", index: 0, target, capability: "enterable" },
@@ -41,7 +41,7 @@ function snapshotOf(
 
 const host = { id: "alpha", paths: { runtime: "/run/khutulun" } } as HostFacts;
 
-Deno.test("buildItems() has a program ask the agent where it runs: on its host, or in a container that may ask too", () => {
+Deno.test("buildItems() gives a program a mesh socket on its host, or in a container that also has one", () => {
   const vertexes = [
     node("alone", "Process"),
     node("box", "Container", "pod"),
@@ -65,7 +65,7 @@ Deno.test("buildItems() has a program ask the agent where it runs: on its host, 
   });
 });
 
-Deno.test("buildItems() tells an instance that has moved from one that is deleted, also where both are to go", () => {
+Deno.test("buildItems() distinguishes a moved instance from a deleted instance", () => {
   const left = { id: "db-0", vertex: "db", host: "alpha", epoch: 1, want: "absent" } as const;
   const moved = (other: Partial<Instance>) =>
     buildItems(

@@ -6,7 +6,6 @@ import { placeOf, wire } from "../state/wiring.ts";
 import type { ServiceSnapshot } from "./built_item.ts";
 import { seeInstances } from "./items.ts";
 
-/** Returns a placed service with what its hosts have observed, as the state has it. */
 export function observedService(
   service: Pick<ServiceSnapshot, "clout" | "instances" | "addresses" | "attributes">,
   state: ServiceState,
@@ -24,10 +23,10 @@ export function observedService(
 }
 
 /**
- * Returns a service as the views of its instances show it.
+ * Returns the data from which the views of a service's instances are built.
  *
- * @param state What its hosts have observed, as it was read at `asOf` (RFC 3339).
- * @param host The one that asks: it is where the artifacts are that properties name.
+ * @param asOf The time when `state` was read (RFC 3339).
+ * @param host The host whose paths are used for artifacts.
  */
 export function knownService(
   snapshot: ServiceSnapshot,

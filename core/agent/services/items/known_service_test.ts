@@ -33,7 +33,7 @@ function instance(id: string, host: string): Instance {
   return { id, vertex, index: Number(index), host, epoch: 1, want: "running" } as Instance;
 }
 
-Deno.test("knownService() shows what hosts have observed, and values as they are now", () => {
+Deno.test("knownService() returns the observed status and the current values of instances", () => {
   const instances = [
     instance("client-0", "alpha"),
     instance("web-0", "bravo"),

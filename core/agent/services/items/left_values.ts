@@ -9,10 +9,10 @@ import {
 } from "../../../store/mod.ts";
 import type { ServiceState } from "../state/service_state.ts";
 
-/** What runs have left on the hosts of a service, by host. */
+/** The persisted run state of a service, by host. */
 export type LeftOnHosts = ReadonlyMap<string, PersistedRunStateSpec>;
 
-/** Reads what runs have left on some hosts. Where a service has nothing that could be run, nothing is read. */
+/** Reads the persisted run state of the given hosts. Reads nothing for a service without operations. */
 export async function readLeft(
   store: Store,
   { ref, graph }: Pick<ServiceState, "ref" | "graph">,
@@ -27,10 +27,7 @@ export async function readLeft(
   return new Map(specs.flatMap(([host, spec]) => spec ? [[host, spec] as const] : []));
 }
 
-/**
- * Returns the attributes of an instance with those that its operations set: outputs of runs are among its outputs, and outputs that the
- * template maps to an attribute are that attribute.
- */
+/** Merges the outputs of runs into an instance's `outputs`, and into the attributes that the template maps them to. */
 export function withLeft(
   attributes: JsonObject,
   vertex: Pick<Vertex, "interfaces"> | undefined,
@@ -57,7 +54,7 @@ export function withLeft(
   return all;
 }
 
-/** Returns what has been left for an instance by its own host, in its newest epoch. */
+/** Returns the run state that an instance's own host has recorded for the instance's current epoch. */
 export function leftOf(
   left: LeftOnHosts,
   { id, host, epoch }: Pick<Instance, "id" | "host" | "epoch">,
@@ -76,7 +73,7 @@ function withValue(
   return { ...map as JsonObject, [key]: found };
 }
 
-/** A script gives text. What is no text in the graph becomes what it says, as far as it says that. */
+/** Script outputs are strings. If the attribute has another type, parses the output as JSON if possible. */
 function typed(value: Json, { type }: OutputTarget): Json {
   if (type === "string" || typeof value !== "string") return value;
   try {

@@ -15,7 +15,7 @@ const admin: Interface = {
 };
 const vertex = { interfaces: new Map([["admin", admin]]) };
 
-Deno.test("outputs that a template maps become attributes of their types", () => {
+Deno.test("mapped outputs are converted to the types of their attributes", () => {
   const attributes = { pid: 1, outputs: { size: "12", place: "7", other: "x" } };
   assert.deepEqual(withLeft(attributes, vertex, undefined), {
     ...attributes,
@@ -25,7 +25,7 @@ Deno.test("outputs that a template maps become attributes of their types", () =>
   assert.deepEqual(withLeft({ pid: 1 }, vertex, undefined), { pid: 1 });
 });
 
-Deno.test("an output of a run counts until the instance's own scripts give another", () => {
+Deno.test("a run's output applies until the instance's own scripts produce a different value", () => {
   const left = { epoch: 1, state: "saved", outputs: { size: { value: "9", over: "12" } } };
   const told = (own: string) => {
     const { outputs, size, state } = withLeft({ outputs: { size: own } }, vertex, left);
@@ -36,7 +36,7 @@ Deno.test("an output of a run counts until the instance's own scripts give anoth
   assert.deepEqual(told("13"), [{ size: "13" }, 13, "saved"]);
 });
 
-Deno.test("what was left for an instance elsewhere, or in an earlier life, is not its own", () => {
+Deno.test("run state from another host or epoch does not apply to an instance", () => {
   const one = { epoch: 2, state: "saved" };
   const left = new Map([["alpha", { instances: { "db-0": one } }]]);
   assert.equal(leftOf(left, { id: "db-0", host: "alpha", epoch: 2 }), one);

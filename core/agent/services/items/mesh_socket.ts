@@ -3,29 +3,28 @@ import { hasType } from "../../../clout/mod.ts";
 import { hasTrait, type Item } from "../../../plugin/mod.ts";
 import { bytesDigest } from "../../../store/mod.ts";
 
-/** The variable that tells a program where its socket is. */
+/** The environment variable that holds the path of a program's mesh socket. */
 export const meshVariable = "KHUTULUN_MESH";
 
-/** Linux keeps the path of a Unix socket in 108 bytes, with a zero at its end (unix(7)). */
+/** Linux limits the path of a Unix socket to 108 bytes, including the terminating zero (unix(7)). */
 const pathBytesMax = 107;
 
-/** As many digits of a digest as tell names apart. */
+/** The length of the digest that replaces a long name. */
 const digitsShown = 32;
 
-/** Where containers have the directory with the sockets of all that runs in them. */
+/** The mount point of the socket directory inside a container. */
 const directoryInside = "/run/khutulun";
 
-/** The socket at which an instance asks its host's agent. */
+/** The socket through which an instance calls its host's agent. */
 export interface MeshSocket {
-  /** Where it is on the host. */
   readonly path: string;
-  /** Where its program finds it. */
+  /** The path as the program sees it. `path` is the path on the host. */
   readonly seenAt: string;
-  /** The directory on the host that is mounted into its container. Only that container reaches it, and all of its users may open the socket. */
+  /** The host directory that is mounted into the container. Any user in that container may open the socket. */
   readonly directory?: string;
 }
 
-/** Whether an instance may ask its host's agent. */
+/** Whether an instance is allowed to call its host's agent. */
 export function hasMeshSocket(
   { types, properties, own }: Pick<Item, "types" | "properties" | "own">,
 ): boolean {
@@ -33,7 +32,7 @@ export function hasMeshSocket(
     (hasType({ types }, "org.khutulun:1.0::Process") || hasTrait({ types }, "mountsFiles"));
 }
 
-/** Returns what a plugin is told of an item that has a socket: its program finds that by a variable. */
+/** Adds an item's mesh socket to the properties that its plugin receives. */
 export function withSocket(properties: JsonObject, socket: MeshSocket | undefined): JsonObject {
   if (socket === undefined) return properties;
   const { directory, seenAt } = socket;
@@ -44,13 +43,13 @@ export function withSocket(properties: JsonObject, socket: MeshSocket | undefine
   };
 }
 
-/** Returns the socket of a process on its host, by the name of its item. */
+/** Returns the mesh socket of a process that runs directly on the host. */
 export function socketOnHost(runtime: string, item: string): MeshSocket {
   const path = `${meshDirectory(runtime, item)}/socket`;
   return { path, seenAt: path };
 }
 
-/** Returns the socket of a container, by the name of its item, or that of a program in it. */
+/** Returns the mesh socket of a container, or of a program inside the container. */
 export function socketInContainer(
   runtime: string,
   container: string,
@@ -61,14 +60,12 @@ export function socketInContainer(
   return { path: `${directory}/${file}`, seenAt: `${directoryInside}/${file}`, directory };
 }
 
-/** Returns the directory of all sockets of an item. */
 export function meshDirectory(runtime: string, item: string): string {
   const above = `${runtime}/mesh`;
   const rest = bytesOf(`${above}//inside/`) + digitsShown;
   return `${above}/${short(item, pathBytesMax - rest)}`;
 }
 
-/** Returns a name, or a digest of one that is too long. */
 function short(name: string, bytesMax: number): string {
   if (bytesOf(name) <= bytesMax) return name;
   const start = "sha256:".length;

@@ -3,7 +3,7 @@ import { hasMeshSocket, socketInContainer, socketOnHost, withSocket } from "./me
 
 const runtime = "/run/user/1000/khutulun";
 
-Deno.test("socketOnHost() and socketInContainer() fit what Linux takes, and tell long names apart", () => {
+Deno.test("mesh socket paths fit the Linux length limit, and stay distinct for long names", () => {
   const shop = "khutulun.shop.web-0";
   assert.equal(socketOnHost(runtime, shop).path, `${runtime}/mesh/${shop}/socket`);
   assert.deepEqual(socketInContainer(runtime, shop, "scaler-0"), {
@@ -24,7 +24,7 @@ Deno.test("socketOnHost() and socketInContainer() fit what Linux takes, and tell
   assert.equal(new Set(long).size, 8);
 });
 
-Deno.test("withSocket() tells a program where its socket is, and the plugin of a container which directory to mount", () => {
+Deno.test("withSocket() sets the socket variable, and the mount directory for a container", () => {
   const properties = { environment: { RATE: "1" } };
   assert.equal(withSocket(properties, undefined), properties);
   assert.deepEqual(withSocket(properties, socketOnHost("/run", "a")), {
@@ -36,7 +36,7 @@ Deno.test("withSocket() tells a program where its socket is, and the plugin of a
   });
 });
 
-Deno.test("hasMeshSocket() goes by the profile's own property of a Process or Container", () => {
+Deno.test("hasMeshSocket() uses only the built-in mesh property of a Process or Container", () => {
   const process = { types: ["org.khutulun:1.0::Process"], properties: { mesh: true } };
   assert.equal(hasMeshSocket(process), true);
   assert.equal(hasMeshSocket({ ...process, types: ["org.khutulun:1.0::Container"] }), true);

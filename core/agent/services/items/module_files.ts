@@ -3,11 +3,11 @@ import type { Clout } from "../../../clout/mod.ts";
 import { hasTrait, type Item } from "../../../plugin/mod.ts";
 import type { PackageFiles } from "../packages/upload.ts";
 
-/** In base64 such a file still is an argument that Linux takes (128 KiB). */
+/** A file of this size still fits into one Linux command argument (128 KiB) after base64 encoding. */
 const fileBytesMax = 96_000;
 const allBytesMax = 600_000;
 
-/** Returns the files of modules in base64, by name: a plan stores nothing, and its host has to show what the module would do. */
+/** Returns module files in base64, by name. A plan preview stores no files, so they are sent to the planning host. */
 export function moduleFilesIn({ vertexes }: Clout, files: PackageFiles): Record<string, string> {
   const modules = [...vertexes.values()].filter((each) => hasTrait(each, "previewsArtifacts"));
   const found: Record<string, string> = {};
@@ -21,7 +21,7 @@ export function moduleFilesIn({ vertexes }: Clout, files: PackageFiles): Record<
   return found;
 }
 
-/** Tells the plugin of a module that people look at this plan, and gives it those files by their paths. */
+/** Returns the `preview` property, which passes the unstored files of a plan preview to a module's plugin. */
 export function previewOf(
   { types, artifacts }: Pick<Item, "types" | "artifacts">,
   unstored: ReadonlyMap<string, string> | undefined,

@@ -2,7 +2,7 @@ import type { WaitReason } from "../../../base/mod.ts";
 import { formatRequester, type Instance, stoppedBy } from "../../../plan/mod.ts";
 import type { BuiltItem } from "./built_item.ts";
 
-/** Returns which instances are wanted and need others that are stopped, wherever these are, and says so of each. */
+/** Returns a wait reason for each instance that should run but depends on a stopped instance. */
 export function needingStopped(
   items: readonly Pick<BuiltItem, "item" | "needs">[],
   instances: readonly Instance[],
@@ -16,7 +16,7 @@ export function needingStopped(
     const need = needs.find((each) => stopped.has(each));
     if (need === undefined || want !== "running" || kind !== "instance") continue;
     const by = stopped.get(need)!;
-    // What nobody has asked for by name is stopped while its data is copied.
+    // A stop without a named requester is temporary: the instance's data is being copied.
     const isBrief = by.hold !== undefined || by.by === "";
     const why = isBrief ? "is stopped for a moment" : `was stopped${formatRequester(by)}`;
     waiting.set(id, { code: "WAIT_STOPPED", why: `it waits for ${need}, which ${why}` });

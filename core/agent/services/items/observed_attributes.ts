@@ -1,10 +1,7 @@
 import type { JsonObject } from "../../../base/mod.ts";
 import type { ServiceState } from "../state/service_state.ts";
 
-/**
- * Returns what has been observed of a service's items, on whichever host. Of an instance that moved, only what its new host
- * says counts: what it was elsewhere is no longer so.
- */
+/** Returns the observed attributes of a service's items. For an instance that has moved, only its new host counts. */
 export function observedAttributes(state: ServiceState): Map<string, JsonObject> {
   const wanted = new Map(
     state.instances.filter(({ want }) => want !== "absent").map((each) => [each.id, each]),

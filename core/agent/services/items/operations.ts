@@ -14,29 +14,25 @@ import type { KnownValues } from "../state/values.ts";
 import { fileNameOf } from "./artifact_names.ts";
 import type { BuiltItem } from "./built_item.ts";
 
-/** What has operations: a node, or a relationship of it. */
 export interface OperationOwner extends Pick<Vertex, "interfaces" | "artifacts"> {
-  /** Whether the script of an operation is run for whom it is told. */
+  /** Whether an operation's script runs for this item. */
   readonly isRun: (of: Interface, operation: string) => boolean;
-  /** Inputs that it has besides. */
+  /** Additional inputs for every operation. */
   readonly inputs?: JsonObject;
-  /** The vertex whose artifacts its scripts are given by their paths, as nothing else brings them. */
+  /**
+   * The vertex whose artifacts are delivered with the scripts that refer to them, because no workload delivers them.
+   */
   readonly bringsFor?: string;
 }
 
-/** What the values and files of an operation are found by. */
 export interface OperationParts {
   readonly evaluate: (values: ValueMap) => KnownValues;
-  /** A file of the service's package; nothing where there is no such file. */
   readonly artifact: (
     file: string,
   ) => { readonly path: string; readonly digest: string } | undefined;
 }
 
-/**
- * Returns the scripts of interfaces as a plugin is told of them, with why their item has to wait, or cannot be made, where a value is
- * not known or something is wrong.
- */
+/** Returns an item's scripts as a plugin receives them, with the first error or else the first unknown input. */
 export function tellOperations(
   owner: OperationOwner,
   parts: OperationParts,
@@ -71,7 +67,7 @@ export function tellOperations(
   };
 }
 
-/** Returns the files that an operation needs, and the first that is not there. */
+/** Returns the files that an operation needs, and the first missing file. */
 function filesOf(
   { implementation, inputs }: Operation,
   { artifacts, bringsFor }: Pick<OperationOwner, "artifacts" | "bringsFor">,
@@ -89,7 +85,6 @@ function filesOf(
   return { files };
 }
 
-/** Returns the artifacts of a vertex whose paths are somewhere in values. */
 function artifactsIn(value: Value, vertex: string): string[] {
   if (Array.isArray(value)) return value.flatMap((each) => artifactsIn(each, vertex));
   if (value instanceof Map) return artifactsIn([...value.values()], vertex);

@@ -4,8 +4,8 @@ import { wire } from "../state/wiring.ts";
 import type { ServiceSnapshot } from "./built_item.ts";
 
 /**
- * Looks at node filters that could not be decided before anything ran (TOSCA 2.0, section 8.6), with the attributes that
- * are known by now. A target that its filter does not admit is told; it stays: what runs is not moved by what it reports.
+ * Checks the node filters that depend on run-time attributes (TOSCA 2.0, section 8.6). A mismatch only causes a
+ * warning, because running instances are never moved for the values that they report.
  */
 export function checkFilters(snapshot: ServiceSnapshot, { ref }: ServiceState): readonly Problem[] {
   const { clout, instances, attributes, elsewhere } = snapshot;

@@ -21,10 +21,8 @@ import { readConsumerServices } from "./consumer_services.ts";
 import { findCallers } from "./find_callers.ts";
 import { copiesOf, findElsewhere } from "./find_elsewhere.ts";
 
-/** Files of a package with where they are in the state. */
 export type ArtifactIndex = ReadonlyMap<string, { readonly path: string; readonly digest: string }>;
 
-/** What a snapshot is made of, beside what is in the state. */
 export interface SnapshotParts {
   readonly ref: ServiceRef;
   readonly clout: Clout;
@@ -37,13 +35,11 @@ export interface SnapshotParts {
   readonly unstored?: ServiceSnapshot["unstored"];
 }
 
-/** How many packages' indexes are kept. */
 const indexesMax = 256;
 
-/** Of how many hosts the addresses are kept. */
 const addressesMax = 4_096;
 
-/** Makes snapshots: a graph with what has to be known to make items of it. */
+/** Builds `ServiceSnapshot`s. Caches package indexes and host addresses. */
 export class SnapshotMaker {
   readonly #zone: Zone;
   readonly #store: Store;
@@ -55,7 +51,6 @@ export class SnapshotMaker {
     entriesMax: addressesMax,
   });
 
-  /** @param cluster Its name, which DNS names end in. */
   constructor(
     store: Store,
     language: Language,
@@ -98,7 +93,6 @@ export class SnapshotMaker {
     return () => consumers ??= readConsumerServices(ref, sources);
   }
 
-  /** Finds the nodes of other services that a graph names. */
   elsewhere(
     { ref, clout }: Pick<SnapshotParts, "ref" | "clout">,
   ): Promise<FoundElsewhere & RemoteServices> {
@@ -109,12 +103,11 @@ export class SnapshotMaker {
     });
   }
 
-  /** Returns the copies of a service's nodes, for whoever answers without knowing who asks. */
+  /** Returns the replicas of a service's nodes, independent of any client. */
   copiesOf(state: ServiceState): Promise<Pick<ServiceView, "to" | "all">> {
     return copiesOf(state, (instances) => this.#addressesOf(instances));
   }
 
-  /** Returns the files of a registered package by path; each package is read once. */
   async artifactsOf(ref: PackageRef): Promise<ArtifactIndex> {
     const known = this.#indexes.get(ref.digest);
     if (known) return known;
@@ -123,7 +116,7 @@ export class SnapshotMaker {
     return index;
   }
 
-  /** Adds the files of the profiles that a graph uses, and of the templates that stand in for its nodes. */
+  /** Adds the files of the profiles and substituting templates that a graph uses. */
   async withSubstitutes(own: ArtifactIndex, clout: Clout): Promise<ArtifactIndex> {
     const others = [...substitutesIn(clout), ...profilesWithFilesIn(clout)];
     if (others.length === 0) return own;
@@ -134,7 +127,6 @@ export class SnapshotMaker {
     return all;
   }
 
-  /** Returns the files of a package as they are, or would be, in the state. */
   indexOf(ref: PackageRef, files: PackageFiles): ArtifactIndex {
     return new Map(
       [...files].map(([path, file]) => [path, {
@@ -153,7 +145,7 @@ export class SnapshotMaker {
     return addresses;
   }
 
-  /** Reads a host's address, once until the host says that it is to be found elsewhere: a network may give it another. */
+  /** Returns a host's address. It is cached until gossip reports another API endpoint for the host. */
   async #addressOf(host: string): Promise<string | undefined> {
     const api = this.#membership.api(host);
     const said = api ? formatEndpoint(api) : "";

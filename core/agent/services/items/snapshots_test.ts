@@ -5,7 +5,7 @@ import type { Store } from "../../../store/mod.ts";
 import { Realisers } from "../packages/realisers.ts";
 import { SnapshotMaker, type SnapshotParts } from "./snapshots.ts";
 
-Deno.test("make() reads a host's address once, and again when the host has moved", async () => {
+Deno.test("make() caches a host's address until the host's endpoint changes", async () => {
   let [address, reads] = ["10.0.0.2", 0];
   let api: Endpoint | undefined;
   const store = {

@@ -4,7 +4,7 @@ import { awaitedLinks, isOrdering, type Link } from "../state/wiring.ts";
 import { scriptsOf } from "./edge_items.ts";
 import type { ItemValues } from "./item_values.ts";
 
-/** Returns the items that have to be ready before an instance starts, or that stop after it. */
+/** Returns the items that must be ready before an instance starts, and that stop after the instance. */
 export function needsOf(known: ItemValues, instance: Instance): string[] {
   const { realisers } = known.snapshot;
   const awaited = awaitedBy(known, instance);
@@ -20,14 +20,14 @@ export function needsOf(known: ItemValues, instance: Instance): string[] {
   ];
 }
 
-/** Returns the port that has to be open to an instance's host before the instance starts. */
+/** Returns the port that must be open to the source's host before the source starts. */
 function openedFirst(known: ItemValues, link: Link): string[] {
   if (link.source.want !== "running") return [];
   const port = portOpenedBy({ clout: known.snapshot.clout, wiring: known.wiring }, link);
   return port ? [port.id] : [];
 }
 
-/** Returns the same of other services. */
+/** Returns the ports of other services that must be open before an instance starts. */
 function openedElsewhere(known: ItemValues, instance: Instance): string[] {
   const { openedBy } = known.snapshot;
   if (!openedBy?.size || instance.want !== "running") return [];
@@ -35,14 +35,14 @@ function openedElsewhere(known: ItemValues, instance: Instance): string[] {
   return edges.flatMap((edge) => openedBy.get(edge) ?? []);
 }
 
-/** Returns what orders an instance's start and stop. */
+/** Returns the links that determine an instance's start and stop order. */
 function awaitedBy(known: ItemValues, instance: Instance): readonly Link[] {
   const links = known.outgoing(instance);
   if (instance.want !== "running") return links.filter(isOrdering);
   return awaitedLinks(links, ({ id }) => known.snapshot.failed?.().has(id) ?? false);
 }
 
-/** Returns who stops before it on other hosts. What only moves away is no user that goes: its successor uses another. */
+/** Returns the remote dependents that must stop first. A dependent that only moves does not count. */
 export function remoteUsersOf(known: ItemValues, instance: Instance): string[] {
   if (instance.want === "running") return [];
   const { instances } = known.snapshot;
@@ -54,7 +54,7 @@ export function remoteUsersOf(known: ItemValues, instance: Instance): string[] {
   return [...new Set(users.map(({ id }) => id))];
 }
 
-/** Whether instances on other hosts start after it, or stop after it. */
+/** Whether instances on other hosts wait for this instance to start or stop. */
 export function isAwaitedElsewhere(known: ItemValues, instance: Instance): boolean {
   const isFar = (other: Instance) =>
     other.host !== instance.host && (other.want === "running") === (instance.want === "running");

@@ -6,8 +6,8 @@ import type { PinnedPlugin } from "../packages/realisers.ts";
 const profile = "org.khutulun:1.0::";
 
 /**
- * Returns what a plugin is told of the values of a node or a relationship. One for types of the profile takes each by the name that
- * it has there, so that it gets none that is a template's own; one for types of others may be meant to read just these.
+ * Returns the values that a plugin receives. A plugin for built-in types does not get values that the template defines,
+ * because it could mistake them for the profile's values of the same name.
  */
 export function tellValues(
   json: JsonObject,
@@ -19,7 +19,7 @@ export function tellValues(
   return Object.fromEntries(Object.entries(json).filter(([name]) => !own.has(name)));
 }
 
-/** Returns which of the values that a plugin is told of a node are the template's own. */
+/** Returns the names of the template-defined values that a plugin receives. */
 export function tellOwn(
   of: { readonly own?: OwnValues } | undefined,
   plugin: PinnedPlugin,

@@ -15,7 +15,7 @@ reads: [ "{runtime}/*.pid", "/proc/*/stat" ]
 writes: [ "{data}/**", "{runtime}/*.pid", "{logs}/*.log" ]
 `;
 
-Deno.test("a template's own property is told to a plugin for its type, and to none that takes it for the profile's", async () => {
+Deno.test("a template-defined property reaches the plugin for the custom type, but not plugins for built-in types", async () => {
   const told = new Map<string, string>();
   const noting = (name: string): PluginModel => (request, host) => {
     for (const { id, properties, relations } of request.verb === "reconcile" ? request.items : []) {

@@ -2,25 +2,23 @@ import type { ServiceRef } from "../../../base/mod.ts";
 import type { Trouble } from "../state/standing.ts";
 import type { CauseView } from "./views.ts";
 
-/** What a person has to fix, with all that it is the cause of. */
+/** A root cause that an operator must fix, with the instances that it affects. */
 export interface Cause {
   readonly kind: CauseView["kind"];
-  /** Tells it from others of its kind. */
+  /** Distinguishes the cause from other causes of the same kind. */
   readonly words: string;
   readonly failed: (Pick<Found, "ref" | "id"> & Partial<Trouble>)[];
   readonly waiting: Found[];
-  /** Of a host that is down: why no other takes what was on it. */
+  /** For a host that is down: the reasons why its instances cannot be placed on other hosts. */
   readonly refused: string[];
-  /** Of a host. */
   readonly host?: HostFacts;
-  /** How much of what it ran runs elsewhere now. */
+  /** The number of the host's programs that have moved to other hosts. */
   readonly moved?: number;
-  /** Of a change, a place or the cluster. */
+  /** The message for the kinds `change`, `place` and `cluster`. */
   readonly told?: { readonly title?: string; readonly why: string; readonly fix?: string };
   readonly since?: string;
 }
 
-/** A trouble with the service that has it. */
 export interface Found extends Trouble {
   readonly ref: ServiceRef;
 }
@@ -29,8 +27,7 @@ export interface HostFacts {
   readonly id: string;
   readonly name: string;
   readonly liveness: "alive" | "suspect" | "dead" | "left";
-  /** A person has said that it will not return. */
+  /** An operator has declared that the host will not return. */
   readonly isLost?: boolean;
-  /** Since when it is down. */
   readonly since?: string;
 }

@@ -3,10 +3,10 @@ import { partsOfInstanceId } from "../../../plan/mod.ts";
 import { because } from "../../runtime/context/event_text.ts";
 import type { Cause, Found, HostFacts } from "./cause.ts";
 
-/** How many names a sentence has, until it counts them. */
+/** The maximum number of names in a list; the rest are counted. */
 const namedMax = 3;
 
-/** Says of a host that is down what needs it. */
+/** Describes a host that is down, and the instances that depend on the host. */
 export function tellHost(
   { name, liveness, isLost }: HostFacts,
   { failed, moved = 0, refused: [refused] }: Cause,
@@ -59,7 +59,6 @@ function moves({ length }: readonly string[]): string {
   return length === 1 ? "moves" : "move";
 }
 
-/** Names the nodes of instances, each once: `web of shop`. */
 export function nodesOf(found: readonly Pick<Found, "ref" | "id">[]): string[] {
   const names = found.map(({ ref, id }) =>
     `${partsOfInstanceId(id).node} of ${formatServiceRef(ref)}`
@@ -67,7 +66,7 @@ export function nodesOf(found: readonly Pick<Found, "ref" | "id">[]): string[] {
   return [...new Set(names)];
 }
 
-/** Returns the nodes of instances, each once and sorted: `shop/web`. */
+/** Returns the sorted, distinct nodes of instances, such as `shop/web`. */
 export function nodePaths(found: readonly Pick<Found, "ref" | "id">[]): string[] {
   const paths = found.map(({ ref, id }) =>
     `${formatServiceRef(ref)}/${partsOfInstanceId(id).node}`

@@ -6,7 +6,7 @@ import type { CauseView } from "./views.ts";
 
 const idLength = 12;
 
-/** Notes that something in the upkeep has failed, or no longer does: it is among the causes meanwhile. */
+/** Records or clears a maintenance failure. The cluster overview shows recorded failures as causes. */
 export async function noteFailure(
   { store, clock }: Pick<AgentContext, "store" | "clock">,
   key: string,
@@ -21,7 +21,7 @@ export async function noteFailure(
   });
 }
 
-/** Returns what has failed in the upkeep, as causes. */
+/** Returns the recorded maintenance failures as causes. */
 export async function failuresAsCauses(store: Store): Promise<CauseView[]> {
   const { failures = {} } = (await store.maintenance.failures().listed())?.spec ?? {};
   return (await counting(store, failures)).map(([key, { kind, of, title, why, fix, since }]) => ({
@@ -39,7 +39,7 @@ export async function failuresAsCauses(store: Store): Promise<CauseView[]> {
   }));
 }
 
-/** Leaves out failures of what their services no longer have. */
+/** Omits failures whose policy, node or instance no longer exists. */
 async function counting(
   store: Store,
   failures: Readonly<Record<string, FailureSpec>>,

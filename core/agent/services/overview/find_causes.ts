@@ -6,11 +6,11 @@ import type { Cause, Found, HostFacts } from "./cause.ts";
 import { viewCause } from "./view_cause.ts";
 import type { CauseView } from "./views.ts";
 
-/** What a machine lacks: programs say it in words of the system, after words of their own. */
+/** System errors for exhausted resources. Programs usually print them after a prefix of their own. */
 const lacks =
   /no space left on device|disk quota exceeded|read-only file system|too many open files|cannot allocate memory|input\/output error/i;
 
-/** What may have any cause, where the program has said nothing: `It ended with exit code 1`. */
+/** Generic codes, which do not identify a cause if the program has logged nothing. */
 const ownCodes: ReadonlySet<string | undefined> = new Set([
   "AGENT_PROCESS_DIED",
   "AGENT_RESTART_LIMIT",
@@ -18,15 +18,15 @@ const ownCodes: ReadonlySet<string | undefined> = new Set([
   "AGENT_UNHEALTHY",
   undefined,
 ]);
-/** What is wrong in a cluster, before it is known what of it is the same. */
+/** The problems in a cluster, before they are grouped by cause. */
 export interface Symptoms {
   readonly services: readonly ({ readonly ref: ServiceRef } & Standing)[];
   readonly hosts: readonly HostFacts[];
-  /** Why instances of some services find no place but the one that they have. */
+  /** Instances that cannot be placed, or cannot leave their current host. */
   readonly refusals?: readonly Refusal[];
-  /** The directories on hosts that are down which have a backup, as `SERVICE DIRECTORY`. */
+  /** The directories on down hosts that have a backup, as `SERVICE DIRECTORY`. */
   readonly backedUp?: ReadonlySet<string>;
-  /** Why nothing can be changed in the cluster. */
+  /** The reason why shared storage cannot be written. */
   readonly unwritten?: Problem;
 }
 
@@ -35,13 +35,15 @@ export interface Refusal {
   readonly why: string;
   readonly fix?: string;
   readonly instances: readonly string[];
-  /** The host that they are to leave; absent where they have none. */
+  /** The host that the instances must leave; absent if they are not placed. */
   readonly host?: string;
 }
 
 /**
- * Returns what a person has to fix, worst and newest first: all that failed with the same words is one cause, a host that is down is the
- * cause of what is stranded on it, and whoever waits belongs to what it waits for, through other services too.
+ * Root cause analysis for the cluster overview. Returns the causes, the most severe and newest first.
+ *
+ * Failures with the same message share a cause. A down host is the cause for the instances on it. A waiting instance
+ * belongs to the cause of its dependencies, including dependencies in other services.
  */
 export function findCauses(symptoms: Symptoms): CauseView[] {
   const causes = new Map<string, Cause>();
@@ -93,7 +95,7 @@ export function findCauses(symptoms: Symptoms): CauseView[] {
   return [...causes.values()].map((each) => viewCause(each, symptoms.backedUp)).sort(byUrgency);
 }
 
-/** Leads whoever waits to what has failed. */
+/** Adds each waiting program to the causes of its transitive dependencies. */
 function lead(all: readonly Found[], causeOf: ReadonlyMap<Found, Cause>): void {
   const named = byName(all);
   for (const first of all) {
@@ -110,7 +112,7 @@ function lead(all: readonly Found[], causeOf: ReadonlyMap<Found, Cause>): void {
   }
 }
 
-/** Returns troubles by the names that others have for them: that of the instance, and of its node. */
+/** Indexes issues by both instance id and node name. */
 function byName(all: readonly Found[]): ReadonlyMap<string, readonly Found[]> {
   const found = new Map<string, Found[]>();
   for (const each of all) {
@@ -125,7 +127,7 @@ function byName(all: readonly Found[]): ReadonlyMap<string, readonly Found[]> {
   return found;
 }
 
-/** Returns each host with how many programs have moved away from it. */
+/** Returns each host with the number of programs that have moved away from it. */
 function hostsWith({ hosts, services }: Symptoms) {
   const found = new Map(hosts.map((host) => [host.id, { host, moved: 0 }]));
   for (const { copies: { moved = {} } } of services) {
@@ -137,7 +139,7 @@ function hostsWith({ hosts, services }: Symptoms) {
   return found;
 }
 
-/** A host that was removed while something was on it. */
+/** A placeholder for a host that was removed while it still had instances. */
 function gone(id: string): HostFacts {
   return { id, name: id, liveness: "left" };
 }
@@ -146,7 +148,7 @@ const urgency: readonly CauseView["kind"][] = [
   ...["cluster", "instances", "host", "place", "change", "job"] as const,
 ];
 
-/** A host that took instances down with it ranks above failed instances, because it is the likely cause of their failures. */
+/** A down host with instances ranks above failed instances, because it is the likely cause of their failures. */
 function rankOf({ kind, count }: CauseView): number {
   return kind === "host" && count > 0 ? urgency.indexOf("instances") - 0.5 : urgency.indexOf(kind);
 }
@@ -157,8 +159,8 @@ function byUrgency(a: CauseView, b: CauseView): number {
 }
 
 /**
- * Returns the words by which failures are told apart: those with the same words have the same cause. Numbers do not count, nor do the
- * names of what has failed. Of what has said nothing itself, only copies of one node are alike.
+ * Returns the key by which failures are grouped: the message without numbers and instance names. Generic failures
+ * without a log are grouped only within one node.
  */
 function wordsOf(found: Found): string {
   const { ref, id, log, reason = "", code } = found;

@@ -5,7 +5,7 @@ import { findCauses, type Symptoms } from "./find_causes.ts";
 
 const refOf = (service: string) => ({ namespace: "default", service });
 
-/** A service with these troubles of programs. */
+/** A service whose programs have the given issues. */
 function service(
   name: string,
   ...troubles: (Partial<Trouble> & Pick<Trouble, "id">)[]
@@ -26,7 +26,7 @@ const ended = (exitCode: number) => ({
   code: "AGENT_PROCESS_DIED",
 });
 
-Deno.test("findCauses() counts what failed with the same words as one, numbers aside", () => {
+Deno.test("findCauses() groups failures whose messages differ only in numbers", () => {
   const full = (pid: number, said = "cannot open the index") => ({
     ...ended(1),
     log: [`${pid}: ${said}: No space left on device`],
@@ -50,7 +50,7 @@ Deno.test("findCauses() counts what failed with the same words as one, numbers a
   assert.equal(cause.command, "khutulun why pay/gate-0");
 });
 
-Deno.test("findCauses() tells silent programs apart, and failures with other words", () => {
+Deno.test("findCauses() separates failures with different messages, and failures of different nodes without logs", () => {
   const causes = find(
     service("a", { id: "web-0", ...ended(1) }, { id: "web-1", ...ended(1) }),
     service("b", { id: "web-0", ...ended(1) }),
@@ -60,7 +60,7 @@ Deno.test("findCauses() tells silent programs apart, and failures with other wor
   assert.deepEqual(causes.map(({ count }) => count).sort(), [1, 2, 2]);
 });
 
-Deno.test("findCauses() takes the same problem of several services for one, whatever their names", () => {
+Deno.test("findCauses() groups the same problem across services with different instance names", () => {
   const reason = (id: string) => `Cannot start "${id}": package "nginx" is not available`;
   const [cause, ...others] = find(
     service("a", { id: "web-0", code: "PLUGIN_FAILED", reason: reason("web-0") }),
@@ -69,7 +69,7 @@ Deno.test("findCauses() takes the same problem of several services for one, what
   assert.deepEqual([cause.count, others], [2, []]);
 });
 
-Deno.test("findCauses() leads whoever waits to what has failed, over ports and other services", () => {
+Deno.test("findCauses() traces waiting instances to the failure, through ports and other services", () => {
   const causes = find(
     service(
       "shop",
@@ -87,7 +87,7 @@ Deno.test("findCauses() leads whoever waits to what has failed, over ports and o
   }]);
 });
 
-Deno.test("findCauses() comes to an end where services wait for each other", () => {
+Deno.test("findCauses() terminates if services wait for each other", () => {
   const causes = find(
     service("a", { id: "x-0", how: "waits", needs: ["b/y"] }),
     service("b", { id: "y-0", how: "waits", needs: ["a/x"] }),
@@ -95,7 +95,7 @@ Deno.test("findCauses() comes to an end where services wait for each other", () 
   assert.deepEqual(causes, []);
 });
 
-Deno.test("findCauses() takes a host that is down for the cause of what is stranded on it", () => {
+Deno.test("findCauses() reports a down host as the cause for its stranded instances", () => {
   const lost = { host: "charlie", how: "lost" } as const;
   const down = { id: "charlie", name: "charlie.lan", liveness: "dead" } as const;
   const tell = (services: Symptoms["services"], more: Partial<Symptoms> = {}) =>
@@ -147,7 +147,7 @@ Deno.test("findCauses() puts a host with stranded data above failing health chec
   assert.deepEqual(idle.map(({ kind }) => kind), ["instances", "host"]);
 });
 
-Deno.test("findCauses() names what no other host takes by its reason", () => {
+Deno.test("findCauses() groups placement failures by reason", () => {
   const why = "It has 1.5 of the 2 required processors";
   const refusals = ["a", "b"].map((name) => ({
     ref: refOf(name),
@@ -165,7 +165,7 @@ Deno.test("findCauses() names what no other host takes by its reason", () => {
   ]);
 });
 
-Deno.test("findCauses() puts the worst first, then the newest, and keeps a cause's id", () => {
+Deno.test("findCauses() sorts by severity, then by time, and keeps cause ids stable", () => {
   const say = (day: number) => ({
     ...ended(1),
     log: [`day ${"x".repeat(day)}`],
@@ -187,7 +187,7 @@ Deno.test("findCauses() puts the worst first, then the newest, and keeps a cause
   assert.equal(later[0].reason, "It ended with exit code 1. It was restarted 4 times");
 });
 
-Deno.test("findCauses() names a few of many", () => {
+Deno.test("findCauses() truncates long lists of instances", () => {
   const many = Array.from({ length: 100 }, (_, index) => ({
     id: `web-${index}`,
     host: `h${index}`,

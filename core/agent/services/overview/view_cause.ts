@@ -5,15 +5,14 @@ import type { Cause } from "./cause.ts";
 import { listOf, nodePaths, nodesOf, tellHost } from "./cause_text.ts";
 import type { CauseView } from "./views.ts";
 
-/** How many instances and nodes are named of each cause. */
+/** The maximum number of instances and nodes that a cause lists. */
 const namedMax = 24;
 
-/** How many hosts a title names, until it counts them. */
+/** A title with more hosts than this shows only their number. */
 const hostsNamedMax = 3;
 
 const idLength = 12;
 
-/** Returns a cause as people see it. */
 export function viewCause(cause: Cause, backedUp: ReadonlySet<string> = new Set()): CauseView {
   const { kind, words, failed, waiting, host } = cause;
   const { title, reason, fix, since, log = [] } = tell(cause, backedUp);

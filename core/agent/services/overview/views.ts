@@ -1,9 +1,7 @@
-/** Schemas of the cluster overview and of `doctor`. */
-
 import { z } from "zod";
 import { type Infer, problem, serviceRef, texts } from "../../runtime/api/schemas.ts";
 
-/** A problem that needs an operator, with the instances that it affects. */
+/** A problem that needs an operator, with the instances that the problem affects. */
 export const causeView = z.strictObject({
   /** Stable while the cause is the same. */
   id: z.string(),
@@ -38,10 +36,10 @@ export const causeView = z.strictObject({
 }).meta({ id: "Cause", description: "What a person has to fix, and what waits for that" });
 export type CauseView = Infer<typeof causeView>;
 
-/** For each node, the hosts of its instances as indexes into `BoardView.hosts`; -1 means not placed. */
+/** For each node, the hosts of its instances as indexes into `ClusterOverview.hosts`; -1 means not placed. */
 const copies = z.record(z.string(), z.array(z.number())).optional();
 
-/** The cluster overview. Default values (a live host, the default namespace, the phase `ready`) are omitted to keep it small. */
+/** The cluster overview. To keep it small, it omits defaults: a live host, the default namespace, the phase `ready`. */
 export const boardView = z.strictObject({
   cluster: z.strictObject({ id: z.string(), name: z.string(), mode: z.enum(["system", "user"]) }),
   agent: z.strictObject({ host: z.string(), version: z.string() }),

@@ -15,10 +15,9 @@ import type { ServicesContext } from "../services_context.ts";
 import { manifestFile, manifestOf } from "./plugin_catalog.ts";
 import type { PackageFiles } from "./upload.ts";
 
-/** How often an agent looks for what others have brought, and for hosts that were upgraded. */
 const lookEveryMs = 5 * 60 * 1_000;
 
-/** What clusters had from the first on, before it was written down who had registered what. */
+/** The packages of the first release, which did not record who had registered a package. */
 const firstPackages: ReadonlySet<string> = new Set([
   "profile org.khutulun:1.0",
   "plugin directory",
@@ -33,7 +32,7 @@ interface BuiltInPackage {
   readonly facts: JsonObject;
 }
 
-/** Returns one digest of all that an executable brings: two that say the same bring the same. */
+/** Returns a digest of all plugins and profiles that are built into an executable. */
 export function builtInDigest(embedded: Embedded): string {
   const lines = packagesOf(embedded).map(({ where: { kind, name }, files }) =>
     `${kind} ${name} ${packageDigest(files)}`
@@ -41,7 +40,7 @@ export function builtInDigest(embedded: Embedded): string {
   return sha256(new TextEncoder().encode(lines.sort(compareStrings).join("\n")));
 }
 
-/** Registers what is built in, where no person has registered something else. Storing the same again changes nothing. */
+/** Registers the built-in packages that have changed, unless a user has registered a package of the same name. */
 export async function registerBuiltIn(
   store: Pick<Store, "packages">,
   embedded: Embedded,
@@ -62,8 +61,8 @@ export async function registerBuiltIn(
 }
 
 /**
- * Registers the plugins and profiles that are built into this agent, so that an upgrade also fixes running services. Waits until every
- * host that may return has the same ones, and leaves packages that users have registered.
+ * Registers this agent's built-in plugins and profiles once all hosts have them, so that an upgrade reaches running
+ * services.
  */
 export function builtInController(context: ServicesContext): Controller {
   return {
@@ -78,7 +77,9 @@ export function builtInController(context: ServicesContext): Controller {
   };
 }
 
-/** Returns the names of hosts that bring other plugins and profiles than this one: until there are none, nobody's are used. */
+/**
+ * Returns the hosts whose built-in packages differ from this host's. New packages are not used until there are none.
+ */
 export async function hostsOfOtherVersions(
   context: Pick<ServicesContext, "membership" | "options" | "store">,
 ): Promise<string[]> {
@@ -86,7 +87,7 @@ export async function hostsOfOtherVersions(
   return builtIn ? await hostsThat(({ brings }) => brings !== builtIn.digest, context) : [];
 }
 
-/** Refuses a plugin that not every host of the cluster could call: the agent there could use no service any more. */
+/** Rejects a plugin that some host could not call, because that host's agent could then reconcile no service. */
 export async function refuseUnknownContract(
   { name, contract, hostChecks }: Pick<Manifest, "name" | "contract" | "hostChecks">,
   context: Pick<ServicesContext, "membership" | "options" | "store">,
@@ -115,12 +116,12 @@ export async function refuseUnknownContract(
   });
 }
 
-/** Refuses a host that wants to join and could not call one of the cluster's plugins: its agent could use no service. */
+/** Rejects a joining host that could not call one of the cluster's plugins. */
 export async function refuseOlderHost(
   { name, contracts }: Pick<HostSpec, "name" | "contracts">,
   { catalog, host, store }: Pick<ServicesContext, "catalog" | "host" | "store">,
 ): Promise<void> {
-  // Nothing is registered that this agent does not know itself.
+  // Every registered plugin has a contract version that this agent supports.
   if (contractVersions.every((each) => knowsContract({ contracts }, each))) return;
   for (const namespace of new Set([commonNamespace, ...await store.namespaces()])) {
     for (const plugin of await store.packages.currents(namespace, "plugin")) {
@@ -136,7 +137,6 @@ export async function refuseOlderHost(
   }
 }
 
-/** Whether a host's agent can call plugins of a version of the contract. */
 export function knowsContract(
   { contracts = [1] }: Pick<HostSpec, "contracts">,
   contract: number,
@@ -144,7 +144,7 @@ export function knowsContract(
   return contracts.includes(contract);
 }
 
-/** Returns the names of hosts of which this is so, without those that have left or were given up and are dead. */
+/** Returns the names of the matching hosts, except for hosts that have left or are both lost and dead. */
 async function hostsThat(
   isSo: (spec: HostSpec) => boolean,
   { membership, store }: Pick<ServicesContext, "membership" | "store">,
@@ -163,7 +163,6 @@ async function hostsThat(
   return names.sort(compareStrings);
 }
 
-/** Says what hosts of another version mean for the cluster. */
 export function otherVersionsText(names: readonly string[]): string {
   const hosts = names.map((name) => `"${name}"`).join(", ");
   return `${names.length === 1 ? `Host ${hosts} runs` : `Hosts ${hosts} run`} another version: ` +
@@ -209,8 +208,8 @@ export function packageOf(files: ReadonlyMap<string, Uint8Array>): PackageFiles 
 }
 
 /**
- * Removes `host_checks`, the last key of a built-in manifest, before registration. An older agent that joins or is rolled
- * back would reject the key, and agents read it from their own executable.
+ * Removes `host_checks`, the last key of a built-in manifest, before registration. An older agent would reject the key,
+ * and newer agents read the key from their own executable.
  */
 function withoutHostChecks(files: ReadonlyMap<string, Uint8Array>): Map<string, Uint8Array> {
   const [text] = new TextDecoder().decode(files.get(manifestFile)).split(/^host_checks:/m);

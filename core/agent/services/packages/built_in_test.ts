@@ -13,7 +13,7 @@ import type { Embedded } from "../../runtime/context/agent_ports.ts";
 import { builtInDigest } from "./built_in.ts";
 import { toscaLanguage } from "./tosca_language.ts";
 
-/** The plugins of another version: one is mended, and one is new. */
+/** The built-in plugins of another version: one is updated, and one is new. */
 function brought(version: string): Embedded {
   const text = (name: string) =>
     new TextDecoder().decode(modelPackages.get(name)!.get("plugin.yaml")).replace("0.1.0", version);
@@ -51,10 +51,10 @@ async function findingOnVersions(cluster: SimulatedCluster): Promise<string | un
 
 const old = { directory: "0.1.0", process: "0.1.0", tcp: "0.1.0" };
 
-Deno.test("an upgrade brings its plugins once every host has it, and changes no service", async () => {
+Deno.test("an upgrade registers its plugins once every host is upgraded, and changes no service", async () => {
   const cluster = await SimulatedCluster.started(2);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha")));
-  // As the first version has registered them: without a word on who did.
+  // The first release did not record who had registered a package.
   for (const [path, text] of Object.entries(cluster.shared.texts())) {
     if (/\/current\.1$/.test(path) && text.includes("by: agent")) {
       const without = text.replace(/^ *by: agent\n/m, "").replace(/^digest: .*\n/m, "");
@@ -90,7 +90,7 @@ Deno.test("an upgrade brings its plugins once every host has it, and changes no 
   await cluster.close();
 });
 
-Deno.test("an upgrade waits for a host that was given up and is back", async () => {
+Deno.test("an upgrade waits for a lost host that has returned", async () => {
   const cluster = await SimulatedCluster.started(2);
   await cluster.powerOff("bravo");
   await cluster.clock.advance(60_000);
@@ -105,7 +105,7 @@ Deno.test("an upgrade waits for a host that was given up and is back", async () 
   await cluster.close();
 });
 
-Deno.test("a host is not drained while its agent is of a version that would delete directories", async () => {
+Deno.test("a host cannot be drained while its agent has an older version that would delete directories", async () => {
   const cluster = await SimulatedCluster.started(2);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), { isAlone: true }));
   const [home] = cluster.running("web");
@@ -122,7 +122,7 @@ Deno.test("a host is not drained while its agent is of a version that would dele
   await cluster.close();
 });
 
-Deno.test("an upgrade leaves a plugin that a person has registered", async () => {
+Deno.test("an upgrade keeps a plugin that a user has registered", async () => {
   const cluster = await SimulatedCluster.started(1);
   const own = brought("9.9.9").plugins.get("tcp")!;
   const texts = Object.fromEntries(
@@ -141,7 +141,7 @@ Deno.test("an upgrade leaves a plugin that a person has registered", async () =>
 
 const profileName = "org.khutulun:1.0";
 
-/** Brings the profile, with a property that all processes have by default where that is wanted. */
+/** Adds the built-in profile, optionally with a new default property for all processes. */
 async function withProfile(embedded: Embedded, gained = ""): Promise<Embedded> {
   const { profiles } = await readEmbedded(new URL("../../../../", import.meta.url));
   const files = new Map(profiles.get(profileName));
@@ -154,7 +154,7 @@ async function withProfile(embedded: Embedded, gained = ""): Promise<Embedded> {
   return { ...embedded, profiles: new Map([[profileName, files]]) };
 }
 
-/** Starts nothing anew for a property that it does not know, as the included plugin. */
+/** Like the built-in plugin, this model does not restart an instance for an unknown property. */
 const withoutGain: PluginModel = (request, host) => {
   const items = request.items.map((item) => {
     const { drain: _, ...properties } = item.properties;
@@ -173,7 +173,7 @@ service_template:
       properties: { command: [ web, ${greeting} ] }
 `;
 
-Deno.test("what a profile gains by an upgrade is no change of a service, and comes with the next one", async () => {
+Deno.test("a property that an upgrade adds to a profile takes effect only with the service's next change", async () => {
   const { profiles } = await withProfile(brought("0.1.0"));
   const host = await SimulatedHost.seeded({}, { process: withoutGain }, profiles);
   host.language = toscaLanguage();
@@ -224,11 +224,11 @@ service_template:
   - near: { type: Isolation, targets: [ web ], properties: { on_isolation: stop } }
 `;
 
-Deno.test("a service of the released profile runs on through an upgrade, and its next deploy has nothing to do", async () => {
+Deno.test("a service of the released profile keeps running through an upgrade, and its next deploy changes nothing", async () => {
   const released = new URL("../../../../tests/golden/released_nodes.yaml", import.meta.url);
   const { profiles } = await readEmbedded(new URL("../../../../", import.meta.url));
   const files = new Map(profiles.get(profileName)).set("nodes.yaml", await Deno.readFile(released));
-  // These files have come since, and derive from what has come with them.
+  // These files are newer than the release, and derive from types that the release lacks.
   for (const name of ["workloads.yaml", "machines.yaml"]) {
     const entry = new TextDecoder().decode(files.get("profile.yaml")).replace(`- ${name}\n`, "");
     files.set("profile.yaml", new TextEncoder().encode(entry)).delete(name);
@@ -250,7 +250,7 @@ Deno.test("a service of the released profile runs on through an upgrade, and its
   const { changed, plan } = await host.clock.run(useCases.services.deploy(request()));
   assert.equal(changed, false);
   assert.deepEqual(plan?.service.changes.map(({ reasons }) => reasons), [[], [], []]);
-  // The released profile does not know this property, so that the graph is compared as it is compiled now.
+  // The released profile lacks this property, so the graph is compared using the current profile.
   const other = await host.clock.run(
     useCases.services.deploy(request(", properties: { content: scratch }")),
   );

@@ -14,7 +14,7 @@ function filesOf(texts: Record<string, string>) {
   );
 }
 
-Deno.test("a template is given the profile that was registered last, also where that is an earlier one", async () => {
+Deno.test("a template uses the most recently registered profile, even if that is an older version", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {
     const store = await openStore(state.life().options);
@@ -30,7 +30,7 @@ Deno.test("a template is given the profile that was registered last, also where 
 
 const tcp = { namespace: "common", kind: "plugin", name: "tcp" } as const;
 
-/** Runs a test with a store, and with what registers a version of a plugin there and returns its digest. */
+/** Runs a test with a store, and a function that registers a plugin version and returns its digest. */
 async function withPlugin(test: (store: Store, put: Put) => Promise<void>) {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {
@@ -49,7 +49,7 @@ async function versionFor(catalog: PluginCatalog, digest: string) {
   return (await catalog.resolve("tcp", digest)).manifest.version;
 }
 
-Deno.test("a service is given the plugin that was registered last, also where that is an earlier one", () =>
+Deno.test("a service uses the most recently registered plugin, even if that is an older version", () =>
   withPlugin(async (store, put) => {
     const catalog = new PluginCatalog(store);
     for (const version of ["1.0.0", "2.0.0", "1.0.0", "3.0.0", "2.0.0"]) {
@@ -59,7 +59,7 @@ Deno.test("a service is given the plugin that was registered last, also where th
     }
   }));
 
-Deno.test("an agent that has just started gives a service the plugin that an upgrade has brought", () =>
+Deno.test("a newly started agent uses the upgraded version of a pinned built-in plugin", () =>
   withPlugin(async (store, put) => {
     const first = await put("1.0.0", "agent");
     const second = await put("2.0.0", "agent");
@@ -69,7 +69,7 @@ Deno.test("an agent that has just started gives a service the plugin that an upg
     assert.equal(await new PluginCatalog(store).inPlaceOf(first), second);
   }));
 
-Deno.test("a look at the plugins that ends late does not take an upgrade back", () =>
+Deno.test("a slow, stale read of the plugins does not undo an upgrade", () =>
   withPlugin(async (store, put) => {
     const first = await put("1.0.0", "agent");
     const catalog = new PluginCatalog(store);
@@ -87,7 +87,7 @@ Deno.test("a look at the plugins that ends late does not take an upgrade back", 
     assert.equal(await versionFor(catalog, first), "2.0.0");
   }));
 
-Deno.test("a service keeps what an upgrade has brought when a person registers a plugin of that name", () =>
+Deno.test("a service keeps the upgraded built-in plugin when a user registers a plugin of the same name", () =>
   withPlugin(async (store, put) => {
     const first = await put("1.0.0", "agent");
     const second = await put("2.0.0", "agent");
@@ -99,7 +99,7 @@ Deno.test("a service keeps what an upgrade has brought when a person registers a
     assert.equal(await versionFor(catalog, own), "7.0.0");
     const [next] = (await catalog.current("default", { tcp: first })).all;
     assert.equal(next.manifest.version, "8.0.0", "its next deploy has the person's");
-    // Who registers an earlier one again means that one.
+    // A user who registers an earlier version again gets exactly that version.
     await put("1.0.0", "person");
     await catalog.refresh();
     assert.equal(await versionFor(catalog, first), "1.0.0");

@@ -6,8 +6,7 @@ import { PluginInvoker } from "../plugins/mod.ts";
 import type { ServicesContext } from "../services_context.ts";
 
 /**
- * Asks a plugin what it is before it is registered, and returns how it fails. It is a warning: some plugins answer only what they are
- * mostly asked.
+ * Calls `describe` on a plugin before registration. A failure is only a warning, because a plugin may omit that verb.
  */
 export async function callFirst(
   { files, host, logger, options, processes, store }: ServicesContext,
@@ -33,7 +32,7 @@ export async function callFirst(
   }
 }
 
-/** Returns what answers for a plugin that is about to be registered; refuses what never could. */
+/** Returns the module of a plugin that is being registered. Fails if the module could never be called. */
 export async function moduleOf(
   { catalog }: ServicesContext,
   runtime: PluginRuntime,

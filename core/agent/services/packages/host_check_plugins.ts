@@ -1,7 +1,6 @@
 /**
- * Finds and calls the plugins that implement the host checks `doctor` and `checkDrift`.
- *
- * Built-in plugins are loaded from the executable, because during an upgrade the cluster still has the previous version's.
+ * Finds and calls the plugins that implement the host checks `doctor` and `checkDrift`. Built-in plugins are loaded
+ * from the executable, because during an upgrade shared storage still has the previous version.
  */
 import { commonNamespace, type JsonObject } from "../../../base/mod.ts";
 import type { HostFacts, Item, Manifest } from "../../../plugin/mod.ts";

@@ -8,7 +8,7 @@ import type {
   Verb,
 } from "../../../plugin/mod.ts";
 
-/** Calls plugins. `agent/plugins/` has the real one. */
+/** The part of `PluginInvoker` that the engine uses. */
 export interface Invoker {
   call(
     plugin: { readonly name: string; readonly digest: string },
@@ -20,9 +20,9 @@ export interface Invoker {
       readonly round: number;
     },
     options?: {
-      /** Digests of the plugins that this one may call, by name. */
+      /** Digests of the plugins that the called plugin may call, by name. */
       readonly pinned?: Readonly<Record<string, string>>;
-      /** The instances of the items' own service, as they are planned. */
+      /** The planned instances of the items' service. */
       readonly seen?: () => readonly SeenInstance[];
     },
   ): Promise<{ readonly response: Response; readonly steps: readonly Step[] }>;

@@ -12,15 +12,15 @@ import type { Evaluation } from "../state/values.ts";
 import type { SubstituteFiles } from "./substitutes.ts";
 import type { PackageFiles } from "./upload.ts";
 
-/** Files that a template may import as a profile. */
+/** A profile that a template may import. */
 export interface ProfileFiles {
   readonly package: string;
-  /** The prefix of its artifacts' paths in a graph. */
+  /** The prefix of the profile's artifact paths in a graph. */
   readonly prefix?: string;
   readonly files: PackageFiles;
 }
 
-/** What the agent needs of the language in which services are written. It is loaded when it is first needed. */
+/** The agent's interface to the template language. The implementation is loaded on first use. */
 export interface Language {
   compile(
     template: {
@@ -28,11 +28,10 @@ export interface Language {
       readonly entry: string;
       readonly inputs: JsonObject;
       readonly profiles: readonly ProfileFiles[];
-      /** Templates that may stand in for nodes, besides those of the files themselves. */
+      /** Registered templates that may substitute for nodes. */
       readonly substitutes?: readonly SubstituteFiles[];
     },
   ): Promise<Outcome<Clout | undefined>>;
-  /** Checks files that are to be registered, without inputs. */
   validate(
     template: {
       readonly files: PackageFiles;
@@ -40,7 +39,6 @@ export interface Language {
       readonly profiles: readonly ProfileFiles[];
     },
   ): Promise<Outcome<unknown>>;
-  /** Describes the inputs of a template. */
   describeInputs(
     template: {
       readonly files: PackageFiles;
@@ -48,18 +46,17 @@ export interface Language {
       readonly profiles: readonly ProfileFiles[];
     },
   ): Promise<InputDefinition[]>;
-  /** Returns the types that templates may use by importing profiles. */
   listTypes(profiles: readonly ProfileFiles[]): Promise<TypeSummary[]>;
-  /** Describes the types of a name, or of a full name (`org.khutulun:1.0::Process`). */
+  /** Describes the types with a short name or a full name (`org.khutulun:1.0::Process`). */
   describeTypes(
     profiles: readonly ProfileFiles[],
     name: string,
     kind?: TypeKind,
   ): Promise<TypeDetail[]>;
-  /** Loads what `evaluate` needs: it is called before. */
+  /** Must be called before `bind` and `evaluate`. */
   load(): Promise<void>;
-  /** Gives a value of a workflow or trigger its meaning, so that it can be evaluated. */
+  /** Resolves the function calls in a workflow's or trigger's value, so that the value can be evaluated. */
   bind(value: Value, place: BindingContext): Evaluation;
-  /** Evaluates what the compiler left for run time. */
+  /** Evaluates a value that the compiler has deferred to run time. */
   evaluate(value: Value, place: EvaluationPlace): Evaluation;
 }

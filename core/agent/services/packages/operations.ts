@@ -1,4 +1,6 @@
-/** API operations on templates, profiles, plugins and their types. */
+/**
+ * Packages are registered templates, profiles and plugins. `PackageHandler` manages them, and the catalogs load them.
+ */
 
 import { z } from "zod";
 import { defaultNamespace } from "../../../base/mod.ts";

@@ -2,10 +2,10 @@ import { LruCache } from "../../../base/mod.ts";
 import type { PackageRef, Store } from "../../../store/mod.ts";
 import type { PackageFiles } from "./upload.ts";
 
-/** How much of packages is kept: profiles and templates are small, what goes along with a template may be anything. */
+/** Bounded by size too, because a template's package may include large files. */
 const bounds = { entriesMax: 256, weightMax: 32 * 1024 * 1024 };
 
-/** The files of packages that were read lately. A digest means the same for ever, so that they never grow old. */
+/** An LRU cache of package files. Packages are addressed by digest, so entries never become stale. */
 export class PackageCache {
   readonly #store: Store;
   readonly #byDigest = new LruCache<PackageFiles>(bounds);
@@ -14,7 +14,7 @@ export class PackageCache {
     this.#store = store;
   }
 
-  /** Returns the files of a package that `isUseful`; none of another, of which that alone is kept. */
+  /** Returns a package's files. If `isUseful` rejects them, returns and caches an empty map. */
   async read(
     { namespace, kind, name, digest }: PackageRef,
     isUseful: (files: PackageFiles) => boolean = () => true,

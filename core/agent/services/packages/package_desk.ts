@@ -30,14 +30,13 @@ import type {
 
 type Kind = PackageRef["kind"];
 
-/** What a look at a package's files has found out. */
 interface Examined {
   readonly name: string | undefined;
   readonly facts: JsonObject;
   readonly problems: readonly Problem[];
 }
 
-/** Registers, shows and removes packages. Nothing is stored before it was found to be sound. */
+/** Registers, shows and removes packages. A package is validated before it is stored. */
 export class PackageDesk {
   readonly #context: ServicesContext;
   readonly #runtime: PluginRuntime;
@@ -101,7 +100,7 @@ export class PackageDesk {
     };
   }
 
-  /** Removes every version of a package that no service uses; one that is used is refused as a whole. */
+  /** Removes all versions of a package. Fails if a service uses any version. */
   async remove(kind: Kind, name: string, namespace: string, { by }: Asking = {}): Promise<void> {
     const { packages } = this.#context.store;
     await this.#require(kind, name, namespace);
@@ -177,7 +176,7 @@ export class PackageDesk {
     };
   }
 
-  /** Returns the services that this very version is used by. */
+  /** Returns the services that use this exact version. */
   async #usedBy(ref: PackageRef): Promise<string[]> {
     const { catalog, store } = this.#context;
     const users: string[] = [];
@@ -198,7 +197,7 @@ export class PackageDesk {
     return users;
   }
 
-  /** Whether a template stands in for nodes of a service: its artifacts are needed. */
+  /** Whether a template substitutes for nodes of a service, which then needs the template's artifacts. */
   async #standsIn(service: ServiceRef, { namespace, name, digest }: PackageRef): Promise<boolean> {
     const graph = await this.#context.store.graph(service).listed();
     return graph !== undefined &&
@@ -207,7 +206,7 @@ export class PackageDesk {
       );
   }
 
-  /** Whether a template speaks of a profile: a redeploy of the service would need it. */
+  /** Whether a template mentions a profile, which a redeploy would then need. */
   async #imports(template: PackageRef, profile: PackageRef): Promise<boolean> {
     const files = await this.#context.store.packages.files(refOf(template)).catch(nothingLeft);
     const texts = [...files].filter(([path]) => /\.ya?ml$/.test(path));
@@ -215,7 +214,7 @@ export class PackageDesk {
   }
 }
 
-/** A template that is there no more imports nothing; of one that cannot be read nobody knows. */
+/** Treats a missing template as empty. Other errors are rethrown, because the template's imports are then unknown. */
 function nothingLeft(error: unknown): PackageFiles {
   if (error instanceof ProblemError && error.problem.code === "STATE_PACKAGE_MISSING") {
     return new Map();
@@ -264,10 +263,7 @@ function checkName(
   });
 }
 
-/**
- * Returns what a plugin may do beyond what it might before, as lines such as `may run (change): systemctl start *`. Without an
- * earlier version that is all that it may do.
- */
+/** Returns the permissions that a plugin has gained since `before`, such as `may run (change): systemctl start *`. */
 function compareReach(before: Manifest | undefined, now: Manifest): string[] {
   const had = new Set(before ? reachOf(before) : []);
   return reachOf(now).filter((line) => !had.has(line));

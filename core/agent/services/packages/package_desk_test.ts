@@ -13,7 +13,7 @@ async function codeOf(work: Promise<unknown>): Promise<string> {
 const template = uploadOf({ "service.yaml": helloGraph(), "serve.sh": "#!/bin/sh\n" });
 const where = { namespace: "default", name: "hello" };
 
-Deno.test("register() takes a template that services are then deployed from, and keeps it while they are", async () => {
+Deno.test("a registered template can be deployed, and cannot be removed while a service uses it", async () => {
   const host = await SimulatedHost.seeded();
   const life = await host.start();
   const { useCases } = life.agent;
@@ -37,7 +37,7 @@ function plugin(version: string, ...commands: string[]): string {
   return `name: extra\nversion: ${version}\ncontract: 1\ncommands:\n${rules}`;
 }
 
-Deno.test("register() says what a plugin may do beyond what it might before", async () => {
+Deno.test("register() lists the permissions that a plugin has gained", async () => {
   const host = await SimulatedHost.seeded();
   const life = await host.start();
   const register = (manifest: string) => {
@@ -57,7 +57,7 @@ Deno.test("register() says what a plugin may do beyond what it might before", as
   await life.stop();
 });
 
-Deno.test("register() warns of a plugin that fails when it is called", async () => {
+Deno.test("register() warns if the first call of a plugin fails", async () => {
   const answers = () => ({ items: [] });
   const broken = () => Promise.reject(new Error("the moon is full"));
   for (const [model, why] of [[answers, undefined], [broken, /the moon is full/]] as const) {
@@ -74,7 +74,7 @@ Deno.test("register() warns of a plugin that fails when it is called", async () 
   }
 });
 
-/** Has a host's document say what an agent writes that knows the first contract alone. */
+/** Rewrites a host's document as if its agent supported only contract 1. */
 function makeOlder({ shared }: SimulatedCluster, name: string): void {
   const isOld = ([, text]: [string, string]) =>
     text.includes("contracts:") && text.includes(`name: ${name}\n`);
@@ -84,7 +84,7 @@ function makeOlder({ shared }: SimulatedCluster, name: string): void {
   shared.writeNew(path, new TextEncoder().encode(without), 0o644);
 }
 
-Deno.test("register() refuses a plugin of contract 2 while a host knows the first alone, which takes nothing that needs one", async () => {
+Deno.test("a host that supports only contract 1 blocks the registration of contract 2 plugins, and gets no instance that needs one", async () => {
   const cluster = await SimulatedCluster.started(2);
   const { clock } = cluster;
   const { useCases } = cluster.agent("alpha");

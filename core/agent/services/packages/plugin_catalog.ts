@@ -7,52 +7,50 @@ import type { PluginServers } from "./plugin_servers.ts";
 import { type PinnedPlugin, Realisers } from "./realisers.ts";
 import type { PackageFiles } from "./upload.ts";
 
-/** The file names of a plugin's package. */
 export const manifestFile = "plugin.yaml";
 export const moduleFile = "plugin.wasm";
 
-/** How many plugins are known at the same time: their manifests, not their code. */
+/** The cache holds manifests only, not code. */
 const pluginsMax = 1_000;
 
 interface CataloguedPlugin extends PinnedPlugin {
-  /** Where its code is. */
+  /** The package that holds the plugin's code. */
   readonly ref: PackageRef;
-  /** Of the code alone, as the runtime checks it. */
+  /** The digest of the code alone, which the runtime verifies. */
   readonly moduleDigest: string;
 }
 
 /**
- * The plugins that services may use: those of their own namespace, then those of `common`.
+ * The plugins that services may use: those of their own namespace, then those of `common`. Cached by digest.
  *
- * A digest means the same for ever, so that what was read of one is kept. Only what agents have brought is mended under those
- * who use it: a service that is pinned to an earlier one has the newest, and nothing about it changes. It never gets the earlier
- * one back: that would take what the newer one has written for another program, and restart it.
+ * Only built-in plugins are upgraded in place: a service that is pinned to an earlier digest runs the newest code. It
+ * never returns to the earlier code, which would misread the newer code's files and restart the program.
  */
 export class PluginCatalog implements PluginSource {
   readonly #store: Store;
   readonly #byDigest = new LruCache<CataloguedPlugin>({ entriesMax: pluginsMax });
-  /** What has taken the place of plugins that agents had brought before, by their digests. */
+  /** The successor of each replaced built-in plugin, by the replaced digest. */
   #successors: ReadonlyMap<string, PackageRef> = new Map();
-  /** Those plugins with the code of their successors. */
+  /** Replaced plugins with the code of their successors, by the replaced digest. */
   readonly #mended = new Map<string, CataloguedPlugin>();
   readonly #driftCheckers = new Map<string, CataloguedPlugin>();
 
-  /** Looks at the plugins of `common` are counted as they begin: one that ends late tells nothing. */
+  /** Sequence numbers of the reads of `common`, so that a slow read cannot overwrite a newer result. */
   #looksBegun = 0;
   #lookLearnt = 0;
   #firstLook: Promise<unknown> | undefined;
 
-  /** Without `servers` no plugin that is a program can be called. */
+  /** Without `servers`, plugins that are served by a program cannot be called. */
   constructor(store: Store, readonly servers?: PluginServers) {
     this.#store = store;
   }
 
-  /** The plugins with `checkDrift` that this agent has loaded. They include the plugins of all services on this host. */
+  /** The loaded plugins that implement `checkDrift`. They include the plugins of all services on this host. */
   get driftCheckers(): readonly CataloguedPlugin[] {
     return [...this.#driftCheckers.values()];
   }
 
-  /** Looks which plugins agents have brought since. Returns whether any service has another one now. */
+  /** Checks for upgraded built-in plugins. Returns true if any plugin has a new successor. */
   async refresh(): Promise<boolean> {
     const before = this.#successors;
     await this.#look();
@@ -60,8 +58,8 @@ export class PluginCatalog implements PluginSource {
   }
 
   /**
-   * Returns the plugins that a namespace sees. A service that has an earlier one of those which agents bring goes on under its
-   * digest: what was mended is no change of the service.
+   * Returns the current plugins of a namespace. An upgraded built-in plugin keeps its digest from `pins`, so that the
+   * upgrade is not a change to the service.
    */
   async current(
     namespace: string,
@@ -81,7 +79,7 @@ export class PluginCatalog implements PluginSource {
     return new Realisers(found.values());
   }
 
-  /** Returns the digest of the plugin that those have who are pinned to a digest. */
+  /** Returns the digest of the plugin that actually runs for a pinned digest. */
   async inPlaceOf(digest: string): Promise<string> {
     return (await this.#successorOf(digest))?.digest ?? digest;
   }
@@ -93,7 +91,7 @@ export class PluginCatalog implements PluginSource {
     return this.#successors.get(digest);
   }
 
-  /** Returns the plugins of `common`, and learns whose places they have taken. */
+  /** Lists the plugins of `common`, and updates the successors. */
   async #look(): Promise<readonly CurrentPackage[]> {
     const look = ++this.#looksBegun;
     const common = await this.#store.packages.currents(commonNamespace, "plugin");
@@ -106,7 +104,7 @@ export class PluginCatalog implements PluginSource {
     return common;
   }
 
-  /** Returns the plugins that a service is pinned to, whatever was registered since. */
+  /** Returns the plugins that a service is pinned to, ignoring later registrations. */
   async pinned(namespace: string, pins: Readonly<Record<string, string>>): Promise<Realisers> {
     const plugins = Object.entries(pins).map(([name, digest]) =>
       this.find(namespace, name, digest)
@@ -114,7 +112,6 @@ export class PluginCatalog implements PluginSource {
     return new Realisers(await Promise.all(plugins));
   }
 
-  /** Returns one plugin by name and digest. */
   async find(namespace: string, name: string, digest: string): Promise<CataloguedPlugin> {
     const successor = await this.#successorOf(digest);
     if (successor) return await this.#mend(digest, successor);
@@ -136,10 +133,7 @@ export class PluginCatalog implements PluginSource {
     });
   }
 
-  /**
-   * Returns a plugin that can be called. Plugins of a namespace are known by their digests, which every caller gives;
-   * without one it is the newest of `common`.
-   */
+  /** Loads a plugin. Without a digest, loads the newest plugin of that name in `common`. */
   async resolve(name: string, digest?: string): Promise<LoadedPlugin> {
     const common = { namespace: commonNamespace, kind: "plugin", name } as const;
     const wanted = digest ?? (await this.#store.packages.current(common))?.digest;
@@ -156,7 +150,7 @@ export class PluginCatalog implements PluginSource {
     return { manifest, digest: wanted, module: { name, digest: moduleDigest, load, ...served } };
   }
 
-  /** Returns a plugin under the digest that it is known by, with the code that has taken its place. */
+  /** Returns a plugin under its pinned digest, with its successor's code. */
   async #mend(digest: string, successor: PackageRef): Promise<CataloguedPlugin> {
     const known = this.#mended.get(digest);
     if (known?.ref.digest === successor.digest) return known;
@@ -165,7 +159,6 @@ export class PluginCatalog implements PluginSource {
     return plugin;
   }
 
-  /** Reads and checks a plugin's package. */
   async read({ namespace, kind, name, digest }: PackageRef): Promise<CataloguedPlugin> {
     const known = this.#byDigest.get(digest);
     if (known) return known;
@@ -180,7 +173,7 @@ export class PluginCatalog implements PluginSource {
   }
 }
 
-/** Returns what has taken the place of each earlier plugin, by the digest of that. */
+/** Maps the digest of each replaced plugin to its successor. */
 function successorsIn(common: readonly CurrentPackage[]): Map<string, PackageRef> {
   const successors = new Map<string, PackageRef>();
   for (const { namespace, kind, name, succession } of common) {
@@ -191,7 +184,7 @@ function successorsIn(common: readonly CurrentPackage[]): Map<string, PackageRef
   return successors;
 }
 
-/** Returns the manifest in a plugin's files, or fails with its first problem. */
+/** Parses and validates the manifest in a plugin's files. Throws the first problem. */
 export function manifestOf(files: PackageFiles, name: string): Manifest {
   const file = files.get(manifestFile);
   if (file === undefined) {

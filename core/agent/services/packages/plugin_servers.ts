@@ -7,10 +7,10 @@ import { instancesOf } from "../state/service_state.ts";
 
 type Server = NonNullable<Manifest["servedBy"]>;
 
-/** Where the program listens, in the first directory of its node. */
+/** The server's socket, in the first directory of its node. */
 const socketName = "plugin.sock";
 
-/** Finds the programs on this host that serve plugins. */
+/** Locates the local programs that serve plugins. */
 export class PluginServers {
   readonly #parts: { readonly store: Store; readonly files: Files; readonly host: string };
 
@@ -18,7 +18,7 @@ export class PluginServers {
     this.#parts = parts;
   }
 
-  /** Returns the path of a plugin's socket. Only the owner of its directory can have made it. */
+  /** Returns the path of a plugin's socket. Fails if other users could have created the socket. */
   async socketOf({ ref, node }: Server): Promise<string> {
     const { files, host, store } = this.#parts;
     const service = formatServiceRef(ref);
@@ -44,7 +44,7 @@ export class PluginServers {
     return `${path}/${socketName}`;
   }
 
-  /** Refuses a plugin whose program could never be asked, or would wait for another one. */
+  /** Rejects a plugin whose server could never be called, or could deadlock with another served plugin. */
   async check(
     name: string,
     { ref, node }: Server,

@@ -1,4 +1,4 @@
-/** Files that types of a registered profile bring as artifacts or scripts. In a graph, their paths begin with the profile's digest. */
+/** Returns the prefix that a profile's artifacts and scripts have in a graph. */
 import type { Clout, Vertex } from "../../../clout/mod.ts";
 import type { PackageRef } from "../../../store/mod.ts";
 
@@ -6,7 +6,7 @@ export function profilePrefix({ namespace, name, digest }: PackageRef): string {
   return `${namespace}/profile/${encodeURIComponent(name)}@${digest}/`;
 }
 
-/** Returns the profile and the path in it; `undefined` for a file of another package. */
+/** Splits a prefixed path into its profile and its path in the profile. Returns `undefined` for other paths. */
 export function profileFile(
   file: string,
 ): { readonly ref: PackageRef; readonly path: string } | undefined {
@@ -16,7 +16,7 @@ export function profileFile(
   return { ref: { namespace, kind: "profile", name: decodeURIComponent(name), digest }, path };
 }
 
-/** Returns the profiles whose files a graph uses, each with the prefix of its files. */
+/** Returns the profiles whose files a graph uses, each with its path prefix. */
 export function profilesWithFilesIn(clout: Clout): { prefix: string; ref: PackageRef }[] {
   const found = new Map<string, PackageRef>();
   for (const vertex of clout.vertexes.values()) {

@@ -5,7 +5,6 @@ import { PackageCache } from "./package_cache.ts";
 import { profilePrefix } from "./profile_files.ts";
 import type { RegisteredProfile } from "./views.ts";
 
-/** Returns the TOSCA files of a profile as they are sent. */
 export function asRegistered({ package: name, files }: ProfileFiles): RegisteredProfile {
   const texts = [...files].filter(([path]) => /\.ya?ml$/.test(path));
   return {
@@ -14,10 +13,10 @@ export function asRegistered({ package: name, files }: ProfileFiles): Registered
   };
 }
 
-/** Digests of profiles that agents have brought, by name. */
+/** Digests of built-in profiles, by name. */
 export type BroughtProfiles = Readonly<Record<string, string>>;
 
-/** The profiles that templates of a namespace may import: its own, then those of `common`. */
+/** The profiles that a namespace's templates may import: the namespace's own, then those of `common`. */
 export class ProfileCatalog {
   readonly #store: Store;
   readonly #cache: PackageCache;
@@ -31,15 +30,15 @@ export class ProfileCatalog {
     return await this.#read(await this.#currents(namespace));
   }
 
-  /** Returns which of them agents have brought, as a graph keeps it. */
+  /** Returns the digests of the built-in profiles, which a graph records. */
   async brought(namespace: string): Promise<BroughtProfiles> {
     const found = (await this.#currents(namespace)).filter(({ by }) => by === "agent");
     return Object.fromEntries(found.map(({ name, digest }) => [name, digest]));
   }
 
   /**
-   * Returns the profiles with those that agents had brought when a graph was made; nothing where they are the same. A graph of
-   * which that is not known is of the first version.
+   * Returns the profiles with the built-in versions that a graph recorded, or `undefined` if those are still current. A
+   * graph without such a record used the first version.
    */
   async asThen(
     namespace: string,

@@ -1,18 +1,17 @@
 import { compareStrings } from "../../../base/mod.ts";
 import type { Manifest } from "../../../plugin/mod.ts";
 
-/** A plugin as a service uses it: its manifest and the digest that the service is pinned to. */
+/** A plugin's manifest, with the digest that a service is pinned to. */
 export interface PinnedPlugin {
   readonly manifest: Manifest;
   readonly digest: string;
 }
 
-/** Tells which plugin realises what. */
 export class Realisers {
   readonly #plugins: readonly PinnedPlugin[];
-  /** The digests that the service is pinned to, by plugin. */
+  /** The pinned digests, by plugin name. */
   readonly pins: Readonly<Record<string, string>>;
-  /** What was found for the types of a node: each look at a service asks for all of them. */
+  /** Cached, because every reconcile pass resolves every node. */
   readonly #forNodes = new WeakMap<readonly string[], PinnedPlugin | undefined>();
 
   constructor(plugins: Iterable<PinnedPlugin>) {
@@ -30,7 +29,7 @@ export class Realisers {
     return this.#plugins.find((each) => each.manifest.name === name);
   }
 
-  /** Returns the plugin of the nearest of a node's types, or nothing. */
+  /** Returns the plugin that implements the most derived of a node's types. */
   forNode(types: readonly string[]): PinnedPlugin | undefined {
     if (!this.#forNodes.has(types)) this.#forNodes.set(types, this.#findForNode(types));
     return this.#forNodes.get(types);
@@ -44,7 +43,7 @@ export class Realisers {
     return undefined;
   }
 
-  /** Returns the plugin of the nearest of a relationship's types on that side, or nothing: most edges need none. */
+  /** Returns the plugin that implements one side of a relationship. Most relationships have none. */
   forEdge(types: readonly string[], side: "source" | "target"): PinnedPlugin | undefined {
     for (const type of types) {
       const found = this.#plugins.find(({ manifest }) =>

@@ -4,15 +4,15 @@ import type { PackageRef, Store } from "../../../store/mod.ts";
 import { PackageCache } from "./package_cache.ts";
 import type { PackageFiles } from "./upload.ts";
 
-/** A registered template that may stand in for nodes of others. */
+/** A registered template that may substitute for nodes of other templates. */
 export interface SubstituteFiles {
-  /** In front of its files' names: `default/machine@sha256:…/`, which says where its artifacts are. */
+  /** The prefix of the template's artifact paths, such as `default/machine@sha256:…/`. */
   readonly prefix: string;
   readonly files: PackageFiles;
   readonly entry: string;
 }
 
-/** The registered templates that may stand in for nodes: those of the namespace, then those of `common`. */
+/** The registered templates that may substitute for nodes: the namespace's own, then those of `common`. */
 export class SubstituteCatalog {
   readonly #store: Store;
   readonly #cache: PackageCache;
@@ -22,7 +22,7 @@ export class SubstituteCatalog {
     this.#cache = new PackageCache(store);
   }
 
-  /** Returns the templates that a template may need: none are read where it substitutes nothing. */
+  /** Returns the candidate substitutes for a template. Reads nothing if the template requests no substitution. */
   async of(namespace: string, template: PackageFiles): Promise<SubstituteFiles[]> {
     if (!mentions(template, "substitute")) return [];
     const found = new Map<string, SubstituteFiles>();
@@ -44,7 +44,7 @@ export class SubstituteCatalog {
   }
 }
 
-/** Returns the packages whose templates stand in for nodes of a graph, each with the prefix of its files. */
+/** Returns the packages that substitute for nodes of a graph, each with its path prefix. */
 export function substitutesIn(clout: Clout): { prefix: string; ref: PackageRef }[] {
   const found = new Map<string, PackageRef>();
   for (const { substitution } of clout.vertexes.values()) {
@@ -58,7 +58,7 @@ function prefixOf({ namespace, name, digest }: PackageRef): string {
   return `${namespace}/${name}@${digest}/`;
 }
 
-/** Returns the package and the path in it that a file's name with such a prefix means; nothing for other files. */
+/** Splits a prefixed path into its template and its path in the template. Returns `undefined` for other paths. */
 export function substituteFile(
   file: string,
 ): { readonly ref: PackageRef; readonly path: string } | undefined {

@@ -20,7 +20,7 @@ import type { PackageFiles } from "./upload.ts";
 
 type Tosca = typeof import("../../../tosca/mod.ts");
 
-/** Returns TOSCA 2.0 as the language of services. The processor is loaded when it is first needed; files once read are kept. */
+/** Implements `Language` with TOSCA 2.0. The processor is loaded on first use, and parsed files are cached. */
 export function toscaLanguage(): Language {
   let loading: Promise<Tosca> | undefined;
   let tosca: Tosca | undefined;
@@ -90,7 +90,7 @@ export function toscaLanguage(): Language {
   };
 }
 
-/** Finds the file of an artifact in the template's package, in a profile, or in a template that may stand in for a node. */
+/** Finds an artifact's file in the template's package, a profile or a substituting template. */
 function findArtifact(
   packages: readonly Pick<ProfileFiles, "prefix" | "files">[],
   path: string,
@@ -124,7 +124,7 @@ function bytesOf(files: PackageFiles): Map<string, Uint8Array> {
   return new Map([...files].map(([path, { bytes }]) => [path, bytes]));
 }
 
-/** Returns what a call names as it is at this moment; nothing where it is not known yet. */
+/** Returns the current value that a graph function refers to, or `undefined` if the value is not known yet. */
 function read(call: GraphCall, place: EvaluationPlace): Value | undefined {
   const { path, name } = call;
   const found = place.clout.vertexes.get(path.vertex);
@@ -147,7 +147,7 @@ function read(call: GraphCall, place: EvaluationPlace): Value | undefined {
     (isProperty ? undefined : vertex?.attributes.get(name)) ?? vertex?.properties.get(name);
 }
 
-/** Of several that a relationship leads to, the first is meant. */
+/** Reads a relationship's value. If the relationship has several targets, uses the first. */
 function readRelationship(
   wanted: NonNullable<GraphCall["path"]["edge"]>,
   name: string,
@@ -180,7 +180,7 @@ function readRelationship(
     edge?.attributes.get(name) ?? edge?.properties.get(name);
 }
 
-/** Returns what a relationship over TLS says of its source's files, and of whom that is to find at the other end. */
+/** Reads a TLS relationship's attribute: a certificate path, or the expected server name. */
 function readTrusted(
   edge: Edge,
   name: string,
@@ -198,7 +198,7 @@ function readTrusted(
   return place.trustedPlace && pathFor(edge, name, place.trustedPlace(instance));
 }
 
-/** A substituted node has no instances: its attributes are what the nodes that stand in for it give out. */
+/** A substituted node has no instances, so its attributes are the outputs of the substituting nodes. */
 function readSubstituted({ path, name, function: what }: GraphCall, vertex: Vertex) {
   if (what === "get_artifact") return undefined;
   const { edge: wanted } = path;
@@ -217,8 +217,7 @@ function observed(place: EvaluationPlace, item: string, name: string): Value | u
 }
 
 /**
- * Returns which instance of a vertex is meant: the one that the value stands in, else the one that it is related to, over as
- * few relationships as can be, else the first.
+ * Returns the instance of a vertex that is nearest to the current instance (breadth-first), or else the first instance.
  */
 function instanceOf(vertex: string, place: EvaluationPlace): Instance | undefined {
   const { instance: start, wiring, instances } = place;

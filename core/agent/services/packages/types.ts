@@ -5,10 +5,9 @@ import type { TypeFilter } from "./views.ts";
 
 type Context = Pick<ServicesContext, "profiles" | "language">;
 
-/** It is included for templates that import it, and has names of other profiles: these are meant where only a name is given. */
+/** This profile shares type names with other profiles, which take precedence for a short name. */
 const simpleProfile = "org.oasis-open.simple:2.0";
 
-/** Returns the types that templates of a namespace may use. */
 export async function listTypes(
   { profiles, language }: Context,
   { namespace = defaultNamespace, kind }: TypeFilter,
@@ -17,7 +16,6 @@ export async function listTypes(
   return all.filter((each) => kind === undefined || each.kind === kind);
 }
 
-/** Returns the one type that a name means. */
 export async function showType(
   context: Context,
   name: string,

@@ -26,7 +26,7 @@ async function refused(name: string, filter: Parameters<typeof showType>[2] = {}
   return (error as ProblemError | undefined)?.problem;
 }
 
-Deno.test("listTypes() lists the types of all versions of a profile that are registered", async () => {
+Deno.test("listTypes() lists the types of all registered versions of a profile", async () => {
   const names = (await listTypes(context, { kind: "node" })).map((each) =>
     `${each.profile} ${each.name}`
   );
@@ -39,7 +39,7 @@ Deno.test("listTypes() lists the types of all versions of a profile that are reg
   ]);
 });
 
-Deno.test("showType() takes a node type first, and any other where there is none", async () => {
+Deno.test("showType() prefers a node type over other kinds of the same name", async () => {
   assert.equal((await showType(context, "Power", {})).kind, "node");
   assert.equal((await showType(context, "Power", {})).profile, "org.acme:1.0");
   assert.equal((await showType(context, "Power", { kind: "capability" })).kind, "capability");
@@ -48,7 +48,7 @@ Deno.test("showType() takes a node type first, and any other where there is none
   assert.equal((await showType(context, "org.acme:2.0::Lamp", {})).profile, "org.acme:2.0");
 });
 
-Deno.test("showType() says how to name a type of several profiles, and what is near to one that is not there", async () => {
+Deno.test("showType() suggests the full name for an ambiguous type, and a similar name for an unknown type", async () => {
   const several = await refused("Lamp");
   assert.equal(several?.code, "AGENT_NAME_AMBIGUOUS");
   assert.match(several?.fix ?? "", /type show org\.acme:1\.0::Lamp$/);

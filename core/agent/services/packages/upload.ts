@@ -2,16 +2,12 @@ import { fail } from "../../../base/mod.ts";
 import type { PackageFile, Store } from "../../../store/mod.ts";
 import type { Upload } from "./views.ts";
 
-/** Files of a package by their paths in it. */
 export type PackageFiles = ReadonlyMap<string, PackageFile>;
 
 const filesMax = 10_000;
 const bytesMax = 256 * 1024 * 1024;
 
-/**
- * Returns the files of an upload, or fails where they could not be a package. Nothing is written. Files that were sent ahead are
- * looked up.
- */
+/** Validates an upload and returns its files, including the files that were sent in advance. Writes nothing. */
 export async function readUpload(
   upload: Upload,
   packages: Pick<Store["packages"], "sentFile">,
@@ -41,8 +37,8 @@ export async function readUpload(
 }
 
 /**
- * Returns the file that a template starts with: the one named, else the only YAML file, else `service.yaml`,
- * `template.yaml` or `main.yaml` at the top.
+ * Returns the main template: `named`, or the only top-level YAML file, or `service.yaml`, `template.yaml` or
+ * `main.yaml`.
  */
 export function entryOf(files: PackageFiles, named?: string): string {
   if (named !== undefined) {

@@ -7,7 +7,7 @@ function upload(...paths: string[]) {
   return { files: Object.fromEntries(paths.map((path) => [path, file])) };
 }
 
-/** Nothing was sent ahead. */
+/** No files were sent in advance. */
 const packages = { sentFile: () => Promise.reject(new Error("none")) };
 
 async function codeOf(work: () => unknown): Promise<string> {
@@ -20,7 +20,7 @@ async function codeOf(work: () => unknown): Promise<string> {
   }
 }
 
-Deno.test("readUpload() refuses paths that lead out, bytes that are none, and nothing at all", async () => {
+Deno.test("readUpload() rejects paths outside the package, invalid base64 and empty uploads", async () => {
   for (const path of ["/etc/passwd", "../x", "a/../../x", "a//b", "a\\b", "", "."]) {
     assert.equal(
       await codeOf(() => readUpload(upload(path), packages)),
@@ -34,7 +34,7 @@ Deno.test("readUpload() refuses paths that lead out, bytes that are none, and no
   assert.deepEqual([...(await readUpload(upload("b", "a/c"), packages)).keys()], ["a/c", "b"]);
 });
 
-Deno.test("entryOf() finds the file that a template starts with, or says why it cannot", async () => {
+Deno.test("entryOf() finds the main template file, or explains why it cannot", async () => {
   const entry = async (named: string | undefined, ...paths: string[]) =>
     entryOf(await readUpload(upload(...paths), packages), named);
   assert.equal(await entry(undefined, "shop.yaml", "web.sh"), "shop.yaml");

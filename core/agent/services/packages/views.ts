@@ -1,5 +1,3 @@
-/** Schemas of templates, profiles, plugins and their types. */
-
 import { z } from "zod";
 import type { TypeDetail, TypeSummary, ValueDefinition } from "../../../tosca/mod.ts";
 import {

@@ -21,7 +21,7 @@ import type { HostServices, Invocation, PluginRef, PluginRequest } from "./invoc
 import type { ObservedFiles, ObservedProcesses } from "./observed_host.ts";
 import type { Permissions } from "./permissions.ts";
 
-/** Bounds on what one call may do. */
+/** Limits for one plugin call. */
 const hostCallsMax = 50_000;
 const stepsMax = 20_000;
 const readBytesMax = 1024 * 1024;
@@ -32,7 +32,7 @@ const seenMax = 10_000;
 const observeTimeoutMs = 10_000;
 const stepTimeoutMs = 30_000;
 
-/** Verbs whose answers change nothing: a step is refused. */
+/** These verbs must not append steps. */
 const readOnlyVerbs: readonly Verb[] = [
   "describe",
   "place",
@@ -43,9 +43,8 @@ const readOnlyVerbs: readonly Verb[] = [
   "checkDrift",
 ];
 
-/** What host functions are served with. */
 export interface HostFunctionPorts {
-  /** Returns the files that a path is reached by. */
+  /** Returns the file system that holds a path. */
   filesAt(path: string): ObservedFiles;
   readonly digests: FileDigests;
   readonly processes: ObservedProcesses;
@@ -54,12 +53,11 @@ export interface HostFunctionPorts {
   callPlugin(ref: PluginRef, request: PluginRequest): Promise<Response>;
 }
 
-/** The host functions of one call of one plugin. */
 export class HostFunctions {
   readonly #invocation: Invocation;
   readonly #permissions: Permissions;
   readonly #ports: HostFunctionPorts;
-  /** The step after which nothing may be observed; the first one of this call. */
+  /** The key of the first step that this call has appended. The plugin may not observe after that step. */
   #firstStep?: string;
   #calls = 0;
 
@@ -69,7 +67,7 @@ export class HostFunctions {
     this.#ports = ports;
   }
 
-  /** Serves one host function: JSON in, JSON out. Throws a `ProblemError`, which ends the guest's call. */
+  /** Runs one host function, with JSON input and output. A `ProblemError` aborts the plugin call. */
   async serve(name: HostFunctionName, input: Uint8Array): Promise<Uint8Array> {
     if (++this.#calls > hostCallsMax) {
       limit(`It called host functions more than ${hostCallsMax} times in one call`);
@@ -169,7 +167,7 @@ export class HostFunctions {
     return { exists: true, kind, mode, modifiedMs, sizeBytes, ...content };
   }
 
-  /** A small file is read each time, as whoever edits it may keep its age. */
+  /** Small files are always hashed again, because an edit may preserve the modification time. */
   async #digestOf(path: string, info: FileInfo): Promise<string> {
     const { digests } = this.#ports;
     if (info.sizeBytes >= largeBytesMin) return await digests.of(path, info);
@@ -218,7 +216,7 @@ export class HostFunctions {
     return response;
   }
 
-  /** Returns why a plugin gave up. A message that begins with the id of an item, `web-0: user must be a name`, refuses that item. */
+  /** Converts a plugin's panic to an error. A message that begins with an item id (`web-0: …`) rejects that item. */
   #reasonOf({ message, fix }: HostFunctionInputs["panic"]): ProblemError {
     const [id] = message.split(": ", 1);
     const isRefused = this.#invocation.request.items.some((item) => item.id === id);
@@ -262,7 +260,7 @@ export class HostFunctions {
     return await services.http?.(input) ?? misuse("http", "This host does not serve it");
   }
 
-  /** What is observed after a change would be seen as it was before: the steps run after the plugin has answered. */
+  /** Steps run only after the plugin has returned, so an observation after a step would miss the step's effect. */
   #checkMayObserve(what: string): void {
     if (this.#firstStep === undefined) return;
     fail("PLUGIN_OBSERVE_AFTER_CHANGE", {
@@ -298,7 +296,7 @@ function stepOf(header: StepHeader, effect: Effect): Step {
   return { ...step, ...(gate && { gate }), ...(sole && { sole }), ...(fix && { fix }) };
 }
 
-/** Returns the caller's own item with what it says is different; whose item it is cannot be different. */
+/** Applies the caller's overrides to one of the caller's items. The item's identity cannot be overridden. */
 function ownItem(given: Pick<Item, "id"> & Partial<Item>, items: readonly Item[]): Item {
   const own = items.find((item) => item.id === given.id);
   if (!own) misuse("call_plugin", `"${given.id}" is none of the items that it was asked about`);
@@ -330,7 +328,7 @@ function atItem(error: unknown, item: string): unknown {
   return new ItemProblemError(error.problem, item);
 }
 
-/** A problem that is known to be about one of the items. */
+/** A problem that concerns one specific item. */
 export class ItemProblemError extends ProblemError {
   constructor(problem: ProblemError["problem"], readonly item: string) {
     super(problem);

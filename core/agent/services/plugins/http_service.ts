@@ -3,10 +3,9 @@ import type { HttpClient } from "../../../ports/mod.ts";
 
 const timeoutDefaultMs = 5_000;
 
-/** What a guest can take in without passing its memory limit. */
 const bodyBytesMax = 1024 * 1024;
 
-/** Returns the host function `http` over a client. Whether a plugin may reach the place is checked before. */
+/** Implements the host function `http`. The caller checks the plugin's permission first. */
 export function httpService(
   client: HttpClient,
 ): (input: HostFunctionInputs["http"]) => Promise<HostFunctionOutputs["http"]> {

@@ -9,47 +9,46 @@ import type {
 } from "../../../plugin/mod.ts";
 import type { LoadedPlugin } from "./plugin_source.ts";
 
-/** Host functions that need more than files and processes; one that is absent is refused with a problem. */
+/** Optional services for host functions. A plugin call that needs a missing service fails. */
 export interface HostServices {
-  /** Returns the instances of one service of a namespace; with `*`, of all but the one that asks. */
+  /** Returns the instances of a service. With `*`, returns those of all services in the namespace except `but`. */
   lookup?(
     where: { readonly namespace: string; readonly service: string; readonly but: string },
   ): Promise<readonly SeenInstance[]>;
-  /** Returns where the items of a service keep files on the share. */
+  /** Returns a service's directory on shared storage. */
   kept?(ref: ServiceRef): string;
-  /** Returns the hosts of the cluster but one. */
+  /** Returns all hosts of the cluster except `but`. */
   peers?(but: string): Promise<readonly PeerHost[]>;
   http?(input: HostFunctionInputs["http"]): Promise<HostFunctionOutputs["http"]>;
-  /** Makes a call, and takes note of how it went. */
+  /** Runs a plugin call and records its metrics. */
   measure?<T>(plugin: string, call: () => Promise<T>): Promise<T>;
-  /** Tells the time by the clock that a file is dated by. */
+  /** Returns the current time on the clock that sets a file's timestamps. */
   fileNowMs?(path: string): Promise<number | undefined>;
 }
 
-/** One call on the way: what its host functions must know. */
+/** The context of one running plugin call. */
 export interface Invocation {
   readonly plugin: LoadedPlugin;
   readonly request: PluginRequest;
   readonly options: PluginCallOptions;
-  /** Names of the plugins that wait for this call, outermost first, itself last. */
+  /** The call stack of plugin names, from the outermost plugin to this plugin. */
   readonly chain: readonly string[];
-  /** Where the steps of the whole call go. */
+  /** Collects the steps of the outermost call and all nested calls. */
   readonly steps: Step[];
 }
 
-/** Which plugin to call. */
 export interface PluginRef {
   readonly name: string;
-  /** The package's digest that the service is pinned to; the newest where absent. */
+  /** The pinned package digest. Defaults to the newest package. */
   readonly digest?: string;
 }
 
 export type PluginRequest = Omit<Request, "contract">;
 
 export interface PluginCallOptions {
-  /** Digests to which the service is pinned, by plugin, for the plugins that this one calls. */
+  /** The service's pinned digests by plugin name, for nested calls. */
   readonly pinned?: Readonly<Record<string, string>>;
   readonly signal?: AbortSignal;
-  /** The instances of the items' own service, as they are planned. */
+  /** The planned instances of the items' service. */
   readonly seen?: () => readonly SeenInstance[];
 }

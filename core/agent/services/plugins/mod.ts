@@ -1,7 +1,6 @@
 /**
- * Calling plugins: permissions, host functions, steps, plugins that call plugins.
- *
- * It knows the contract and the ports; what code runs where is the business of a `PluginRuntime`.
+ * The plugin host. `PluginInvoker` calls plugins, serves their host functions, enforces their manifests and collects
+ * their steps. It depends only on ports; a `PluginRuntime` executes the plugin's code.
  *
  *     const invoker = new PluginInvoker(files, processes, runtime, logger, source);
  *     const { response, steps } = await invoker.call({ name: "tcp" }, request);

@@ -14,7 +14,7 @@ import {
 } from "../../../plugin/mod.ts";
 import type { ObservedFiles } from "./observed_host.ts";
 
-/** What a plugin may do in one call: its manifest, for this host and these items. Deny by default. */
+/** Enforces a plugin's manifest during one call. Anything that the manifest does not declare is denied. */
 export class Permissions {
   readonly #manifest: Manifest;
   readonly #filesAt: (path: string) => ObservedFiles;
@@ -47,7 +47,7 @@ export class Permissions {
     );
   }
 
-  /** Returns whether a command observes or changes; refuses one that the manifest does not declare. */
+  /** Returns whether a command observes or changes the host. Rejects an undeclared command. */
   classify(input: HostFunctionInputs["exec"]): "observe" | "change" {
     const kind = classifyCommand(input.argv, this.#manifest.commands);
     if (kind !== "observe" && kind !== "change") {
@@ -62,7 +62,7 @@ export class Permissions {
     return kind;
   }
 
-  /** Refuses a command answered to `interact` or `logs` that the manifest does not declare. */
+  /** Rejects an undeclared command in the response to `interact` or `logs`. */
   checkAttach(argv: readonly string[]): void {
     if (isCommandAllowed(argv, this.#manifest.commands, "attach")) return;
     deny(`Its manifest declares no command to attach to that ${quoteArgv(argv)} matches`, {
@@ -70,7 +70,7 @@ export class Permissions {
     });
   }
 
-  /** Returns what is at a path. Refuses one that may not be read, or that leads elsewhere by a symbolic link. */
+  /** Returns a path's metadata. Rejects an undeclared path, and a path through a symbolic link. */
   async checkRead(path: string): Promise<FileInfo | undefined> {
     const match = this.#reads.match(path) ?? deny(`Its manifest does not let it read "${path}"`, {
       fix: "Declare the path under reads in its manifest",
@@ -79,7 +79,6 @@ export class Permissions {
     return await this.#checkLinks(match, match.rest.length);
   }
 
-  /** Refuses an effect that the manifest does not allow. A command's own check is `classify`. */
   async checkEffect(effect: Effect): Promise<void> {
     if ("write" in effect) {
       await this.#checkWrite(effect.write.path);
@@ -101,7 +100,6 @@ export class Permissions {
     }
   }
 
-  /** Refuses a call to a plugin that the manifest does not name. */
   checkCall(plugin: string): void {
     if (this.#manifest.calls.includes(plugin)) return;
     deny(`Its manifest does not let it call plugin "${plugin}"`, {
@@ -109,7 +107,7 @@ export class Permissions {
     });
   }
 
-  /** Refuses a lookup beyond what the manifest lets it see; else returns whose instances are asked for. */
+  /** Returns the services that a lookup covers. Rejects a lookup that the manifest does not allow. */
   checkLookup(query: LookupQuery, service: string): LookupScope {
     const scope = lookupScope(query, { service, sees: this.#manifest.sees });
     if (typeof scope !== "string") return scope;
@@ -118,7 +116,6 @@ export class Permissions {
     });
   }
 
-  /** Refuses a URL whose host and port the manifest does not name. */
   checkReach(url: string): void {
     const target = URL.parse(url) ?? deny(`"${url}" is not a URL`);
     const port = target.port || (target.protocol === "https:" ? "443" : "80");
@@ -137,11 +134,11 @@ export class Permissions {
     const match = this.#writes.match(path) ?? deny(`Its manifest does not let it write "${path}"`, {
       fix: "Declare the path under writes in its manifest",
     });
-    // The last name is replaced or removed itself; only what leads to it could lead elsewhere.
+    // The last path component is replaced or removed, not followed, so only its parents can be unsafe links.
     await this.#checkLinks(match, match.rest.length - 1);
   }
 
-  /** Returns what is at the last of these names; nothing where it, or what leads to it, is not there. */
+  /** Rejects symbolic links in the first `depth` components. Returns the last component's metadata, if it exists. */
   async #checkLinks({ fixed, rest }: PathMatch, depth: number): Promise<FileInfo | undefined> {
     let path = fixed === "/" ? "" : fixed;
     let info: FileInfo | undefined;
@@ -167,7 +164,7 @@ export class Permissions {
   }
 }
 
-/** Throws what is completed, with plugin and item, by whoever called. */
+/** `PluginInvoker` adds the plugin and item to the problem. */
 function deny(why: string, parts: Partial<ProblemParts> = {}): never {
   fail("PLUGIN_PERMISSION", { what: "", why, ...parts });
 }

@@ -31,30 +31,26 @@ import type { ObservedFiles, ObservedProcesses } from "./observed_host.ts";
 import { Permissions } from "./permissions.ts";
 import type { PluginSource } from "./plugin_source.ts";
 
-/** How large an answer may be. */
 const outputBytesMax = 16 * 1024 * 1024;
 
-/** How many plugins may wait for one another. */
 const depthMax = 4;
 
-/** What cannot be done where a plugin refuses an item. */
+/** The message for each verb when a plugin rejects an item. */
 const refusals: Partial<Record<Verb, (item: string) => string>> = {
   place: (item) => `Cannot make instance ${item} from its template`,
   reconcile: (item) => `Cannot make instance ${item} from its template`,
   interact: (item) => `Cannot run a command in ${item}`,
 };
 
-/** What a plugin answered, and the steps that it and the plugins it called appended, in their order. */
+/** A plugin's response, with the steps that the plugin and its nested calls appended, in order. */
 export interface PluginAnswer {
   readonly response: Response;
   readonly steps: readonly Step[];
 }
 
 /**
- * Calls plugins: serves their host functions through the ports, holds them to their manifests, collects their steps.
- *
- * Nothing on the host changes by a call: what a plugin wants changed is in the returned steps, the same for plan and
- * apply. Whatever goes wrong is a `ProblemError` that names plugin and item; no step of such a call is returned.
+ * Calls plugins. A call never changes the host: it returns steps, which are the same for planning and applying. A
+ * failed call returns no steps, and throws a `ProblemError` that names the plugin and the item.
  */
 export class PluginInvoker {
   readonly #filesAt: (path: string) => ObservedFiles;
@@ -142,12 +138,12 @@ export class PluginInvoker {
     return response;
   }
 
-  /** Returns what a plugin is told: no more than its version of the contract has. */
+  /** Returns the request with only the fields of the plugin's contract version. */
   async #toldTo(request: PluginRequest, { contract, calls }: Manifest): Promise<Request> {
     const { host, items: [item] } = request;
     if (contract === 1) {
       const { quadlets: _, ...paths } = host.paths;
-      // Who has another plugin run scripts has to know whether there are any.
+      // A plugin that delegates to the script plugin must know whether an item has scripts.
       const items = calls.includes("script") ? request.items : request.items.map(itemOfFirst);
       return { contract, ...request, items, host: { ...host, paths }, ...optionsOfFirst(request) };
     }
@@ -158,21 +154,21 @@ export class PluginInvoker {
   }
 }
 
-/** Returns an item as far as the first version of the contract has it. */
+/** Removes the item fields that contract 1 lacks. */
 function itemOfFirst(item: Item): Item {
   if (item.operations === undefined && item.isMoved === undefined) return item;
   const { operations: _, isMoved: __, ...known } = item;
   return known;
 }
 
-/** Returns a request's options as far as the first version of the contract has them. */
+/** Removes the options that contract 1 lacks. */
 function optionsOfFirst({ options }: PluginRequest): Pick<PluginRequest, "options"> {
   if (options?.terminal === undefined) return {};
   const { terminal: _, ...known } = options;
   return { options: known };
 }
 
-/** Says how the lines of a command are to be read that a plugin hands on: it need not know what the other one has answered. */
+/** If a plugin forwards a command from a nested call, copies the command's `lines` format from the nested response. */
 function sayHowToRead(response: Response, called: readonly Response[]): Response {
   const known = called.flatMap(({ items }) => items)
     .flatMap(({ command }) => command?.lines ? [command] : []);
@@ -227,7 +223,7 @@ function decodeResponse(output: Uint8Array, request: Request): Response {
   }
 }
 
-/** Returns the error with plugin, verb and items said: whoever found it knew only the cause. */
+/** Adds the plugin, verb and items to an error, because the code that threw the error knew only the cause. */
 function located(error: unknown, { plugin, request }: Invocation): unknown {
   if (!(error instanceof ProblemError)) return error;
   const { problem } = error;

@@ -80,7 +80,7 @@ async function refused(call: Promise<unknown>, code: ProblemCode, why: RegExp): 
   });
 }
 
-Deno.test("call() tells of a terminal from version 2 of the contract on", async () => {
+Deno.test("call() passes the terminal option only from contract 2 on", async () => {
   for (const contract of [1, 2] as const) {
     let told: JsonObject | undefined;
     const outer: PluginModel = ({ items, options }) => {
@@ -127,7 +127,7 @@ Deno.test("call() returns the steps of all plugins in the order in which they we
   });
 });
 
-Deno.test("call() gives a called plugin the caller's own item, whatever the caller says it is", async () => {
+Deno.test("call() does not let a plugin change an item's identity in a nested call", async () => {
   let seen: Item | undefined;
   const { invoker, resolved } = world({
     outer: async ({ items }, host) => {
@@ -153,7 +153,7 @@ Deno.test("call() gives a called plugin the caller's own item, whatever the call
   assert.deepEqual(resolved, [["outer", "sha256:0"], ["inner", "sha256:1"]]);
 });
 
-Deno.test("call() bounds how much and how often a plugin may say something", async () => {
+Deno.test("call() limits the length and number of a plugin's log messages", async () => {
   const { invoker, logger } = world({
     outer: async ({ items }, host) => {
       for (let count = 0; count < 60_000; count++) {
@@ -167,7 +167,7 @@ Deno.test("call() bounds how much and how often a plugin may say something", asy
   assert.equal(logger.lines.at(-1)!.message.length, 4096);
 });
 
-Deno.test("call() checks the form of every host function's input", async () => {
+Deno.test("call() validates the input of every host function", async () => {
   const inputs: [string, JsonObject, RegExp][] = [
     ["exec", { argv: [] }, /argv: must begin with a command/],
     ["exec", { argv: "true" }, /argv: must be a list, found the text "true"/],
@@ -190,7 +190,7 @@ Deno.test("call() checks the form of every host function's input", async () => {
   }
 });
 
-Deno.test("call() lets a plugin reach what its manifest names, by HTTP", async () => {
+Deno.test("call() allows HTTP requests only to the hosts that the manifest declares", async () => {
   const asked: string[] = [];
   const services: HostServices = {
     http: ({ url }) => {
@@ -218,7 +218,7 @@ Deno.test("call() lets a plugin reach what its manifest names, by HTTP", async (
   assert.equal(asked.length, 2);
 });
 
-Deno.test("call() lets no variable into a command's environment that is not declared", async () => {
+Deno.test("call() rejects undeclared environment variables in a command", async () => {
   const run = (env: Record<string, string>) =>
     world(
       {
@@ -233,7 +233,7 @@ Deno.test("call() lets no variable into a command's environment that is not decl
   await refused(run({ LD_PRELOAD: "/x.so" }), "PLUGIN_PERMISSION", /set "LD_PRELOAD"/);
 });
 
-Deno.test("call() looks up a file once to read it, and a missing one too", async () => {
+Deno.test("read_file calls stat only once, for both existing and missing files", async () => {
   const path = `${home}/khutulun.shop.web-0`;
   const machine = new FakeMachine({ clock: new VirtualClock() });
   machine.disk.makeDirectory(path, 0o755, true);
@@ -261,7 +261,7 @@ Deno.test("call() looks up a file once to read it, and a missing one too", async
   assert.deepEqual(looks, [path, `${path}/a`, path, `${path}/b`]);
 });
 
-Deno.test("call() tells a plugin what its version of the contract has, and no more", async () => {
+Deno.test("call() sends a plugin only the fields of its contract version", async () => {
   const told = async (contract: 1 | 2) => {
     let heard: unknown;
     const peers = [{ id: "h2", address: "10.0.0.2" }];
@@ -286,7 +286,7 @@ Deno.test("call() tells a plugin what its version of the contract has, and no mo
   assert.deepEqual(await told(2), { contract: 2, ...asked, host });
 });
 
-Deno.test("read_file reaches a large file on the share by the files of the share", async () => {
+Deno.test("read_file hashes a large file on shared storage through the shared file system", async () => {
   const clock = new VirtualClock();
   const [own, shared] = [0, 1].map(() => new MemoryDisk(() => clock.nowMs()));
   shared.makeDirectory("/state/kept/x", 0o755, true);

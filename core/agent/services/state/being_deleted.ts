@@ -1,10 +1,7 @@
 import type { Store } from "../../../store/mod.ts";
 import type { ServiceState } from "./service_state.ts";
 
-/**
- * Whether hosts take a service away: its graph is that of a deletion. No host acts on a wish that was written without a graph, be it to
- * delete the service or to have it again.
- */
+/** Whether a service's graph was written for a deletion. A request has no effect until its graph is written. */
 export async function isBeingDeleted(
   store: Pick<Store, "asked">,
   { ref, asked, graph }: Pick<ServiceState, "ref" | "asked" | "graph">,

@@ -1,10 +1,8 @@
 import type { ServiceState } from "./service_state.ts";
 
 /**
- * Returns the hosts that may have something to do for a service as it is: those of its instances, of what is still to go and of what
- * moves to them, and those that tell of anything that they have of it.
- *
- * Nothing where that may be any host: whoever comes first completes a deletion, and of what has no graph nobody can tell.
+ * Returns the hosts that may have work for a service: hosts with instances, move targets, and hosts that report
+ * leftovers. Returns `undefined` if any host may have work, because the service has no graph or is being deleted.
  */
 export function concernedHosts(
   { asked, graph, instances, observed }: Pick<

@@ -24,18 +24,18 @@ function state(
   } as unknown as State;
 }
 
-Deno.test("concernedHosts() are those of instances, also of what is still to go", () => {
+Deno.test("concernedHosts() includes the hosts of instances, even of instances that are being removed", () => {
   assert.deepEqual(concernedHosts(state()), ["a"]);
   const old = { ...web, host: "b", want: "absent" };
   assert.deepEqual(concernedHosts(state({ instances: [web, old] })), ["a", "b"]);
 });
 
-Deno.test("concernedHosts() are those that data is to move to", () => {
+Deno.test("concernedHosts() includes the target hosts of data moves", () => {
   const moving = { ...web, moves: { id: "7f3c", to: "c" } };
   assert.deepEqual(concernedHosts(state({ instances: [moving] })), ["a", "c"]);
 });
 
-Deno.test("concernedHosts() are those that tell of something that they have", () => {
+Deno.test("concernedHosts() includes hosts that report items, removals or data", () => {
   const observed = {
     b: { items: [{ id: "web-0" }] },
     c: { removed: [{ id: "web-0", epoch: 1 }] },
@@ -45,7 +45,7 @@ Deno.test("concernedHosts() are those that tell of something that they have", ()
   assert.deepEqual(concernedHosts(state({ observed })), ["a", "b", "c", "d"]);
 });
 
-Deno.test("concernedHosts() may be any where a deletion is to be completed, or the graph is missing", () => {
+Deno.test("concernedHosts() is undefined during a deletion, or if the graph is missing", () => {
   const gone = { ...web, want: "absent" };
   assert.equal(concernedHosts(state({ instances: [gone] })), undefined);
   assert.equal(concernedHosts(state({ instances: [] })), undefined);

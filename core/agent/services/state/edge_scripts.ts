@@ -3,7 +3,7 @@ import type { Edge } from "../../../clout/mod.ts";
 import { operationSide } from "../../../plan/mod.ts";
 import type { Link, Wiring } from "./wiring.ts";
 
-/** Whether a relationship has scripts that are run at one of its ends. */
+/** Whether a relationship has scripts that run on the given side. */
 export function hasScripts({ interfaces }: Pick<Edge, "interfaces">, side: "source" | "target") {
   return [...interfaces.values()].some((each) =>
     [...each.operations].some(([operation, { implementation }]) =>
@@ -12,19 +12,18 @@ export function hasScripts({ interfaces }: Pick<Edge, "interfaces">, side: "sour
   );
 }
 
-/** Returns the id of the item that stands for these scripts. What a plugin does for the relationship's type is another item. */
+/** Returns the id of a relationship's script item, which is separate from the item for the relationship's plugin. */
 export function scriptsItemId(link: string, side: "source" | "target"): string {
   return `${link}.scripts.${side}`;
 }
 
 const scriptsItem = /^(.*)\.scripts\.(source|target)$/;
 
-/** Whether an item stands for the scripts of a relationship at one of its ends. */
 export function isOfScripts(item: string): boolean {
   return scriptsItem.test(item);
 }
 
-/** Returns the host that is to run the scripts that an item stands for; nothing where no relationship has them. */
+/** Returns the host that should run a script item, or `undefined` if the relationship no longer has the scripts. */
 export function hostOfScripts(item: string, { byId }: Pick<Wiring, "byId">): string | undefined {
   const [, id, found] = scriptsItem.exec(item) ?? [];
   const side = found as "source" | "target";
@@ -34,12 +33,11 @@ export function hostOfScripts(item: string, { byId }: Pick<Wiring, "byId">): str
   return isWanted ? link[side].host : undefined;
 }
 
-/** Whether a relationship has the scripts that an item stands for, on whichever host. */
 export function isWantedAnywhere(item: string, wiring: Pick<Wiring, "byId">): boolean {
   return hostOfScripts(item, wiring) !== undefined;
 }
 
-/** Returns what the scripts of a relationship are told without being given it. */
+/** Returns the implicit inputs of a relationship's scripts. */
 export function endsAsInputs(
   { source, target }: Pick<Link, "source" | "target">,
   addresses: ReadonlyMap<string, string>,

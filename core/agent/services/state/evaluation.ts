@@ -6,29 +6,29 @@ import type { TrustedPlace } from "./trusted_ends.ts";
 import type { Evaluation } from "./values.ts";
 import type { Wiring } from "./wiring.ts";
 
-/** Evaluates a value as it stands in an instance's node, or in one of its relationships. */
+/** Evaluates a value of a node or relationship in the context of an instance. */
 export type Evaluate = (value: Value, place: EvaluationPlace) => Evaluation;
 
-/** Where a value stands, and what can be seen from there. */
+/** The context in which a value is evaluated. */
 export interface EvaluationPlace {
   readonly clout: Clout;
   readonly wiring: Wiring;
   readonly instances: readonly Instance[];
-  /** The instance whose node or relationship it stands in; nothing for what belongs to the service as a whole. */
+  /** The instance that the value belongs to; absent for values of the whole service. */
   readonly instance?: Instance;
-  /** What is known of an instance or of a relationship, by its item's id. */
+  /** The known attributes of instances and relationships, by item id. */
   readonly attributes: ReadonlyMap<string, JsonObject>;
-  /** The copies of other services' nodes, by the vertexes that stand for these. */
+  /** The replicas of nodes in other services, by placeholder vertex. */
   readonly elsewhere?: ReadonlyMap<string, ExternalReplicas>;
-  /** Where an artifact of an instance's node is on its host. */
+  /** Returns the path of an artifact on an instance's host. */
   readonly artifactPath: (instance: Instance, name: string) => string | undefined;
-  /** Where an instance has the files of its trusted connections; nothing for who asks from outside of the service's hosts. */
+  /** Returns an instance's certificate directory. Absent if the caller is not on one of the service's hosts. */
   readonly trustedPlace?: (instance: Instance) => TrustedPlace;
-  /** Returns the name that certificates of a node have; of another service, where that is named. */
+  /** Returns the DNS name in a node's certificates. `service` defaults to the current service. */
   readonly certifiedName?: (node: string, service?: string) => string;
 }
 
-/** Returns the id of an edge's item: that of the link, with the side where it is the target's. */
+/** Returns the item id for one side of a relationship. */
 export function edgeItemId(link: string, side: "source" | "target"): string {
   return side === "source" ? link : `${link}.target`;
 }

@@ -3,7 +3,7 @@ import { observedHere, phaseOf, type ServiceState } from "./service_state.ts";
 import type { FailureParts } from "./views.ts";
 import { whyNotReady } from "./why_not_ready.ts";
 
-/** Returns in parts why an instance has failed, or is not all as it should be; nothing of any other. */
+/** Returns the reason, exit code, log and fix of a failed or degraded instance. */
 export function failurePartsOf(state: ServiceState, instance: Instance): FailureParts {
   const phase = phaseOf(state, instance);
   if (phase !== "failed" && phase !== "degraded") return {};

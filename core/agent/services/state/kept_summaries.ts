@@ -5,29 +5,28 @@ import type { MetricsPort } from "./metrics_ports.ts";
 import type { Standing } from "./standing.ts";
 import type { ServiceView } from "./views.ts";
 
-/** The summary of a service, and what it was made of. */
+/** A cached service summary, with the data that is needed to invalidate it. */
 export interface KnownSummary {
   readonly stamp: string;
-  /** The hosts of its instances that were away. */
+  /** The service's hosts that were down. */
   readonly away: string;
-  /** The hosts that may have had something to do for it; nothing where that may be any: see `concernedHosts`. */
+  /** The result of `concernedHosts`. */
   readonly concerned?: readonly string[];
   readonly summary: ServiceSummary;
 }
 
-/** To be raised when summaries get other facts: two builds may have the same version. */
+/** Increment this when the summary format changes, because two builds may have the same version. */
 const form = 3;
 
 /**
- * Summaries of services on the host's own disk, so that after a restart of the agent only what has changed since is read. All of it may be
- * lost: what is missing, damaged, or of another version or cluster counts as nothing.
+ * Persists service summaries on the local disk, so that a restarted agent reads only the changed services. A file that
+ * is missing, damaged, or from another version or cluster is treated as empty.
  */
 export class KeptSummaries {
   readonly #files: Files;
   readonly #path: string;
   readonly #kind: string;
 
-  /** `version` is the product's: another one may make other summaries of the same documents. */
   constructor(
     files: Files,
     { own, version, cluster }: {
@@ -41,7 +40,6 @@ export class KeptSummaries {
     this.#kind = `${form} ${version} ${cluster}`;
   }
 
-  /** Returns the summaries by service. */
   async read(): Promise<Map<string, KnownSummary>> {
     try {
       const text = await this.#files.readText(this.#path);
@@ -57,11 +55,11 @@ export class KeptSummaries {
     const text = JSON.stringify([...summaries]);
     const temporary = `${this.#path}.tmp`;
     try {
-      await this.#files.remove(temporary).catch(() => {}); // an agent that was killed may have left it
+      await this.#files.remove(temporary).catch(() => {}); // A killed agent may have left this file.
       await this.#files.append(temporary, `${this.#head(text)}\n${text}`, { mode: 0o600 });
       await this.#files.rename(temporary, this.#path);
     } catch {
-      // The summaries can be read again. On a full disk, their space is needed for other files.
+      // The cache is optional, and a full disk needs the space for other files.
       await this.#files.remove(temporary).catch(() => {});
     }
   }
@@ -71,12 +69,11 @@ export class KeptSummaries {
   }
 }
 
-/** The facts about a service that lists and sums over all services need. */
+/** The facts about a service that service lists and cluster totals need. */
 export interface ServiceSummary {
   readonly view: ServiceView;
   readonly hosts: readonly ServiceHostUsage[];
   readonly standing: Standing;
-  /** Absent where it has none. */
   readonly metrics?: readonly MetricsPort[];
   readonly certificates?: readonly NamedCertificate[];
 }

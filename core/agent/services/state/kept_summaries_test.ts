@@ -32,7 +32,7 @@ Deno.test("read() returns the summaries that were written last", async () => {
   assert.equal((await new KeptSummaries(files, place).read()).size, 0);
 });
 
-Deno.test("read() knows nothing of summaries that are damaged, or of another version or cluster", async () => {
+Deno.test("read() ignores a cache that is damaged, or from another version or cluster", async () => {
   const files = await written();
   assert.equal((await new KeptSummaries(files, { ...place, version: "2" }).read()).size, 0);
   assert.equal((await new KeptSummaries(files, { ...place, cluster: "d" }).read()).size, 0);

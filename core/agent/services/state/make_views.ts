@@ -19,7 +19,6 @@ import { stateOf } from "./state_of.ts";
 import type { EachHostView, InstanceView, ServiceView } from "./views.ts";
 import { whyNotReady, whyServiceWaits } from "./why_not_ready.ts";
 
-/** Returns a service as one row. */
 export function viewService(state: ServiceState): ServiceView {
   const { done } = settlementOf(state);
   const asked = state.asked?.spec;
@@ -49,7 +48,7 @@ export function viewService(state: ServiceState): ServiceView {
   };
 }
 
-/** Returns the nodes of a service that have one instance on each host, in the order of its policies. */
+/** Returns the replica counts of the nodes that run on each host, in policy order. */
 export function viewEachHost(state: ServiceState): EachHostView[] {
   const { graph, instances } = state;
   if (graph === undefined) return [];
@@ -63,7 +62,7 @@ export function viewEachHost(state: ServiceState): EachHostView[] {
   });
 }
 
-/** Returns how a service is as a whole: `stopped` where somebody has stopped all that it runs. */
+/** Returns a service's phase, or `stopped` if all of its programs were stopped. */
 export function serviceStatus(state: ServiceState): string {
   const { phase } = settlementOf(state);
   const programs = state.instances.filter(({ want, vertex }) =>
@@ -73,7 +72,7 @@ export function serviceStatus(state: ServiceState): string {
   return phase === "ready" && isStopped ? "stopped" : phase;
 }
 
-/** Returns the instances of a service as rows, in id order; those that are gone are left out. */
+/** Returns the views of a service's instances in id order, without removed instances. */
 export function viewInstances(
   state: ServiceState,
   owned: (host: string, item: string) => readonly string[],
@@ -88,7 +87,7 @@ function viewInstance(
   instance: Instance,
   owned: readonly string[],
 ): InstanceView {
-  // Of what is to go, its own host knows: another one may run it by the same id.
+  // For an instance that is being removed, use its own host's status: another host may run the same id.
   const seen = instance.want === "absent"
     ? observedHere(state, instance)
     : observedItem(state, instance.id);
@@ -118,20 +117,19 @@ function viewInstance(
   };
 }
 
-/** Says who has stopped an instance. */
 export function whyStopped(stopped: Stopped): string {
   return stopped.hold === undefined
     ? `it was stopped${formatRequester(stopped)}`
     : `its data is exported${formatRequester(stopped)}; then it starts again`;
 }
 
-/** What is to go is not shown as ready, though its host has not removed it yet. */
+/** An instance that is being removed is shown as `removing`, even if it is still ready. */
 function shownPhase(state: ServiceState, instance: Instance): string {
   const phase = phaseOf(state, instance);
   return instance.want === "absent" && phase !== "failed" ? "removing" : phase;
 }
 
-/** `org.khutulun:1.0::Process` is `Process` for people. */
+/** Shortens `org.khutulun:1.0::Process` to `Process`. */
 export function shortType(type: string | undefined): string {
   return type?.split("::").at(-1) ?? "";
 }

@@ -6,19 +6,19 @@ import { placeOf, wire } from "./wiring.ts";
 const portType = "org.khutulun:1.0::Port";
 const reservesType = "org.khutulun:1.0::Reserves";
 
-/** A port on which a program tells metrics. */
+/** A port on which a program exposes metrics. */
 export interface MetricsPort {
-  /** The instance whose program listens there, and its node. */
+  /** The instance that listens on the port. */
   readonly instance: string;
   readonly node: string;
   readonly host: string;
-  /** The port's own node. */
+  /** The name of the Port node. */
   readonly name: string;
   readonly number: string;
   readonly path: string;
 }
 
-/** Returns the ports of a service whose nodes say that there are metrics: of those alone that are to run. */
+/** Returns the ports that have the `metrics` property and belong to an instance that should run. */
 export function metricsPorts(
   { graph, instances }: Pick<ServiceState, "graph" | "instances">,
 ): MetricsPort[] {

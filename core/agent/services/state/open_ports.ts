@@ -8,32 +8,30 @@ import { type Link, placeOf, type Wiring } from "./wiring.ts";
 const portType = "org.khutulun:1.0::Port";
 const reservesType = "org.khutulun:1.0::Reserves";
 
-/** A service as it is placed. */
 interface Placed {
   readonly clout: Clout;
   readonly wiring: Wiring;
 }
 
-/** A program of another service that connects to a node of this one. */
+/** A program of another service that connects to a node of this service. */
 export interface CallerElsewhere {
   readonly host: string;
   readonly node: string;
   readonly edge: Edge;
-  /** It is to stop there, and still may run. */
+  /** The program is being stopped, but may still be running. */
   readonly isLeaving: boolean;
 }
 
-/** The hosts that a port is open to, by id. */
 export interface Callers {
   readonly hosts: readonly string[];
-  /** Those of them on which nothing is to connect to it any more, but may still do so. */
+  /** The hosts in `hosts` whose clients are being removed, but may still connect. */
   readonly leaving: readonly string[];
 }
 
-/** Words of `open_to` that let in all hosts of the cluster, whether or not anything there connects. */
+/** Values of `open_to` that admit every host of the cluster. */
 const wider = ["all", "cluster"];
 
-/** Whether a port is open to hosts because their programs connect to its user: `open_to` has the word `connections`. */
+/** Whether a port is open only to the hosts of its clients (`open_to: connections`). */
 export function isOpenToConnections(vertex: Vertex | undefined): boolean {
   const openTo = vertex?.properties.get("open_to");
   return vertex !== undefined && hasType(vertex, portType) && Array.isArray(openTo) &&
@@ -53,7 +51,7 @@ export function portOpenedBy(
   return isOpenToConnections(meant && clout.vertexes.get(meant.vertex)) ? meant : undefined;
 }
 
-/** Returns the copies of a node that a relationship of another service leads to. */
+/** Returns the replicas of a node that another service's relationship targets. */
 export function copiesLedTo(
   { clout, instances }: { readonly clout: Clout; readonly instances: readonly Instance[] },
   node: string,
@@ -66,9 +64,8 @@ export function copiesLedTo(
 }
 
 /**
- * Returns the hosts whose programs connect to the user of a port; nothing where others decide who may connect.
- *
- * A host that the port was open to stays one of them until it has made the newest change: what runs there may use the port until then.
+ * Returns the ids of the hosts whose programs connect to a port, or `undefined` unless the port is open to connections.
+ * A host keeps access until it has applied the newest change, because its programs may use the port until then.
  */
 export function callersOf(
   service: Placed & {
@@ -103,7 +100,7 @@ export function callersOf(
   return { hosts: [...connected, ...leaving].sort(), leaving: [...leaving] };
 }
 
-/** Whether a host may still have something of a service as an older generation wanted it. */
+/** Whether a host may still run instances of an older generation of the service. */
 export function isChanging(
   state: ServiceState,
   host: string,
@@ -118,7 +115,7 @@ export function isChanging(
     here.some((each) => each.want === "absent" && !isRemoved(state, each));
 }
 
-/** Returns why a host cannot reach a port yet that is open to connections; nothing where it can. */
+/** Returns the reason why a port is not yet open to a host, or `undefined` if the port is open. */
 export function whyClosed(
   state: ServiceState,
   port: Instance,
@@ -133,7 +130,7 @@ export function whyClosed(
   return `host "${port.host}" has not opened port ${number} for ${address} yet${because}`;
 }
 
-/** Returns why the source of a relationship cannot reach the port that it leads to. */
+/** Returns the reason why a relationship's source cannot reach the target's port. */
 export function whyUnreached(state: ServiceState, wiring: Wiring, link: Link): string | undefined {
   const { graph } = state;
   if (graph === undefined || link.source.want !== "running") return undefined;

@@ -1,8 +1,6 @@
 /**
- * Finds the instances that still run with an earlier value of a secret.
- *
- * `secret set` records the process of each instance that reads the secret. An instance is outdated until its process is replaced, by
- * a restart or otherwise. No clocks are compared.
+ * Finds the instances that still run with an earlier value of a secret. `secret set` records the process of each
+ * instance that reads the secret, and an instance is outdated until that process is replaced. No clocks are compared.
  */
 import { formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
 import type { Instance } from "../../../plan/mod.ts";
@@ -13,13 +11,13 @@ import { valueToJson } from "./values.ts";
 
 type Readers = NonNullable<SecretSpec["readers"]>;
 
-/** Instances of one service that have an earlier value of a secret. */
+/** Instances of one service that run with an earlier value of a secret. */
 export interface OutdatedInstances {
   readonly service: string;
   readonly instances: readonly string[];
 }
 
-/** Returns the processes that read a secret now. */
+/** Returns the running processes that read a secret. */
 export async function runningReaders(secret: SecretRef, store: Store): Promise<Readers> {
   const states = await readServiceStates(store, await usersOfSecret(secret, store));
   return Object.fromEntries(
@@ -40,7 +38,7 @@ export async function outdatedInstances(
   })).filter(({ instances }) => instances.length > 0);
 }
 
-/** Explains which instances of a service, or whether one instance, has an earlier value of a secret. */
+/** Returns the `why` lines for instances that run with an earlier value of a secret. `only` selects one instance. */
 export async function explainOutdatedSecrets(
   state: ServiceState,
   store: Pick<Store, "secret">,
@@ -73,7 +71,7 @@ function outdatedIn(state: ServiceState, secret: string, readers: Readers): stri
     .map((each) => each.split(" ")[0]);
 }
 
-/** Returns `INSTANCE HOST REVISION PID` for each running process that reads a secret. A job reads it at each run. */
+/** Returns `INSTANCE HOST REVISION PID` for each running process that reads a secret. Jobs read secrets on each run. */
 function processesOf(state: ServiceState, secret: string): string[] {
   return state.instances.flatMap((instance) => {
     const observed = instance.want === "running" ? observedHere(state, instance) : undefined;

@@ -1,9 +1,9 @@
 import type { JsonObject } from "../../../base/mod.ts";
 
-/** No unit changes when the result of podman's own health check does, so the agent polls. This is podman's default interval. */
+/** Podman's health results do not change any unit, so the agent polls. This is podman's default check interval. */
 export const podmanHealthPollMs = 30_000;
 
-/** Whether podman runs a health check of its own for an instance. The podman plugin reports the result in an attribute. */
+/** Whether podman runs its own health check for an instance. */
 export function hasPodmanHealth(id: string, attributes: ReadonlyMap<string, JsonObject>): boolean {
   return Boolean(attributes.get(id)?.podman_health);
 }

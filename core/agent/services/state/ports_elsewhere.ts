@@ -10,13 +10,13 @@ interface Sources {
 }
 
 /**
- * Looks whether a host can reach a port of another service, by its name there (`warehouse/sql-0`), and says why not; nothing where there
- * is no such port.
+ * Checks whether a port of another service (`warehouse/sql-0`) is open to a host. Returns `undefined` for an unknown
+ * port.
  */
 export async function lookElsewhere(
   { store, membership }: Sources,
   { ref, name, host }: {
-    /** The service that asks. */
+    /** The client's service. */
     readonly ref: ServiceRef;
     readonly name: string;
     readonly host: string;
@@ -28,7 +28,7 @@ export async function lookElsewhere(
   return port && { why: whyClosed(state, port, host) };
 }
 
-/** Returns a problem for each port of another service that is not open yet to the host of a program that connects to it. */
+/** Returns a warning for each port of another service that is not yet open to a client's host. */
 export async function closedElsewhere(
   sources: Sources,
   { ref, graph, instances }: ServiceState,

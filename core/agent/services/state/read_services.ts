@@ -4,7 +4,6 @@ import { readServiceStates, type ServiceState } from "./service_state.ts";
 
 type Filter = { readonly namespace?: string; readonly service?: string };
 
-/** Reads the services that a filter lets through. */
 export async function readServices(
   { store, membership }: MembersContext,
   { namespace, service }: Filter,
@@ -17,7 +16,7 @@ export async function readServices(
   );
 }
 
-/** Reads services; one that is asked for by name has to be there. */
+/** Like `readServices`, but fails if the filter names a service that does not exist. */
 export async function readNamedServices(
   context: MembersContext,
   filter: Filter,

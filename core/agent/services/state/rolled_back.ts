@@ -11,10 +11,10 @@ import {
 } from "./service_state.ts";
 
 /**
- * Returns the request that is taken up again where the next one fails: the newest that all had become which runs and is to change.
- * There is none where nothing that runs changes, and of a service that goes on as it was asked once that has been reached: a
- * restart or a move that fails takes nobody back to an older version. An update that is under way continues beneath what a program
- * changes meanwhile.
+ * Returns the rollback target for the next request: the newest request that all changing instances had reached.
+ *
+ * There is no target if no running instance changes, or for a restart or move after a completed update. An update in
+ * progress keeps its target if a program changes the service meanwhile.
  */
 export function previousOf(
   state: ServiceState,
@@ -52,14 +52,14 @@ function isServing(state: ServiceState, instance: Instance): boolean {
   return phase === "ready" || phase === "degraded";
 }
 
-/** Whether an instance has become what is asked, by what its host wrote last, and has stayed so for a while. */
+/** Whether an instance has reached the requested state and passed the minimum-uptime check. */
 function isAsAsked(state: ServiceState, instance: Instance): boolean {
   const acted = state.observed.get(instance.host)?.acted ?? 0;
   return acted >= state.graph!.generation && whyOutdated(state, instance) === undefined &&
     !isOnTrial(state, instance);
 }
 
-/** Returns the revisions in which instances run on that were to be restarted, and whose turn has not come. */
+/** Returns the current revisions of the instances that a rolling restart has not reached yet. */
 export function notRestarted(state: ServiceState): ReadonlyMap<string, number> {
   return new Map(state.instances.flatMap((each) => {
     const revision = observedHere(state, each)?.revision;
@@ -70,7 +70,7 @@ export function notRestarted(state: ServiceState): ReadonlyMap<string, number> {
   }));
 }
 
-/** Returns the problem for a command whose change is rolled back. The command ends before the rollback is complete. */
+/** Returns the problem for a command that exits while its change is still being rolled back. */
 export function rollingBackProblem(...facts: Parameters<typeof rolledBackProblem>): Problem {
   const [ref, { isRestart }] = facts;
   const found = rolledBackProblem(...facts);
@@ -79,7 +79,7 @@ export function rollingBackProblem(...facts: Parameters<typeof rolledBackProblem
   return { ...found, fix: `${found.fix}. The previous version is being restored; see: ${watch}` };
 }
 
-/** Returns the problem of a change that was taken back. */
+/** Returns the problem that reports a rolled-back change. */
 export function rolledBackProblem(
   ref: ServiceRef,
   { from, item, why, isRestart }: NonNullable<ServiceSpec["rolledBack"]>,

@@ -1,15 +1,13 @@
 import { fail } from "../../../base/mod.ts";
 
 /**
- * The file with the variables of a workload whose values are secrets. It is beside the secrets themselves, of which none can
- * have such a name.
+ * The environment file for a workload's `secret_values`. It is stored beside the secrets; no secret can have this name.
  */
 export const valuesFile = "values.env";
 
-/** The kernel starts no program with a longer variable, its name and `=` included (`MAX_ARG_STRLEN`). */
+/** The kernel's limit for one variable, including its name and `=` (`MAX_ARG_STRLEN`). */
 const variableBytesMax = 128 * 1024 - 1;
 
-/** A variable, the name of the secret that it has the value of, and that value. */
 export interface SecretVariable {
   readonly name: string;
   readonly secret: string;
@@ -17,10 +15,8 @@ export interface SecretVariable {
 }
 
 /**
- * Returns what that file says: `NAME="value"` for each variable. systemd (`EnvironmentFile=`) and the shell read it alike, and
- * give each value as it is, byte for byte.
- *
- * Throws `TRUST_SECRET_INVALID` for what a variable cannot hold, or not with every release of systemd.
+ * Formats variables as `NAME="value"` lines, which systemd (`EnvironmentFile=`) and the shell both read byte for byte.
+ * Throws `TRUST_SECRET_INVALID` for a value that some systemd release cannot pass in a variable.
  */
 export function valuesText(variables: readonly SecretVariable[]): string {
   return variables.map(({ name, secret, value }) => {
@@ -53,7 +49,7 @@ function textOf(value: Uint8Array): string | undefined {
   }
 }
 
-/** Whether there is a character for which some releases of systemd drop a variable. Tabs and line feeds are none. */
+/** Whether the text has a character that makes some systemd releases drop a variable. Tabs and line feeds are safe. */
 function hasStrangeCharacter(text: string): boolean {
   return /(?![\t\n\x80-\x9f])\p{Cc}|\p{Noncharacter_Code_Point}/u.test(text);
 }

@@ -5,7 +5,7 @@ import { valuesText } from "./secret_values.ts";
 
 const bytes = (text: string) => new TextEncoder().encode(text);
 
-Deno.test("valuesText() gives each value as it is, as a shell reads it", async () => {
+Deno.test("a shell reads every value from valuesText() unchanged", async () => {
   const variables = hardValues.map((text, index) => ({
     name: `V${index}`,
     secret: "db",
@@ -26,7 +26,7 @@ Deno.test("valuesText() gives each value as it is, as a shell reads it", async (
   }
 });
 
-Deno.test("valuesText() refuses what a variable cannot hold, without telling it", () => {
+Deno.test("valuesText() rejects a value that a variable cannot hold, without revealing the value", () => {
   const cases: [name: string, value: Uint8Array, why: RegExp][] = [
     ["A B", bytes("tiger"), /letters, digits/],
     ["A", bytes("tiger\r\n"), /control character/],

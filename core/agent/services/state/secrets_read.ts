@@ -4,10 +4,13 @@ import { isCertificate, isWorkload, readBackups } from "../../../plan/mod.ts";
 import { hasTrait, type Item, pluginSecretOf } from "../../../plugin/mod.ts";
 import type { SecretRef, Store } from "../../../store/mod.ts";
 
-/** Properties of a workload that name secrets: its variables have the paths of files with the values, or the values themselves. */
+/**
+ * The workload properties that name secrets. `secrets` passes file paths in variables, and `secret_values` passes
+ * values.
+ */
 const properties = ["secrets", "secret_values"] as const;
 
-/** Returns the secrets that a workload wants in one way, none for anything else: name of a variable → name of a secret. */
+/** Returns the variable and secret names in one of a workload's secret properties. */
 export function secretsOf(
   item: Pick<Item, "types" | "properties" | "own">,
   property: typeof properties[number] = "secrets",
@@ -20,7 +23,6 @@ export function secretsOf(
   );
 }
 
-/** Returns the names of all secrets that a workload wants. */
 export function secretNamesOf(
   item: Pick<Item, "types" | "properties" | "own">,
 ): readonly string[] {
@@ -30,17 +32,16 @@ export function secretNamesOf(
   return [...new Set(names.filter((name) => typeof name === "string"))].sort();
 }
 
-/** Who reads the secret files of an item. */
 export interface SecretReader {
-  /** The user of the host whose they are; the agent's own where absent. */
+  /** The user who owns the secret files. Defaults to the agent's user. */
   readonly user?: string;
-  /** Permission bits. Who may not pass the item's directory reads none of them, whatever they say. */
+  /** The files' mode. The item's directory restricts access further. */
   readonly mode: 0o400 | 0o444;
 }
 
 /**
- * Returns who reads an item's secrets: its user alone. Into a container each file is mounted by itself, and any user in there
- * reads it; the directory keeps it from those of the host.
+ * Returns the owner and mode of an item's secret files. Files that are mounted into a container are world-readable,
+ * because the container's users are unknown; their directory protects them from the host's users.
  */
 export function secretReaderOf(
   { types, properties }: Pick<Item, "types" | "properties">,
@@ -50,17 +51,15 @@ export function secretReaderOf(
   return { ...(typeof user === "string" && { user }), mode: 0o400 };
 }
 
-/** Returns where an item's secret is on its host. */
 export function secretPath(runtime: string, item: string, secret: string): string {
   return `${secretsDirectory(runtime, item)}/${secret}`;
 }
 
-/** Returns the directory of an item's secrets. */
 export function secretsDirectory(runtime: string, item: string): string {
   return `${runtime}/secrets/${item}`;
 }
 
-/** Returns a problem for each secret that a service names and nobody has set: told before anything is changed. */
+/** Returns a problem for each secret that a service needs and that is not set. */
 export async function missingSecrets(
   { namespace }: ServiceRef,
   clout: Clout,
@@ -78,7 +77,7 @@ export async function missingSecrets(
   );
 }
 
-/** Returns services that are there, of the secret's namespace, whose workloads read it. */
+/** Returns the services that read a secret. */
 export async function usersOfSecret(
   { namespace, name }: SecretRef,
   store: Pick<Store, "services" | "graph">,
@@ -91,7 +90,7 @@ export async function usersOfSecret(
   return users;
 }
 
-/** Returns the secrets that a graph names, each with a vertex or policy that reads it. */
+/** Maps each secret that a graph names to a vertex or policy that reads the secret. */
 export function secretsNamedIn(clout: Clout): Map<string, string> {
   const wanted = new Map<string, string>();
   for (const [id, vertex] of clout.vertexes) {

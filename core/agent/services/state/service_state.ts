@@ -10,34 +10,40 @@ import type {
 } from "../../../store/mod.ts";
 import type { Membership } from "../../runtime/members/membership.ts";
 
-/** One service as the state has it. */
+/**
+ * The stored state of one service: its request, its graph and its hosts' status. The views in this folder derive from
+ * it.
+ */
 export interface ServiceState {
   readonly ref: ServiceRef;
   /** The newest request, apart from an interrupted deletion. */
   readonly asked?: StateDocument<ServiceSpec>;
-  /** The newest request, if it is a deletion whose graph was not written. It has no effect, but the next request must follow it. */
+  /**
+   * The newest request, if it is a deletion without a graph. It has no effect, but the next request must be numbered
+   * after it.
+   */
   readonly interruptedDeletion?: StateDocument<ServiceSpec>;
   readonly graph?: StateDocument<GraphSpec>;
-  /** What the graph's instances are, tombstones included. */
+  /** The graph's instances, including tombstones. */
   readonly instances: readonly Instance[];
-  /** By host. */
+  /** The status that each host has reported. */
   readonly observed: ReadonlyMap<string, ObservedSpec>;
-  /** Hosts of its instances that are dead or have left: what they wrote last is no longer so. */
+  /** The service's hosts that are dead or have left. Their last status is stale. */
   readonly away: ReadonlySet<string>;
-  /** Returns where a host is, as far as it has said so. */
+  /** Returns a host's address, if gossip knows the address. */
   readonly addressOf?: (host: string) => string | undefined;
 }
 
-/** Who is there, and where, as far as reading a service has to know. */
+/** The part of the membership that is needed to read a service. */
 export type Presence = Pick<Membership, "liveness"> & Partial<Pick<Membership, "api">>;
 
-/** For who reads what was written, wherever its hosts are. */
+/** Treats every host as alive, for callers that need only the stored documents. */
 const everybody: Presence = { liveness: () => "alive" };
 
-/** How documents are read: `newest` for who decides on them, and may not be wrong by a stale listing. */
+/** `listed` may return stale documents from a cached directory listing. Use `newest` before making a decision. */
 export type Reading = "listed" | "newest";
 
-/** Reads a service; both documents are missing where there is no such service. */
+/** Reads a service. If the service does not exist, `asked` and `graph` are both absent. */
 export async function readServiceState(
   store: Store,
   ref: ServiceRef,
@@ -49,12 +55,12 @@ export async function readServiceState(
     store.graph(ref)[reading](),
     store.observers(ref),
   ]);
-  // A graph is of a wish that was written before it: one that is older is what a stale listing shows.
+  // A request is written before its graph, so a request that is older than the graph comes from a stale listing.
   const isStale = graph !== undefined && (latest?.generation ?? 0) < graph.spec.serviceGeneration;
   const newest = isStale ? await store.asked(ref).newest() : latest;
   const requests = await separateInterruptedDeletion(store, ref, newest, graph);
   const instances = instancesOf(graph);
-  // Of a host that has only begun to observe, a stale listing does not tell: it may have data by now.
+  // A stale listing may omit a host that has just reported its first status, and that may already hold data.
   const asNamed = reading === "newest" ? instances.map(({ host }) => host) : [];
   const observers = [...new Set([...listed, ...asNamed])];
   const specs = await Promise.all(observers.map((host) => store.observed(ref, host).read()));
@@ -68,7 +74,7 @@ export async function readServiceState(
   return { ref, ...requests, graph, instances, observed, away: new Set(away), addressOf };
 }
 
-/** A deletion takes effect with its graph. Until then the service runs, and accepts changes, as the request before it says. */
+/** A deletion takes effect when its graph is written. Until then, the previous request stays in effect. */
 async function separateInterruptedDeletion(
   store: Store,
   ref: ServiceRef,
@@ -83,7 +89,6 @@ async function separateInterruptedDeletion(
   return isInterrupted ? { asked, interruptedDeletion: newest } : { asked: newest };
 }
 
-/** Returns those of some hosts that are dead or have left. */
 export function awayAmong(hosts: readonly string[], presence: Presence): string[] {
   return hosts.filter((host) => {
     const liveness = presence.liveness(host);
@@ -91,10 +96,9 @@ export function awayAmong(hosts: readonly string[], presence: Presence): string[
   });
 }
 
-/** How many services are read at the same time: enough to keep the state busy, few enough to leave others their turn. */
+/** Enough concurrent reads to hide the storage latency, without starving other readers. */
 const readsMax = 16;
 
-/** Reads services, in the order given; those that are gone by then are left out. */
 export async function readServiceStates(
   store: Store,
   refs: readonly ServiceRef[],
@@ -109,7 +113,6 @@ export async function readServiceStates(
     .filter(({ asked, graph }) => asked !== undefined || graph !== undefined);
 }
 
-/** Reads a service that has to be there. */
 export async function requireService(
   store: Store,
   ref: ServiceRef,
@@ -126,18 +129,17 @@ export async function requireService(
   return state;
 }
 
-/** Returns the instances of a graph; the store keeps them opaque. */
+/** Returns a graph's instances, which the store treats as opaque JSON. */
 export function instancesOf(graph: StateDocument<GraphSpec> | undefined): readonly Instance[] {
   return (graph?.spec.instances ?? []) as unknown as readonly Instance[];
 }
 
-/** Whether an instance is a directory. */
 export function isDirectory({ graph }: ServiceState, { vertex }: Instance): boolean {
   const node = graph?.spec.clout.vertexes.get(vertex);
   return node !== undefined && isDirectoryNode(node);
 }
 
-/** Returns what is observed of an item, by whichever host has seen it in the item's newest epoch. */
+/** Returns an item's status from the host that has reported the newest epoch. */
 export function observedItem(state: ServiceState, id: string): ObservedItem | undefined {
   let newest: ObservedItem | undefined;
   for (const spec of state.observed.values()) {
@@ -147,21 +149,19 @@ export function observedItem(state: ServiceState, id: string): ObservedItem | un
   return newest;
 }
 
-/** Whether the instance's host has completed its removal. */
 export function isRemoved(state: ServiceState, instance: Instance): boolean {
   const removed = state.observed.get(instance.host)?.removed ?? [];
   return removed.some(({ id, epoch }) => id === instance.id && epoch >= instance.epoch);
 }
 
-/** How far a service is. */
 export interface Settlement {
-  /** `ready`, `working`, `degraded`, `failed`, `deleting`. */
+  /** `ready`, `working`, `degraded`, `failed` or `deleting`. */
   readonly phase: string;
   readonly done: number;
   readonly total: number;
 }
 
-/** Returns how far a service is, by what its hosts have written. What is still to go from a host that is away keeps it from nothing. */
+/** Returns a service's progress. Pending removals on hosts that are down do not prevent it from being ready. */
 export function settlementOf(state: ServiceState): Settlement {
   const generation = state.graph?.generation ?? 0;
   const wanted = state.instances.filter((each) => each.want !== "absent");
@@ -186,7 +186,7 @@ export function settlementOf(state: ServiceState): Settlement {
   return { phase: isDegraded ? "degraded" : "working", done, total };
 }
 
-/** Whether every host that lives has acted on a generation of the graph, or on a newer one. */
+/** Whether every live host has applied the given graph generation or a newer one. */
 export function haveActed(
   { instances, away, observed }: ServiceState,
   generation: number,
@@ -197,10 +197,9 @@ export function haveActed(
   );
 }
 
-/** The phases in which a program runs. */
 export const runningPhases: ReadonlySet<string> = new Set(["starting", "ready", "degraded"]);
 
-/** Whether an instance is as the newest generation wants it. */
+/** Whether an instance has reached its desired state in the newest generation. */
 export function isAsWanted(state: ServiceState, instance: Instance): boolean {
   if (whyOutdated(state, instance) !== undefined) return false;
   const phase = phaseOf(state, instance);
@@ -208,23 +207,23 @@ export function isAsWanted(state: ServiceState, instance: Instance): boolean {
   return phase === (instance.want === "stopped" ? "stopped" : "ready");
 }
 
-/** Whether nothing comes of an instance as things are: its host does not live, and no other took it. */
+/** Whether an instance's host is down, and no other host could take the instance. */
 export function isStranded({ away }: ServiceState, { host, stranded }: Instance): boolean {
   return stranded === true && away.has(host);
 }
 
 /**
- * Whether something that programs use, such as a port, is there and not all of it as the template says: they run with it, and a
- * person has to see to the rest. A directory has to be as it says: what is written while its file system is not mounted is lost.
+ * Whether a resource such as a port is degraded but usable: programs start, and an operator must fix the rest. A
+ * degraded directory is never usable, because writes are lost while its file system is not mounted.
  */
 export function isLacking(state: ServiceState, instance: Instance, phase: string): boolean {
   const vertex = state.graph?.spec.clout.vertexes.get(instance.vertex);
-  // A job whose last run has failed is there: it runs again when it is due, or when a person has seen to it.
+  // A job whose last run failed is usable: it runs again on schedule or on request.
   return phase === "degraded" && !isDirectory(state, instance) &&
     (!isProgram(vertex) || scheduleOf(vertex) !== undefined);
 }
 
-/** Returns what an instance's own host has written of it. */
+/** Returns the status that an instance's own host has reported. */
 export function observedHere(
   { observed }: ServiceState,
   { id, host }: Instance,
@@ -232,35 +231,37 @@ export function observedHere(
   return observed.get(host)?.items.find((each) => each.id === id);
 }
 
-/** Returns why an instance still is as an older generation wanted it; nothing where it is not. */
+/** Returns the reason why an instance still runs an older generation, or `undefined` if it is current. */
 export function whyOutdated(state: ServiceState, instance: Instance): string | undefined {
   return observedHere(state, instance)?.outdated;
 }
 
-/** Whether an instance's host has told that it is about to stop it, or to start it again. */
+/** Whether an instance is being drained before a stop or restart. */
 export function isEnding({ observed }: ServiceState, { id, host }: Instance): boolean {
   return observed.get(host)?.ending?.some((each) => copyOfEnding(each) === id) ?? false;
 }
 
-/** Returns the copy that an entry of `ObservedSpec.ending` is about. */
+/** Returns the instance id in an entry of `ObservedSpec.ending`. */
 export function copyOfEnding(ending: string): string {
   return ending.slice(0, ending.lastIndexOf("@"));
 }
 
-/** Whether an instance was changed for what is asked now, and has yet to show that it stays up. */
+/** Whether the current update has changed an instance that has not passed the minimum-uptime check yet. */
 export function isOnTrial(state: ServiceState, instance: Instance): boolean {
   const trial = observedHere(state, instance)?.trial;
   return trial !== undefined && state.graph !== undefined && trial === trialOf(state.graph.spec);
 }
 
-/** Returns the request whose update is under way, or was last: what is changed for it is on trial until it has shown that it stays up. */
+/** Returns the request generation of the current or most recent update. */
 export function trialOf(
   { serviceGeneration, trial }: Pick<GraphSpec, "serviceGeneration" | "trial">,
 ) {
   return trial ?? serviceGeneration;
 }
 
-/** Returns the phase of an instance, `pending` until its host has acted on its newest epoch, and `lost` while its host is away. */
+/**
+ * Returns an instance's phase: `pending` until its host reports the newest epoch, and `lost` while its host is down.
+ */
 export function phaseOf(state: ServiceState, instance: Instance): string {
   if (instance.want === "absent" && isRemoved(state, instance)) return "absent";
   if (state.away.has(instance.host)) return "lost";
@@ -268,7 +269,9 @@ export function phaseOf(state: ServiceState, instance: Instance): string {
   return seen !== undefined && seen.epoch >= instance.epoch ? seen.phase : "pending";
 }
 
-/** Whether an instance has failed, is unhealthy, or is on a host that is down. A client of several replicas does not wait for it. */
+/**
+ * Whether an instance has failed, is unhealthy, or is on a down host. Clients with other replicas do not wait for it.
+ */
 export function isOut(state: ServiceState, instance: Instance): boolean {
   const phase = phaseOf(state, instance);
   return phase === "failed" || phase === "degraded" || phase === "lost";

@@ -2,7 +2,7 @@ import { deepEqual } from "node:assert/strict";
 import type { Store } from "../../../store/mod.ts";
 import { readServiceState } from "./service_state.ts";
 
-Deno.test("readServiceState() asks for what an instance's host has observed, also where a stale listing lacks that", async () => {
+Deno.test("readServiceState() reads the status of an instance's host even if a stale listing omits the host", async () => {
   const graph = { generation: 1, spec: { serviceGeneration: 1, instances: [{ host: "a" }] } };
   const document = (found: unknown) => () => ({
     listed: () => Promise.resolve(found),

@@ -24,34 +24,34 @@ import { dataDirectories, hasData } from "./why_not_ready.ts";
 import { templateFix, viewConnection } from "./view_connections.ts";
 import { awaitedLinks, type Link, placeOf, wire, type Wiring } from "./wiring.ts";
 
-/** What is known of a service without its graph: where its programs are, how they are, and what is wrong with them. */
+/** A service's health without its graph: the hosts and states of its programs, and its issues. */
 export interface Standing {
-  /** For each state and node the hosts of its programs. */
+  /** The hosts of the programs, by state and node. */
   readonly copies: Readonly<Partial<Record<State, Readonly<Record<string, readonly string[]>>>>>;
   readonly troubles: readonly Trouble[];
-  /** The last change was taken back as it failed: why, and what to do. */
+  /** Set if the last change failed and was rolled back. */
   readonly takenBack?: Pick<Problem, "what" | "why" | "fix"> & { readonly at: string };
 }
 
-/** An instance that is not as it should be, or a port or directory of one. */
+/** An instance that has failed or is waiting. */
 export interface Trouble extends FailureParts {
   readonly id: string;
   readonly host: string;
-  /** `lost` is on a host that is down; `held` waits for what will not come as its template is. */
+  /** `lost`: the host is down. `held`: a relationship has failed, and the template must be corrected. */
   readonly how: "failed" | "held" | "job" | "lost" | "waits";
   readonly since?: string;
   readonly code?: string;
   readonly restarts?: number;
   readonly isProgram?: true;
-  /** Its host, which is down, has its data. */
+  /** The instance's data is on its host, which is down. */
   readonly hasData?: true;
-  /** The directories with that data. */
+  /** The directories that hold the instance's data. */
   readonly directories?: readonly string[];
-  /** No other host takes it from the one that is down. */
+  /** The instance's host is down, and no other host can take the instance. */
   readonly isStranded?: true;
-  /** It is on each host, so that no other is to take it. */
+  /** The node runs on each host, so the instance does not fail over. */
   readonly isOnEach?: true;
-  /** What it waits for: instances of this service, or `service/node` of another one. */
+  /** The awaited dependencies: instance ids in this service, or `service/node` in another service. */
   readonly needs?: readonly string[];
 }
 
@@ -120,7 +120,7 @@ function troublesOf(state: ServiceState, wrong: readonly Instance[]): Trouble[] 
   });
 }
 
-/** Returns why a relationship has failed though its target is ready: who needs a value of it cannot start. */
+/** Returns the reason if a relationship has failed although its target is ready, which blocks the source's start. */
 function whyHeld(
   state: ServiceState,
   wiring: Wiring,

@@ -13,7 +13,7 @@ function instance(id: string, host: string, parts: Partial<Instance> = {}): Inst
   return { id, vertex, host, ...plugin, ...rest, ...parts };
 }
 
-/** A web server on host `b` and a client of it on host `a`, each as its host has seen it. */
+/** A web server on host `b` and its client on host `a`, with the given status. */
 function standing(
   web: Partial<ObservedItem>,
   client: Partial<ObservedItem>,
@@ -38,7 +38,7 @@ function standing(
   } as unknown as ServiceState);
 }
 
-Deno.test("standingOf() has where programs are, and no trouble where all are ready", () => {
+Deno.test("serviceHealthOf() lists the hosts of programs, and no issues if all are ready", () => {
   const left = instance("web-0", "c", { want: "absent" });
   assert.deepEqual(standing({}, {}, { others: [left] }), {
     copies: { ready: { client: ["a"], web: ["b"] }, moved: { web: ["c"] } },
@@ -46,7 +46,7 @@ Deno.test("standingOf() has where programs are, and no trouble where all are rea
   });
 });
 
-Deno.test("standingOf() says in parts why something has failed, and what waits for it", () => {
+Deno.test("serviceHealthOf() reports the details of a failure, and the instances that wait for the failed instance", () => {
   const log = ["reading", "try 1", "refused", "    at connect (a.js:3:4)", "Node.js v22.1.0"];
   const web = {
     phase: "failed",
@@ -69,7 +69,7 @@ Deno.test("standingOf() says in parts why something has failed, and what waits f
   });
 });
 
-Deno.test("standingOf() tells what is on a host that is down", () => {
+Deno.test("serviceHealthOf() reports instances on a down host as lost", () => {
   const { copies, troubles } = standing({}, { phase: "pending" }, { away: ["b"] });
   assert.deepEqual(copies, { waits: { client: ["a"], web: ["b"] } });
   assert.deepEqual(troubles.map(({ id, how, needs }) => [id, how, needs]), [

@@ -3,8 +3,7 @@ import { phaseOf, type ServiceState } from "./service_state.ts";
 import type { State } from "./views.ts";
 
 /**
- * Returns how an instance is, in one of five words. What runs on as it was until its turn in an update comes is ready; what is not all as
- * it should be has failed, for a person has to see to it.
+ * Returns an instance's display state. An instance that awaits a rolling update is `ready`; a degraded one is `failed`.
  */
 export function stateOf(state: ServiceState, instance: Instance): State {
   if (instance.want === "absent") {

@@ -15,28 +15,25 @@ import {
 } from "./service_state.ts";
 import { standingOf } from "./standing.ts";
 
-/** How many services are read at the same time: far more than are reconciled, so that a list after a restart does not wait long. */
+/** Much higher than the reconcile concurrency, so that the first service list after a restart is fast. */
 const readsMax = 128;
 
-/** How long after its start an agent reads all services: its first passes come before that. */
+/** Delays the first full read, so that the first reconcile passes go first. */
 const prepareAfterMs = 60_000;
 
-/** How often it reads what has changed since, so that its next start finds summaries of nearly all. */
+/** Refreshes the cache, so that the agent's next start finds most summaries current. */
 const prepareEveryMs = 3_600_000;
 
-/** Summaries are written to disk once this part of all is new: a write then saves more reads than it costs. */
+/** The fraction of new summaries at which writing the cache to disk saves more reads than it costs. */
 const newPart = 0.1;
 
-/**
- * Summaries of all services. Only services that have changed are read again: for the others, the stamps of two directories each are
- * compared, for all services together. In memory there is a summary of each service, not its graph.
- */
+/** Caches a summary of each service. A service is read again only if the stamps of its two directories have changed. */
 export class ServiceSummaries {
   readonly #store: Store;
   readonly #presence: Presence;
   readonly #kept: Pick<KeptSummaries, "read" | "write">;
   #known: Promise<Map<string, KnownSummary>> | undefined;
-  /** How many were read since they were kept last. */
+  /** The number of summaries that have changed since the cache was last written to disk. */
   #new = 0;
 
   constructor(store: Store, presence: Presence, kept: Pick<KeptSummaries, "read" | "write">) {
@@ -45,11 +42,11 @@ export class ServiceSummaries {
     this.#kept = kept;
   }
 
-  /** Returns the summaries of a namespace's services, or of all, by name. */
+  /** Returns the summaries of the services in one namespace or in all namespaces, sorted by name. */
   async all(namespace?: string): Promise<ServiceSummary[]> {
     const known = await (this.#known ??= this.#kept.read());
     const refs = await this.#store.services(namespace);
-    // Stamps are taken before documents are read: a write in between makes another stamp.
+    // Take the stamps before reading the documents, so that a concurrent write invalidates the summary.
     const stamps = await this.#store.stamps(refs);
     const found = refs.map((ref, index) => {
       const before = known.get(formatServiceRef(ref));
@@ -57,7 +54,7 @@ export class ServiceSummaries {
       return { ref, stamp: stamps[index], summary };
     });
     const changed = found.filter(({ summary }) => summary === undefined);
-    // Each is summed up as soon as it is read: the graphs of all would not fit into the memory.
+    // Summarise each service immediately, because all graphs together may not fit into memory.
     const read = await mapConcurrently(changed, readsMax, async ({ ref, stamp }) => {
       const [state] = await readServiceStates(this.#store, [ref], this.#presence);
       return state && this.#note(known, state, stamp);
@@ -68,10 +65,7 @@ export class ServiceSummaries {
     return found.flatMap(({ summary }) => summary ?? news.next().value ?? []);
   }
 
-  /**
-   * Returns the services that a host has nothing to do with, as far as that is known for sure without reading any, with the
-   * generations of their graphs. What is missing may be of any host.
-   */
+  /** Returns the graph generations of the services that, according to the cache, certainly do not involve a host. */
   async elsewhere(host: string): Promise<Map<string, number>> {
     const known = await (this.#known ??= this.#kept.read());
     const refs = (await this.#store.services()).filter((ref) => known.has(formatServiceRef(ref)));
@@ -79,7 +73,7 @@ export class ServiceSummaries {
     const found = new Map<string, number>();
     refs.forEach((ref, index) => {
       const key = formatServiceRef(ref);
-      const before = known.get(key); // a list that was asked for meanwhile may have let go of it
+      const before = known.get(key); // A concurrent `all()` may have evicted the entry.
       if (before === undefined || before.stamp !== stamps[index] || !isSettled(before.stamp)) {
         return;
       }

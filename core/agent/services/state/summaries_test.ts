@@ -41,7 +41,7 @@ async function observe(store: Store, service: string, phase: string): Promise<vo
 
 const looks: ReadonlySet<string | symbol> = new Set(["readText", "list", "stat", "statMany"]);
 
-/** Counts the looks into the state. */
+/** Counts the reads from shared storage. */
 function counting(files: Files): { files: Files; readonly reads: number } {
   let reads = 0;
   const proxy = new Proxy(files, {
@@ -62,7 +62,7 @@ function counting(files: Files): { files: Files; readonly reads: number } {
   };
 }
 
-Deno.test("all() reads again only what was written since", async () => {
+Deno.test("all() rereads only the services that have changed", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {
     const { options } = state.life();
@@ -85,7 +85,7 @@ Deno.test("all() reads again only what was written since", async () => {
   })());
 });
 
-Deno.test("all() asks as often for many unchanged services as for few, also after a restart", async () => {
+Deno.test("all() needs no more reads for many unchanged services than for few, even after a restart", async () => {
   const state = await MemoryState.seeded();
   const disk = new MemoryFiles(new MemoryDisk(() => 0));
   const kept = () => new KeptSummaries(disk, { own: "", version: "1", cluster: "c" });
@@ -113,7 +113,7 @@ Deno.test("all() asks as often for many unchanged services as for few, also afte
   })());
 });
 
-Deno.test("all() tells at once that a host is away", async () => {
+Deno.test("all() immediately reflects that a host is down", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {
     const store = await openStore(state.life().options);
@@ -134,7 +134,7 @@ Deno.test("all() tells at once that a host is away", async () => {
   })());
 });
 
-Deno.test("all() says what reading everything would say, whatever was written when", async () => {
+Deno.test("all() matches a full read after any sequence of writes", async () => {
   const service = fc.constantFrom("a", "b", "c");
   const act = fc.oneof(
     fc.record({ kind: fc.constant("ask" as const), service }),
@@ -169,7 +169,7 @@ Deno.test("all() says what reading everything would say, whatever was written wh
   );
 });
 
-Deno.test("elsewhere() tells of services that were read after their last change, and not of a stale listing", async () => {
+Deno.test("elsewhere() returns only services that were read after their last change, even with stale listings", async () => {
   const state = await MemoryState.seeded();
   await state.clock.run((async () => {
     const rules = [{ operations: ["list"], fault: { staleListMs: 60_000 } }];
@@ -194,7 +194,7 @@ Deno.test("elsewhere() tells of services that were read after their last change,
   })());
 });
 
-Deno.test("elsewhere() goes on where a list lets go of a summary meanwhile", async () => {
+Deno.test("elsewhere() tolerates the concurrent eviction of a summary", async () => {
   const known = new Map([["shop", { stamp: "1", concerned: ["a"] }]]) as unknown as Map<
     string,
     KnownSummary

@@ -1,13 +1,13 @@
-/** How much is kept of a log, for a look at many services. */
+/** Limits for a log excerpt in the cluster overview. */
 const linesMax = 2;
 const lineCharactersMax = 500;
 
-/** Returns the words of a text: those of a time, a process or a copy are the same for all. */
+/** Replaces numbers with 0, so that messages that differ only in times, pids or replica indexes are equal. */
 export function withoutNumbers(text: string): string {
   return text.replaceAll(/\d+/g, "0");
 }
 
-/** What runtimes write around an error: the frames of its stack, their own version, marks and brackets. */
+/** Lines that runtimes print around an error: stack frames, version banners and punctuation. */
 const isNoise = [
   /^\s*at /,
   /^Node\.js v/,
@@ -21,15 +21,14 @@ const isNoise = [
 ];
 
 /**
- * Returns the last lines of a log that say something, oldest first: of a stack, what it is about, and of those that differ in numbers alone
- * the last.
+ * Returns the last informative log lines, oldest first. Skips stack frames, and repeats that differ only in numbers.
  */
 export function tellingLines(log: readonly string[]): string[] {
   const different = new Map<string, string>();
   for (const line of log) {
     if (isNoise.some((each) => each.test(line))) continue;
     const words = withoutNumbers(line);
-    different.delete(words); // so that it stands where it came last
+    different.delete(words);
     different.set(words, line);
   }
   return [...different.values()].slice(-linesMax)

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { tellingLines } from "./telling_lines.ts";
 
-Deno.test("tellingLines() returns the last lines that differ in more than numbers", () => {
+Deno.test("logExcerpt() returns the last lines that differ in more than numbers", () => {
   const log = ["starting", "42: no luck at 10:01", "57: no luck at 10:02"];
   assert.deepEqual(tellingLines(log), ["starting", "57: no luck at 10:02"]);
   assert.deepEqual(tellingLines(["x".repeat(10_000)])[0].length, 500);
 });
 
-Deno.test("tellingLines() finds what a stack is about", () => {
+Deno.test("logExcerpt() extracts the error message from a stack trace", () => {
   const stacks = {
     node: [
       "/srv/app.js:3",

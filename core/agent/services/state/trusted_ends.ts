@@ -22,7 +22,7 @@ import {
 const trustedType = "org.khutulun:1.0::Trusted";
 const presentsType = "org.khutulun:1.0::Presents";
 
-/** The files of one end of a connection, by what templates call them. */
+/** The TLS files of one end of a connection, by their attribute names in templates. */
 export const trustedFileNames = {
   certificate: "certificate.pem",
   key: "key.pem",
@@ -30,69 +30,65 @@ export const trustedFileNames = {
   revoked: "revoked.pem",
 } as const;
 
-/** The folder of what a program shows those who connect to it. */
+/** The folder with a program's server certificate. */
 const ownFolder = "own";
 
-/** Where containers have the directory with their files. */
+/** The mount point of the certificate directory inside a container. */
 const directoryInside = "/run/trusted";
 
-/** What a program needs to prove who it is, or to check others by, at one end of its connections. */
+/** One end of a mutual TLS connection. */
 export interface TrustedEnd {
-  /** Where its files are among those of the program: `own`, or the relationship as `connection.0`. */
+  /** The subfolder for this end's files: `own`, or the relationship's key, such as `connection.0`. */
   readonly folder: string;
   readonly side: "source" | "target";
-  /** The node whose authority both ends trust. */
+  /** The node whose certificate authority both ends trust. */
   readonly target: ExternalNode;
-  /** That node is of another service, which lets nobody connect to it now: no certificate is made, and one that is there stays. */
+  /** The target is in another service that currently accepts no connections. No new certificate is issued. */
   readonly isBarred?: true;
 }
 
-/** A Certificate node whose files a program has. */
+/** A Certificate node whose files a program receives. */
 export interface CertificateNeed {
-  /** Where they are among those of the program: the relationship, as `certificate.0`. */
+  /** The subfolder for the files: the relationship's key, such as `certificate.0`. */
   readonly folder: string;
   readonly node: string;
-  /** A `dnsCommand` that begins with an artifact has its path. */
+  /** If `dnsCommand` begins with an artifact name, the name is replaced by the artifact's path. */
   readonly wish: CertificateSettings;
 }
 
-/** What an instance needs for its connections over TLS. */
 export interface TrustedNeeds {
   readonly ends: readonly TrustedEnd[];
   readonly certificates: readonly CertificateNeed[];
-  /** The names and addresses that it is reached by: they are in its certificates. */
+  /** The DNS names and addresses for the instance's certificates. */
   readonly names: readonly string[];
-  /** What its rendered files may name. */
+  /** The paths that the instance's rendered files may refer to. */
   readonly shown: ShownPaths;
 }
 
-/** Where an instance finds its files. */
+/** The paths of an instance's TLS files. */
 export interface ShownPaths {
-  /** Those that it shows to others who connect to it. */
+  /** The files for incoming connections. */
   readonly own?: JsonObject;
-  /** Those for its own connections, with the name that is to be at the other end, by node. */
+  /** The files and the expected server name for outgoing connections, by target node. */
   readonly to: Readonly<Record<string, JsonObject>>;
 }
 
-/** Where the files of a program are. */
 export interface TrustedPlace {
-  /** On the host. */
   readonly directory: string;
-  /** As the program finds it. */
+  /** The directory as the program sees it. `directory` is the path on the host. */
   readonly seenAt: string;
 }
 
-/** Whether both ends of a relationship prove who they are. */
 export function isTrusted(edge: Pick<Edge, "types">): boolean {
   return hasType(edge, trustedType);
 }
 
-/** Whether the source of a relationship has files of keys and certificates for it. */
+/** Whether a relationship gives its source key and certificate files. */
 export function hasFiles(edge: Pick<Edge, "types">): boolean {
   return isTrusted(edge) || hasType(edge, presentsType);
 }
 
-/** Returns the ends of trusted connections at a node of a service: its own, where others may connect to it so, then those that it makes. */
+/** Returns a node's mutual TLS ends: its server end, if any, then one client end for each outgoing connection. */
 export function trustedEndsOf(
   { clout, service }: { readonly clout: Clout; readonly service: string },
   vertex: Vertex,
@@ -111,7 +107,7 @@ export function trustedEndsOf(
   return ends;
 }
 
-/** Returns why a program cannot have files for its connections; nothing where it can. */
+/** Returns the reason why a node cannot have certificate files, or `undefined` if it can. */
 export function whyNoFiles({ types, edges }: Vertex): string | undefined {
   if (hasTrait({ types }, "groupsWorkloads")) {
     return "a Pod has no files of certificates: let its containers have them";
@@ -124,8 +120,8 @@ export function whyNoFiles({ types, edges }: Vertex): string | undefined {
 const known = new WeakMap<Clout, ReadonlySet<string>>();
 
 /**
- * Returns the names of the nodes that others may connect to over TLS: those that a relationship of the service leads to, and those that name their
- * files, as programs of other services may connect to them.
+ * Returns the nodes that accept mutual TLS: targets of trusted relationships, and nodes that refer to their own
+ * certificate files, because other services may connect to those nodes.
  */
 function trustedTargets(clout: Clout): ReadonlySet<string> {
   let targets = known.get(clout);
@@ -141,7 +137,7 @@ function trustedTargets(clout: Clout): ReadonlySet<string> {
   return targets;
 }
 
-/** Whether programs of other services may connect to nodes of a graph over TLS. */
+/** Whether other services may connect to a node of this graph with mutual TLS. */
 export function isTrustedByOthers(clout: Clout): boolean {
   const targets = trustedTargets(clout);
   return [...clout.vertexes.values()].some((each) =>
@@ -149,7 +145,7 @@ export function isTrustedByOthers(clout: Clout): boolean {
   );
 }
 
-/** Whether values of a node name the files that it shows to others. */
+/** Whether a node's properties refer to the node's own certificate files. */
 function namesTrusted(vertex: Vertex): boolean {
   const isNamed = (value: Value): boolean => {
     if (value instanceof Map) return [...value.values()].some(isNamed);
@@ -163,12 +159,12 @@ function namesTrusted(vertex: Vertex): boolean {
   return tellsOwnFiles(vertex, "trusted") && isNamed(vertex.properties);
 }
 
-/** Whether an attribute of a node has the paths of its files, and is not one of the template's own. */
+/** Whether an attribute is the built-in `trusted` attribute, which holds the paths of a node's certificate files. */
 export function tellsOwnFiles(vertex: Vertex, name: string): boolean {
   return name === "trusted" && isWorkload(vertex) && !ownNames(vertex).has(name);
 }
 
-/** Returns where the files of an item are; `data` is the directory of what lives as long as an instance. */
+/** Returns an item's certificate directory. `data` is the host's directory for instance files. */
 export function trustedPlaceOf(
   data: string,
   { name, types }: { readonly name: string; readonly types: readonly string[] },
@@ -177,12 +173,11 @@ export function trustedPlaceOf(
   return { directory, seenAt: hasTrait({ types }, "mountsFiles") ? directoryInside : directory };
 }
 
-/** Returns the directory of an item, which keeps others from its files; that of all items where none is named. */
+/** Returns the directory that protects an item's TLS files from other users, or the parent of all such directories. */
 export function trustedDirectory(data: string, item?: string): string {
   return item === undefined ? `${data}/trusted` : `${data}/trusted/${item}`;
 }
 
-/** Returns the paths of a node's own files, by name. */
 export function ownPaths({ seenAt }: TrustedPlace): ReadonlyMap<string, string> {
   return new Map(
     Object.entries(trustedFileNames).map((
@@ -191,7 +186,7 @@ export function ownPaths({ seenAt }: TrustedPlace): ReadonlyMap<string, string> 
   );
 }
 
-/** Returns the path that an attribute of a relationship has; nothing for other attributes. */
+/** Returns the path for a relationship's TLS file attribute, or `undefined` for other attributes. */
 export function pathFor(edge: Edge, name: string, { seenAt }: TrustedPlace): string | undefined {
   if (!hasFiles(edge) || name === "revoked" || !Object.hasOwn(trustedFileNames, name)) {
     return undefined;

@@ -54,7 +54,7 @@ function stateOf(
 const issued = { service: "shop", connection: "web-0.connection.0", host: "alpha", until: "" };
 const to = { service: "shop", node: "db" };
 
-Deno.test("both ends of a trusted connection trust the authority of its target, also of one elsewhere", () => {
+Deno.test("both ends of a trusted connection trust the target's certificate authority, even across services", () => {
   const clout = cloutOf({
     web: { edges: [relationship("db")] },
     report: { edges: [relationship("stock")] },
@@ -71,7 +71,7 @@ Deno.test("both ends of a trusted connection trust the authority of its target, 
   assert.deepEqual(target, { service: "warehouse", node: "goods" });
 });
 
-Deno.test("a node that names its files has them, though only programs of other services connect to it", () => {
+Deno.test("a node that refers to its certificate files gets them, even if only other services connect to the node", () => {
   const certificate = { $get_attribute: [["db"], "trusted", "certificate"] };
   const isTarget = (properties: JsonObject) => {
     const capabilities = { connectable: { types: typed("Connectable"), isExternal: true } };
@@ -81,7 +81,7 @@ Deno.test("a node that names its files has them, though only programs of other s
   assert.equal(isTarget({ environment: { CERTIFICATE: certificate } }), true);
 });
 
-Deno.test("what runs inside a container has no files of its own", () => {
+Deno.test("a program inside a container gets no certificate files of its own", () => {
   const clout = cloutOf({
     web: {
       edges: [{
@@ -95,7 +95,7 @@ Deno.test("what runs inside a container has no files of its own", () => {
   assert.match(whyNoFiles(clout.vertexes.get("web")!)!, /let the container/);
 });
 
-Deno.test("a certificate is of use for as long as its program may connect", () => {
+Deno.test("a certificate stays in use as long as its program may connect", () => {
   assert.equal(holdingOf(stateOf(), issued, to), "there");
   assert.equal(holdingOf(stateOf(), { ...issued, host: "charlie" }, to), "gone", "it has moved");
   assert.equal(holdingOf(stateOf(), issued, { ...to, node: "cache" }), "gone");
@@ -105,7 +105,7 @@ Deno.test("a certificate is of use for as long as its program may connect", () =
   assert.equal(holdingOf(undefined, issued, to), "gone", "its service is deleted");
 });
 
-Deno.test("a list of connections says why a program has no certificate", () => {
+Deno.test("the connection list shows why a program has no certificate", () => {
   const seen = { phase: "failed", code: "TRUST_CONNECTION", why: "No room on the disk" } as const;
   const [{ phase, why }] = viewConnections(stateOf({ seen }));
   assert.deepEqual({ phase, why }, { phase: "pending", why: "No room on the disk" });

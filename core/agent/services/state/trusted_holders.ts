@@ -3,14 +3,12 @@ import { isChanging } from "./open_ports.ts";
 import type { ServiceState } from "./service_state.ts";
 import { trustedEndsOf } from "./trusted_ends.ts";
 
-/** Whether the one to whom a certificate was issued still connects: `leaving` is about to stop, and may do so until then. */
+/** The state of a certificate's holder. A `leaving` holder is about to stop, and may connect until then. */
 export type Holding = "there" | "leaving" | "gone";
 
 /**
- * Returns whether a certificate is still of use to its holder.
- *
- * @param state The service that the holder is of; nothing where that is gone.
- * @param to The node that the certificate is for.
+ * Returns whether a certificate's holder still connects to the node `to`. `state` is the holder's service, if it
+ * exists.
  */
 export function holdingOf(
   state: ServiceState | undefined,
@@ -28,6 +26,6 @@ export function holdingOf(
       );
   });
   if (source) return "there";
-  // Until its host has made the change, the program may run as before. One whose host is down is replaced by another.
+  // The program may keep running until its host applies the change. A program on a down host is replaced.
   return isChanging(state, host) ? "leaving" : "gone";
 }

@@ -1,9 +1,6 @@
 import { type JsonObject, type Problem, problem } from "../../../base/mod.ts";
 
-/**
- * Returns a warning for each node whose containers lose what they write at each restart: their images declare volumes that no
- * Directory keeps. The podman plugin tells of them in the attribute `unkept`.
- */
+/** Warns about image volumes that have no Directory, and so lose their data on restart. Uses the attribute `unkept`. */
 export function unkeptVolumes(
   found: Iterable<readonly [instance: string, attributes: JsonObject | undefined]>,
 ): Problem[] {

@@ -1,27 +1,23 @@
 import { Float, type Json, type JsonObject } from "../../../base/mod.ts";
 import { Call, Scalar, type Value } from "../../../clout/mod.ts";
 
-/** What a value is at this moment. */
 export type Evaluation =
   | { readonly value: Value }
-  /** It needs something that is not known yet: half a sentence. */
+  /** The value depends on something that is not known yet; the text completes "waits for …". */
   | { readonly waitsFor: string }
   | { readonly problem: string };
 
-/** A map of values as JSON, as far as they are known. */
+/** The result of evaluating a map of values. */
 export interface KnownValues {
   readonly json: JsonObject;
-  /**
-   * What is known of those that wait for something: of a map the entries that are known, of a list all entries, with empty
-   * texts for what is not.
-   */
+  /** Partial results for the waiting values: the known entries of a map, or a list with `""` for unknown entries. */
   readonly parts: JsonObject;
-  /** What the missing ones wait for, by key. */
+  /** The dependency that each unknown value waits for, by key. */
   readonly waits: ReadonlyMap<string, string>;
   readonly problems: ReadonlyMap<string, string>;
 }
 
-/** Evaluates every value of a map; those that are not known are left out and listed. */
+/** Evaluates every value of a map. Unknown and invalid values are listed separately. */
 export function evaluateAll(
   values: ReadonlyMap<string, Value>,
   evaluate: (value: Value) => Evaluation,
@@ -57,8 +53,7 @@ function knownOf(value: Value, evaluate: (value: Value) => Evaluation): Json | u
 }
 
 /**
- * Returns a value as plugins get it: integers beyond 2^53 as decimal strings, scalars as `10 s`. A call has been evaluated
- * before.
+ * Converts an evaluated value to plugin JSON: integers beyond 2^53 become strings, and scalars become text like `10 s`.
  */
 export function valueToJson(value: Value): Json {
   if (typeof value === "bigint") {
@@ -74,7 +69,7 @@ export function valueToJson(value: Value): Json {
   return value as Json;
 }
 
-/** Returns JSON as a value: whole numbers are integers. */
+/** Converts JSON to a value. Whole numbers become integers. */
 export function jsonToValue(json: Json): Value {
   if (typeof json === "number") {
     return Number.isSafeInteger(json) ? BigInt(json) : new Float(json);

@@ -4,7 +4,7 @@ import { Float } from "../../../base/mod.ts";
 import { Call, Scalar, type Value } from "../../../clout/mod.ts";
 import { evaluateAll, jsonToValue, valueToJson } from "./values.ts";
 
-Deno.test("valueToJson() gives plugins plain values", () => {
+Deno.test("valueToJson() converts values to plain JSON", () => {
   assert.equal(valueToJson(7n), 7);
   assert.equal(valueToJson(2n ** 60n), "1152921504606846976");
   assert.equal(valueToJson(new Float(1.5)), 1.5);
@@ -14,14 +14,14 @@ Deno.test("valueToJson() gives plugins plain values", () => {
   });
 });
 
-Deno.test("jsonToValue() gives back what valueToJson() was given", () => {
+Deno.test("jsonToValue() and valueToJson() round-trip", () => {
   fc.assert(fc.property(fc.jsonValue(), (json) => {
     const plain = JSON.parse(JSON.stringify(json));
     assert.deepEqual(valueToJson(jsonToValue(plain)), plain);
   }));
 });
 
-Deno.test("evaluateAll() lists what waits and what is wrong beside what is known", () => {
+Deno.test("evaluateAll() lists unknown and invalid values separately from known values", () => {
   const call = (name: string) => new Call(name, []);
   const values = new Map<string, Value>([["a", 1n], ["b", call("wait")], ["c", call("wrong")]]);
   const known = evaluateAll(values, (value) => {
@@ -33,7 +33,7 @@ Deno.test("evaluateAll() lists what waits and what is wrong beside what is known
   assert.deepEqual([...known.problems], [["c", "no such function"]]);
 });
 
-Deno.test("evaluateAll() keeps what is known of a value that waits for a part", () => {
+Deno.test("evaluateAll() returns the known parts of a partially known value", () => {
   const port = new Call("port", []);
   const nested = new Map<string, Value>([["port", port], ["args", ["-p", port]]]);
   const evaluate = (value: Value) =>

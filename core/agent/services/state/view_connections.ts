@@ -16,10 +16,8 @@ import type { ConnectionView } from "./views.ts";
 import { whyNotReady } from "./why_not_ready.ts";
 import { type Link, wire, type Wiring } from "./wiring.ts";
 
-/** What helps where a relationship fails though its target is ready: the template asks for what is not there. */
 export const templateFix = "Correct the template, and deploy it again";
 
-/** Returns the relationships of a service's instances as rows, in id order. */
 export function viewConnections(state: ServiceState): ConnectionView[] {
   if (state.graph === undefined) return [];
   const wiring = wire(state.graph.spec.clout, state.instances);
@@ -28,7 +26,6 @@ export function viewConnections(state: ServiceState): ConnectionView[] {
   );
 }
 
-/** Returns one relationship as a row. */
 export function viewConnection(state: ServiceState, wiring: Wiring, link: Link): ConnectionView {
   return {
     ref: state.ref,
@@ -41,7 +38,7 @@ export function viewConnection(state: ServiceState, wiring: Wiring, link: Link):
   };
 }
 
-/** A relationship is of no more use than what is at its end. */
+/** Returns a relationship's phase. If the target is not ready, the relationship has the target's phase. */
 function conditionOf(
   state: ServiceState,
   wiring: Wiring,
@@ -68,13 +65,12 @@ function conditionOf(
   return { phase, ...(since !== undefined && { since }), why: tell(state, target, phase) };
 }
 
-/** Returns why the source of a trusted connection has no certificate for it. */
+/** Returns the reason why the source of a mutual TLS connection has no certificate. */
 function whyUntrusted(state: ServiceState, { edge, source }: Link): string | undefined {
   const seen = isTrusted(edge) ? observedHere(state, source) : undefined;
   return seen?.code === "TRUST_CONNECTION" ? seen.why : undefined;
 }
 
-/** Says of an instance that is not ready on which host it is, and why. */
 function tell(state: ServiceState, instance: Instance, phase: string): string {
   const { id, host } = instance;
   const stopped = stoppedBy(instance);

@@ -1,5 +1,3 @@
-/** Schemas of services, instances and connections. */
-
 import { z } from "zod";
 import { type Infer, jsonObject, serviceRef, texts } from "../../runtime/api/schemas.ts";
 

@@ -13,9 +13,8 @@ import {
 import { awaitedLinks, placeOf, wire } from "./wiring.ts";
 
 /**
- * Returns the instances that wait for a host which does not live, for one that somebody has stopped, or for a person, where nothing
- * else keeps the service from being as it is wanted: those that no other host takes, and what does not start without them. None where
- * there is more to come.
+ * Returns the instances that are blocked by a down host, a stopped instance or a problem that needs an operator,
+ * including their dependents. Returns an empty list if the service can still make progress.
  */
 export function waitingForOthers(state: ServiceState): string[] {
   const { asked, graph, instances, away } = state;
@@ -29,7 +28,7 @@ export function waitingForOthers(state: ServiceState): string[] {
   const waits = (instance: Instance): boolean => {
     const before = known.get(instance);
     if (before !== undefined) return before;
-    known.set(instance, false); // on the way: what needs itself waits for no host
+    known.set(instance, false); // Breaks dependency cycles.
     const isHeld = phaseOf(state, instance) === "pending" ||
       whyOutdated(state, instance) !== undefined;
     const links = isHeld ? outgoing.get(placeOf(instance)) ?? [] : [];

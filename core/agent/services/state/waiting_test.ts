@@ -15,7 +15,7 @@ function instance(id: string, host: string, parts: Partial<Instance> = {}): Inst
   return { id, vertex, host, ...plugin, ...rest, ...parts };
 }
 
-/** The web server on host `b`, which is dead, and the client on host `a`, which is as `client` says. */
+/** A web server on the dead host `b`, and its client on host `a` with the status `client`. */
 function state(
   web: Partial<Instance>,
   client: Partial<ObservedSpec["items"][number]>,
@@ -37,11 +37,11 @@ function state(
   } as unknown as ServiceState;
 }
 
-Deno.test("waitingForOthers() names what no other host takes, where all else is as wanted", () => {
+Deno.test("blockedInstances() returns a stranded instance if all other instances are ready", () => {
   assert.deepEqual(waitingForOthers(state({ stranded: true }, {})), ["web-0"]);
 });
 
-Deno.test("waitingForOthers() names what does not start without it too", () => {
+Deno.test("blockedInstances() includes the dependents of a stranded instance", () => {
   const stranded = { stranded: true } as const;
   assert.deepEqual(waitingForOthers(state(stranded, { phase: "pending" })), ["client-0", "web-0"]);
   assert.deepEqual(waitingForOthers(state(stranded, { outdated: "it waits" })), [
@@ -50,7 +50,7 @@ Deno.test("waitingForOthers() names what does not start without it too", () => {
   ]);
 });
 
-Deno.test("waitingForOthers() is silent while there is more to come", () => {
+Deno.test("blockedInstances() is empty while the service can still make progress", () => {
   const stranded = { stranded: true } as const;
   assert.deepEqual(waitingForOthers(state({}, {})), [], "another host may take it yet");
   assert.deepEqual(waitingForOthers(state(stranded, { phase: "starting" })), []);

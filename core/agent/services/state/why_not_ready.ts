@@ -1,7 +1,7 @@
 import type { Instance } from "../../../plan/mod.ts";
 import { observedItem, phaseOf, type ServiceState } from "./service_state.ts";
 
-/** Returns what keeps an instance from being as wanted, as far as its host has said so; what is lost waits for its host. */
+/** Returns the reason why an instance is not ready: its host's report, or the fact that its host is down. */
 export function whyNotReady(state: ServiceState, instance: Instance): string | undefined {
   const { id, host } = instance;
   if (phaseOf(state, instance) !== "lost") return observedItem(state, id)?.why;
@@ -10,21 +10,21 @@ export function whyNotReady(state: ServiceState, instance: Instance): string | u
     : `Host "${host}" is down`;
 }
 
-/** Returns the same for a service, in one line: of what has failed, else of what waits. */
+/** Returns one line on why a service is not ready. Prefers failed instances, then lost ones, then degraded ones. */
 export function whyServiceWaits(state: ServiceState): string | undefined {
   const open = state.instances.filter((each) =>
     each.want === "running" && phaseOf(state, each) !== "ready"
   );
   const inPhase = (phase: string) => open.filter((each) => phaseOf(state, each) === phase);
   const lost = inPhase("lost");
-  // Of what is lost, that which waits for its data says more than the ports beside it.
+  // A lost instance with data is more informative than its lost ports.
   const byData = [...lost.filter((each) => hasData(state, each)), ...lost];
   const reasons = [...inPhase("failed"), ...byData, ...inPhase("degraded")]
     .map((each) => whyNotReady(state, each));
   return reasons.find((each) => each !== undefined)?.split("\n")[0];
 }
 
-/** Whether the host of an instance has what it has written. */
+/** Whether an instance has data on its host. */
 export function hasData(state: ServiceState, instance: Instance): boolean {
   return dataDirectories(state, instance).length > 0;
 }

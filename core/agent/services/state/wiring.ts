@@ -3,36 +3,35 @@ import { dependencyType, type Instance, Targets, targetsAllReplicas } from "../.
 
 /** One relationship between two instances. */
 export interface Link {
-  /** `<source instance>.<requirement>.<index>`, and `.<target instance>` where the relationship leads to all copies. */
+  /** `<source instance>.<requirement>.<index>`, plus `.<target instance>` if the relationship targets all replicas. */
   readonly id: string;
   readonly edge: Edge;
   readonly source: Instance;
   readonly target: Instance;
 }
 
-/** The relationships of a service's instances, from both ends. */
 export interface Wiring {
-  /** Of an instance that is here and, on its way out, on another host too, the one that stays. */
+  /** If a moved instance is still being removed from its old host, this map has the links of the new instance. */
   readonly byId: ReadonlyMap<string, Link>;
-  /** By source instance (`placeOf`), in the order of the vertex's edges. */
+  /** By source instance (`instanceKey`), in the order of the vertex's edges. */
   readonly outgoing: ReadonlyMap<string, readonly Link[]>;
-  /** By target instance (`placeOf`), in the order of their ids. */
+  /** By target instance (`instanceKey`), in id order. */
   readonly incoming: ReadonlyMap<string, readonly Link[]>;
 }
 
-/** Tells an instance from what is still to go of it on another host. */
+/** Identifies an instance by id and host, because a moved instance exists on two hosts until the old one is removed. */
 export function placeOf({ id, host }: Pick<Instance, "id" | "host">): string {
   return `${id} on ${host}`;
 }
 
-/** Whether a relationship orders start and stop. */
+/** Whether a relationship determines the start and stop order. */
 export function isOrdering({ edge }: Pick<Link, "edge">): boolean {
   return hasType(edge, dependencyType);
 }
 
 /**
- * Returns the relationships that an instance waits for, out of all that it has. Where one leads to many copies, those that are not to
- * run or are out are not waited for, unless there are no others.
+ * Returns the links that an instance waits for. Stopped and unavailable replicas are skipped if another one is
+ * available.
  */
 export function awaitedLinks(
   links: readonly Link[],
@@ -47,18 +46,13 @@ export function awaitedLinks(
   );
 }
 
-/** What was made of instances last, for as long as somebody has them. */
+/** Caches the last wiring for each array of instances. */
 const known = new WeakMap<
   readonly Instance[],
   { readonly clout: Clout; readonly wiring: Wiring }
 >();
 
-/**
- * Returns which instance each instance is related to.
- *
- * An edge between two vertexes becomes a link for each instance of its source, to one instance of its target or to all
- * (`Targets`).
- */
+/** Expands each edge of a graph into links from each source instance to one or all target instances (see `Targets`). */
 export function wire(clout: Clout, instances: readonly Instance[]): Wiring {
   const before = known.get(instances);
   if (before?.clout === clout) return before.wiring;

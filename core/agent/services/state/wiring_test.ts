@@ -38,14 +38,14 @@ function targets(...instances: Instance[]): string[] {
   return [...wire(clout, instances).byId.values()].map(({ id, target }) => `${id} → ${target.id}`);
 }
 
-Deno.test("wire() leads to the target on the same host", () => {
+Deno.test("wire() prefers a target on the same host", () => {
   assert.deepEqual(
     targets(instance("web-0", "b"), instance("db-0", "a"), instance("db-1", "b")),
     ["web-0.data.0 → db-1"],
   );
 });
 
-Deno.test("wire() shares targets in turn where none is near", () => {
+Deno.test("wire() assigns targets round-robin if none is on the same host", () => {
   const sources = [0, 1, 2].map((index) => instance(`web-${index}`, "a"));
   assert.deepEqual(
     targets(...sources, instance("db-0", "b"), instance("db-1", "c")),
@@ -53,7 +53,7 @@ Deno.test("wire() shares targets in turn where none is near", () => {
   );
 });
 
-Deno.test("wire() leads to what is to go only where there is nothing else", () => {
+Deno.test("wire() picks a target that is being removed only if there is no other target", () => {
   assert.deepEqual(
     targets(instance("web-0", "a"), instance("db-0", "a", "absent"), instance("db-1", "b")),
     ["web-0.data.0 → db-1"],
@@ -64,7 +64,7 @@ Deno.test("wire() leads to what is to go only where there is nothing else", () =
   );
 });
 
-/** Returns what a web server waits for that leads to all databases, and only looks at them. */
+/** Returns the links that a web server waits for if it depends on all database replicas. */
 function awaited(databases: readonly Instance[], out: readonly string[] = []): string[] {
   const metadata = new Map([["khutulun.leads_to", "all"]]);
   const web = clout.vertexes.get("web")!;
@@ -76,7 +76,7 @@ function awaited(databases: readonly Instance[], out: readonly string[] = []): s
   return awaitedLinks([...byId.values()], ({ id }) => out.includes(id)).map(({ id }) => id);
 }
 
-Deno.test("awaitedLinks() leaves out copies that are out where others are not, and what orders nothing", () => {
+Deno.test("awaitedLinks() skips unavailable replicas if others are available, and links that impose no order", () => {
   const all = [0, 1, 2].map((index) => instance(`db-${index}`, "b"));
   const ids = (...found: number[]) => found.map((index) => `web-0.data.0.db-${index}`);
   assert.deepEqual(awaited(all), ids(0, 1, 2));
