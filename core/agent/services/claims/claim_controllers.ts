@@ -1,3 +1,8 @@
+/** A claim reserves a port, path or other host resource for one instance. These controllers maintain the claims. */
+
+import { formatServiceRef, type ServiceRef, stableJson, toProblem } from "../../../base/mod.ts";
+import { type Claims, isDamaged } from "../../../store/mod.ts";
+import type { AgentContext } from "../../runtime/context/agent_context.ts";
 import {
   type Controller,
   type ControllerTrigger,
@@ -5,27 +10,46 @@ import {
   onStart,
 } from "../../runtime/controllers/controller.ts";
 import type { ServicesContext } from "../services_context.ts";
-import { type ClaimReview, reviewClaims } from "./forgotten_claims.ts";
+import {
+  instancesOf,
+  isRemoved,
+  readServiceState,
+  type ServiceState,
+} from "../state/service_state.ts";
 
 /** One minute. */
 const beatsPerReview = 30;
+/** Another host may still be deploying a claim's service. Measured on the monotonic clock, because wall clocks jump. */
+const claimGraceMs = 60_000;
+/** Unchanged claims are also checked periodically, because a change notification from another host can be lost. */
+const reviewsPerFullCheck = 60;
 
-/** Frees the claims of interrupted deploys. */
-export function claimReviewController(
-  context: ServicesContext,
-  deployer: Parameters<typeof reviewClaims>[1],
-): Controller {
-  const review: ClaimReview = { forgotten: new Map(), looks: 0 };
+interface Deployer {
+  isUnderway(ref: ServiceRef): boolean;
+}
+
+/** Frees the claims of interrupted deploys. Skips the check if neither the claims nor the graphs have changed. */
+export function claimReviewController(context: ServicesContext, deployer: Deployer): Controller {
+  const forgotten = new Map<string, number>();
+  /** The claims as JSON, if the last review found every claim in a graph. */
+  let placed: string | undefined;
+  let reviews = 0;
   const invalidatePlacements: ControllerTrigger = () =>
     context.bus.listen(({ kind }) => {
-      if (kind === "graph" || kind === "observed") review.placed = undefined;
+      if (kind === "graph" || kind === "observed") placed = undefined;
     });
   return {
     name: "claims",
     action: "review the claims",
     triggers: [onHeartbeat(context.heartbeat, beatsPerReview), invalidatePlacements],
     retryDelay: { beats: beatsPerReview },
-    reconcile: () => reviewClaims(context, deployer, review),
+    async reconcile() {
+      const claims = await context.store.claims(context.host).list();
+      const text = stableJson(claims);
+      if (placed === text && ++reviews % reviewsPerFullCheck !== 0) return;
+      const areAllPlaced = await freeForgottenClaims(context, deployer, claims, forgotten);
+      placed = areAllPlaced ? text : undefined;
+    },
   };
 }
 
@@ -48,4 +72,75 @@ export function listenersController(
       if (keys(before) !== keys(listeners)) await store.listeners(host).write({ listeners });
     },
   };
+}
+
+/** Frees the claims that have been in no graph for the grace period. Returns true if all claims are in graphs. */
+async function freeForgottenClaims(
+  context: AgentContext,
+  deployer: Deployer,
+  claims: Awaited<ReturnType<Claims["list"]>>,
+  forgotten: Map<string, number>,
+): Promise<boolean> {
+  const { store, own, host, clock } = context;
+  let areAllPlaced = true;
+  const states = new Map<string, ServiceState | undefined>();
+  const before = new Map(forgotten);
+  forgotten.clear();
+  for (const { kind, key, holder } of claims) {
+    const ref: ServiceRef = { namespace: holder.namespace, service: holder.service };
+    const claim = `${kind}/${key}`;
+    if (deployer.isUnderway(ref)) {
+      areAllPlaced = false;
+      continue;
+    }
+    const name = formatServiceRef(ref);
+    if (!states.has(name)) states.set(name, await readUnlessDamaged(context, ref));
+    const state = states.get(name);
+    if (state && isPlaced(state, host, claim)) continue;
+    areAllPlaced = false;
+    if (state === undefined) continue;
+    const isUsed = [...(await own.ledger.of(ref)).values()].some((owned) => owned.length > 0);
+    if (isUsed && isBehind(state, host)) continue;
+    const id = `${claim} ${name} ${holder.instance} ${holder.epoch} ${holder.attempt}`;
+    const since = before.get(id) ?? clock.monotonicMs();
+    forgotten.set(id, since);
+    if (clock.monotonicMs() - since < claimGraceMs) continue;
+    const graph = await store.graph(ref).newest();
+    const sure = { ...state, graph, instances: instancesOf(graph) };
+    if (isPlaced(sure, host, claim) || (isUsed && isBehind(sure, host))) continue;
+    await store.claims(host).free(kind, key, holder);
+    forgotten.delete(id);
+  }
+  return areAllPlaced;
+}
+
+/** Returns `undefined` for a damaged service, so that its claims stay and other services are still checked. */
+async function readUnlessDamaged(
+  { store, membership, logger }: AgentContext,
+  ref: ServiceRef,
+): Promise<ServiceState | undefined> {
+  try {
+    return await readServiceState(store, ref, membership);
+  } catch (error) {
+    if (!isDamaged(error)) throw error;
+    const { what, why } = toProblem(error, "read a service");
+    logger.log("warning", what, { ...ref, why });
+    return undefined;
+  }
+}
+
+/** Whether an instance on this host has the claim in the graph, and has not been removed. */
+function isPlaced(state: ServiceState, host: string, claim: string): boolean {
+  return state.instances.some((each) =>
+    each.host === host && !(each.want === "absent" && isRemoved(state, each)) &&
+    each.claims.some(({ kind, key }) => `${kind}/${key}` === claim)
+  );
+}
+
+/**
+ * Whether this host has yet to apply the newest graph. Its resources may then still use the previous graph's claims.
+ */
+function isBehind(state: ServiceState, host: string): boolean {
+  const acted = state.observed.get(host)?.acted ?? 0;
+  return acted < (state.graph?.generation ?? Infinity);
 }

@@ -1,4 +1,5 @@
-import { FileError, type Files } from "../../../ports/mod.ts";
+import type { Files } from "../../../ports/mod.ts";
+import { ignoreFileError } from "./listeners.ts";
 
 const tables = ["/proc/net/tcp", "/proc/net/tcp6"];
 
@@ -17,17 +18,14 @@ export async function connectionsTo(
   ports: ReadonlySet<number>,
   files: Pick<Files, "readText">,
 ): Promise<Connections> {
-  const texts = await Promise.all(tables.map((path) => files.readText(path).catch(nothingThere)));
-  const found = texts.flatMap((text) => parseConnections(text, ports));
+  const texts = await Promise.all(
+    tables.map((path) => files.readText(path).catch(ignoreFileError)),
+  );
+  const found = texts.flatMap((text) => parseConnections(text ?? "", ports));
   return {
     all: new Set(found.map(({ ends }) => ends)),
     isAnyOpen: found.some(({ isOpen }) => isOpen),
   };
-}
-
-function nothingThere(error: unknown): string {
-  if (!(error instanceof FileError)) throw error;
-  return "";
 }
 
 /** Parses the connections to the given ports from `/proc/net/tcp`. `parseSockets` shows the format. */

@@ -21,14 +21,13 @@ const tables = [
  * `ss` scans every process, so `ss` runs only when a new socket appears.
  */
 export class Listeners {
-  readonly #files: Pick<Files, "readText">;
-  readonly #processes: Pick<Processes, "run">;
   /** The last result of `ss`, by socket inode. */
   #holders: ReadonlyMap<string, Omit<Listener, "key">> = new Map();
 
-  constructor(files: Pick<Files, "readText">, processes: Pick<Processes, "run">) {
-    this.#files = files;
-    this.#processes = processes;
+  constructor(
+    private readonly files: Pick<Files, "readText">,
+    private readonly processes: Pick<Processes, "run">,
+  ) {
   }
 
   /**
@@ -50,7 +49,7 @@ export class Listeners {
   /** Runs `ss`. A socket that `ss` omits has either closed or belongs to a process that the agent cannot see. */
   async #ask(sockets: readonly Socket[]): Promise<Listener[]> {
     const command = { argv: ["ss", "-Hlntupe"], timeoutMs: 5_000 };
-    const { exit, stdout } = await this.#processes.run(command).catch(() => noAnswer);
+    const { exit, stdout } = await this.processes.run(command).catch(() => noAnswer);
     const told = exit === 0 ? parseListeners(stdout) : [];
     const holders = new Map<string, Omit<Listener, "key">>(
       sockets.map(({ inode }) => [inode, { holder: unknownHolder }]),
@@ -65,7 +64,7 @@ export class Listeners {
 
   async #sockets(): Promise<Socket[] | undefined> {
     const found = await Promise.all(tables.map(async (table) => {
-      const text = await this.#files.readText(table.path).catch(nothingThere);
+      const text = await this.files.readText(table.path).catch(ignoreFileError);
       return text === undefined ? undefined : parseSockets(text, table);
     }));
     // A kernel without IPv6 lacks the IPv6 tables. If `/proc/net/tcp` is missing, the host has no tables at all.
@@ -81,7 +80,7 @@ interface Socket {
   readonly inode: string;
 }
 
-function nothingThere(error: unknown): undefined {
+export function ignoreFileError(error: unknown): undefined {
   if (!(error instanceof FileError)) throw error;
 }
 

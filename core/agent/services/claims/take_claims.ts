@@ -11,10 +11,7 @@ import { claimNames, freeTakenClaims, nameOf, type TakenClaim } from "./free_cla
 export async function takeClaims(
   context: AgentContext,
   ref: ServiceRef,
-  { instances, before }: {
-    readonly instances: readonly Instance[];
-    readonly before: readonly Instance[];
-  },
+  { instances, before }: Record<"instances" | "before", readonly Instance[]>,
 ): Promise<TakenClaim[]> {
   const { store, clock } = context;
   const placed = claimNames(before.filter(({ want }) => want !== "absent"));

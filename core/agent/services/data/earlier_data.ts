@@ -12,13 +12,15 @@ import { type HostDataSpec, skipDamaged, type Store } from "../../../store/mod.t
 /** A data directory that a host has set aside. */
 export type Copy = HostDataSpec["aside"][number] & { readonly host: string };
 
+type DataStore = Pick<Store, "data" | "hosts">;
+
 const namedMax = 5;
 
 const readsMax = 16;
 
 /** Returns the set-aside directories of the matching services on all hosts, oldest first. */
 export async function copiesOf(
-  store: Pick<Store, "data" | "hosts">,
+  store: DataStore,
   { namespace, service }: Partial<ServiceRef>,
 ): Promise<Copy[]> {
   const hosts = await store.hosts();
@@ -37,10 +39,7 @@ export async function copiesOf(
 /**
  * Warns if an earlier service of the same name has left set-aside data, which a new service does not use automatically.
  */
-export async function earlierData(
-  ref: ServiceRef,
-  store: Pick<Store, "data" | "hosts">,
-): Promise<Problem[]> {
+export async function earlierData(ref: ServiceRef, store: DataStore): Promise<Problem[]> {
   const copies = (await copiesOf(store, ref)).filter(({ purging }) => !purging);
   if (copies.length === 0) return [];
   const service = formatServiceRef(ref);

@@ -1,3 +1,5 @@
+/** Determines from the stored state which hosts hold data. The engine uses this to avoid losing data in a change. */
+
 import type { Clout } from "../../../clout/mod.ts";
 import { type HeldData, type Instance, instanceId, mayHoldData } from "../../../plan/mod.ts";
 import type { AgentContext } from "../../runtime/context/agent_context.ts";

@@ -43,6 +43,8 @@ export interface BuiltItem {
   readonly mayPass?: boolean;
 }
 
+export type Obstacle = Pick<BuiltItem, "waitsFor" | "problem">;
+
 /** The input for building items: a service's desired state and its observed values. */
 export interface ServiceSnapshot {
   readonly ref: ServiceRef;
@@ -82,9 +84,7 @@ export interface ServiceSnapshot {
   /** The cluster's DNS zone. */
   readonly zone?: Zone;
   /** Looks up a file in the service's package. */
-  readonly artifact: (
-    file: string,
-  ) => { readonly path: string; readonly digest: string } | undefined;
+  artifact(file: string): { readonly path: string; readonly digest: string } | undefined;
   readonly evaluate: Evaluate;
   /** Returns the name for an item's resources (see `Item.name`). */
   readonly nameOf: (item: string) => string;

@@ -14,7 +14,7 @@ import { isOrdering } from "../state/wiring.ts";
 import { isRendered } from "./artifact_names.ts";
 
 /** A service's graph with its placed instances. */
-export interface PlacedCopies {
+interface PlacedCopies {
   readonly ref: ServiceRef;
   readonly clout: Clout;
   readonly instances: readonly Instance[];

@@ -4,14 +4,15 @@ import { endsAsInputs, hasScripts, scriptsItemId } from "../state/edge_scripts.t
 import { edgeItemId } from "../state/evaluation.ts";
 import { isOrdering, type Link } from "../state/wiring.ts";
 import type { BuiltItem } from "./built_item.ts";
-import { type ItemValues, obstacleOf, withParts } from "./item_values.ts";
-import { tellValues } from "./tell_values.ts";
+import { type ItemValues, obstacleOf, tellValues, withParts } from "./item_values.ts";
 
 /** The plugin that runs the scripts of all relationship types. */
 const scriptPlugin = "script";
 
+type Side = "source" | "target";
+
 /** Returns the plugin item and the script item for one end of a relationship, if that end is on this host. */
-export function edgeItems(known: ItemValues, link: Link, side: "source" | "target"): BuiltItem[] {
+export function edgeItems(known: ItemValues, link: Link, side: Side): BuiltItem[] {
   const end = side === "source" ? link.source : link.target;
   if (end.host !== known.host.id) return [];
   return [...edgeItem(known, link, side), ...edgeScripts(known, link, side)];
@@ -21,15 +22,15 @@ export function edgeItems(known: ItemValues, link: Link, side: "source" | "targe
 export function scriptsOf(
   known: ItemValues,
   { id, edge }: Link,
-  sides: readonly ("source" | "target")[] = ["target", "source"],
+  sides: readonly Side[] = ["target", "source"],
 ) {
   if (known.snapshot.realisers.named(scriptPlugin) === undefined) return [];
   return sides.filter((side) => hasScripts(edge, side)).map((side) => scriptsItemId(id, side));
 }
 
-function edgeScripts(known: ItemValues, link: Link, side: "source" | "target"): BuiltItem[] {
+function edgeScripts(known: ItemValues, link: Link, side: Side): BuiltItem[] {
   const { edge, source, target } = link;
-  const { addresses, owned, realisers } = known.snapshot;
+  const { addresses, realisers } = known.snapshot;
   const [id] = scriptsOf(known, link, [side]);
   if (id === undefined) return [];
   const plugin = realisers.named(scriptPlugin)!;
@@ -39,22 +40,12 @@ function edgeScripts(known: ItemValues, link: Link, side: "source" | "target"): 
     (...operation) => operationSide(...operation) === side,
     endsAsInputs(link, addresses),
   );
-  const want = source.want === "absent" || target.want === "absent" ? "absent" : source.want;
-  const item: Item = {
-    ...known.head(source, id),
-    kind: "edge",
-    side,
-    types: edge.types,
-    want,
-    properties: {},
-    attributes: {},
-    claims: {},
-    capabilities: {},
-    artifacts: {},
+  const item = {
+    ...baseItem(known, link, side, id),
     relations: [known.relation(link, side, plugin, false)],
-    owned: (owned.get(id) ?? []) as ResourceId[],
     ...(operations && { operations }),
   };
+  const { want } = item;
   const isFar = source.host !== target.host;
   const before = side === "source" ? scriptsOf(known, link, ["target"]) : [];
   return [{
@@ -68,29 +59,31 @@ function edgeScripts(known: ItemValues, link: Link, side: "source" | "target"): 
   }];
 }
 
-function edgeItem(known: ItemValues, link: Link, side: "source" | "target"): BuiltItem[] {
-  const { snapshot } = known.parts(link.source);
-  const plugin = snapshot.realisers.forEdge(link.edge.types, side);
+function edgeItem(known: ItemValues, link: Link, side: Side): BuiltItem[] {
+  const plugin = known.snapshot.realisers.forEdge(link.edge.types, side);
   if (plugin === undefined) return [];
   const id = edgeItemId(link.id, side);
   const properties = known.edgeProperties(link);
   const item: Item = {
-    ...known.head(link.source, id),
-    kind: "edge",
-    side,
-    types: link.edge.types,
-    want: link.source.want === "absent" || link.target.want === "absent"
-      ? "absent"
-      : link.source.want,
+    ...baseItem(known, link, side, id),
     properties: tellValues(withParts(properties), link.edge, plugin),
     attributes: known.edgeAttributes(link, plugin),
-    claims: {},
-    capabilities: {},
-    artifacts: {},
     relations: [known.relation(link, side, plugin, true)],
-    owned: (snapshot.owned.get(id) ?? []) as ResourceId[],
   };
   const needs = side === "source" && isOrdering(link) ? known.realised([link.target.id]) : [];
   const built = { item, plugin, needs, remoteUsers: [], seen: known.seen };
   return [{ ...built, ...obstacleOf(link.source, properties) }];
+}
+
+function baseItem(known: ItemValues, { edge, source, target }: Link, side: Side, id: string): Item {
+  return {
+    ...known.head(source, id),
+    kind: "edge",
+    side,
+    types: edge.types,
+    want: target.want === "absent" ? "absent" : source.want,
+    ...{ properties: {}, attributes: {}, claims: {}, capabilities: {}, artifacts: {} },
+    relations: [],
+    owned: (known.snapshot.owned.get(id) ?? []) as ResourceId[],
+  };
 }

@@ -5,7 +5,7 @@ import type { BuiltItem, ServiceSnapshot } from "./built_item.ts";
 import { buildItems } from "./items.ts";
 
 /** Items on another host that local items depend on. */
-export interface FarEnds {
+interface FarEnds {
   /** The facts about the remote host that plugins need to predict attributes. */
   readonly host: HostFacts;
   readonly items: readonly BuiltItem[];

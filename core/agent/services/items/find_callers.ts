@@ -1,31 +1,59 @@
-import type { ServiceRef } from "../../../base/mod.ts";
+import { mapConcurrently, type ServiceRef } from "../../../base/mod.ts";
 import type { Clout } from "../../../clout/mod.ts";
 import { exposesReplicas } from "../../../mesh/mod.ts";
-import { externalNodesIn } from "../../../plan/mod.ts";
+import { externalNodesIn, isOpenToServices } from "../../../plan/mod.ts";
 import type { Store } from "../../../store/mod.ts";
 import { type CallerElsewhere, isOpenToConnections } from "../state/open_ports.ts";
-import { isAsWanted, type Presence, type ServiceState } from "../state/service_state.ts";
-import { readConsumerServices } from "./consumer_services.ts";
+import {
+  isAsWanted,
+  type Presence,
+  readServiceState,
+  type ServiceState,
+} from "../state/service_state.ts";
+
+const readsMax = 16;
+
+interface Sources {
+  readonly store: Store;
+  readonly presence: Presence;
+  /** Handles an error in reading one service. If the handler does not throw, the service is skipped. */
+  readonly onError?: (error: unknown) => undefined;
+}
+
+/** Reads the other services that refer to a node of this service. This reads every graph in the namespace. */
+export async function readConsumerServices(
+  ref: ServiceRef,
+  { store, presence, onError }: Sources,
+): Promise<ServiceState[]> {
+  const others = (await store.services(ref.namespace)).filter(({ service }) =>
+    service !== ref.service
+  );
+  const read = async (other: ServiceRef): Promise<ServiceState | undefined> => {
+    const graph = await store.graph(other).listed();
+    const named = graph ? [...externalNodesIn(graph.spec.clout).values()] : [];
+    const isConsumer = named.some(({ service }) => service === ref.service);
+    return isConsumer ? await readServiceState(store, other, presence) : undefined;
+  };
+  const states = await mapConcurrently(others, readsMax, (other) => read(other).catch(onError));
+  return states.flatMap((state) => state?.graph === undefined ? [] : [state]);
+}
 
 /** Whether connections from other services can open a port of this service. */
 export function isOpenToOthers({ vertexes }: Clout): boolean {
   const nodes = [...vertexes.values()];
   return nodes.some(isOpenToConnections) &&
-    nodes.some((each) => [...each.capabilities.values()].some(({ isExternal }) => isExternal));
+    nodes.some(isOpenToServices);
 }
 
 /** Finds the programs of other services that connect to this service. Reads nothing if they cannot open a port. */
 export async function findCallers(
   ref: ServiceRef,
   clout: Clout,
-  sources: { readonly store: Store; readonly presence: Presence },
+  sources: Sources,
 ): Promise<readonly CallerElsewhere[]> {
   if (!isOpenToOthers(clout)) return [];
-  const open = new Set(
-    [...clout.vertexes.values()].filter((each) =>
-      [...each.capabilities.values()].some(({ isExternal }) => isExternal)
-    ).map(({ name }) => name),
-  );
+  const openNodes = [...clout.vertexes.values()].filter(isOpenToServices);
+  const open = new Set(openNodes.map(({ name }) => name));
   return (await readConsumerServices(ref, sources)).flatMap((state) => {
     const named = [...externalNodesIn(state.graph!.spec.clout)]
       .filter(([, { service, node }]) => service === ref.service && open.has(node));

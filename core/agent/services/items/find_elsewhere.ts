@@ -6,7 +6,12 @@ import {
   replicasOfService,
   type ServiceView,
 } from "../../../mesh/mod.ts";
-import { type ExternalNode, externalNodesIn, type Instance } from "../../../plan/mod.ts";
+import {
+  type ExternalNode,
+  externalNodesIn,
+  type Instance,
+  isOpenToServices,
+} from "../../../plan/mod.ts";
 import { isDamaged, type Store } from "../../../store/mod.ts";
 import { copiesLedTo, portOpenedBy } from "../state/open_ports.ts";
 import { type Presence, readServiceState, type ServiceState } from "../state/service_state.ts";
@@ -15,17 +20,19 @@ import type { FoundElsewhere, RemoteService, RemoteServices } from "./built_item
 import { observedService } from "./known_service.ts";
 import { observedAttributes } from "./observed_attributes.ts";
 
-export interface ElsewhereSources {
+type AddressesOf = (instances: readonly Instance[]) => Promise<ReadonlyMap<string, string>>;
+
+interface Sources {
   readonly store: Store;
   readonly presence: Presence;
-  readonly addressesOf: (instances: readonly Instance[]) => Promise<ReadonlyMap<string, string>>;
+  readonly addressesOf: AddressesOf;
 }
 
 /** Resolves the nodes of other services that a graph refers to. Reads nothing if there are none. */
 export async function findElsewhere(
   ref: ServiceRef,
   clout: Clout,
-  { store, presence, addressesOf }: ElsewhereSources,
+  { store, presence, addressesOf }: Sources,
 ): Promise<FoundElsewhere & RemoteServices> {
   const services: RemoteService[] = [];
   const unreadable = new Set<string>();
@@ -112,16 +119,13 @@ function cannotConnect(
 /** Returns the replicas of a service's nodes, according to its graph and its hosts' status. */
 export async function copiesOf(
   state: ServiceState,
-  addressesOf: ElsewhereSources["addressesOf"],
+  addressesOf: AddressesOf,
 ): Promise<Pick<ServiceView, "to" | "all">> {
   if (state.graph === undefined) return { to: {}, all: {} };
   return replicasOfService(await observedOf(state, addressesOf));
 }
 
-async function observedOf(
-  state: ServiceState,
-  addressesOf: ElsewhereSources["addressesOf"],
-): Promise<ObservedService> {
+async function observedOf(state: ServiceState, addressesOf: AddressesOf): Promise<ObservedService> {
   const { graph, instances } = state;
   const attributes = observedAttributes(state);
   // Take the port from the claim, because this host is not notified when the remote host observes the port.
@@ -134,10 +138,7 @@ async function observedOf(
   return observedService({ clout: graph!.spec.clout, instances, addresses, attributes }, state);
 }
 
-function whyNot(
-  { graph }: ServiceState,
-  name: string,
-): { readonly why: string; readonly fix: string } | undefined {
+function whyNot({ graph }: ServiceState, name: string): Pick<Problem, "why" | "fix"> | undefined {
   if (graph === undefined) {
     return {
       why: "There is no such service",
@@ -148,7 +149,7 @@ function whyNot(
   if (found === undefined) {
     return { why: "It has no such node", fix: "Correct the name of the node in the template" };
   }
-  if ([...found.capabilities.values()].some(({ isExternal }) => isExternal)) return undefined;
+  if (isOpenToServices(found)) return undefined;
   return {
     why: "Its template does not let other services connect to it",
     fix: `Add this to "${name}" there, and deploy that service again: ` +

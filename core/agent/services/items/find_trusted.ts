@@ -17,7 +17,7 @@ import {
   type TrustedNeeds,
   whyNoFiles,
 } from "../state/trusted_ends.ts";
-import type { BuiltItem, ServiceSnapshot } from "./built_item.ts";
+import type { Obstacle, ServiceSnapshot } from "./built_item.ts";
 import type { ItemValues } from "./item_values.ts";
 
 /** Returns the certificates and keys that an instance needs, or `undefined` if it needs none. */
@@ -97,7 +97,7 @@ export function trustedObstacle(
   known: ItemValues,
   instance: Instance,
   { ends }: TrustedNeeds,
-): Pick<BuiltItem, "problem" | "waitsFor"> {
+): Obstacle {
   const { vertex } = known.parts(instance);
   if (vertex === undefined || instance.want === "absent") return {};
   const problem = whyNoFiles(vertex);

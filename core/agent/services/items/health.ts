@@ -1,6 +1,6 @@
-import { assert, type Json, type JsonObject, toProblem } from "../../../base/mod.ts";
+import { assert, type Json, toProblem } from "../../../base/mod.ts";
 import type { Clout, Policy, Value } from "../../../clout/mod.ts";
-import { durationMs } from "../../../plan/mod.ts";
+import { durationMs, partsOfInstanceId } from "../../../plan/mod.ts";
 import type { Item } from "../../../plugin/mod.ts";
 import type { Command, Probes, Processes } from "../../../ports/mod.ts";
 import { describeFailure } from "../../runtime/context/commands.ts";
@@ -33,19 +33,14 @@ export interface CheckPorts {
   readonly probes: Probes;
   readonly processes: Pick<Processes, "run">;
   /** Wraps a command so that it runs with the instance's user, environment and working directory. */
-  readonly enter: (
-    built: BuiltItem,
-    argv: readonly string[],
-  ) => Promise<Omit<Command, "timeoutMs">>;
+  enter(built: BuiltItem, argv: readonly string[]): Promise<Omit<Command, "timeoutMs">>;
 }
 
 const healthCheckType = "org.khutulun:1.0::HealthCheck";
 const intervalDefaultMs = 10_000;
 const timeoutDefaultMs = 2_000;
 const startDefaultMs = 60_000;
-const targetProperties: ReadonlySet<string> = new Set([
-  ...["command", "inside", "url", "path", "port"],
-]);
+const targetProperties = new Set(["command", "inside", "url", "path", "port"]);
 
 export function readHealthChecks(clout: Clout): ReadonlyMap<string, HealthCheck> {
   const checks = new Map<string, HealthCheck>();
@@ -174,22 +169,13 @@ function addressOf(
   );
   const number = wanted === undefined ? NaN : Number(wanted);
   const found = reserved.find(({ other }) =>
-    wanted === undefined || nodeOf(other.id) === wanted || Number(other.attributes.port) === number
+    wanted === undefined || partsOfInstanceId(other.id).node === wanted ||
+    Number(other.attributes.port) === number
   );
-  if (found) return placeOf(found.other.attributes, found.other.address);
-  return Number.isInteger(number) ? { address: "127.0.0.1", port: number } : undefined;
-}
-
-function placeOf(attributes: JsonObject, hostAddress: string) {
-  const bound: Json | undefined = attributes.address;
-  return {
-    address: typeof bound === "string" && bound !== "" ? bound : hostAddress,
-    port: Number(attributes.port),
-  };
-}
-
-function nodeOf(instance: string): string {
-  return instance.slice(0, instance.lastIndexOf("-"));
+  if (!found) return Number.isInteger(number) ? { address: "127.0.0.1", port: number } : undefined;
+  const { address: bound, port } = found.other.attributes;
+  const address = typeof bound === "string" && bound !== "" ? bound : found.other.address;
+  return { address, port: Number(port) };
 }
 
 function text(value: Json | undefined): string | undefined {

@@ -1,7 +1,20 @@
 import type { JsonObject } from "../../../base/mod.ts";
-import { type Artifact, type Value, type Vertex, withAllValues } from "../../../clout/mod.ts";
+import {
+  type Artifact,
+  ownNames,
+  type OwnValues,
+  type Value,
+  type Vertex,
+  withAllValues,
+} from "../../../clout/mod.ts";
 import { labelOf } from "../../../mesh/mod.ts";
-import { type Instance, isInside, isWorkload, targetsAllReplicas } from "../../../plan/mod.ts";
+import {
+  type Instance,
+  isInside,
+  isWorkload,
+  partsOfInstanceId,
+  targetsAllReplicas,
+} from "../../../plan/mod.ts";
 import type { HostFacts, Item, ItemArtifact, Relation, SeenInstance } from "../../../plugin/mod.ts";
 import type { PinnedPlugin } from "../packages/realisers.ts";
 import { edgeItemId, type EvaluationPlace } from "../state/evaluation.ts";
@@ -9,9 +22,8 @@ import { type TrustedPlace, trustedPlaceOf } from "../state/trusted_ends.ts";
 import { evaluateAll, type KnownValues } from "../state/values.ts";
 import { type Link, placeOf, wire, type Wiring } from "../state/wiring.ts";
 import { fileNameOf, folderNameOf, isUnpacked } from "./artifact_names.ts";
-import type { BuiltItem, ServiceSnapshot } from "./built_item.ts";
+import type { Obstacle, ServiceSnapshot } from "./built_item.ts";
 import { type OperationOwner, tellOperations } from "./operations.ts";
-import { tellValues } from "./tell_values.ts";
 
 /** Evaluates and caches the values of a service's nodes and relationships, as the plugins on one host receive them. */
 export class ItemValues {
@@ -34,7 +46,7 @@ export class ItemValues {
     const { snapshot, vertex } = this.parts(instance);
     return {
       service: snapshot.ref.service,
-      node: instance.id.slice(0, instance.id.lastIndexOf("-")),
+      node: partsOfInstanceId(instance.id).node,
       id: instance.id,
       host: instance.host,
       address: snapshot.addresses.get(instance.host) ?? "",
@@ -84,7 +96,7 @@ export class ItemValues {
 
   /** Returns the items that a plugin implements. Other items never become ready, so nothing waits for them. */
   realised(items: readonly string[]): string[] {
-    const { snapshot } = this.parts();
+    const { snapshot } = this;
     return [...new Set(items)].filter((id) => {
       const instance = this.instances.get(id);
       const vertex = instance && snapshot.clout.vertexes.get(instance.vertex);
@@ -95,12 +107,7 @@ export class ItemValues {
   }
 
   /** Returns a relationship as seen from one side. With `deep`, includes the other end's relationships. */
-  relation(
-    link: Link,
-    side: "source" | "target",
-    plugin: PinnedPlugin,
-    deep: boolean,
-  ): Relation {
+  relation(link: Link, side: "source" | "target", plugin: PinnedPlugin, deep: boolean): Relation {
     const other = side === "source" ? link.target : link.source;
     const { vertex } = this.parts(other);
     // Omit edges to all replicas, which would list all pairs, except for programs that run inside this item.
@@ -129,27 +136,17 @@ export class ItemValues {
   }
 
   properties(instance: Instance): KnownValues {
-    const { vertex } = this.parts(instance);
-    return this.#memo(
-      `p ${placeOf(instance)}`,
-      () => this.evaluate(vertex && withAllValues(vertex).properties, instance),
-    );
+    return this.#declared("properties", instance);
   }
 
   edgeProperties(link: Link): KnownValues {
-    return this.#memo(
-      `p ${link.id} ${placeOf(link.source)}`,
-      () => this.evaluate(withAllValues(link.edge).properties, link.source),
-    );
+    return this.#declared("properties", link.source, link);
   }
 
   /** Returns the declared attributes, overridden by predicted and observed attributes. */
   attributes(instance: Instance, plugin?: PinnedPlugin): JsonObject {
     const { vertex, snapshot } = this.parts(instance);
-    const declared = this.#memo(
-      `a ${placeOf(instance)}`,
-      () => this.evaluate(vertex && withAllValues(vertex).attributes, instance),
-    );
+    const declared = this.#declared("attributes", instance);
     return {
       ...tellValues(declared.json, vertex, plugin),
       ...snapshot.attributes.get(instance.id),
@@ -157,10 +154,7 @@ export class ItemValues {
   }
 
   edgeAttributes(link: Link, plugin: PinnedPlugin): JsonObject {
-    const declared = this.#memo(
-      `a ${link.id} ${placeOf(link.source)}`,
-      () => this.evaluate(withAllValues(link.edge).attributes, link.source),
-    );
+    const declared = this.#declared("attributes", link.source, link);
     const { attributes } = this.snapshot;
     return {
       ...tellValues(declared.json, link.edge, plugin),
@@ -239,21 +233,21 @@ export class ItemValues {
     return `${folder}/${folderNameOf(artifact, stored.digest, Number(strip ?? 0))}`;
   }
 
-  #memo(key: string, make: () => KnownValues): KnownValues {
-    let known = this.#known.get(key);
-    if (known === undefined) this.#known.set(key, known = make());
-    return known;
+  /** Evaluates the declared values of an instance's node, or of one of its links, once. */
+  #declared(kind: "properties" | "attributes", instance: Instance, link?: Link): KnownValues {
+    const key = `${kind} ${link?.id ?? ""} ${placeOf(instance)}`;
+    if (!this.#known.has(key)) {
+      const owner = link?.edge ?? this.parts(instance).vertex;
+      this.#known.set(key, this.evaluate(owner && withAllValues(owner)[kind], instance));
+    }
+    return this.#known.get(key)!;
   }
 
-  parts(instance?: Instance) {
-    const snapshot = this.snapshot;
-    const vertex = instance && snapshot.clout.vertexes.get(instance.vertex);
-    const plugin = vertex ? snapshot.realisers.forNode(vertex.types) : undefined;
-    return {
-      snapshot,
-      vertex,
-      plugin: plugin ?? (instance && snapshot.realisers.named(instance.plugin)),
-    };
+  parts(instance: Instance) {
+    const { snapshot } = this;
+    const vertex = snapshot.clout.vertexes.get(instance.vertex);
+    const plugin = vertex && snapshot.realisers.forNode(vertex.types);
+    return { snapshot, vertex, plugin: plugin ?? snapshot.realisers.named(instance.plugin) };
   }
 
   outgoing(instance: Instance): readonly Link[] {
@@ -271,14 +265,40 @@ export function withParts({ json, parts }: KnownValues): JsonObject {
 }
 
 /** Returns the first invalid or unknown property. Removal needs only the ledger, so no property blocks a removal. */
-export function obstacleOf(
-  instance: Instance,
-  values: KnownValues,
-): Pick<BuiltItem, "waitsFor" | "problem"> {
+export function obstacleOf(instance: Instance, values: KnownValues): Obstacle {
   if (instance.want === "absent") return {};
   for (const [key, why] of values.problems) return { problem: `property "${key}": ${why}` };
   for (const [key, why] of values.waits) {
     return { waitsFor: `property "${key}" waits for ${why}` };
   }
   return {};
+}
+
+const profile = "org.khutulun:1.0::";
+
+/**
+ * Returns the values that a plugin receives. A plugin for built-in types does not get values that the template defines,
+ * because it could mistake them for the profile's values of the same name.
+ */
+export function tellValues(
+  json: JsonObject,
+  of: { readonly own?: OwnValues } | undefined,
+  plugin: PinnedPlugin | undefined,
+): JsonObject {
+  if (of?.own === undefined || plugin === undefined || !isForProfile(plugin)) return json;
+  const own = ownNames(of);
+  return Object.fromEntries(Object.entries(json).filter(([name]) => !own.has(name)));
+}
+
+/** Returns the names of the template-defined values that a plugin receives. */
+export function tellOwn(
+  of: { readonly own?: OwnValues } | undefined,
+  plugin: PinnedPlugin,
+): Pick<Item, "own"> {
+  return of?.own === undefined || isForProfile(plugin) ? {} : { own: [...ownNames(of)] };
+}
+
+function isForProfile({ manifest: { realises } }: PinnedPlugin): boolean {
+  return [...realises.nodes, ...realises.edges.map(({ type }) => type)]
+    .every((type) => type.startsWith(profile));
 }

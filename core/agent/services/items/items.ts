@@ -15,7 +15,7 @@ import { secretPath, secretsOf } from "../state/secrets_read.ts";
 import type { BuiltItem, ServiceSnapshot } from "./built_item.ts";
 import { edgeItems } from "./edge_items.ts";
 import { toldOfTrusted, trustedObstacle, trustedOf } from "./find_trusted.ts";
-import { ItemValues, obstacleOf, withParts } from "./item_values.ts";
+import { ItemValues, obstacleOf, tellOwn, tellValues, withParts } from "./item_values.ts";
 import {
   hasMeshSocket,
   type MeshSocket,
@@ -25,7 +25,6 @@ import {
 } from "./mesh_socket.ts";
 import { previewOf } from "./module_files.ts";
 import { isAwaitedElsewhere, needsOf, remoteUsersOf } from "./start_order.ts";
-import { tellOwn, tellValues } from "./tell_values.ts";
 
 /**
  * Items: the instances and relationship ends of one host, in the form that plugins receive.

@@ -4,7 +4,7 @@ import { hasTrait, type Item } from "../../../plugin/mod.ts";
 import { bytesDigest } from "../../../store/mod.ts";
 
 /** The environment variable that holds the path of a program's mesh socket. */
-export const meshVariable = "KHUTULUN_MESH";
+const meshVariable = "KHUTULUN_MESH";
 
 /** Linux limits the path of a Unix socket to 108 bytes, including the terminating zero (unix(7)). */
 const pathBytesMax = 107;

@@ -12,7 +12,7 @@ import type { Item, ItemOperation } from "../../../plugin/mod.ts";
 import { sha256 } from "../../../store/mod.ts";
 import type { KnownValues } from "../state/values.ts";
 import { fileNameOf } from "./artifact_names.ts";
-import type { BuiltItem } from "./built_item.ts";
+import type { Obstacle, ServiceSnapshot } from "./built_item.ts";
 
 export interface OperationOwner extends Pick<Vertex, "interfaces" | "artifacts"> {
   /** Whether an operation's script runs for this item. */
@@ -25,20 +25,18 @@ export interface OperationOwner extends Pick<Vertex, "interfaces" | "artifacts">
   readonly bringsFor?: string;
 }
 
-export interface OperationParts {
+interface OperationParts {
   readonly evaluate: (values: ValueMap) => KnownValues;
-  readonly artifact: (
-    file: string,
-  ) => { readonly path: string; readonly digest: string } | undefined;
+  readonly artifact: ServiceSnapshot["artifact"];
 }
 
 /** Returns an item's scripts as a plugin receives them, with the first error or else the first unknown input. */
 export function tellOperations(
   owner: OperationOwner,
   parts: OperationParts,
-): Pick<Item, "operations"> & Pick<BuiltItem, "waitsFor" | "problem"> {
+): Pick<Item, "operations"> & Obstacle {
   const operations: Record<string, ItemOperation> = {};
-  const obstacles: Pick<BuiltItem, "waitsFor" | "problem">[] = [];
+  const obstacles: Obstacle[] = [];
   for (const [name, of] of owner.interfaces) {
     for (const [operation, each] of of.operations) {
       const isScript = each.implementation?.primary !== undefined;

@@ -1,10 +1,4 @@
-import {
-  fetchedPath,
-  formatEndpoint,
-  type JsonObject,
-  LruCache,
-  type ServiceRef,
-} from "../../../base/mod.ts";
+import { fetchedPath, formatEndpoint, LruCache } from "../../../base/mod.ts";
 import type { Clout } from "../../../clout/mod.ts";
 import { type ServiceView, Zone } from "../../../mesh/mod.ts";
 import { type Instance, isOpenToServices, resourceName } from "../../../plan/mod.ts";
@@ -12,60 +6,39 @@ import { digestOfFile, type PackageRef, skipDamaged, type Store } from "../../..
 import type { Membership } from "../../runtime/members/membership.ts";
 import type { Language } from "../packages/language.ts";
 import { profilesWithFilesIn } from "../packages/profile_files.ts";
-import type { Realisers } from "../packages/realisers.ts";
 import { substitutesIn } from "../packages/substitutes.ts";
 import type { PackageFiles } from "../packages/upload.ts";
 import type { ServiceState } from "../state/service_state.ts";
 import type { FoundElsewhere, RemoteServices, ServiceSnapshot } from "./built_item.ts";
-import { readConsumerServices } from "./consumer_services.ts";
-import { findCallers } from "./find_callers.ts";
+import { findCallers, readConsumerServices } from "./find_callers.ts";
 import { copiesOf, findElsewhere } from "./find_elsewhere.ts";
 
 export type ArtifactIndex = ReadonlyMap<string, { readonly path: string; readonly digest: string }>;
 
-export interface SnapshotParts {
-  readonly ref: ServiceRef;
-  readonly clout: Clout;
-  readonly instances: readonly Instance[];
-  readonly attributes: ReadonlyMap<string, JsonObject>;
-  readonly owned: ReadonlyMap<string, readonly string[]>;
-  readonly realisers: Realisers;
-  readonly artifacts: ArtifactIndex;
-  readonly state?: ServiceState;
-  readonly unstored?: ServiceSnapshot["unstored"];
-}
-
-const indexesMax = 256;
-
-const addressesMax = 4_096;
+export type SnapshotParts =
+  & Pick<ServiceSnapshot, "ref" | "clout" | "instances" | "attributes" | "owned" | "realisers">
+  & Pick<ServiceSnapshot, "state" | "unstored">
+  & { readonly artifacts: ArtifactIndex };
 
 /** Builds `ServiceSnapshot`s. Caches package indexes and host addresses. */
 export class SnapshotMaker {
   readonly #zone: Zone;
-  readonly #store: Store;
-  readonly #language: Language;
-  readonly #indexes = new LruCache<ArtifactIndex>({ entriesMax: indexesMax });
+  readonly #indexes = new LruCache<ArtifactIndex>({ entriesMax: 256 });
 
-  readonly #membership: Pick<Membership, "api" | "liveness">;
-  readonly #addresses = new LruCache<{ readonly address: string; readonly said: string }>({
-    entriesMax: addressesMax,
-  });
+  readonly #addresses = new LruCache<{ address: string; endpoint: string }>({ entriesMax: 4_096 });
 
   constructor(
-    store: Store,
-    language: Language,
-    membership: Pick<Membership, "api" | "liveness">,
+    private readonly store: Store,
+    private readonly language: Language,
+    private readonly membership: Pick<Membership, "api" | "liveness">,
     cluster: string,
   ) {
     this.#zone = new Zone(cluster);
-    this.#store = store;
-    this.#language = language;
-    this.#membership = membership;
   }
 
   async make(parts: SnapshotParts): Promise<ServiceSnapshot> {
     const { artifacts, ...rest } = parts;
-    await this.#language.load();
+    await this.language.load();
     const { copies, openedBy, ...remote } = await this.elsewhere(parts);
     return {
       ...rest,
@@ -76,11 +49,11 @@ export class SnapshotMaker {
       consumers: this.#consumersOf(parts),
       openedBy,
       callers: await findCallers(parts.ref, parts.clout, {
-        store: this.#store,
-        presence: this.#membership,
+        store: this.store,
+        presence: this.membership,
       }),
       artifact: (file) => artifacts.get(file) ?? artifacts.get(fetchedPath(file)),
-      evaluate: (value, place) => this.#language.evaluate(value, place),
+      evaluate: (value, place) => this.language.evaluate(value, place),
       nameOf: (item) => resourceName(parts.ref, item),
     };
   }
@@ -88,7 +61,7 @@ export class SnapshotMaker {
   #consumersOf({ ref, clout }: SnapshotParts): ServiceSnapshot["consumers"] {
     if (![...clout.vertexes.values()].some(isOpenToServices)) return undefined;
     // A damaged service must not block the updates of this one.
-    const sources = { store: this.#store, presence: this.#membership, onError: skipDamaged };
+    const sources = { store: this.store, presence: this.membership, onError: skipDamaged };
     let consumers: Promise<readonly ServiceState[]> | undefined;
     return () => consumers ??= readConsumerServices(ref, sources);
   }
@@ -97,8 +70,8 @@ export class SnapshotMaker {
     { ref, clout }: Pick<SnapshotParts, "ref" | "clout">,
   ): Promise<FoundElsewhere & RemoteServices> {
     return findElsewhere(ref, clout, {
-      store: this.#store,
-      presence: this.#membership,
+      store: this.store,
+      presence: this.membership,
       addressesOf: (instances) => this.#addressesOf(instances),
     });
   }
@@ -111,7 +84,7 @@ export class SnapshotMaker {
   async artifactsOf(ref: PackageRef): Promise<ArtifactIndex> {
     const known = this.#indexes.get(ref.digest);
     if (known) return known;
-    const index = this.indexOf(ref, await this.#store.packages.files(ref));
+    const index = this.indexOf(ref, await this.store.packages.files(ref));
     this.#indexes.set(ref.digest, index);
     return index;
   }
@@ -130,7 +103,7 @@ export class SnapshotMaker {
   indexOf(ref: PackageRef, files: PackageFiles): ArtifactIndex {
     return new Map(
       [...files].map(([path, file]) => [path, {
-        path: this.#store.packages.path(ref, path),
+        path: this.store.packages.path(ref, path),
         digest: digestOfFile(file),
       }]),
     );
@@ -147,12 +120,12 @@ export class SnapshotMaker {
 
   /** Returns a host's address. It is cached until gossip reports another API endpoint for the host. */
   async #addressOf(host: string): Promise<string | undefined> {
-    const api = this.#membership.api(host);
-    const said = api ? formatEndpoint(api) : "";
+    const api = this.membership.api(host);
+    const endpoint = api ? formatEndpoint(api) : "";
     const known = this.#addresses.get(host);
-    if (known?.said === said) return known.address;
-    const spec = await this.#store.host(host).read();
-    if (spec) this.#addresses.set(host, { address: spec.address, said });
+    if (known?.endpoint === endpoint) return known.address;
+    const spec = await this.store.host(host).read();
+    if (spec) this.#addresses.set(host, { address: spec.address, endpoint });
     return spec?.address ?? known?.address;
   }
 }

@@ -72,7 +72,7 @@ export function findCauses(symptoms: Symptoms): CauseView[] {
     if (each.how === "waits") continue;
     const { host, moved } = hosts.get(each.host) ?? {};
     const cause = each.how === "lost"
-      ? open({ kind: "host", words: each.host, host: host ?? gone(each.host), moved })
+      ? open({ kind: "host", words: each.host, host: host ?? removedHost(each.host), moved })
       : open({ kind: each.how === "job" ? "job" : "instances", words: wordsOf(each) });
     cause.failed.push(each);
     causeOf.set(each, cause);
@@ -140,13 +140,11 @@ function hostsWith({ hosts, services }: Symptoms) {
 }
 
 /** A placeholder for a host that was removed while it still had instances. */
-function gone(id: string): HostFacts {
+function removedHost(id: string): HostFacts {
   return { id, name: id, liveness: "left" };
 }
 
-const urgency: readonly CauseView["kind"][] = [
-  ...["cluster", "instances", "host", "place", "change", "job"] as const,
-];
+const urgency = ["cluster", "instances", "host", "place", "change", "job"];
 
 /** A down host with instances ranks above failed instances, because it is the likely cause of their failures. */
 function rankOf({ kind, count }: CauseView): number {
@@ -158,10 +156,7 @@ function byUrgency(a: CauseView, b: CauseView): number {
     (b.since ?? "").localeCompare(a.since ?? "") || a.id.localeCompare(b.id);
 }
 
-/**
- * Returns the key by which failures are grouped: the message without numbers and instance names. Generic failures
- * without a log are grouped only within one node.
- */
+/** Groups failures by message, ignoring numbers and names. Generic failures are grouped only within one node. */
 function wordsOf(found: Found): string {
   const { ref, id, log, reason = "", code } = found;
   const said = log?.at(-1);

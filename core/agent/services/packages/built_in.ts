@@ -15,8 +15,6 @@ import type { ServicesContext } from "../services_context.ts";
 import { manifestFile, manifestOf } from "./plugin_catalog.ts";
 import type { PackageFiles } from "./upload.ts";
 
-const lookEveryMs = 5 * 60 * 1_000;
-
 /** The packages of the first release, which did not record who had registered a package. */
 const firstPackages: ReadonlySet<string> = new Set([
   "profile org.khutulun:1.0",
@@ -25,6 +23,8 @@ const firstPackages: ReadonlySet<string> = new Set([
   "plugin systemd",
   "plugin tcp",
 ]);
+
+type Context = Pick<ServicesContext, "membership" | "options" | "store">;
 
 interface BuiltInPackage {
   readonly where: Omit<PackageRef, "digest">;
@@ -60,15 +60,12 @@ export async function registerBuiltIn(
   return changed;
 }
 
-/**
- * Registers this agent's built-in plugins and profiles once all hosts have them, so that an upgrade reaches running
- * services.
- */
+/** Registers the built-in plugins and profiles once all hosts have them, so that upgrades reach running services. */
 export function builtInController(context: ServicesContext): Controller {
   return {
     name: "built-in-packages",
     action: "register the plugins and profiles of this version",
-    interval: { ms: lookEveryMs },
+    interval: { ms: 5 * 60_000 },
     async reconcile() {
       if (context.options.builtIn) await bring(context);
       // Reload the catalog even if another host registered the new plugins.
@@ -80,9 +77,7 @@ export function builtInController(context: ServicesContext): Controller {
 /**
  * Returns the hosts whose built-in packages differ from this host's. New packages are not used until there are none.
  */
-export async function hostsOfOtherVersions(
-  context: Pick<ServicesContext, "membership" | "options" | "store">,
-): Promise<string[]> {
+export async function hostsOfOtherVersions(context: Context): Promise<string[]> {
   const { builtIn } = context.options;
   return builtIn ? await hostsThat(({ brings }) => brings !== builtIn.digest, context) : [];
 }
@@ -90,7 +85,7 @@ export async function hostsOfOtherVersions(
 /** Rejects a plugin that some host could not call, because that host's agent could then reconcile no service. */
 export async function refuseUnknownContract(
   { name, contract, hostChecks }: Pick<Manifest, "name" | "contract" | "hostChecks">,
-  context: Pick<ServicesContext, "membership" | "options" | "store">,
+  context: Context,
 ): Promise<void> {
   const [other] = hostChecks ? await hostsOfOtherVersions(context) : [];
   if (other !== undefined) {
@@ -175,9 +170,9 @@ async function bring(context: ServicesContext): Promise<void> {
   const changed = await registerBuiltIn(store, await options.builtIn!.read());
   if (changed.length === 0) return;
   const packages = changed.map(({ kind, name }) => ({ kind, name }));
-  const happening = { type: "registered", data: { version: options.version, packages } } as const;
-  logger.log("info", eventText(happening));
-  await recorder.record(happening);
+  const event = { type: "registered", data: { version: options.version, packages } } as const;
+  logger.log("info", eventText(event));
+  await recorder.record(event);
 }
 
 function isBuiltIn({ by, isFirst, kind, name }: CurrentPackage): boolean {
@@ -207,10 +202,7 @@ export function packageOf(files: ReadonlyMap<string, Uint8Array>): PackageFiles 
   return new Map([...files].map(([path, bytes]) => [path, { bytes, executable: false }]));
 }
 
-/**
- * Removes `host_checks`, the last key of a built-in manifest, before registration. An older agent would reject the key,
- * and newer agents read the key from their own executable.
- */
+/** Older agents reject `host_checks`, the manifest's last key. Newer agents read it from their own executable. */
 function withoutHostChecks(files: ReadonlyMap<string, Uint8Array>): Map<string, Uint8Array> {
   const [text] = new TextDecoder().decode(files.get(manifestFile)).split(/^host_checks:/m);
   return new Map(files).set(manifestFile, new TextEncoder().encode(text));

@@ -33,18 +33,14 @@ const hostItem: Item = {
 };
 
 export class HostCheckPlugins {
-  readonly #context: ServicesContext;
-  readonly #runtime: PluginRuntime;
   #builtIn: readonly LoadedPlugin[] | undefined;
 
-  constructor(context: ServicesContext, runtime: PluginRuntime) {
-    this.#context = context;
-    this.#runtime = runtime;
+  constructor(private readonly context: ServicesContext, private readonly runtime: PluginRuntime) {
   }
 
   /** Returns the built-in plugins that have host checks. Their code is not held in memory. */
   async builtIn(): Promise<readonly LoadedPlugin[]> {
-    const { builtIn } = this.#context.options;
+    const { builtIn } = this.context.options;
     if (builtIn === undefined) return [];
     return this.#builtIn ??= [...(await builtIn.read()).plugins].flatMap(([name, files]) => {
       const manifest = manifestOf(packageOf(files), name);
@@ -60,22 +56,22 @@ export class HostCheckPlugins {
     verb: keyof NonNullable<Manifest["hostChecks"]>,
     options: JsonObject,
   ): Promise<unknown> {
-    const { catalog, files, logger, processes } = this.#context;
+    const { catalog, files, logger, processes } = this.context;
     const { manifest: { name }, digest } = plugin;
     const resolve = async (wanted: string, pinned?: string) =>
       wanted === name && "module" in plugin ? plugin : await catalog.resolve(wanted, pinned);
-    const invoker = new PluginInvoker(files, processes, this.#runtime, logger, { resolve });
+    const invoker = new PluginInvoker(files, processes, this.runtime, logger, { resolve });
     const request = { verb, host: await this.#hostFacts(), items: [hostItem], round: 0, options };
     return (await invoker.call({ name, digest }, request)).response.items[0]?.data;
   }
 
   #loader(name: string): () => Promise<Uint8Array> {
     return async () =>
-      (await this.#context.options.builtIn!.read()).plugins.get(name)!.get(moduleFile)!;
+      (await this.context.options.builtIn!.read()).plugins.get(name)!.get(moduleFile)!;
   }
 
   async #hostFacts(): Promise<HostFacts> {
-    const { host: id, options: { facts, mode, paths, systemd }, store } = this.#context;
+    const { host: id, options: { facts, mode, paths, systemd }, store } = this.context;
     const address = (await store.host(id).read())?.address ?? "";
     return { id, mode, systemd, address, paths, facts };
   }

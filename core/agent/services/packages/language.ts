@@ -20,32 +20,23 @@ export interface ProfileFiles {
   readonly files: PackageFiles;
 }
 
+interface TemplateFiles {
+  readonly files: PackageFiles;
+  readonly entry: string;
+  readonly profiles: readonly ProfileFiles[];
+}
+
 /** The agent's interface to the template language. The implementation is loaded on first use. */
 export interface Language {
   compile(
-    template: {
-      readonly files: PackageFiles;
-      readonly entry: string;
+    template: TemplateFiles & {
       readonly inputs: JsonObject;
-      readonly profiles: readonly ProfileFiles[];
       /** Registered templates that may substitute for nodes. */
       readonly substitutes?: readonly SubstituteFiles[];
     },
   ): Promise<Outcome<Clout | undefined>>;
-  validate(
-    template: {
-      readonly files: PackageFiles;
-      readonly entry: string;
-      readonly profiles: readonly ProfileFiles[];
-    },
-  ): Promise<Outcome<unknown>>;
-  describeInputs(
-    template: {
-      readonly files: PackageFiles;
-      readonly entry: string;
-      readonly profiles: readonly ProfileFiles[];
-    },
-  ): Promise<InputDefinition[]>;
+  validate(template: TemplateFiles): Promise<Outcome<unknown>>;
+  describeInputs(template: TemplateFiles): Promise<InputDefinition[]>;
   listTypes(profiles: readonly ProfileFiles[]): Promise<TypeSummary[]>;
   /** Describes the types with a short name or a full name (`org.khutulun:1.0::Process`). */
   describeTypes(

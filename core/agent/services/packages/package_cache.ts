@@ -7,11 +7,9 @@ const bounds = { entriesMax: 256, weightMax: 32 * 1024 * 1024 };
 
 /** An LRU cache of package files. Packages are addressed by digest, so entries never become stale. */
 export class PackageCache {
-  readonly #store: Store;
   readonly #byDigest = new LruCache<PackageFiles>(bounds);
 
-  constructor(store: Store) {
-    this.#store = store;
+  constructor(private readonly store: Store) {
   }
 
   /** Returns a package's files. If `isUseful` rejects them, returns and caches an empty map. */
@@ -21,7 +19,7 @@ export class PackageCache {
   ): Promise<PackageFiles> {
     const known = this.#byDigest.get(digest);
     if (known) return known;
-    const all = await this.#store.packages.files({ namespace, kind, name, digest });
+    const all = await this.store.packages.files({ namespace, kind, name, digest });
     const files: PackageFiles = isUseful(all) ? all : new Map();
     const bytes = [...files.values()].reduce((sum, each) => sum + each.bytes.length, 0);
     this.#byDigest.set(digest, files, bytes);

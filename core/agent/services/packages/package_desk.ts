@@ -11,14 +11,14 @@ import {
   type ServiceRef,
 } from "../../../base/mod.ts";
 import type { Manifest } from "../../../plugin/mod.ts";
-import type { PluginRuntime } from "../../../ports/mod.ts";
-import { packageDigest, type PackageRef, sizeOfFile } from "../../../store/mod.ts";
+import type { PluginModule, PluginRuntime } from "../../../ports/mod.ts";
+import { packageDigest, type PackageRef, sha256, sizeOfFile } from "../../../store/mod.ts";
 import type { Asking } from "../../runtime/context/progress.ts";
+import { PluginInvoker } from "../plugins/mod.ts";
 import type { ServicesContext } from "../services_context.ts";
 import { refuseUnknownContract } from "./built_in.ts";
-import { callFirst, moduleOf } from "./first_call.ts";
-import { manifestOf, moduleFile } from "./plugin_catalog.ts";
-import { substitutesIn } from "./substitutes.ts";
+import { isPackageMissing, manifestOf, moduleFile } from "./plugin_catalog.ts";
+import { mentions, substitutesIn } from "./substitutes.ts";
 import { entryOf, type PackageFiles, readUpload } from "./upload.ts";
 import type {
   PackageDetail,
@@ -30,20 +30,9 @@ import type {
 
 type Kind = PackageRef["kind"];
 
-interface Examined {
-  readonly name: string | undefined;
-  readonly facts: JsonObject;
-  readonly problems: readonly Problem[];
-}
-
 /** Registers, shows and removes packages. A package is validated before it is stored. */
 export class PackageDesk {
-  readonly #context: ServicesContext;
-  readonly #runtime: PluginRuntime;
-
-  constructor(context: ServicesContext, runtime: PluginRuntime) {
-    this.#context = context;
-    this.#runtime = runtime;
+  constructor(private readonly context: ServicesContext, private readonly runtime: PluginRuntime) {
   }
 
   async register(
@@ -52,7 +41,7 @@ export class PackageDesk {
     where: RegisterOptions & Asking,
   ): Promise<RegisterAnswer> {
     const { by } = where;
-    const { packages } = this.#context.store;
+    const { packages } = this.context.store;
     const files = await readUpload(upload, packages);
     const examined = await this.#examine(kind, files, upload.entry, where.namespace);
     const name = where.name ?? examined.name;
@@ -63,18 +52,20 @@ export class PackageDesk {
       const ref = { ...target, digest: packageDigest(files) };
       return { package: ref, changed: false, problems: examined.problems };
     }
-    const reach = kind === "plugin" ? await this.#reach(files, name, before) : undefined;
+    const reach = kind === "plugin"
+      ? await this.#gainedPermissions(files, name, before)
+      : undefined;
     const ref = await packages.put(target, files, examined.facts);
     const changed = before?.digest !== ref.digest;
     if (changed) {
       const data = { kind, name, digest: ref.digest };
-      await this.#context.recorder.record({ type: "registered", by, data });
+      await this.context.recorder.record({ type: "registered", by, data });
     }
     return { package: ref, changed, problems: examined.problems, ...(reach && { reach }) };
   }
 
   async list(kind: Kind, namespace?: string): Promise<PackageView[]> {
-    const { store } = this.#context;
+    const { store } = this.context;
     const views: PackageView[] = [];
     for (const each of namespace === undefined ? await store.namespaces() : [namespace]) {
       const current = new Map<string, string | undefined>();
@@ -90,7 +81,7 @@ export class PackageDesk {
   }
 
   async show(kind: Kind, name: string, namespace: string): Promise<PackageDetail> {
-    const { packages } = this.#context.store;
+    const { packages } = this.context.store;
     const found = await this.#require(kind, name, namespace);
     const files = await packages.files(refOf(found));
     return {
@@ -102,7 +93,7 @@ export class PackageDesk {
 
   /** Removes all versions of a package. Fails if a service uses any version. */
   async remove(kind: Kind, name: string, namespace: string, { by }: Asking = {}): Promise<void> {
-    const { packages } = this.#context.store;
+    const { packages } = this.context.store;
     await this.#require(kind, name, namespace);
     const versions = (await packages.list(namespace, kind)).filter((each) => each.name === name);
     const users = new Set<string>();
@@ -117,7 +108,7 @@ export class PackageDesk {
       });
     }
     for (const version of versions) await packages.remove(refOf(version));
-    await this.#context.recorder.record({ type: "unregistered", by, data: { kind, name } });
+    await this.context.recorder.record({ type: "unregistered", by, data: { kind, name } });
   }
 
   async #examine(
@@ -125,35 +116,34 @@ export class PackageDesk {
     files: PackageFiles,
     named: string | undefined,
     namespace: string,
-  ): Promise<Examined> {
+  ): Promise<{ name?: string; facts: JsonObject; problems: readonly Problem[] }> {
     if (kind === "plugin") {
       const manifest = manifestOf(files, "");
-      await refuseUnknownContract(manifest, this.#context);
+      await refuseUnknownContract(manifest, this.context);
       const { name, version, description } = manifest;
       const wasm = files.get(moduleFile)?.bytes;
-      const module = await moduleOf(this.#context, this.#runtime, manifest, wasm);
+      const module = await moduleOf(this.context, this.runtime, manifest, wasm);
       const facts = { version, ...(description !== undefined && { description }) };
-      const problems = await callFirst(this.#context, this.#runtime, manifest, module);
+      const problems = await callFirst(this.context, this.runtime, manifest, module);
       return { name, facts, problems };
     }
     const entry = kind === "profile" ? profileEntry(files, named) : entryOf(files, named);
-    const profiles = await this.#context.profiles.of(namespace);
-    const outcome = await this.#context.language.validate({ files, entry, profiles });
-    const name = kind === "profile" ? profileName(files, entry) : undefined;
+    const profiles = await this.context.profiles.of(namespace);
+    const outcome = await this.context.language.validate({ files, entry, profiles });
+    const name = kind === "profile"
+      ? new TextDecoder().decode(files.get(entry)!.bytes).match(profileLine)?.[1]
+      : undefined;
     return { name, facts: { entry }, problems: outcome.problems };
   }
 
-  async #reach(
-    files: PackageFiles,
-    name: string,
-    before: PackageRef | undefined,
-  ): Promise<readonly string[]> {
-    const old = before && (await this.#context.catalog.read(before)).manifest;
-    return compareReach(old, manifestOf(files, name));
+  /** Returns the permissions that a plugin has gained since `before`, such as `may run (change): systemctl start *`. */
+  async #gainedPermissions(files: PackageFiles, name: string, before?: PackageRef) {
+    const old = before ? reachOf((await this.context.catalog.read(before)).manifest) : [];
+    return reachOf(manifestOf(files, name)).filter((line) => !old.includes(line));
   }
 
   async #require(kind: Kind, name: string, namespace: string) {
-    const { packages } = this.#context.store;
+    const { packages } = this.context.store;
     const current = await packages.current({ namespace, kind, name });
     const all = await packages.list(namespace, kind);
     const found = all.find((each) => each.name === name && each.digest === current?.digest);
@@ -178,7 +168,7 @@ export class PackageDesk {
 
   /** Returns the services that use this exact version. */
   async #usedBy(ref: PackageRef): Promise<string[]> {
-    const { catalog, store } = this.#context;
+    const { catalog, store } = this.context;
     const users: string[] = [];
     for (const service of await store.services()) {
       const sees = ref.namespace === commonNamespace || ref.namespace === service.namespace;
@@ -199,7 +189,7 @@ export class PackageDesk {
 
   /** Whether a template substitutes for nodes of a service, which then needs the template's artifacts. */
   async #standsIn(service: ServiceRef, { namespace, name, digest }: PackageRef): Promise<boolean> {
-    const graph = await this.#context.store.graph(service).listed();
+    const graph = await this.context.store.graph(service).listed();
     return graph !== undefined &&
       substitutesIn(graph.spec.clout).some(({ ref }) =>
         ref.namespace === namespace && ref.name === name && ref.digest === digest
@@ -208,18 +198,15 @@ export class PackageDesk {
 
   /** Whether a template mentions a profile, which a redeploy would then need. */
   async #imports(template: PackageRef, profile: PackageRef): Promise<boolean> {
-    const files = await this.#context.store.packages.files(refOf(template)).catch(nothingLeft);
-    const texts = [...files].filter(([path]) => /\.ya?ml$/.test(path));
-    return texts.some(([, { bytes }]) => new TextDecoder().decode(bytes).includes(profile.name));
+    const files = await this.context.store.packages.files(refOf(template)).catch(emptyIfMissing);
+    return mentions(files, profile.name);
   }
 }
 
 /** Treats a missing template as empty. Other errors are rethrown, because the template's imports are then unknown. */
-function nothingLeft(error: unknown): PackageFiles {
-  if (error instanceof ProblemError && error.problem.code === "STATE_PACKAGE_MISSING") {
-    return new Map();
-  }
-  throw error;
+function emptyIfMissing(error: unknown): PackageFiles {
+  if (!isPackageMissing(error)) throw error;
+  return new Map();
 }
 
 function refOf({ namespace, kind, name, digest }: PackageRef): PackageRef {
@@ -241,10 +228,6 @@ function profileEntry(files: PackageFiles, named: string | undefined): string {
   });
 }
 
-function profileName(files: PackageFiles, entry: string): string | undefined {
-  return new TextDecoder().decode(files.get(entry)!.bytes).match(profileLine)?.[1];
-}
-
 function checkName(
   kind: Kind,
   name: string | undefined,
@@ -261,12 +244,6 @@ function checkName(
     what: name === undefined ? `The ${kind} has no name` : `Invalid ${kind} name "${name}"`,
     fix: `Name it with letters, digits, ".", ":", "+" and "-"`,
   });
-}
-
-/** Returns the permissions that a plugin has gained since `before`, such as `may run (change): systemctl start *`. */
-function compareReach(before: Manifest | undefined, now: Manifest): string[] {
-  const had = new Set(before ? reachOf(before) : []);
-  return reachOf(now).filter((line) => !had.has(line));
 }
 
 const sights = {
@@ -287,4 +264,50 @@ function reachOf(manifest: Manifest): string[] {
     ...(manifest.sees === undefined ? [] : [`may look up: ${sights[manifest.sees]}`]),
     ...manifest.environment.map((name) => `may set the variable: ${name}`),
   ];
+}
+
+/**
+ * Calls `describe` on a plugin before registration. A failure is only a warning, because a plugin may omit that verb.
+ */
+export async function callFirst(
+  { files, host, logger, options, processes, store }: ServicesContext,
+  runtime: PluginRuntime,
+  manifest: Manifest,
+  module: PluginModule,
+): Promise<readonly Problem[]> {
+  const spec = await store.host(host).read();
+  if (spec === undefined) return [];
+  const { name } = manifest;
+  const plugin = { manifest, digest: module.digest, module };
+  const source = { resolve: () => Promise.resolve(plugin) };
+  const { address, facts, mode, systemd } = spec;
+  const invoker = new PluginInvoker(files, processes, runtime, logger, source);
+  try {
+    const about = { id: host, mode, systemd, address, paths: options.paths, facts };
+    await invoker.call({ name }, { verb: "describe", host: about, items: [], round: 0 });
+    return [];
+  } catch (error) {
+    if (!(error instanceof ProblemError)) throw error;
+    const what = `Plugin "${name}" fails when it is asked what it is`;
+    return [{ ...error.problem, severity: "warning", what }];
+  }
+}
+
+/** Returns the module of a plugin that is being registered. Fails if the module could never be called. */
+export async function moduleOf(
+  { catalog }: ServicesContext,
+  runtime: PluginRuntime,
+  { limits, name, servedBy }: Manifest,
+  wasm: Uint8Array = new Uint8Array(),
+): Promise<PluginModule> {
+  const module = { name, digest: sha256(wasm), load: () => Promise.resolve(wasm) };
+  const { servers } = catalog;
+  if (servedBy === undefined || servers === undefined) {
+    runtime.check?.(name, wasm, limits.memoryBytesMax);
+    return module;
+  }
+  const manifestOf = async (plugin: string, digest: string) =>
+    (await catalog.find(servedBy.ref.namespace, plugin, digest)).manifest;
+  await servers.check(name, servedBy, manifestOf);
+  return { ...module, socket: () => servers.socketOf(servedBy) };
 }

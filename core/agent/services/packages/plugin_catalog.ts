@@ -27,7 +27,6 @@ interface CataloguedPlugin extends PinnedPlugin {
  * never returns to the earlier code, which would misread the newer code's files and restart the program.
  */
 export class PluginCatalog implements PluginSource {
-  readonly #store: Store;
   readonly #byDigest = new LruCache<CataloguedPlugin>({ entriesMax: pluginsMax });
   /** The successor of each replaced built-in plugin, by the replaced digest. */
   #successors: ReadonlyMap<string, PackageRef> = new Map();
@@ -41,8 +40,7 @@ export class PluginCatalog implements PluginSource {
   #firstLook: Promise<unknown> | undefined;
 
   /** Without `servers`, plugins that are served by a program cannot be called. */
-  constructor(store: Store, readonly servers?: PluginServers) {
-    this.#store = store;
+  constructor(private readonly store: Store, readonly servers?: PluginServers) {
   }
 
   /** The loaded plugins that implement `checkDrift`. They include the plugins of all services on this host. */
@@ -57,10 +55,7 @@ export class PluginCatalog implements PluginSource {
     return this.#successors !== before;
   }
 
-  /**
-   * Returns the current plugins of a namespace. An upgraded built-in plugin keeps its digest from `pins`, so that the
-   * upgrade is not a change to the service.
-   */
+  /** An upgraded built-in plugin keeps its digest from `pins`, so that the upgrade does not change the service. */
   async current(
     namespace: string,
     pins: Readonly<Record<string, string>> = {},
@@ -69,7 +64,7 @@ export class PluginCatalog implements PluginSource {
     for (const each of new Set([commonNamespace, namespace])) {
       const currents = each === commonNamespace
         ? await this.#look()
-        : await this.#store.packages.currents(each, "plugin");
+        : await this.store.packages.currents(each, "plugin");
       for (const { name, digest } of currents) {
         const pinned = pins[name];
         const isMended = pinned !== undefined && this.#successors.get(pinned)?.digest === digest;
@@ -94,7 +89,7 @@ export class PluginCatalog implements PluginSource {
   /** Lists the plugins of `common`, and updates the successors. */
   async #look(): Promise<readonly CurrentPackage[]> {
     const look = ++this.#looksBegun;
-    const common = await this.#store.packages.currents(commonNamespace, "plugin");
+    const common = await this.store.packages.currents(commonNamespace, "plugin");
     if (look < this.#lookLearnt) return common;
     this.#lookLearnt = look;
     const successors = successorsIn(common);
@@ -106,9 +101,7 @@ export class PluginCatalog implements PluginSource {
 
   /** Returns the plugins that a service is pinned to, ignoring later registrations. */
   async pinned(namespace: string, pins: Readonly<Record<string, string>>): Promise<Realisers> {
-    const plugins = Object.entries(pins).map(([name, digest]) =>
-      this.find(namespace, name, digest)
-    );
+    const plugins = Object.entries(pins).map((pin) => this.find(namespace, ...pin));
     return new Realisers(await Promise.all(plugins));
   }
 
@@ -121,9 +114,7 @@ export class PluginCatalog implements PluginSource {
       try {
         return await this.read({ namespace: each, kind: "plugin", name, digest });
       } catch (error) {
-        const isMissing = error instanceof ProblemError &&
-          error.problem.code === "STATE_PACKAGE_MISSING";
-        if (!isMissing) throw error;
+        if (!isPackageMissing(error)) throw error;
       }
     }
     fail("AGENT_PACKAGE_UNKNOWN", {
@@ -136,7 +127,7 @@ export class PluginCatalog implements PluginSource {
   /** Loads a plugin. Without a digest, loads the newest plugin of that name in `common`. */
   async resolve(name: string, digest?: string): Promise<LoadedPlugin> {
     const common = { namespace: commonNamespace, kind: "plugin", name } as const;
-    const wanted = digest ?? (await this.#store.packages.current(common))?.digest;
+    const wanted = digest ?? (await this.store.packages.current(common))?.digest;
     if (wanted === undefined) {
       fail("PLUGIN_UNKNOWN", {
         what: `There is no plugin "${name}"`,
@@ -144,7 +135,7 @@ export class PluginCatalog implements PluginSource {
       });
     }
     const { manifest, ref, moduleDigest } = await this.find(commonNamespace, name, wanted);
-    const load = async () => (await this.#store.packages.files(ref)).get(moduleFile)!.bytes;
+    const load = async () => (await this.store.packages.files(ref)).get(moduleFile)!.bytes;
     const { servedBy } = manifest;
     const served = servedBy && this.servers && { socket: () => this.servers!.socketOf(servedBy) };
     return { manifest, digest: wanted, module: { name, digest: moduleDigest, load, ...served } };
@@ -163,7 +154,7 @@ export class PluginCatalog implements PluginSource {
     const known = this.#byDigest.get(digest);
     if (known) return known;
     const ref: PackageRef = { namespace, kind, name, digest };
-    const files = await this.#store.packages.files(ref);
+    const files = await this.store.packages.files(ref);
     const manifest = manifestOf(files, name);
     const code = files.get(moduleFile);
     const plugin = { manifest, digest, ref, moduleDigest: code ? sha256(code.bytes) : digest };
@@ -186,30 +177,29 @@ function successorsIn(common: readonly CurrentPackage[]): Map<string, PackageRef
 
 /** Parses and validates the manifest in a plugin's files. Throws the first problem. */
 export function manifestOf(files: PackageFiles, name: string): Manifest {
-  const file = files.get(manifestFile);
-  if (file === undefined) {
-    fail("AGENT_UPLOAD_INVALID", {
-      what: `Cannot register ${name === "" ? "the plugin" : `plugin "${name}"`}`,
-      why: `It has no file "${manifestFile}"`,
-      fix: `Add "${manifestFile}" beside "${moduleFile}"`,
-    });
+  function reject(plugin: string, why: string, fix: string): never {
+    const what = `Cannot register ${plugin === "" ? "the plugin" : `plugin "${plugin}"`}`;
+    fail("AGENT_UPLOAD_INVALID", { what, why, fix });
   }
+  const file = files.get(manifestFile) ??
+    reject(
+      name,
+      `It has no file "${manifestFile}"`,
+      `Add "${manifestFile}" beside "${moduleFile}"`,
+    );
   const parsed = parseData(new TextDecoder().decode(file.bytes), manifestFile);
   const { value, problems } = readManifest(parsed, manifestFile);
   if (value === undefined) throw new ProblemError(problems[0]);
   if (value.servedBy && files.has(moduleFile)) {
-    fail("AGENT_UPLOAD_INVALID", {
-      what: `Cannot register plugin "${value.name}"`,
-      why: `It has both "served_by" and a file "${moduleFile}"`,
-      fix: "Remove one of them",
-    });
+    reject(value.name, `It has both "served_by" and a file "${moduleFile}"`, "Remove one of them");
   }
   if (!value.servedBy && !files.has(moduleFile)) {
-    fail("AGENT_UPLOAD_INVALID", {
-      what: `Cannot register ${name === "" ? "the plugin" : `plugin "${name}"`}`,
-      why: `It has no file "${moduleFile}"`,
-      fix: "Build the plugin, then register the folder with both files",
-    });
+    const fix = "Build the plugin, then register the folder with both files";
+    reject(name, `It has no file "${moduleFile}"`, fix);
   }
   return value;
+}
+
+export function isPackageMissing(error: unknown): boolean {
+  return error instanceof ProblemError && error.problem.code === "STATE_PACKAGE_MISSING";
 }

@@ -1,8 +1,7 @@
 import { didYouMean, fail, formatServiceRef } from "../../../base/mod.ts";
 import { isDirectoryNode } from "../../../plan/mod.ts";
 import type { Manifest } from "../../../plugin/mod.ts";
-import type { Files } from "../../../ports/mod.ts";
-import type { Store } from "../../../store/mod.ts";
+import type { AgentContext } from "../../runtime/context/agent_context.ts";
 import { instancesOf } from "../state/service_state.ts";
 
 type Server = NonNullable<Manifest["servedBy"]>;
@@ -12,15 +11,11 @@ const socketName = "plugin.sock";
 
 /** Locates the local programs that serve plugins. */
 export class PluginServers {
-  readonly #parts: { readonly store: Store; readonly files: Files; readonly host: string };
-
-  constructor(parts: { readonly store: Store; readonly files: Files; readonly host: string }) {
-    this.#parts = parts;
-  }
+  constructor(private readonly context: Pick<AgentContext, "store" | "files" | "host">) {}
 
   /** Returns the path of a plugin's socket. Fails if other users could have created the socket. */
   async socketOf({ ref, node }: Server): Promise<string> {
-    const { files, host, store } = this.#parts;
+    const { files, host, store } = this.context;
     const service = formatServiceRef(ref);
     const graph = await store.graph(ref).listed();
     const vertexes = graph?.spec.clout.vertexes;
@@ -53,7 +48,7 @@ export class PluginServers {
     const refuse = (why: string, fix: string): never =>
       fail("PLUGIN_MANIFEST", { what: `Cannot register plugin "${name}"`, why, fix });
     const service = formatServiceRef(ref);
-    const graph = await this.#parts.store.graph(ref).listed() ??
+    const graph = await this.context.store.graph(ref).listed() ??
       refuse(`There is no service "${service}" that could serve it`, "Deploy that first");
     const { vertexes } = graph.spec.clout;
     const all = [...vertexes.values()];

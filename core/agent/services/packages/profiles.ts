@@ -14,15 +14,13 @@ export function asRegistered({ package: name, files }: ProfileFiles): Registered
 }
 
 /** Digests of built-in profiles, by name. */
-export type BroughtProfiles = Readonly<Record<string, string>>;
+type BroughtProfiles = Readonly<Record<string, string>>;
 
 /** The profiles that a namespace's templates may import: the namespace's own, then those of `common`. */
 export class ProfileCatalog {
-  readonly #store: Store;
   readonly #cache: PackageCache;
 
-  constructor(store: Store) {
-    this.#store = store;
+  constructor(private readonly store: Store) {
     this.#cache = new PackageCache(store);
   }
 
@@ -40,10 +38,7 @@ export class ProfileCatalog {
    * Returns the profiles with the built-in versions that a graph recorded, or `undefined` if those are still current. A
    * graph without such a record used the first version.
    */
-  async asThen(
-    namespace: string,
-    then: BroughtProfiles = {},
-  ): Promise<ProfileFiles[] | undefined> {
+  async asThen(namespace: string, then: BroughtProfiles = {}): Promise<ProfileFiles[] | undefined> {
     const now = await this.#currents(namespace);
     const earlier = now.map((each): PackageRef => {
       if (each.by !== "agent") return each;
@@ -57,7 +52,7 @@ export class ProfileCatalog {
   async #currents(namespace: string): Promise<readonly CurrentPackage[]> {
     const found = new Map<string, CurrentPackage>();
     for (const each of new Set([commonNamespace, namespace])) {
-      for (const current of await this.#store.packages.currents(each, "profile")) {
+      for (const current of await this.store.packages.currents(each, "profile")) {
         found.set(current.name, current);
       }
     }

@@ -14,11 +14,9 @@ export interface SubstituteFiles {
 
 /** The registered templates that may substitute for nodes: the namespace's own, then those of `common`. */
 export class SubstituteCatalog {
-  readonly #store: Store;
   readonly #cache: PackageCache;
 
-  constructor(store: Store) {
-    this.#store = store;
+  constructor(private readonly store: Store) {
     this.#cache = new PackageCache(store);
   }
 
@@ -27,14 +25,14 @@ export class SubstituteCatalog {
     if (!mentions(template, "substitute")) return [];
     const found = new Map<string, SubstituteFiles>();
     for (const each of new Set([namespace, commonNamespace])) {
-      for (const listed of await this.#store.packages.list(each, "template")) {
+      for (const listed of await this.store.packages.list(each, "template")) {
         const { name, digest, facts } = listed;
         const where = { namespace: each, kind: "template", name } as const;
-        if (found.has(name) || (await this.#store.packages.current(where))?.digest !== digest) {
+        if (found.has(name) || (await this.store.packages.current(where))?.digest !== digest) {
           continue;
         }
         const ref = { ...where, digest };
-        const files = await this.#cache.read(ref, standsIn);
+        const files = await this.#cache.read(ref, (all) => mentions(all, "substitution_mappings"));
         const { entry } = facts;
         if (typeof entry !== "string" || files.size === 0) continue;
         found.set(name, { prefix: prefixOf(ref), files, entry });
@@ -68,11 +66,7 @@ export function substituteFile(
   return { ref: { namespace, kind: "template", name, digest }, path };
 }
 
-function standsIn(files: PackageFiles): boolean {
-  return mentions(files, "substitution_mappings");
-}
-
-function mentions(files: PackageFiles, word: string): boolean {
+export function mentions(files: PackageFiles, word: string): boolean {
   return [...files].some(([path, { bytes }]) =>
     /\.ya?ml$/.test(path) && new TextDecoder().decode(bytes).includes(word)
   );

@@ -105,10 +105,7 @@ function findArtifact(
 }
 
 function sourcesOf(tosca: Tosca, files: PackageFiles, profiles: readonly ProfileFiles[]) {
-  return {
-    files: tosca.memoryFiles(bytesOf(files)),
-    profiles: profileSources(tosca, profiles),
-  };
+  return { files: tosca.memoryFiles(bytesOf(files)), profiles: profileSources(tosca, profiles) };
 }
 
 function profileSources(tosca: Tosca, profiles: readonly ProfileFiles[]): ProfileSource[] {
@@ -132,35 +129,31 @@ function read(call: GraphCall, place: EvaluationPlace): Value | undefined {
   const instance = instanceOf(path.vertex, place);
   if (instance === undefined) return vertex?.substitution && readSubstituted(call, vertex);
   if (call.function === "get_artifact") return place.artifactPath(instance, name);
-  if (path.edge) return readRelationship(path.edge, name, { place, vertex, instance });
-  const capability = path.capability === undefined
-    ? undefined
-    : vertex?.capabilities.get(path.capability);
+  if (path.edge) return readRelationship(path.edge, name, place, instance, vertex);
   if (path.capability !== undefined) {
+    const capability = vertex?.capabilities.get(path.capability);
     return capability?.attributes.get(name) ?? capability?.properties.get(name);
   }
-  const isProperty = call.function === "get_property";
-  if (!isProperty && found && place.trustedPlace && tellsOwnFiles(found, name)) {
+  if (call.function === "get_property") return vertex?.properties.get(name);
+  if (found && place.trustedPlace && tellsOwnFiles(found, name)) {
     return ownPaths(place.trustedPlace(instance));
   }
-  return (isProperty ? undefined : observed(place, instance.id, name)) ??
-    (isProperty ? undefined : vertex?.attributes.get(name)) ?? vertex?.properties.get(name);
+  return observed(place, instance.id, name) ?? vertex?.attributes.get(name) ??
+    vertex?.properties.get(name);
 }
 
 /** Reads a relationship's value. If the relationship has several targets, uses the first. */
 function readRelationship(
   wanted: NonNullable<GraphCall["path"]["edge"]>,
   name: string,
-  { place, vertex, instance }: {
-    readonly place: EvaluationPlace;
-    readonly vertex?: Vertex;
-    readonly instance: Instance;
-  },
+  place: EvaluationPlace,
+  instance: Instance,
+  vertex: Vertex | undefined,
 ): Value | undefined {
   const key = edgeKey(wanted);
   const found = vertex?.edges.find((each) => edgeKey(each) === key);
   const target = found && place.clout.vertexes.get(found.target);
-  const trusted = found && target && readTrusted(found, name, { place, instance, target });
+  const trusted = found && target && readTrusted(found, name, place, instance, target);
   if (trusted !== undefined) return trusted;
   const isPlace = found !== undefined && isEndpointAttribute(found, name);
   if (isPlace && target && externalNodeOf(target)) {
@@ -184,11 +177,9 @@ function readRelationship(
 function readTrusted(
   edge: Edge,
   name: string,
-  { place, instance, target }: {
-    readonly place: EvaluationPlace;
-    readonly instance: Instance;
-    readonly target: Vertex;
-  },
+  place: EvaluationPlace,
+  instance: Instance,
+  target: Vertex,
 ): Value | undefined {
   if (!hasFiles(edge) || ownNames(edge).has(name)) return undefined;
   if (name === "name") {

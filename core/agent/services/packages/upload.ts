@@ -36,10 +36,7 @@ export async function readUpload(
   return files;
 }
 
-/**
- * Returns the main template: `named`, or the only top-level YAML file, or `service.yaml`, `template.yaml` or
- * `main.yaml`.
- */
+/** Returns the main file: `named`, the only top-level YAML file, or `service.yaml`, `template.yaml` or `main.yaml`. */
 export function entryOf(files: PackageFiles, named?: string): string {
   if (named !== undefined) {
     if (files.has(named)) return named;

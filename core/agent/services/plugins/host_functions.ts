@@ -17,8 +17,14 @@ import {
 } from "../../../plugin/mod.ts";
 import type { FileInfo, Logger } from "../../../ports/mod.ts";
 import { type FileDigests, largeBytesMin, packageLimits, sha256 } from "../../../store/mod.ts";
-import type { HostServices, Invocation, PluginRef, PluginRequest } from "./invocation.ts";
-import type { ObservedFiles, ObservedProcesses } from "./observed_host.ts";
+import type {
+  HostServices,
+  Invocation,
+  ObservedFiles,
+  ObservedProcesses,
+  PluginRef,
+  PluginRequest,
+} from "./invocation.ts";
 import type { Permissions } from "./permissions.ts";
 
 /** Limits for one plugin call. */
@@ -43,7 +49,7 @@ const readOnlyVerbs: readonly Verb[] = [
   "checkDrift",
 ];
 
-export interface HostFunctionPorts {
+interface HostFunctionPorts {
   /** Returns the file system that holds a path. */
   filesAt(path: string): ObservedFiles;
   readonly digests: FileDigests;
@@ -54,17 +60,15 @@ export interface HostFunctionPorts {
 }
 
 export class HostFunctions {
-  readonly #invocation: Invocation;
-  readonly #permissions: Permissions;
-  readonly #ports: HostFunctionPorts;
   /** The key of the first step that this call has appended. The plugin may not observe after that step. */
   #firstStep?: string;
   #calls = 0;
 
-  constructor(invocation: Invocation, permissions: Permissions, ports: HostFunctionPorts) {
-    this.#invocation = invocation;
-    this.#permissions = permissions;
-    this.#ports = ports;
+  constructor(
+    private readonly invocation: Invocation,
+    private readonly permissions: Permissions,
+    private readonly ports: HostFunctionPorts,
+  ) {
   }
 
   /** Runs one host function, with JSON input and output. A `ProblemError` aborts the plugin call. */
@@ -72,7 +76,7 @@ export class HostFunctions {
     if (++this.#calls > hostCallsMax) {
       limit(`It called host functions more than ${hostCallsMax} times in one call`);
     }
-    const call = decode(name, input, this.#invocation.plugin.manifest.contract);
+    const call = decode(name, input, this.invocation.plugin.manifest.contract);
     return new TextEncoder().encode(JSON.stringify(await this.#answer(call)));
   }
 
@@ -104,8 +108,8 @@ export class HostFunctions {
         return await this.#callPlugin(call.input);
       case "log": {
         const { level, message } = call.input;
-        const plugin = this.#invocation.plugin.manifest.name;
-        this.#ports.logger.log(level, message.slice(0, messageLengthMax), { plugin });
+        const plugin = this.invocation.plugin.manifest.name;
+        this.ports.logger.log(level, message.slice(0, messageLengthMax), { plugin });
         return {};
       }
       case "panic":
@@ -119,7 +123,7 @@ export class HostFunctions {
 
   async #exec(input: HostFunctionInputs["exec"]): Promise<object> {
     const { step, timeoutMs, okExit, joinable, lasting, whole, ...command } = input;
-    if (this.#permissions.classify(input) === "change") {
+    if (this.permissions.classify(input) === "change") {
       if (step === undefined) misuse("exec", "A command that changes something needs a step");
       if (timeoutMs !== undefined) misuse("exec", "A step has its own timeoutMs");
       if (lasting && step.sole) misuse("exec", "A step with sole cannot be lasting");
@@ -140,9 +144,9 @@ export class HostFunctions {
       misuse("exec", "okExit and joinable belong to commands that change something");
     }
     this.#checkMayObserve(`the command ${JSON.stringify(input.argv.join(" "))}`);
-    const result = await this.#ports.processes.run(
+    const result = await this.ports.processes.run(
       { ...command, timeoutMs: timeoutMs ?? observeTimeoutMs, outputBytesMax: readBytesMax },
-      this.#invocation.options.signal,
+      this.invocation.options.signal,
     );
     const { exit, failure, stdout, stderr } = result;
     return { exit, failure, stdout, stderr } satisfies HostFunctionOutputs["exec"];
@@ -151,9 +155,9 @@ export class HostFunctions {
   async #readFile(
     { path, digestOnly = false }: HostFunctionInputs["read_file"],
   ): Promise<HostFunctionOutputs["read_file"]> {
-    const files = this.#ports.filesAt(path);
+    const files = this.ports.filesAt(path);
     this.#checkMayObserve(`the file "${path}"`);
-    const info = await this.#permissions.checkRead(path);
+    const info = await this.permissions.checkRead(path);
     if (info === undefined) return { exists: false };
     const { kind, sizeBytes, modifiedMs } = info;
     const bytesMax = digestOnly ? digestBytesMax : readBytesMax;
@@ -169,20 +173,20 @@ export class HostFunctions {
 
   /** Small files are always hashed again, because an edit may preserve the modification time. */
   async #digestOf(path: string, info: FileInfo): Promise<string> {
-    const { digests } = this.#ports;
+    const { digests } = this.ports;
     if (info.sizeBytes >= largeBytesMin) return await digests.of(path, info);
-    return sha256(await this.#ports.filesAt(path).readBytes(path));
+    return sha256(await this.ports.filesAt(path).readBytes(path));
   }
 
   async #listDirectory(path: string): Promise<HostFunctionOutputs["list_dir"]> {
     this.#checkMayObserve(`the directory "${path}"`);
-    const info = await this.#permissions.checkRead(path);
+    const info = await this.permissions.checkRead(path);
     if (info?.kind !== "directory") return { exists: false, entries: [] };
-    return { exists: true, entries: await this.#ports.filesAt(path).list(path) };
+    return { exists: true, entries: await this.ports.filesAt(path).list(path) };
   }
 
   async #append(header: StepHeader, effect: Effect): Promise<object> {
-    const { steps, request } = this.#invocation;
+    const { steps, request } = this.invocation;
     if (readOnlyVerbs.includes(request.verb)) {
       misuse("step", `"${header.key}" is a step, and "${request.verb}" must change nothing`);
     }
@@ -190,9 +194,11 @@ export class HostFunctions {
       misuse("step", `"${header.key}" is for "${header.item}", which it was not asked about`);
     }
     try {
-      await this.#permissions.checkEffect(effect);
+      await this.permissions.checkEffect(effect);
     } catch (error) {
-      throw atItem(error, header.item);
+      throw error instanceof ProblemError
+        ? new ItemProblemError(error.problem, header.item)
+        : error;
     }
     if (steps.length >= stepsMax) limit(`It appended more than ${stepsMax} steps`);
     this.#firstStep ??= header.key;
@@ -201,14 +207,14 @@ export class HostFunctions {
   }
 
   async #callPlugin({ plugin, request }: HostFunctionInputs["call_plugin"]): Promise<Response> {
-    const { request: own, options, steps } = this.#invocation;
-    this.#permissions.checkCall(plugin);
+    const { request: own, options, steps } = this.invocation;
+    this.permissions.checkCall(plugin);
     if (readOnlyVerbs.includes(own.verb) && !readOnlyVerbs.includes(request.verb)) {
       misuse("call_plugin", `"${own.verb}" must change nothing, and "${request.verb}" may`);
     }
     const items = request.items.map((given) => ownItem(given, own.items));
     const before = steps.length;
-    const response = await this.#ports.callPlugin(
+    const response = await this.ports.callPlugin(
       { name: plugin, digest: options.pinned?.[plugin] },
       { ...request, host: own.host, round: own.round, items },
     );
@@ -219,25 +225,26 @@ export class HostFunctions {
   /** Converts a plugin's panic to an error. A message that begins with an item id (`web-0: …`) rejects that item. */
   #reasonOf({ message, fix }: HostFunctionInputs["panic"]): ProblemError {
     const [id] = message.split(": ", 1);
-    const isRefused = this.#invocation.request.items.some((item) => item.id === id);
+    const isRefused = this.invocation.request.items.some((item) => item.id === id);
     if (!isRefused) {
-      const usual = "Correct what the plugin says is wrong, or report it to the plugin's author";
-      return new ProblemError(gaveUp("PLUGIN_PANIC", message, fix ?? usual));
+      const defaultFix =
+        "Correct what the plugin says is wrong, or report it to the plugin's author";
+      return new ProblemError(gaveUp("PLUGIN_PANIC", message, fix ?? defaultFix));
     }
     const why = message.slice(id.length + 2);
-    const usual = "Correct the template, then deploy again";
-    return new ItemProblemError(gaveUp("PLUGIN_REFUSED", why, fix ?? usual), id);
+    const defaultFix = "Correct the template, then deploy again";
+    return new ItemProblemError(gaveUp("PLUGIN_REFUSED", why, fix ?? defaultFix), id);
   }
 
   async #lookUp(query: HostFunctionInputs["lookup"]): Promise<HostFunctionOutputs["lookup"]> {
-    const { request: { items }, options } = this.#invocation;
+    const { request: { items }, options } = this.invocation;
     this.#checkMayObserve("other instances");
     if (items.length === 0) misuse("lookup", "A call without items is of no service");
     const { namespace, service } = items[0];
-    const { own, others } = this.#permissions.checkLookup(query, service);
+    const { own, others } = this.permissions.checkLookup(query, service);
     const seen = own ? [...options.seen?.() ?? []] : [];
     if (others !== undefined) {
-      const { lookup } = this.#ports.services;
+      const { lookup } = this.ports.services;
       if (lookup === undefined) misuse("lookup", "This host does not serve it");
       for (const each of await lookup({ namespace, service: others, but: service })) {
         seen.push(each);
@@ -251,9 +258,9 @@ export class HostFunctions {
   }
 
   async #http(input: HostFunctionInputs["http"]): Promise<HostFunctionOutputs["http"]> {
-    const { services } = this.#ports;
+    const { services } = this.ports;
     this.#checkMayObserve(`what "${input.url}" answers`);
-    this.#permissions.checkReach(input.url);
+    this.permissions.checkReach(input.url);
     if (!/^(GET|HEAD)$/.test(input.method)) {
       misuse("http", `A ${input.method} may change something, which only a step may`);
     }
@@ -271,11 +278,7 @@ export class HostFunctions {
   }
 }
 
-function decode(
-  name: HostFunctionName,
-  input: Uint8Array,
-  contract: ContractVersion,
-): HostCall {
+function decode(name: HostFunctionName, input: Uint8Array, contract: ContractVersion): HostCall {
   try {
     const text = new TextDecoder("utf-8", { fatal: true }).decode(input);
     return readHostCall(name, JSON.parse(text), contract);
@@ -321,11 +324,6 @@ function misuse(name: string, why: string): never {
 
 function limit(why: string): never {
   fail("PLUGIN_LIMIT", { what: "", why, fix: "Report it to the author of the plugin" });
-}
-
-function atItem(error: unknown, item: string): unknown {
-  if (!(error instanceof ProblemError)) return error;
-  return new ItemProblemError(error.problem, item);
 }
 
 /** A problem that concerns one specific item. */

@@ -3,11 +3,29 @@ import type { Step } from "../../../plan/mod.ts";
 import type {
   HostFunctionInputs,
   HostFunctionOutputs,
+  Manifest,
   PeerHost,
   Request,
   SeenInstance,
 } from "../../../plugin/mod.ts";
-import type { LoadedPlugin } from "./plugin_source.ts";
+import type { Files, PluginModule, Processes } from "../../../ports/mod.ts";
+
+export interface LoadedPlugin {
+  readonly manifest: Manifest;
+  /** The package digest that services are pinned to. */
+  readonly digest: string;
+  readonly module: PluginModule;
+}
+
+/** Loads plugins, from shared storage or from the executable. */
+export interface PluginSource {
+  /** Defaults to the newest digest. Throws `PLUGIN_UNKNOWN`, `PLUGIN_DIGEST` or `PLUGIN_MANIFEST`. */
+  resolve(name: string, digest?: string): Promise<LoadedPlugin>;
+}
+
+export type ObservedFiles = Pick<Files, "stat" | "list" | "readText" | "readBytes" | "readPart">;
+
+export type ObservedProcesses = Pick<Processes, "run">;
 
 /** Optional services for host functions. A plugin call that needs a missing service fails. */
 export interface HostServices {

@@ -6,7 +6,5 @@
  *     const { response, steps } = await invoker.call({ name: "tcp" }, request);
  */
 export { httpService } from "./http_service.ts";
-export type { HostServices, PluginCallOptions, PluginRef, PluginRequest } from "./invocation.ts";
 export { type PluginAnswer, PluginInvoker } from "./plugin_invoker.ts";
-export type { ObservedFiles, ObservedProcesses } from "./observed_host.ts";
-export type { LoadedPlugin, PluginSource } from "./plugin_source.ts";
+export type * from "./invocation.ts";

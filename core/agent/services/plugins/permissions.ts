@@ -1,6 +1,5 @@
-import { type LookupQuery, type LookupScope, lookupScope } from "../../../mesh/mod.ts";
 import { fail, type ProblemParts } from "../../../base/mod.ts";
-import type { FileInfo } from "../../../ports/mod.ts";
+import { type LookupQuery, type LookupScope, lookupScope } from "../../../mesh/mod.ts";
 import type { Effect } from "../../../plan/mod.ts";
 import {
   classifyCommand,
@@ -12,25 +11,22 @@ import {
   type PathMatch,
   PathPatterns,
 } from "../../../plugin/mod.ts";
-import type { ObservedFiles } from "./observed_host.ts";
+import type { FileInfo } from "../../../ports/mod.ts";
+import type { ObservedFiles } from "./invocation.ts";
 
 /** Enforces a plugin's manifest during one call. Anything that the manifest does not declare is denied. */
 export class Permissions {
-  readonly #manifest: Manifest;
-  readonly #filesAt: (path: string) => ObservedFiles;
   readonly #reads: PathPatterns;
   readonly #writes: PathPatterns;
   readonly #artifacts: ReadonlyMap<string, string>;
 
   constructor(
-    manifest: Manifest,
-    filesAt: (path: string) => ObservedFiles,
+    private readonly manifest: Manifest,
+    private readonly filesAt: (path: string) => ObservedFiles,
     host: HostFacts,
     items: readonly Item[],
   ) {
     const names = items.map((item) => item.name);
-    this.#manifest = manifest;
-    this.#filesAt = filesAt;
     this.#reads = new PathPatterns(
       [...manifest.reads, ...manifest.writes],
       host.paths,
@@ -49,7 +45,7 @@ export class Permissions {
 
   /** Returns whether a command observes or changes the host. Rejects an undeclared command. */
   classify(input: HostFunctionInputs["exec"]): "observe" | "change" {
-    const kind = classifyCommand(input.argv, this.#manifest.commands);
+    const kind = classifyCommand(input.argv, this.manifest.commands);
     if (kind !== "observe" && kind !== "change") {
       deny(`Its manifest declares no command that ${quoteArgv(input.argv)} matches`, {
         fix: "Declare the command under commands in its manifest, as observe or as change",
@@ -64,7 +60,7 @@ export class Permissions {
 
   /** Rejects an undeclared command in the response to `interact` or `logs`. */
   checkAttach(argv: readonly string[]): void {
-    if (isCommandAllowed(argv, this.#manifest.commands, "attach")) return;
+    if (isCommandAllowed(argv, this.manifest.commands, "attach")) return;
     deny(`Its manifest declares no command to attach to that ${quoteArgv(argv)} matches`, {
       fix: "Declare the command under commands in its manifest, as attach",
     });
@@ -75,7 +71,7 @@ export class Permissions {
     const match = this.#reads.match(path) ?? deny(`Its manifest does not let it read "${path}"`, {
       fix: "Declare the path under reads in its manifest",
     });
-    if (match.rest.length === 0) return await this.#filesAt(path).stat(path);
+    if (match.rest.length === 0) return await this.filesAt(path).stat(path);
     return await this.#checkLinks(match, match.rest.length);
   }
 
@@ -90,7 +86,7 @@ export class Permissions {
       await this.#checkWrite(effect.remove.path);
     } else if ("spawn" in effect) {
       const { argv, pidPath, logPath } = effect.spawn;
-      if (!isCommandAllowed(argv, this.#manifest.commands, "spawn")) {
+      if (!isCommandAllowed(argv, this.manifest.commands, "spawn")) {
         deny(`Its manifest declares no process to spawn that ${quoteArgv(argv)} matches`);
       }
       await this.#checkWrite(pidPath);
@@ -101,7 +97,7 @@ export class Permissions {
   }
 
   checkCall(plugin: string): void {
-    if (this.#manifest.calls.includes(plugin)) return;
+    if (this.manifest.calls.includes(plugin)) return;
     deny(`Its manifest does not let it call plugin "${plugin}"`, {
       fix: "Declare the plugin under calls in its manifest",
     });
@@ -109,17 +105,17 @@ export class Permissions {
 
   /** Returns the services that a lookup covers. Rejects a lookup that the manifest does not allow. */
   checkLookup(query: LookupQuery, service: string): LookupScope {
-    const scope = lookupScope(query, { service, sees: this.#manifest.sees });
+    const scope = lookupScope(query, { service, sees: this.manifest.sees });
     if (typeof scope !== "string") return scope;
     return deny(`Its manifest does not let it ${scope}`, {
-      fix: `Declare "sees: ${this.#manifest.sees ? "namespace" : "service"}" in its manifest`,
+      fix: `Declare "sees: ${this.manifest.sees ? "namespace" : "service"}" in its manifest`,
     });
   }
 
   checkReach(url: string): void {
     const target = URL.parse(url) ?? deny(`"${url}" is not a URL`);
     const port = target.port || (target.protocol === "https:" ? "443" : "80");
-    const isDeclared = this.#manifest.reaches.some((each) => {
+    const isDeclared = this.manifest.reaches.some((each) => {
       const colon = each.lastIndexOf(":");
       const [host, wanted] = [each.slice(0, colon), each.slice(colon + 1)];
       return (host === "*" || host === target.hostname) && (wanted === "*" || wanted === port);
@@ -144,7 +140,7 @@ export class Permissions {
     let info: FileInfo | undefined;
     for (const name of rest.slice(0, depth)) {
       path += `/${name}`;
-      info = await this.#filesAt(path).stat(path);
+      info = await this.filesAt(path).stat(path);
       if (info === undefined) return undefined;
       if (info.kind === "symlink") {
         deny(`"${path}" is a symbolic link: it may lead out of what the manifest allows`);
@@ -154,7 +150,7 @@ export class Permissions {
   }
 
   #checkEnvironment(env: Readonly<Record<string, string>> = {}): void {
-    const { environment } = this.#manifest;
+    const { environment } = this.manifest;
     if (environment.includes("*")) return;
     const name = Object.keys(env).find((each) => !environment.includes(each));
     if (name === undefined) return;

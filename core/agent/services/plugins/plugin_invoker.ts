@@ -23,13 +23,14 @@ import { HostFunctions, ItemProblemError } from "./host_functions.ts";
 import type {
   HostServices,
   Invocation,
+  ObservedFiles,
+  ObservedProcesses,
   PluginCallOptions,
   PluginRef,
   PluginRequest,
+  PluginSource,
 } from "./invocation.ts";
-import type { ObservedFiles, ObservedProcesses } from "./observed_host.ts";
 import { Permissions } from "./permissions.ts";
-import type { PluginSource } from "./plugin_source.ts";
 
 const outputBytesMax = 16 * 1024 * 1024;
 
@@ -55,29 +56,19 @@ export interface PluginAnswer {
 export class PluginInvoker {
   readonly #filesAt: (path: string) => ObservedFiles;
   readonly #digests: FileDigests;
-  readonly #processes: ObservedProcesses;
-  readonly #runtime: PluginRuntime;
-  readonly #logger: Logger;
-  readonly #source: PluginSource;
-  readonly #services: HostServices;
 
   constructor(
     files: ObservedFiles | ((path: string) => ObservedFiles),
-    processes: ObservedProcesses,
-    runtime: PluginRuntime,
-    logger: Logger,
-    source: PluginSource,
-    services: HostServices = {},
+    private readonly processes: ObservedProcesses,
+    private readonly runtime: PluginRuntime,
+    private readonly logger: Logger,
+    private readonly source: PluginSource,
+    private readonly services: HostServices = {},
   ) {
     this.#filesAt = typeof files === "function" ? files : () => files;
     this.#digests = new FileDigests({
       readPart: (path, ...part) => this.#filesAt(path).readPart(path, ...part),
     }, async (path) => await services.fileNowMs?.(path));
-    this.#processes = processes;
-    this.#runtime = runtime;
-    this.#logger = logger;
-    this.#source = source;
-    this.#services = services;
   }
 
   async call(
@@ -98,11 +89,11 @@ export class PluginInvoker {
     steps: Step[],
   ): Promise<Response> {
     checkChain(ref.name, callers);
-    const plugin = await this.#source.resolve(ref.name, ref.digest);
+    const plugin = await this.source.resolve(ref.name, ref.digest);
     const invocation = { plugin, request, options, chain: [...callers, ref.name], steps };
     try {
       const call = () => this.#run(invocation);
-      return await (this.#services.measure?.(ref.name, call) ?? call());
+      return await (this.services.measure?.(ref.name, call) ?? call());
     } catch (error) {
       throw located(error, invocation);
     }
@@ -117,9 +108,9 @@ export class PluginInvoker {
     const host = new HostFunctions(invocation, permissions, {
       filesAt: this.#filesAt,
       digests: this.#digests,
-      processes: this.#processes,
-      logger: this.#logger,
-      services: this.#services,
+      processes: this.processes,
+      logger: this.logger,
+      services: this.services,
       callPlugin: async (ref, nested) => {
         const { options, chain, steps } = invocation;
         const answer = await this.#invoke(ref, nested, options, chain, steps);
@@ -127,7 +118,7 @@ export class PluginInvoker {
         return answer;
       },
     });
-    const output = await this.#runtime.call(
+    const output = await this.runtime.call(
       plugin.module,
       new TextEncoder().encode(stableJson(told)),
       (function_, input) => host.serve(function_ as HostFunctionName, input),
@@ -147,8 +138,8 @@ export class PluginInvoker {
       const items = calls.includes("script") ? request.items : request.items.map(itemOfFirst);
       return { contract, ...request, items, host: { ...host, paths }, ...optionsOfFirst(request) };
     }
-    const peers = await this.#services.peers?.(host.id) ?? [];
-    const kept = item && this.#services.kept?.(item);
+    const peers = await this.services.peers?.(host.id) ?? [];
+    const kept = item && this.services.kept?.(item);
     const paths = { ...host.paths, ...(kept !== undefined && { kept }) };
     return { contract, ...request, host: { ...host, paths, peers } };
   }
@@ -186,21 +177,17 @@ function sayHowToRead(response: Response, called: readonly Response[]): Response
 
 function checkChain(name: string, callers: readonly string[]): void {
   const chain = [...callers, name].map((each) => `"${each}"`).join(" → ");
+  const parts = {
+    what: `Cannot call plugin "${name}"`,
+    where: { subject: `plugin ${callers.at(-1)}` },
+    fix: "Report it to the author of the plugin that calls",
+  };
   if (callers.includes(name)) {
-    fail("PLUGIN_CYCLE", {
-      what: `Cannot call plugin "${name}"`,
-      where: { subject: `plugin ${callers.at(-1)}` },
-      why: `It waits for this very call: ${chain}`,
-      fix: "Report it to the author of the plugin that calls",
-    });
+    fail("PLUGIN_CYCLE", { ...parts, why: `It waits for this very call: ${chain}` });
   }
   if (callers.length >= depthMax) {
-    fail("PLUGIN_DEPTH", {
-      what: `Cannot call plugin "${name}"`,
-      where: { subject: `plugin ${callers.at(-1)}` },
-      why: `At most ${depthMax} plugins may wait for one another: ${chain}`,
-      fix: "Report it to the author of the plugin that calls",
-    });
+    const why = `At most ${depthMax} plugins may wait for one another: ${chain}`;
+    fail("PLUGIN_DEPTH", { ...parts, why });
   }
 }
 
@@ -210,11 +197,9 @@ function decodeResponse(output: Uint8Array, request: Request): Response {
     const ids = request.items.map((item) => item.id);
     return readResponse(JSON.parse(text), request.verb, ids, request.contract);
   } catch (error) {
-    if (
-      !(error instanceof ShapeError || error instanceof SyntaxError || error instanceof TypeError)
-    ) {
-      throw error;
-    }
+    const isMalformed = error instanceof ShapeError || error instanceof SyntaxError ||
+      error instanceof TypeError;
+    if (!isMalformed) throw error;
     fail("PLUGIN_ANSWER", {
       what: "Its answer cannot be read",
       why: output.length === 0 ? "It is empty" : error.message,

@@ -13,9 +13,8 @@ import {
   VirtualClock,
 } from "../../../sim/mod.ts";
 import { bytesDigest, largeBytesMin } from "../../../store/mod.ts";
-import type { HostServices } from "./invocation.ts";
+import type { HostServices, PluginSource } from "./invocation.ts";
 import { PluginInvoker } from "./plugin_invoker.ts";
-import type { PluginSource } from "./plugin_source.ts";
 
 const home = "/var/lib/khutulun/data";
 

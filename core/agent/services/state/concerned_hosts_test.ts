@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { concernedHosts } from "./concerned_hosts.ts";
+import { concernedHosts } from "./summaries.ts";
 
 type State = Parameters<typeof concernedHosts>[0];
 

@@ -23,26 +23,20 @@ const form = 3;
  * is missing, damaged, or from another version or cluster is treated as empty.
  */
 export class KeptSummaries {
-  readonly #files: Files;
   readonly #path: string;
   readonly #kind: string;
 
   constructor(
-    files: Files,
-    { own, version, cluster }: {
-      readonly own: string;
-      readonly version: string;
-      readonly cluster: string;
-    },
+    private readonly files: Files,
+    { own, version, cluster }: Readonly<Record<"own" | "version" | "cluster", string>>,
   ) {
-    this.#files = files;
     this.#path = `${own}/summaries.json`;
     this.#kind = `${form} ${version} ${cluster}`;
   }
 
   async read(): Promise<Map<string, KnownSummary>> {
     try {
-      const text = await this.#files.readText(this.#path);
+      const text = await this.files.readText(this.#path);
       const end = text.indexOf("\n");
       const summaries = text.slice(end + 1);
       return new Map(text.slice(0, end) === this.#head(summaries) ? JSON.parse(summaries) : []);
@@ -55,12 +49,12 @@ export class KeptSummaries {
     const text = JSON.stringify([...summaries]);
     const temporary = `${this.#path}.tmp`;
     try {
-      await this.#files.remove(temporary).catch(() => {}); // A killed agent may have left this file.
-      await this.#files.append(temporary, `${this.#head(text)}\n${text}`, { mode: 0o600 });
-      await this.#files.rename(temporary, this.#path);
+      await this.files.remove(temporary).catch(() => {}); // A killed agent may have left this file.
+      await this.files.append(temporary, `${this.#head(text)}\n${text}`, { mode: 0o600 });
+      await this.files.rename(temporary, this.#path);
     } catch {
       // The cache is optional, and a full disk needs the space for other files.
-      await this.#files.remove(temporary).catch(() => {});
+      await this.files.remove(temporary).catch(() => {});
     }
   }
 

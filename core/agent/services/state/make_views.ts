@@ -15,8 +15,7 @@ import {
   type ServiceState,
   settlementOf,
 } from "./service_state.ts";
-import { stateOf } from "./state_of.ts";
-import type { EachHostView, InstanceView, ServiceView } from "./views.ts";
+import type { EachHostView, InstanceView, ServiceView, State } from "./views.ts";
 import { whyNotReady, whyServiceWaits } from "./why_not_ready.ts";
 
 export function viewService(state: ServiceState): ServiceView {
@@ -132,4 +131,20 @@ function shownPhase(state: ServiceState, instance: Instance): string {
 /** Shortens `org.khutulun:1.0::Process` to `Process`. */
 export function shortType(type: string | undefined): string {
   return type?.split("::").at(-1) ?? "";
+}
+
+/**
+ * Returns an instance's display state. An instance that awaits a rolling update is `ready`; a degraded one is `failed`.
+ */
+export function stateOf(state: ServiceState, instance: Instance): State {
+  if (instance.want === "absent") {
+    const isElsewhere = state.instances.some((each) =>
+      each.id === instance.id && each.want !== "absent"
+    );
+    return isElsewhere ? "moved" : "stopped";
+  }
+  const phase = phaseOf(state, instance);
+  if (phase === "ready") return "ready";
+  if (phase === "failed" || phase === "degraded") return "failed";
+  return phase === "stopped" && instance.want === "stopped" ? "stopped" : "waits";
 }

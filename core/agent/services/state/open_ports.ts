@@ -101,11 +101,7 @@ export function callersOf(
 }
 
 /** Whether a host may still run instances of an older generation of the service. */
-export function isChanging(
-  state: ServiceState,
-  host: string,
-  isPlanned = false,
-): boolean {
+export function isChanging(state: ServiceState, host: string, isPlanned = false): boolean {
   const { away, graph, instances, observed } = state;
   const here = instances.filter((each) => each.host === host);
   if (here.length === 0 || away.has(host)) return false;
@@ -116,11 +112,7 @@ export function isChanging(
 }
 
 /** Returns the reason why a port is not yet open to a host, or `undefined` if the port is open. */
-export function whyClosed(
-  state: ServiceState,
-  port: Instance,
-  caller: string,
-): string | undefined {
+export function whyClosed(state: ServiceState, port: Instance, caller: string): string | undefined {
   if (port.host === caller) return undefined;
   const seen = observedHere(state, port);
   if (knownCallers(seen?.attributes.callers).includes(caller)) return undefined;

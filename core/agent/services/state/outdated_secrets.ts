@@ -12,7 +12,7 @@ import { valueToJson } from "./values.ts";
 type Readers = NonNullable<SecretSpec["readers"]>;
 
 /** Instances of one service that run with an earlier value of a secret. */
-export interface OutdatedInstances {
+interface OutdatedInstances {
   readonly service: string;
   readonly instances: readonly string[];
 }

@@ -9,18 +9,10 @@ interface Sources {
   readonly membership: Presence;
 }
 
-/**
- * Checks whether a port of another service (`warehouse/sql-0`) is open to a host. Returns `undefined` for an unknown
- * port.
- */
+/** Checks whether another service's port (`warehouse/sql-0`) is open to a host. `undefined` means an unknown port. */
 export async function lookElsewhere(
   { store, membership }: Sources,
-  { ref, name, host }: {
-    /** The client's service. */
-    readonly ref: ServiceRef;
-    readonly name: string;
-    readonly host: string;
-  },
+  { ref, name, host }: { readonly ref: ServiceRef; readonly name: string; readonly host: string },
 ): Promise<{ readonly why?: string } | undefined> {
   const [service, id] = name.split("/");
   const state = await readServiceState(store, { ...ref, service }, membership);

@@ -4,10 +4,7 @@ import { isCertificate, isWorkload, readBackups } from "../../../plan/mod.ts";
 import { hasTrait, type Item, pluginSecretOf } from "../../../plugin/mod.ts";
 import type { SecretRef, Store } from "../../../store/mod.ts";
 
-/**
- * The workload properties that name secrets. `secrets` passes file paths in variables, and `secret_values` passes
- * values.
- */
+/** In a workload's variables, `secrets` passes the paths of secret files, and `secret_values` passes the values. */
 const properties = ["secrets", "secret_values"] as const;
 
 /** Returns the variable and secret names in one of a workload's secret properties. */
@@ -23,9 +20,7 @@ export function secretsOf(
   );
 }
 
-export function secretNamesOf(
-  item: Pick<Item, "types" | "properties" | "own">,
-): readonly string[] {
+export function secretNamesOf(item: Pick<Item, "types" | "properties" | "own">): readonly string[] {
   const wanted = properties.flatMap((property) => secretsOf(item, property));
   const login = pluginSecretOf(item, (name) => item.properties[name]);
   const names = [...wanted.map(([, name]) => name), login];

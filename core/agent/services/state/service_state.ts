@@ -10,18 +10,12 @@ import type {
 } from "../../../store/mod.ts";
 import type { Membership } from "../../runtime/members/membership.ts";
 
-/**
- * The stored state of one service: its request, its graph and its hosts' status. The views in this folder derive from
- * it.
- */
+/** The stored state of one service: request, graph and host statuses. The views in this folder derive from it. */
 export interface ServiceState {
   readonly ref: ServiceRef;
   /** The newest request, apart from an interrupted deletion. */
   readonly asked?: StateDocument<ServiceSpec>;
-  /**
-   * The newest request, if it is a deletion without a graph. It has no effect, but the next request must be numbered
-   * after it.
-   */
+  /** The newest request, if it is a deletion without a graph. It has no effect, but uses a generation number. */
   readonly interruptedDeletion?: StateDocument<ServiceSpec>;
   readonly graph?: StateDocument<GraphSpec>;
   /** The graph's instances, including tombstones. */
@@ -64,11 +58,9 @@ export async function readServiceState(
   const asNamed = reading === "newest" ? instances.map(({ host }) => host) : [];
   const observers = [...new Set([...listed, ...asNamed])];
   const specs = await Promise.all(observers.map((host) => store.observed(ref, host).read()));
-  const observed = new Map<string, ObservedSpec>();
-  observers.forEach((host, index) => {
-    const spec = specs[index];
-    if (spec) observed.set(host, spec);
-  });
+  const observed = new Map(
+    specs.flatMap((spec, at) => spec ? [[observers[at], spec] as const] : []),
+  );
   const away = awayAmong([...new Set(instances.map((each) => each.host))], presence);
   const addressOf = (host: string) => presence.api?.(host)?.host;
   return { ref, ...requests, graph, instances, observed, away: new Set(away), addressOf };
@@ -154,7 +146,7 @@ export function isRemoved(state: ServiceState, instance: Instance): boolean {
   return removed.some(({ id, epoch }) => id === instance.id && epoch >= instance.epoch);
 }
 
-export interface Settlement {
+interface Settlement {
   /** `ready`, `working`, `degraded`, `failed` or `deleting`. */
   readonly phase: string;
   readonly done: number;
@@ -224,11 +216,8 @@ export function isLacking(state: ServiceState, instance: Instance, phase: string
 }
 
 /** Returns the status that an instance's own host has reported. */
-export function observedHere(
-  { observed }: ServiceState,
-  { id, host }: Instance,
-): ObservedItem | undefined {
-  return observed.get(host)?.items.find((each) => each.id === id);
+export function observedHere(state: ServiceState, instance: Instance): ObservedItem | undefined {
+  return state.observed.get(instance.host)?.items.find(({ id }) => id === instance.id);
 }
 
 /** Returns the reason why an instance still runs an older generation, or `undefined` if it is current. */

@@ -1,5 +1,4 @@
 import { lowerFirst, type Problem } from "../../../base/mod.ts";
-import type { Vertex } from "../../../clout/mod.ts";
 import {
   externalNodesIn,
   type Instance,
@@ -9,6 +8,7 @@ import {
   scheduleOf,
 } from "../../../plan/mod.ts";
 import { failurePartsOf } from "./failure_parts.ts";
+import { stateOf } from "./make_views.ts";
 import { rolledBackProblem } from "./rolled_back.ts";
 import {
   isRemoved,
@@ -17,11 +17,10 @@ import {
   phaseOf,
   type ServiceState,
 } from "./service_state.ts";
-import { stateOf } from "./state_of.ts";
 import { tellingLines } from "./telling_lines.ts";
+import { templateFix, viewConnection } from "./view_connections.ts";
 import type { FailureParts, State } from "./views.ts";
 import { dataDirectories, hasData } from "./why_not_ready.ts";
-import { templateFix, viewConnection } from "./view_connections.ts";
 import { awaitedLinks, type Link, placeOf, wire, type Wiring } from "./wiring.ts";
 
 /** A service's health without its graph: the hosts and states of its programs, and its issues. */
@@ -106,7 +105,7 @@ function troublesOf(state: ServiceState, wrong: readonly Instance[]): Trouble[] 
     return {
       id: each.id,
       host: each.host,
-      how: held ? "held" : how === "failed" && isJob(vertex) ? "job" : how,
+      how: held ? "held" : how === "failed" && scheduleOf(vertex) !== undefined ? "job" : how,
       ...held,
       ...(held && { since: observedHere(state, each)?.since }),
       ...(isProgram(vertex) && { isProgram: true }),
@@ -134,10 +133,6 @@ function whyHeld(
     }`;
     return { reason, fix: templateFix };
   }
-}
-
-function isJob(vertex: Vertex | undefined): boolean {
-  return scheduleOf(vertex) !== undefined;
 }
 
 function failureOf(state: ServiceState, instance: Instance): Partial<Trouble> {

@@ -1,8 +1,7 @@
-import { formatServiceRef, mapConcurrently, type ServiceRef } from "../../../base/mod.ts";
+import { formatServiceRef, mapConcurrently } from "../../../base/mod.ts";
 import { certificatesIn, usageByHost } from "../../../plan/mod.ts";
 import { isSettled, type Store } from "../../../store/mod.ts";
 import type { Controller } from "../../runtime/controllers/controller.ts";
-import { concernedHosts } from "./concerned_hosts.ts";
 import type { KeptSummaries, KnownSummary, ServiceSummary } from "./kept_summaries.ts";
 import { viewService } from "./make_views.ts";
 import { metricsPorts } from "./metrics_ports.ts";
@@ -29,25 +28,23 @@ const newPart = 0.1;
 
 /** Caches a summary of each service. A service is read again only if the stamps of its two directories have changed. */
 export class ServiceSummaries {
-  readonly #store: Store;
-  readonly #presence: Presence;
-  readonly #kept: Pick<KeptSummaries, "read" | "write">;
   #known: Promise<Map<string, KnownSummary>> | undefined;
   /** The number of summaries that have changed since the cache was last written to disk. */
   #new = 0;
 
-  constructor(store: Store, presence: Presence, kept: Pick<KeptSummaries, "read" | "write">) {
-    this.#store = store;
-    this.#presence = presence;
-    this.#kept = kept;
+  constructor(
+    private readonly store: Store,
+    private readonly presence: Presence,
+    private readonly kept: Pick<KeptSummaries, "read" | "write">,
+  ) {
   }
 
   /** Returns the summaries of the services in one namespace or in all namespaces, sorted by name. */
   async all(namespace?: string): Promise<ServiceSummary[]> {
-    const known = await (this.#known ??= this.#kept.read());
-    const refs = await this.#store.services(namespace);
+    const known = await (this.#known ??= this.kept.read());
+    const refs = await this.store.services(namespace);
     // Take the stamps before reading the documents, so that a concurrent write invalidates the summary.
-    const stamps = await this.#store.stamps(refs);
+    const stamps = await this.store.stamps(refs);
     const found = refs.map((ref, index) => {
       const before = known.get(formatServiceRef(ref));
       const summary = this.#isSame(before, stamps[index]) ? before?.summary : undefined;
@@ -56,10 +53,13 @@ export class ServiceSummaries {
     const changed = found.filter(({ summary }) => summary === undefined);
     // Summarise each service immediately, because all graphs together may not fit into memory.
     const read = await mapConcurrently(changed, readsMax, async ({ ref, stamp }) => {
-      const [state] = await readServiceStates(this.#store, [ref], this.#presence);
+      const [state] = await readServiceStates(this.store, [ref], this.presence);
       return state && this.#note(known, state, stamp);
     });
-    if (namespace === undefined) forgetAllBut(known, refs);
+    if (namespace === undefined) {
+      const keys = new Set(refs.map(formatServiceRef));
+      for (const key of known.keys()) if (!keys.has(key)) known.delete(key);
+    }
     await this.#keep(known);
     const news = read.values();
     return found.flatMap(({ summary }) => summary ?? news.next().value ?? []);
@@ -67,9 +67,9 @@ export class ServiceSummaries {
 
   /** Returns the graph generations of the services that, according to the cache, certainly do not involve a host. */
   async elsewhere(host: string): Promise<Map<string, number>> {
-    const known = await (this.#known ??= this.#kept.read());
-    const refs = (await this.#store.services()).filter((ref) => known.has(formatServiceRef(ref)));
-    const stamps = await this.#store.stamps(refs);
+    const known = await (this.#known ??= this.kept.read());
+    const refs = (await this.store.services()).filter((ref) => known.has(formatServiceRef(ref)));
+    const stamps = await this.store.stamps(refs);
     const found = new Map<string, number>();
     refs.forEach((ref, index) => {
       const key = formatServiceRef(ref);
@@ -97,11 +97,8 @@ export class ServiceSummaries {
   }
 
   #isSame(before: KnownSummary | undefined, stamp: string | undefined): boolean {
-    return before !== undefined && before.stamp === stamp && before.away === this.#awayOf(before);
-  }
-
-  #awayOf({ summary }: Pick<KnownSummary, "summary">): string {
-    return awayAmong(summary.hosts.map(({ host }) => host), this.#presence).join();
+    return before !== undefined && before.stamp === stamp &&
+      before.away === awayAmong(before.summary.hosts.map(({ host }) => host), this.presence).join();
   }
 
   #note(
@@ -129,7 +126,7 @@ export class ServiceSummaries {
   async #keep(known: ReadonlyMap<string, KnownSummary>): Promise<void> {
     if (this.#new === 0 || this.#new < known.size * newPart) return;
     this.#new = 0;
-    await this.#kept.write(known);
+    await this.kept.write(known);
   }
 }
 
@@ -147,7 +144,23 @@ function summaryOf(state: ServiceState): ServiceSummary {
   };
 }
 
-function forgetAllBut(known: Map<string, KnownSummary>, refs: readonly ServiceRef[]): void {
-  const keys = new Set(refs.map(formatServiceRef));
-  for (const key of known.keys()) if (!keys.has(key)) known.delete(key);
+/**
+ * Returns the hosts that may have work for a service: hosts with instances, move targets, and hosts that report
+ * leftovers. Returns `undefined` if any host may have work, because the service has no graph or is being deleted.
+ */
+export function concernedHosts(
+  { asked, graph, instances, observed }: Pick<
+    ServiceState,
+    "asked" | "graph" | "instances" | "observed"
+  >,
+): readonly string[] | undefined {
+  const isWanted = instances.some(({ want }) => want !== "absent");
+  if (!isWanted || graph === undefined || asked === undefined || asked.spec.deleting) {
+    return undefined;
+  }
+  const hosts = new Set(instances.flatMap(({ host, moves }) => moves ? [host, moves.to] : [host]));
+  for (const [host, { items, removed, holds = [] }] of observed) {
+    if (items.length > 0 || removed.length > 0 || holds.length > 0) hosts.add(host);
+  }
+  return [...hosts];
 }

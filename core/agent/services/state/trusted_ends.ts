@@ -1,4 +1,4 @@
-import { hasTrait } from "../../../plugin/mod.ts";
+import type { JsonObject } from "../../../base/mod.ts";
 import {
   Call,
   type Clout,
@@ -9,7 +9,6 @@ import {
   type Value,
   type Vertex,
 } from "../../../clout/mod.ts";
-import type { JsonObject } from "../../../base/mod.ts";
 import {
   type CertificateSettings,
   type ExternalNode,
@@ -18,6 +17,7 @@ import {
   isOpenToServices,
   isWorkload,
 } from "../../../plan/mod.ts";
+import { hasTrait } from "../../../plugin/mod.ts";
 
 const trustedType = "org.khutulun:1.0::Trusted";
 const presentsType = "org.khutulun:1.0::Presents";
@@ -119,10 +119,7 @@ export function whyNoFiles({ types, edges }: Vertex): string | undefined {
 
 const known = new WeakMap<Clout, ReadonlySet<string>>();
 
-/**
- * Returns the nodes that accept mutual TLS: targets of trusted relationships, and nodes that refer to their own
- * certificate files, because other services may connect to those nodes.
- */
+/** Returns the mutual TLS servers: targets of trusted relationships, and nodes that refer to their own TLS files. */
 function trustedTargets(clout: Clout): ReadonlySet<string> {
   let targets = known.get(clout);
   if (targets === undefined) {
@@ -179,11 +176,8 @@ export function trustedDirectory(data: string, item?: string): string {
 }
 
 export function ownPaths({ seenAt }: TrustedPlace): ReadonlyMap<string, string> {
-  return new Map(
-    Object.entries(trustedFileNames).map((
-      [name, file],
-    ) => [name, `${seenAt}/${ownFolder}/${file}`]),
-  );
+  const names = Object.entries(trustedFileNames);
+  return new Map(names.map(([name, file]) => [name, `${seenAt}/${ownFolder}/${file}`]));
 }
 
 /** Returns the path for a relationship's TLS file attribute, or `undefined` for other attributes. */

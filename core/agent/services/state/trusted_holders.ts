@@ -6,10 +6,7 @@ import { trustedEndsOf } from "./trusted_ends.ts";
 /** The state of a certificate's holder. A `leaving` holder is about to stop, and may connect until then. */
 export type Holding = "there" | "leaving" | "gone";
 
-/**
- * Returns whether a certificate's holder still connects to the node `to`. `state` is the holder's service, if it
- * exists.
- */
+/** Returns whether a certificate's holder still connects to the node `to`. `state` is the holder's service. */
 export function holdingOf(
   state: ServiceState | undefined,
   { connection, host }: IssuedSpec,

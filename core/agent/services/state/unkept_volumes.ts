@@ -1,4 +1,5 @@
 import { type JsonObject, type Problem, problem } from "../../../base/mod.ts";
+import { partsOfInstanceId } from "../../../plan/mod.ts";
 
 /** Warns about image volumes that have no Directory, and so lose their data on restart. Uses the attribute `unkept`. */
 export function unkeptVolumes(
@@ -8,7 +9,7 @@ export function unkeptVolumes(
   for (const [instance, attributes] of found) {
     const unkept = attributes?.unkept;
     if (!Array.isArray(unkept) || unkept.length === 0) continue;
-    const node = instance.slice(0, instance.lastIndexOf("-"));
+    const node = partsOfInstanceId(instance).node;
     const paths = pathsOf.get(node) ?? new Set();
     for (const each of unkept) paths.add(String(each));
     pathsOf.set(node, paths);

@@ -29,10 +29,7 @@ export function isOrdering({ edge }: Pick<Link, "edge">): boolean {
   return hasType(edge, dependencyType);
 }
 
-/**
- * Returns the links that an instance waits for. Stopped and unavailable replicas are skipped if another one is
- * available.
- */
+/** Returns the links that an instance waits for. Unavailable replicas are skipped if another replica is available. */
 export function awaitedLinks(
   links: readonly Link[],
   isOut: (instance: Instance) => boolean,
