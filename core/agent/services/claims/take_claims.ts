@@ -33,7 +33,7 @@ export async function takeClaims(
         what: `Cannot reserve ${kind} ${key} for "${instance.id}"`,
         where: { host, subject: instance.id },
         why: `"${result.by.instance}" of service "${formatServiceRef(result.by)}" holds it`,
-        fix: "Deploy again: another one is chosen, unless the template asks for this one",
+        fix: "Deploy again: a different value is chosen, unless the template requires this value",
       });
     }
   }

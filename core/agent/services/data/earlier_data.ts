@@ -50,7 +50,7 @@ export async function earlierData(ref: ServiceRef, store: DataStore): Promise<Pr
   return [problem("AGENT_DATA_ASIDE", {
     severity: "warning",
     what: `Service "${service}" starts without the data of an earlier service of this name`,
-    why: `That is set aside: ${named.join(", ")}${more}`,
+    why: `The earlier data is set aside: ${named.join(", ")}${more}`,
     fix: `To use that data, once the service runs: khutulun data restore ${service}`,
   })];
 }

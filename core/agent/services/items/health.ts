@@ -96,7 +96,9 @@ export async function runCheck(
   const asked = urlOf(found, built.item);
   if (asked !== undefined) return at(asked, await ports.probes.http(asked, timeoutMs, signal));
   const place = addressOf(found.port, built.item);
-  if (place === undefined) return { ok: false, detail: "it names no port that the instance has" };
+  if (place === undefined) {
+    return { ok: false, detail: "the instance does not have the port that the check needs" };
+  }
   const { address, port } = place;
   return at(`${hostIn(address)}:${port}`, await ports.probes.tcp(address, port, timeoutMs, signal));
 }
@@ -142,7 +144,7 @@ function targetOf({ properties }: HealthCheck, { item, evaluate }: BuiltItem): T
   const { command, inside: isInside = false } = json;
   const { enter = [] } = isInside === true ? item.attributes : {};
   if (isInside === true && (!Array.isArray(enter) || enter.length === 0)) {
-    return "its command is to run inside it, but its plugin does not say how to enter it";
+    return "the check must run inside the instance, but the plugin does not support that";
   }
   return {
     ...(Array.isArray(command) && {

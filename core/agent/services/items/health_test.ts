@@ -89,7 +89,7 @@ Deno.test("runCheck() probes the configured command, URL, path or port", async (
 
 Deno.test("runCheck() runs a command inside an instance if the plugin reports how to enter the instance", async () => {
   const check = { command: ["pg_isready"], inside: true };
-  assert.match(await asked(check, false), /does not say how to enter it/);
+  assert.match(await asked(check, false), /the plugin does not support that/);
   const box = { ...web, item: { ...instance, attributes: { enter: ["podman", "exec", "db-0"] } } };
   assert.equal(await asked(check, true, box), "run podman exec db-0 pg_isready in 2000 ms");
   const enter = () => assert.fail("it is entered already");
@@ -121,7 +121,10 @@ Deno.test("runCheck() fails if the instance does not have the named port", async
     processes: {} as never,
     enter: {} as never,
   });
-  assert.deepEqual([ok, detail], [false, "it names no port that the instance has"]);
+  assert.deepEqual([ok, detail], [
+    false,
+    "the instance does not have the port that the check needs",
+  ]);
 });
 
 Deno.test("readHealthChecks() reads the interval, timeout and start period", () => {

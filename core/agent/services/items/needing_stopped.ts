@@ -18,7 +18,7 @@ export function needingStopped(
     const by = stopped.get(need)!;
     // A stop without a named requester is temporary: the instance's data is being copied.
     const isBrief = by.hold !== undefined || by.by === "";
-    const why = isBrief ? "is stopped for a moment" : `was stopped${formatRequester(by)}`;
+    const why = isBrief ? "is temporarily stopped" : `was stopped${formatRequester(by)}`;
     waiting.set(id, { code: "WAIT_STOPPED", why: `it waits for ${need}, which ${why}` });
   }
   return waiting;

@@ -49,7 +49,9 @@ export function tellOperations(
       const digest = sha256(stableJson([digests, inputs]));
       operations[key] = { types: of.types, files, inputs, digest };
       if (missing !== undefined) {
-        obstacles.push({ problem: `the file "${missing}" of "${key}" did not come with it` });
+        obstacles.push({
+          problem: `the file "${missing}" of "${key}" is missing from the package`,
+        });
       }
       for (const [input, why] of problems) {
         obstacles.push({ problem: `input "${input}" of "${key}": ${why}` });

@@ -21,7 +21,7 @@ export function checkFilters(snapshot: ServiceSnapshot, { ref }: ServiceState): 
     if ("waitsFor" in found || "value" in found && found.value === true) continue;
     problems.push(problem("AGENT_FILTER_NOT_TRUE", {
       severity: "warning",
-      what: `The node filter of "${edge.name}" of ${source.id} does not admit ${target.id}`,
+      what: `The node filter of "${edge.name}" of ${source.id} does not match ${target.id}`,
       where: { subject: ref.service },
       why: "problem" in found
         ? found.problem

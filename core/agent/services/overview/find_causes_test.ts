@@ -112,16 +112,16 @@ Deno.test("findCauses() reports a down host as the cause for its stranded instan
     }),
     [[
       "charlie.lan is down",
-      "db of shop waits for data that is there. No other host takes web of shop: it is full",
+      "db of shop waits for data on this host. No other host can run web of shop: it is full",
       2,
       1,
     ]],
   );
   const moved = { ref: refOf("shop"), copies: { moved: { web: ["charlie"] } }, troubles: [] };
   assert.deepEqual(tell([moved]), [
-    ["charlie.lan is down", "What it ran runs on other hosts now", 0, 0],
+    ["charlie.lan is down", "Its instances have moved to other hosts", 0, 0],
   ]);
-  assert.deepEqual(tell([]), [["charlie.lan is down", "Nothing waits for it", 0, 0]]);
+  assert.deepEqual(tell([]), [["charlie.lan is down", "No instance depends on this host", 0, 0]]);
   assert.deepEqual(findCauses({ services: [moved], hosts: [{ ...down, isLost: true }] }), []);
 });
 
@@ -158,7 +158,7 @@ Deno.test("findCauses() groups placement failures by reason", () => {
   const [cause, ...others] = findCauses({ services: [], hosts: hostsOf("bravo"), refusals });
   assert.deepEqual([cause.kind, cause.title, cause.reason, cause.count, others], [
     "place",
-    "No other host takes web of a and web of b",
+    "No other host can run web of a and web of b",
     why,
     2,
     [],

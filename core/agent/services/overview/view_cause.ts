@@ -45,7 +45,7 @@ function tell(cause: Cause, backedUp: ReadonlySet<string>): Told {
   const { failed } = cause;
   if (told) {
     const who = failed.some((each) => each.host) ? "No other host" : "No host";
-    const title = told.title ?? `${who} takes ${listOf(nodesOf(failed))}`;
+    const title = told.title ?? `${who} can run ${listOf(nodesOf(failed))}`;
     return { title, reason: told.why, fix: told.fix, since };
   }
   const nodes = nodesOf(failed);
@@ -98,11 +98,13 @@ function tellHost(
   const stranded = nodesOf(lost.filter((each) => each.isStranded && !each.hasData));
   const moving = nodesOf(lost.filter((each) => !each.isStranded && !each.hasData));
   const sentences = [
-    bound.length > 0 && `${listOf(bound)} ${agree("wait", bound)} for data that is there`,
-    stranded.length > 0 && `No other host takes ${listOf(stranded)}${because(refused)}`,
+    bound.length > 0 && `${listOf(bound)} ${agree("wait", bound)} for data on this host`,
+    stranded.length > 0 && `No other host can run ${listOf(stranded)}${because(refused)}`,
     moving.length > 0 && `${listOf(moving)} ${agree("move", moving)} to another host`,
   ].filter((each) => each !== false);
-  const rest = moved > 0 ? "What it ran runs on other hosts now" : "Nothing waits for it";
+  const rest = moved > 0
+    ? "Its instances have moved to other hosts"
+    : "No instance depends on this host";
   return {
     title: liveness === "left" ? `${name} has left` : `${name} is down`,
     reason: sentences.length > 0 ? sentences.join(". ") : rest,

@@ -103,7 +103,7 @@ export async function refuseUnknownContract(
   fail("AGENT_HOST_OLDER", {
     what: `Cannot register plugin "${name}" yet`,
     where: { host: older[0] },
-    why: `It needs version ${contract} of the contract with plugins, which ${
+    why: `It needs version ${contract} of the plugin contract, which ${
       older.length === 1 ? `host ${hosts} does` : `hosts ${hosts} do`
     } not know yet: an older agent runs there`,
     fix: `Run khutulun install on host "${older[0]}" with this version; ` +
@@ -124,7 +124,7 @@ export async function refuseOlderHost(
       if (knowsContract({ contracts }, contract)) continue;
       fail("AGENT_HOST_OLDER", {
         what: `Cannot let "${name}" join: its version of Khutulun is too old for this cluster`,
-        why: `Plugin "${plugin.name}" needs version ${contract} of the contract with plugins, ` +
+        why: `Plugin "${plugin.name}" needs version ${contract} of the plugin contract, ` +
           "which that version does not know",
         fix: `Copy the khutulun executable of host "${host}" to "${name}", then join again with it`,
       });

@@ -104,7 +104,7 @@ export class PackageDesk {
       fail("AGENT_PACKAGE_USED", {
         what: `Cannot remove ${kind} "${name}"`,
         why: `It is used by ${[...users].map((each) => `"${each}"`).join(", ")}`,
-        fix: "Delete those first, or deploy them without it",
+        fix: "Delete these services first, or redeploy them without the package",
       });
     }
     for (const version of versions) await packages.remove(refOf(version));
@@ -223,7 +223,7 @@ function profileEntry(files: PackageFiles, named: string | undefined): string {
   if (found) return found[0];
   fail("AGENT_UPLOAD_INVALID", {
     what: "Cannot register the files as a profile",
-    why: `None of them says "profile: NAME"`,
+    why: `No file has a line "profile: NAME"`,
     fix: `Add "profile: NAME" to the profile's main file`,
   });
 }
@@ -288,7 +288,7 @@ export async function callFirst(
     return [];
   } catch (error) {
     if (!(error instanceof ProblemError)) throw error;
-    const what = `Plugin "${name}" fails when it is asked what it is`;
+    const what = `Plugin "${name}" failed its test call (describe)`;
     return [{ ...error.problem, severity: "warning", what }];
   }
 }

@@ -119,8 +119,8 @@ export class PluginCatalog implements PluginSource {
     }
     fail("AGENT_PACKAGE_UNKNOWN", {
       what: `Cannot use plugin "${name}" with digest "${digest}"`,
-      why: "The service is pinned to it, and it is no longer in the state",
-      fix: "Register it again, or deploy the service again to pin what is registered now",
+      why: "The service is pinned to this version, which is no longer registered",
+      fix: "Register this version again, or redeploy the service to use the current version",
     });
   }
 

@@ -32,7 +32,7 @@ export class PluginServers {
     if (((await files.stat(path))?.mode ?? 0) & 0o022) {
       fail("PLUGIN_PERMISSION", {
         what: "",
-        why: `Other users may write to "${path}", and so could answer in its place`,
+        why: `Other users may write to "${path}", and so could impersonate the plugin`,
         fix: `Give that Directory of service "${service}" the mode "0700"`,
       });
     }
@@ -60,7 +60,7 @@ export class PluginServers {
     if (used === undefined || !isDirectoryNode(used)) {
       refuse(
         `"${node}" has no Directory for its socket`,
-        `Give it one, and listen at ${socketName} in that`,
+        `Add a Directory, and make the program listen on ${socketName} there`,
       );
     }
     for (const { plugin, pluginDigest } of instancesOf(graph)) {
@@ -69,7 +69,7 @@ export class PluginServers {
       }
       refuse(
         `Service "${service}" needs plugin "${plugin}" itself, so the two could wait for each other`,
-        "Serve the plugin by a service of included types alone",
+        "Use only built-in node types in the service that runs this plugin",
       );
     }
   }

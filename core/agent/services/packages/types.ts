@@ -32,12 +32,12 @@ export async function showType(
   if (meant.length === 0) return await refuseUnknown(context, name, filter);
   const [first, second] = meant;
   return fail("AGENT_NAME_AMBIGUOUS", {
-    what: `Cannot tell which type "${name}" is`,
+    what: `The type name "${name}" is ambiguous`,
     why: first.profile === second.profile
       ? `There is a ${meant.map((each) => `${each.kind} type`).join(" and a ")} of that name`
       : `The profiles ${meant.map((each) => `"${each.profile}"`).join(" and ")} have one each`,
     fix: first.profile === second.profile
-      ? `Say its kind: khutulun type show ${name} --kind ${first.kind}`
+      ? `Specify the kind: khutulun type show ${name} --kind ${first.kind}`
       : `Write its full name: khutulun type show ${first.profile}::${first.name}`,
   });
 }

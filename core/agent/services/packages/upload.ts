@@ -41,7 +41,7 @@ export function entryOf(files: PackageFiles, named?: string): string {
   if (named !== undefined) {
     if (files.has(named)) return named;
     fail("AGENT_TEMPLATE_ENTRY", {
-      what: `Cannot start with the file "${named}"`,
+      what: `Cannot use "${named}" as the template's main file`,
       why: "It is not among the template's files",
       fix: `Name one of: ${[...files.keys()].slice(0, 10).join(", ")}`,
     });
@@ -51,7 +51,7 @@ export function entryOf(files: PackageFiles, named?: string): string {
   const usual = top.find((path) => /^(service|template|main)\.ya?ml$/.test(path));
   if (usual !== undefined) return usual;
   fail("AGENT_TEMPLATE_ENTRY", {
-    what: "Cannot tell with which file the template starts",
+    what: "Cannot determine the template's main file",
     why: top.length === 0
       ? "There is no YAML file at the top of the package"
       : `There are several YAML files at the top: ${top.join(", ")}`,

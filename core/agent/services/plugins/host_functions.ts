@@ -228,7 +228,7 @@ export class HostFunctions {
     const isRefused = this.invocation.request.items.some((item) => item.id === id);
     if (!isRefused) {
       const defaultFix =
-        "Correct what the plugin says is wrong, or report it to the plugin's author";
+        "Correct the error that the plugin reports, or report it to the plugin's author";
       return new ProblemError(gaveUp("PLUGIN_PANIC", message, fix ?? defaultFix));
     }
     const why = message.slice(id.length + 2);
@@ -239,7 +239,7 @@ export class HostFunctions {
   async #lookUp(query: HostFunctionInputs["lookup"]): Promise<HostFunctionOutputs["lookup"]> {
     const { request: { items }, options } = this.invocation;
     this.#checkMayObserve("other instances");
-    if (items.length === 0) misuse("lookup", "A call without items is of no service");
+    if (items.length === 0) misuse("lookup", "A call without items belongs to no service");
     const { namespace, service } = items[0];
     const { own, others } = this.permissions.checkLookup(query, service);
     const seen = own ? [...options.seen?.() ?? []] : [];
@@ -273,7 +273,7 @@ export class HostFunctions {
     fail("PLUGIN_OBSERVE_AFTER_CHANGE", {
       what: "",
       why: `It observes ${what} after it appended the step "${this.#firstStep}"`,
-      fix: "Observe first, for every item, and append the steps then; or answer again",
+      fix: "Observe all items before appending any step, or request another round with again",
     });
   }
 }
@@ -302,7 +302,7 @@ function stepOf(header: StepHeader, effect: Effect): Step {
 /** Applies the caller's overrides to one of the caller's items. The item's identity cannot be overridden. */
 function ownItem(given: Pick<Item, "id"> & Partial<Item>, items: readonly Item[]): Item {
   const own = items.find((item) => item.id === given.id);
-  if (!own) misuse("call_plugin", `"${given.id}" is none of the items that it was asked about`);
+  if (!own) misuse("call_plugin", `"${given.id}" is not an item of the request`);
   const { name, namespace, service, epoch, revision, owned, artifacts, boot } = own;
   const { operations, isMoved } = own;
   const fixed = { name, namespace, service, epoch, revision, owned, artifacts, boot };

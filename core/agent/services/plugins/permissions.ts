@@ -80,7 +80,7 @@ export class Permissions {
       await this.#checkWrite(effect.write.path);
       const { artifact } = effect.write;
       if (artifact && this.#artifacts.get(artifact.path) !== artifact.digest) {
-        deny(`"${artifact.path}" is no artifact of the items that it was asked about`);
+        deny(`"${artifact.path}" is not an artifact of the request's items`);
       }
     } else if ("remove" in effect) {
       await this.#checkWrite(effect.remove.path);

@@ -183,7 +183,7 @@ function checkChain(name: string, callers: readonly string[]): void {
     fix: "Report it to the author of the plugin that calls",
   };
   if (callers.includes(name)) {
-    fail("PLUGIN_CYCLE", { ...parts, why: `It waits for this very call: ${chain}` });
+    fail("PLUGIN_CYCLE", { ...parts, why: `The plugins call each other in a cycle: ${chain}` });
   }
   if (callers.length >= depthMax) {
     const why = `At most ${depthMax} plugins may wait for one another: ${chain}`;

@@ -119,7 +119,7 @@ function viewInstance(
 export function whyStopped(stopped: Stopped): string {
   return stopped.hold === undefined
     ? `it was stopped${formatRequester(stopped)}`
-    : `its data is exported${formatRequester(stopped)}; then it starts again`;
+    : `its data is being exported${formatRequester(stopped)}; it restarts afterwards`;
 }
 
 /** An instance that is being removed is shown as `removing`, even if it is still ready. */

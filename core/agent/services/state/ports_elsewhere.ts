@@ -38,7 +38,7 @@ export async function closedElsewhere(
           what: `${id} waits for "${name}"`,
           where: { subject: edge.target },
           why,
-          fix: "Wait a moment. If it stays so, check that the agent runs on that host",
+          fix: "Wait a moment. If the port stays closed, check that the agent runs on that host",
         }));
       }
     }

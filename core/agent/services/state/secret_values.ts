@@ -28,7 +28,7 @@ export function valuesText(variables: readonly SecretVariable[]): string {
       : text === undefined
       ? "It is not UTF-8 text"
       : hasStrangeCharacter(text)
-      ? "It has a control character, such as the end of a line in a file of Windows"
+      ? "It contains a control character, such as a Windows line ending"
       : undefined;
     if (text !== undefined && why === undefined) {
       return `${name}="${text.replaceAll(/["$\\`]/g, "\\$&")}"\n`;

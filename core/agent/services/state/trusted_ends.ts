@@ -110,10 +110,10 @@ export function trustedEndsOf(
 /** Returns the reason why a node cannot have certificate files, or `undefined` if it can. */
 export function whyNoFiles({ types, edges }: Vertex): string | undefined {
   if (hasTrait({ types }, "groupsWorkloads")) {
-    return "a Pod has no files of certificates: let its containers have them";
+    return "a Pod cannot have certificate files: give them to its containers";
   }
   return edges.some(isInside)
-    ? "what runs inside a container has no files of certificates: let the container have them"
+    ? "a program inside a container cannot have certificate files: give them to the container"
     : undefined;
 }
 

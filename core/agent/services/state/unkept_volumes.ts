@@ -19,7 +19,7 @@ export function unkeptVolumes(
     return problem("AGENT_DATA_UNKEPT", {
       severity: "warning",
       what: `What "${node}" writes to ${named.join(", ")} is lost at each restart`,
-      why: "Its image keeps data there, but no Directory does",
+      why: "Its image declares a volume there, but no Directory is mounted at that path",
       fix: `Add a node of type Directory, and to the requirements of "${node}": ` +
         `directory: { node: NAME, relationship: { properties: { inside: ${named[0]} } } }`,
     });
