@@ -6,7 +6,7 @@ import { PluginCatalog } from "./packages/plugin_catalog.ts";
 import { PluginServers } from "./packages/plugin_servers.ts";
 import { ProfileCatalog } from "./packages/profiles.ts";
 import { SubstituteCatalog } from "./packages/substitutes.ts";
-import { KeptSummaries } from "./state/kept_summaries.ts";
+import { SummaryCache } from "./state/kept_summaries.ts";
 import { ServiceSummaries } from "./state/summaries.ts";
 
 /** The runtime's context, with the registered packages and the read models of services. */
@@ -32,7 +32,7 @@ export function createServicesContext(context: AgentContext, language: Language)
     summaries: new ServiceSummaries(
       store,
       membership,
-      new KeptSummaries(files, { own, version, cluster: cluster.id }),
+      new SummaryCache(files, { own, version, cluster: cluster.id }),
     ),
     listeners: new Listeners(files, processes),
   };

@@ -38,7 +38,7 @@ export class Listeners {
     const isKnown = sockets?.every(({ inode }) => this.#holders.has(inode));
     const found = sockets && isKnown
       ? sockets.map(({ key, inode }) => ({ key, ...this.#holders.get(inode)! }))
-      : await this.#ask(sockets ?? []);
+      : await this.#runSs(sockets ?? []);
     const byKey = new Map<string, Listener>();
     for (const each of found) {
       if (!except.has(each.key) && !byKey.has(each.key)) byKey.set(each.key, each);
@@ -47,7 +47,7 @@ export class Listeners {
   }
 
   /** Runs `ss`. A socket that `ss` omits has either closed or belongs to a process that the agent cannot see. */
-  async #ask(sockets: readonly Socket[]): Promise<Listener[]> {
+  async #runSs(sockets: readonly Socket[]): Promise<Listener[]> {
     const command = { argv: ["ss", "-Hlntupe"], timeoutMs: 5_000 };
     const { exit, stdout } = await this.processes.run(command).catch(() => noAnswer);
     const told = exit === 0 ? parseListeners(stdout) : [];

@@ -10,15 +10,15 @@ import { isEmptyKey } from "./restore_keys.ts";
 /** Returns the directories that may hold data, each with its host and the instances that may have written to it. */
 export function heldData(state: ServiceState): HeldData[] {
   const told = [...state.observed].flatMap(([host, { holds }]): readonly HeldData[] =>
-    holds ? holds.map((each) => ({ ...each, host })) : usedSoFar(state, host)
+    holds ? holds.map((each) => ({ ...each, host })) : assumedData(state, host)
   );
-  return [...told, ...broughtSoFar(state)];
+  return [...told, ...unreportedTransfers(state)];
 }
 
 /**
  * Returns directories that were moved or restored to a host that has not reported them yet, perhaps because it is down.
  */
-function broughtSoFar(state: ServiceState): HeldData[] {
+function unreportedTransfers(state: ServiceState): HeldData[] {
   const brought = state.instances.filter(({ id, host, want, rests, restores }) =>
     (want !== "absent" || rests) && restores !== undefined && !isEmptyKey(restores) &&
     !state.observed.get(host)?.holds?.some(({ directory, restored }) =>
@@ -42,13 +42,13 @@ function usersIn({ graph, instances }: ServiceState, directory: Instance): reado
  * being removed do not count, because they may be linked to another replica's directory.
  */
 export function usersOf(clout: Clout, wiring: Wiring, directory: Instance): readonly string[] {
-  if (directory.rests) return usersAtRest(clout, directory);
+  if (directory.rests) return idleDirectoryUsers(clout, directory);
   const users = (wiring.incoming.get(placeOf(directory)) ?? []).map(({ source }) => source)
     .filter(({ host, want }) => host === directory.host && want !== "absent");
   return [...new Set(users.map(({ id }) => id))];
 }
 
-function usersAtRest(
+function idleDirectoryUsers(
   { vertexes }: Clout,
   { vertex, index }: Pick<Instance, "vertex" | "index">,
 ): readonly string[] {
@@ -59,7 +59,7 @@ function usersAtRest(
 }
 
 /** Fallback for older agents, which do not report their data: assumes that every directory in use holds data. */
-function usedSoFar(state: ServiceState, host: string): HeldData[] {
+function assumedData(state: ServiceState, host: string): HeldData[] {
   const clout = state.graph?.spec.clout;
   if (clout === undefined) return [];
   const seen = new Set(state.observed.get(host)?.items.map(({ id }) => id));

@@ -5,7 +5,7 @@ import type { Instance } from "../../../plan/mod.ts";
 import type { Item, SeenInstance } from "../../../plugin/mod.ts";
 import type { PinnedPlugin, Realisers } from "../packages/realisers.ts";
 import type { Evaluate } from "../state/evaluation.ts";
-import type { CallerElsewhere, Callers } from "../state/open_ports.ts";
+import type { Callers, ExternalCaller } from "../state/open_ports.ts";
 import type { ServiceState } from "../state/service_state.ts";
 import type { TrustedNeeds } from "../state/trusted_ends.ts";
 import type { KnownValues } from "../state/values.ts";
@@ -70,7 +70,7 @@ export interface ServiceSnapshot {
   /** See `ExternalNodes.openedBy`. */
   readonly openedBy?: ReadonlyMap<Edge, readonly string[]>;
   /** Programs of other services that connect to nodes of this one. */
-  readonly callers?: readonly CallerElsewhere[];
+  readonly callers?: readonly ExternalCaller[];
   /** The service's observed state. Only rendered files and views need it. */
   readonly state?: ServiceState;
   /** Leftover items to remove from this host, whose instance or relationship no longer exists. */

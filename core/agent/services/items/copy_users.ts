@@ -14,23 +14,23 @@ import { isOrdering } from "../state/wiring.ts";
 import { isRendered } from "./artifact_names.ts";
 
 /** A service's graph with its placed instances. */
-interface PlacedCopies {
+interface PlacedService {
   readonly ref: ServiceRef;
   readonly clout: Clout;
   readonly instances: readonly Instance[];
 }
 
 /** Requires a service that has a graph. */
-export function placedCopiesOf({ ref, graph, instances }: ServiceState): PlacedCopies {
+export function placedCopiesOf({ ref, graph, instances }: ServiceState): PlacedService {
   return { ref, clout: graph!.spec.clout, instances };
 }
 
 /** Whether any node of a graph sends traffic to all replicas of another node. */
 export function hasCopyUsers({ vertexes }: Clout): boolean {
-  return [...vertexes.values()].some(({ edges }) => edges.some(leadsToCopies));
+  return [...vertexes.values()].some(({ edges }) => edges.some(sendsToAllReplicas));
 }
 
-function leadsToCopies(edge: Edge): boolean {
+function sendsToAllReplicas(edge: Edge): boolean {
   return targetsAllReplicas(edge) && exposesReplicas(edge);
 }
 
@@ -43,8 +43,8 @@ function leadsToCopies(edge: Edge): boolean {
  */
 export function usersOfCopy(
   copy: Instance,
-  owner: PlacedCopies,
-  consumer: PlacedCopies,
+  owner: PlacedService,
+  consumer: PlacedService,
   { systemd }: Pick<HostFacts, "systemd">,
 ): Instance[] {
   const nodeOf = ({ id }: Instance) => partsOfInstanceId(id).node;
@@ -70,7 +70,7 @@ export function usersOfCopy(
   const users = new Set<string>();
   for (const [id, vertex] of vertexes) {
     const uses = vertex.edges.some((edge) =>
-      leadsToCopies(edge) && leadsThere(edge) && isTold(vertex, edge)
+      sendsToAllReplicas(edge) && leadsThere(edge) && isTold(vertex, edge)
     );
     if (uses) users.add(id);
   }

@@ -4,7 +4,7 @@ import { endsAsInputs, hasScripts, scriptsItemId } from "../state/edge_scripts.t
 import { edgeItemId } from "../state/evaluation.ts";
 import { isOrdering, type Link } from "../state/wiring.ts";
 import type { BuiltItem } from "./built_item.ts";
-import { type ItemValues, obstacleOf, tellValues, withParts } from "./item_values.ts";
+import { type ItemValues, obstacleOf, valuesForPlugin, withPartialValues } from "./item_values.ts";
 
 /** The plugin that runs the scripts of all relationship types. */
 const scriptPlugin = "script";
@@ -51,7 +51,7 @@ function edgeScripts(known: ItemValues, link: Link, side: Side): BuiltItem[] {
   return [{
     item,
     plugin,
-    needs: isOrdering(link) ? [...known.realised([target.id]), ...before] : [],
+    needs: isOrdering(link) ? [...known.implementedItems([target.id]), ...before] : [],
     remoteUsers: side === "target" && isFar && want !== "running" ? [source.id] : [],
     isAwaitedElsewhere: isFar && isOrdering(link),
     seen: known.seen,
@@ -66,11 +66,13 @@ function edgeItem(known: ItemValues, link: Link, side: Side): BuiltItem[] {
   const properties = known.edgeProperties(link);
   const item: Item = {
     ...baseItem(known, link, side, id),
-    properties: tellValues(withParts(properties), link.edge, plugin),
+    properties: valuesForPlugin(withPartialValues(properties), link.edge, plugin),
     attributes: known.edgeAttributes(link, plugin),
     relations: [known.relation(link, side, plugin, true)],
   };
-  const needs = side === "source" && isOrdering(link) ? known.realised([link.target.id]) : [];
+  const needs = side === "source" && isOrdering(link)
+    ? known.implementedItems([link.target.id])
+    : [];
   const built = { item, plugin, needs, remoteUsers: [], seen: known.seen };
   return [{ ...built, ...obstacleOf(link.source, properties) }];
 }

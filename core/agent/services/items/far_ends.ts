@@ -5,7 +5,7 @@ import type { BuiltItem, ServiceSnapshot } from "./built_item.ts";
 import { buildItems } from "./items.ts";
 
 /** Items on another host that local items depend on. */
-interface FarEnds {
+interface RemoteDependencies {
   /** The facts about the remote host that plugins need to predict attributes. */
   readonly host: HostFacts;
   readonly items: readonly BuiltItem[];
@@ -15,7 +15,7 @@ interface FarEnds {
  * Returns the remote dependencies of a host's items that have no observed attributes yet. Their attributes can be
  * predicted from placement and claims, so the host need not wait for the remote host's report.
  */
-export function farEnds(snapshot: ServiceSnapshot, host: HostFacts): readonly FarEnds[] {
+export function farEnds(snapshot: ServiceSnapshot, host: HostFacts): readonly RemoteDependencies[] {
   const { addresses, attributes, instances } = snapshot;
   if (instances.every((each) => each.host === host.id)) return [];
   const unknown = reachedFrom(snapshot, host.id).filter((each) =>

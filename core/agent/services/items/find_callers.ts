@@ -3,7 +3,7 @@ import type { Clout } from "../../../clout/mod.ts";
 import { exposesReplicas } from "../../../mesh/mod.ts";
 import { externalNodesIn, isOpenToServices } from "../../../plan/mod.ts";
 import type { Store } from "../../../store/mod.ts";
-import { type CallerElsewhere, isOpenToConnections } from "../state/open_ports.ts";
+import { type ExternalCaller, isOpenToConnections } from "../state/open_ports.ts";
 import {
   isAsWanted,
   type Presence,
@@ -50,7 +50,7 @@ export async function findCallers(
   ref: ServiceRef,
   clout: Clout,
   sources: Sources,
-): Promise<readonly CallerElsewhere[]> {
+): Promise<readonly ExternalCaller[]> {
   if (!isOpenToOthers(clout)) return [];
   const openNodes = [...clout.vertexes.values()].filter(isOpenToServices);
   const open = new Set(openNodes.map(({ name }) => name));
@@ -65,7 +65,7 @@ export async function findCallers(
 function callersIn(
   state: ServiceState,
   nodes: ReadonlyMap<string, string>,
-): readonly CallerElsewhere[] {
+): readonly ExternalCaller[] {
   return state.instances.flatMap((instance) => {
     const { host, vertex, want } = instance;
     const isLeaving = want !== "running";

@@ -13,7 +13,7 @@ import {
   isOpenToServices,
 } from "../../../plan/mod.ts";
 import { isDamaged, type Store } from "../../../store/mod.ts";
-import { copiesLedTo, portOpenedBy } from "../state/open_ports.ts";
+import { portOpenedBy, targetedReplicas } from "../state/open_ports.ts";
 import { type Presence, readServiceState, type ServiceState } from "../state/service_state.ts";
 import { wire } from "../state/wiring.ts";
 import type { FoundElsewhere, RemoteService, RemoteServices } from "./built_item.ts";
@@ -29,7 +29,7 @@ interface Sources {
 }
 
 /** Resolves the nodes of other services that a graph refers to. Reads nothing if there are none. */
-export async function findElsewhere(
+export async function findExternalNodes(
   ref: ServiceRef,
   clout: Clout,
   { store, presence, addressesOf }: Sources,
@@ -53,7 +53,7 @@ export async function findElsewhere(
     }
     const usable = new Map<string, string>();
     for (const [vertex, { node }] of nodes) {
-      const why = whyNot(state, node);
+      const why = whyNotConnectable(state, node);
       if (why) {
         problems.push(cannotConnect(other, [vertex, { node }], why));
         continue;
@@ -98,7 +98,7 @@ function portsOpened(
   const service = { clout, instances, wiring: wire(clout, instances) };
   return edges.map((edge) => [
     edge,
-    copiesLedTo(service, node, edge)
+    targetedReplicas(service, node, edge)
       .flatMap((target) => portOpenedBy(service, { edge, target })?.id ?? []),
   ]);
 }
@@ -117,7 +117,7 @@ function cannotConnect(
 }
 
 /** Returns the replicas of a service's nodes, according to its graph and its hosts' status. */
-export async function copiesOf(
+export async function serviceReplicas(
   state: ServiceState,
   addressesOf: AddressesOf,
 ): Promise<Pick<ServiceView, "to" | "all">> {
@@ -138,7 +138,10 @@ async function observedOf(state: ServiceState, addressesOf: AddressesOf): Promis
   return observedService({ clout: graph!.spec.clout, instances, addresses, attributes }, state);
 }
 
-function whyNot({ graph }: ServiceState, name: string): Pick<Problem, "why" | "fix"> | undefined {
+function whyNotConnectable(
+  { graph }: ServiceState,
+  name: string,
+): Pick<Problem, "why" | "fix"> | undefined {
   if (graph === undefined) {
     return {
       why: "There is no such service",

@@ -21,7 +21,7 @@ import type { Obstacle, ServiceSnapshot } from "./built_item.ts";
 import type { ItemValues } from "./item_values.ts";
 
 /** Returns the certificates and keys that an instance needs, or `undefined` if it needs none. */
-export function trustedOf(known: ItemValues, instance: Instance): TrustedNeeds | undefined {
+export function tlsNeedsOf(known: ItemValues, instance: Instance): TrustedNeeds | undefined {
   const { snapshot, vertex } = known.parts(instance);
   if (vertex === undefined) return undefined;
   const { addresses, clout, elsewhere, ref, zone } = snapshot;
@@ -93,7 +93,7 @@ function certificatesOf(
 }
 
 /** Returns the reason why an instance cannot get its certificates, either permanently or for now. */
-export function trustedObstacle(
+export function tlsObstacle(
   known: ItemValues,
   instance: Instance,
   { ends }: TrustedNeeds,
@@ -109,7 +109,7 @@ export function trustedObstacle(
 }
 
 /** Returns the plugin properties that mount the certificate directory into a container. */
-export function toldOfTrusted(known: ItemValues, instance: Instance): JsonObject {
+export function tlsMountProperties(known: ItemValues, instance: Instance): JsonObject {
   const { directory, seenAt } = known.trustedPlace(instance);
   return directory === seenAt ? {} : { trusted_directory: directory, trusted_seen_at: seenAt };
 }

@@ -23,7 +23,7 @@ import { evaluateAll, type KnownValues } from "../state/values.ts";
 import { type Link, placeOf, wire, type Wiring } from "../state/wiring.ts";
 import { fileNameOf, folderNameOf, isUnpacked } from "./artifact_names.ts";
 import type { Obstacle, ServiceSnapshot } from "./built_item.ts";
-import { type OperationOwner, tellOperations } from "./operations.ts";
+import { buildOperations, type OperationOwner } from "./operations.ts";
 
 /** Evaluates and caches the values of a service's nodes and relationships, as the plugins on one host receive them. */
 export class ItemValues {
@@ -63,12 +63,12 @@ export class ItemValues {
     of: Pick<Vertex, "interfaces"> | undefined,
     isRun: OperationOwner["isRun"],
     inputs?: JsonObject,
-  ): ReturnType<typeof tellOperations> {
+  ): ReturnType<typeof buildOperations> {
     const { snapshot, vertex } = this.parts(instance);
     if (of === undefined || of.interfaces.size === 0) return {};
     const { interfaces } = of;
     const brings = of === vertex && !isWorkload(vertex!) && { bringsFor: vertex!.id };
-    return tellOperations({ interfaces, artifacts: vertex!.artifacts, isRun, inputs, ...brings }, {
+    return buildOperations({ interfaces, artifacts: vertex!.artifacts, isRun, inputs, ...brings }, {
       evaluate: (values) => this.evaluate(values, instance),
       artifact: snapshot.artifact,
     });
@@ -95,7 +95,7 @@ export class ItemValues {
   }
 
   /** Returns the items that a plugin implements. Other items never become ready, so nothing waits for them. */
-  realised(items: readonly string[]): string[] {
+  implementedItems(items: readonly string[]): string[] {
     const { snapshot } = this;
     return [...new Set(items)].filter((id) => {
       const instance = this.instances.get(id);
@@ -126,11 +126,11 @@ export class ItemValues {
         host: other.host,
         address: this.snapshot.addresses.get(other.host) ?? "",
         types: vertex?.types ?? [],
-        properties: tellValues(this.properties(other).json, vertex, plugin),
+        properties: valuesForPlugin(this.properties(other).json, vertex, plugin),
         attributes: this.attributes(other, plugin),
         ...(relations && { relations }),
       },
-      properties: tellValues(this.edgeProperties(link).json, link.edge, plugin),
+      properties: valuesForPlugin(this.edgeProperties(link).json, link.edge, plugin),
       attributes: this.edgeAttributes(link, plugin),
     };
   }
@@ -148,7 +148,7 @@ export class ItemValues {
     const { vertex, snapshot } = this.parts(instance);
     const declared = this.#declared("attributes", instance);
     return {
-      ...tellValues(declared.json, vertex, plugin),
+      ...valuesForPlugin(declared.json, vertex, plugin),
       ...snapshot.attributes.get(instance.id),
     };
   }
@@ -157,7 +157,7 @@ export class ItemValues {
     const declared = this.#declared("attributes", link.source, link);
     const { attributes } = this.snapshot;
     return {
-      ...tellValues(declared.json, link.edge, plugin),
+      ...valuesForPlugin(declared.json, link.edge, plugin),
       ...attributes.get(edgeItemId(link.id, "target")),
       ...attributes.get(edgeItemId(link.id, "source")),
     };
@@ -260,7 +260,7 @@ export class ItemValues {
 }
 
 /** Includes partially known values, so that a plugin can describe an item that still waits for a value. */
-export function withParts({ json, parts }: KnownValues): JsonObject {
+export function withPartialValues({ json, parts }: KnownValues): JsonObject {
   return { ...json, ...parts };
 }
 
@@ -280,7 +280,7 @@ const profile = "org.khutulun:1.0::";
  * Returns the values that a plugin receives. A plugin for built-in types does not get values that the template defines,
  * because it could mistake them for the profile's values of the same name.
  */
-export function tellValues(
+export function valuesForPlugin(
   json: JsonObject,
   of: { readonly own?: OwnValues } | undefined,
   plugin: PinnedPlugin | undefined,
@@ -291,7 +291,7 @@ export function tellValues(
 }
 
 /** Returns the names of the template-defined values that a plugin receives. */
-export function tellOwn(
+export function templateValueNames(
   of: { readonly own?: OwnValues } | undefined,
   plugin: PinnedPlugin,
 ): Pick<Item, "own"> {

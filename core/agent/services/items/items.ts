@@ -14,8 +14,14 @@ import { valuesFile } from "../state/secret_values.ts";
 import { secretPath, secretsOf } from "../state/secrets_read.ts";
 import type { BuiltItem, ServiceSnapshot } from "./built_item.ts";
 import { edgeItems } from "./edge_items.ts";
-import { toldOfTrusted, trustedObstacle, trustedOf } from "./find_trusted.ts";
-import { ItemValues, obstacleOf, tellOwn, tellValues, withParts } from "./item_values.ts";
+import { tlsMountProperties, tlsNeedsOf, tlsObstacle } from "./find_trusted.ts";
+import {
+  ItemValues,
+  obstacleOf,
+  templateValueNames,
+  valuesForPlugin,
+  withPartialValues,
+} from "./item_values.ts";
 import {
   hasMeshSocket,
   type MeshSocket,
@@ -34,7 +40,7 @@ import { isAwaitedElsewhere, needsOf, remoteUsersOf } from "./start_order.ts";
 export function buildItems(snapshot: ServiceSnapshot, host: HostFacts): BuiltItem[] {
   const known = new ItemValues(snapshot, host);
   const instances = [...snapshot.instances].sort((a, b) => compareStrings(a.id, b.id));
-  const items = withoutDoubles(instances.flatMap((instance) => [
+  const items = deduplicate(instances.flatMap((instance) => [
     ...instanceItem(known, instance),
     ...known.outgoing(instance).flatMap((link) => edgeItems(known, link, "source")),
     ...known.incoming(instance).flatMap((link) => edgeItems(known, link, "target")),
@@ -59,9 +65,9 @@ function instanceItem(known: ItemValues, instance: Instance): BuiltItem[] {
   const { snapshot, vertex, plugin } = known.parts(instance);
   if (instance.host !== known.host.id || plugin === undefined) return [];
   const properties = known.properties(instance);
-  const of = { types: vertex?.types ?? [], ...tellOwn(vertex, plugin) };
+  const of = { types: vertex?.types ?? [], ...templateValueNames(vertex, plugin) };
   const socket = socketOf(known, instance);
-  const trusted = trustedOf(known, instance);
+  const trusted = tlsNeedsOf(known, instance);
   const { operations, ...obstacle } = known.operations(
     instance,
     vertex,
@@ -78,19 +84,19 @@ function instanceItem(known: ItemValues, instance: Instance): BuiltItem[] {
       ...withSocket(
         withSecrets(known, instance, {
           ...of,
-          properties: tellValues(withParts(properties), vertex, plugin),
+          properties: valuesForPlugin(withPartialValues(properties), vertex, plugin),
         }),
         socket,
       ),
       ...(vertex && ruledProperties(snapshot.clout, vertex.name)),
       ...(callers && { callers }),
-      ...(trusted && toldOfTrusted(known, instance)),
+      ...(trusted && tlsMountProperties(known, instance)),
       ...(snapshot.unwell?.has(instance.id) && { unwell: true }),
       ...jobOf(known, instance),
       ...previewOf({ types: of.types, artifacts }, snapshot.unstored),
     },
     attributes: known.attributes(instance, plugin),
-    ...tellOwn(vertex, plugin),
+    ...templateValueNames(vertex, plugin),
     claims: Object.fromEntries(instance.claims.map(({ name, key }) => [name, key])),
     capabilities: known.capabilities(instance),
     artifacts,
@@ -115,7 +121,7 @@ function instanceItem(known: ItemValues, instance: Instance): BuiltItem[] {
     ...(leaving.length > 0 && { leaving }),
     seen: known.seen,
     evaluate: (values) => known.evaluate(values, instance),
-    ...(trusted && trustedObstacle(known, instance, trusted)),
+    ...(trusted && tlsObstacle(known, instance, trusted)),
     ...(instance.want !== "absent" && obstacle),
     ...obstacleOf(instance, properties),
   }];
@@ -160,7 +166,7 @@ function callersAt(known: ItemValues, instance: Instance): Callers | undefined {
 }
 
 /** A source that has moved has two items for one relationship, for the old and the new instance. Keeps the new item. */
-function withoutDoubles(items: BuiltItem[]): BuiltItem[] {
+function deduplicate(items: BuiltItem[]): BuiltItem[] {
   const kept = new Map<string, BuiltItem>();
   for (const each of items) {
     const known = kept.get(each.item.id);
@@ -171,22 +177,22 @@ function withoutDoubles(items: BuiltItem[]): BuiltItem[] {
 
 /** Returns an instance's mesh socket. A program inside a container has one only if the container also has one. */
 function socketOf(known: ItemValues, instance: Instance): MeshSocket | undefined {
-  if (!mayAsk(known, instance)) return undefined;
+  if (!wantsMeshSocket(known, instance)) return undefined;
   const { runtime } = known.host.paths;
   const { nameOf } = known.snapshot;
   if (isContainer(known, instance)) return socketInContainer(runtime, nameOf(instance.id));
   const around = known.outgoing(instance).find(({ edge }) => isInside(edge))?.target;
   if (around === undefined) return socketOnHost(runtime, nameOf(instance.id));
-  return isContainer(known, around) && mayAsk(known, around)
+  return isContainer(known, around) && wantsMeshSocket(known, around)
     ? socketInContainer(runtime, nameOf(around.id), instance.id)
     : undefined;
 }
 
-function mayAsk(known: ItemValues, instance: Instance): boolean {
+function wantsMeshSocket(known: ItemValues, instance: Instance): boolean {
   const { vertex, plugin } = known.parts(instance);
   if (vertex === undefined || plugin === undefined) return false;
-  const properties = tellValues(known.properties(instance).json, vertex, plugin);
-  return hasMeshSocket({ types: vertex.types, ...tellOwn(vertex, plugin), properties });
+  const properties = valuesForPlugin(known.properties(instance).json, vertex, plugin);
+  return hasMeshSocket({ types: vertex.types, ...templateValueNames(vertex, plugin), properties });
 }
 
 function isContainer(known: ItemValues, instance: Instance): boolean {

@@ -31,7 +31,7 @@ interface OperationParts {
 }
 
 /** Returns an item's scripts as a plugin receives them, with the first error or else the first unknown input. */
-export function tellOperations(
+export function buildOperations(
   owner: OperationOwner,
   parts: OperationParts,
 ): Pick<Item, "operations"> & Obstacle {

@@ -11,7 +11,7 @@ import type { PackageFiles } from "../packages/upload.ts";
 import type { ServiceState } from "../state/service_state.ts";
 import type { FoundElsewhere, RemoteServices, ServiceSnapshot } from "./built_item.ts";
 import { findCallers, readConsumerServices } from "./find_callers.ts";
-import { copiesOf, findElsewhere } from "./find_elsewhere.ts";
+import { findExternalNodes, serviceReplicas } from "./find_elsewhere.ts";
 
 export type ArtifactIndex = ReadonlyMap<string, { readonly path: string; readonly digest: string }>;
 
@@ -69,7 +69,7 @@ export class SnapshotMaker {
   elsewhere(
     { ref, clout }: Pick<SnapshotParts, "ref" | "clout">,
   ): Promise<FoundElsewhere & RemoteServices> {
-    return findElsewhere(ref, clout, {
+    return findExternalNodes(ref, clout, {
       store: this.store,
       presence: this.membership,
       addressesOf: (instances) => this.#addressesOf(instances),
@@ -78,7 +78,7 @@ export class SnapshotMaker {
 
   /** Returns the replicas of a service's nodes, independent of any client. */
   copiesOf(state: ServiceState): Promise<Pick<ServiceView, "to" | "all">> {
-    return copiesOf(state, (instances) => this.#addressesOf(instances));
+    return serviceReplicas(state, (instances) => this.#addressesOf(instances));
   }
 
   async artifactsOf(ref: PackageRef): Promise<ArtifactIndex> {

@@ -11,24 +11,24 @@ export function needsOf(known: ItemValues, instance: Instance): string[] {
   const needs = awaited.flatMap((link) => [
     link.target.id,
     ...(realisers.forEdge(link.edge.types, "source") ? [link.id] : []),
-    ...openedFirst(known, link),
+    ...requiredOpenPort(known, link),
   ]);
   return [
-    ...known.realised(needs),
+    ...known.implementedItems(needs),
     ...awaited.flatMap((link) => scriptsOf(known, link)),
-    ...openedElsewhere(known, instance),
+    ...requiredExternalPorts(known, instance),
   ];
 }
 
 /** Returns the port that must be open to the source's host before the source starts. */
-function openedFirst(known: ItemValues, link: Link): string[] {
+function requiredOpenPort(known: ItemValues, link: Link): string[] {
   if (link.source.want !== "running") return [];
   const port = portOpenedBy({ clout: known.snapshot.clout, wiring: known.wiring }, link);
   return port ? [port.id] : [];
 }
 
 /** Returns the ports of other services that must be open before an instance starts. */
-function openedElsewhere(known: ItemValues, instance: Instance): string[] {
+function requiredExternalPorts(known: ItemValues, instance: Instance): string[] {
   const { openedBy } = known.snapshot;
   if (!openedBy?.size || instance.want !== "running") return [];
   const edges = known.parts(instance).vertex?.edges.filter((edge) => isOrdering({ edge })) ?? [];

@@ -1,5 +1,5 @@
 import type { ServiceRef } from "../../../base/mod.ts";
-import type { Trouble } from "../state/standing.ts";
+import type { InstanceIssue } from "../state/standing.ts";
 import type { CauseView } from "./views.ts";
 
 /** A root cause that an operator must fix, with the instances that it affects. */
@@ -7,8 +7,8 @@ export interface Cause {
   readonly kind: CauseView["kind"];
   /** Distinguishes the cause from other causes of the same kind. */
   readonly words: string;
-  readonly failed: (Pick<Found, "ref" | "id"> & Partial<Trouble>)[];
-  readonly waiting: Found[];
+  readonly failed: (Pick<ServiceIssue, "ref" | "id"> & Partial<InstanceIssue>)[];
+  readonly waiting: ServiceIssue[];
   /** For a host that is down: the reasons why its instances cannot be placed on other hosts. */
   readonly refused: string[];
   readonly host?: HostFacts;
@@ -19,7 +19,7 @@ export interface Cause {
   readonly since?: string;
 }
 
-export interface Found extends Trouble {
+export interface ServiceIssue extends InstanceIssue {
   readonly ref: ServiceRef;
 }
 

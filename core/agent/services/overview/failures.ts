@@ -17,14 +17,18 @@ export async function noteFailure(
     const since = known?.since ?? timeText(clock.nowMs());
     const own = failure && JSON.parse(JSON.stringify({ ...failure, since }));
     if (sameJson(own, known)) return undefined;
-    return { failures: { ...Object.fromEntries(await counting(store, others)), [key]: own } };
+    return {
+      failures: { ...Object.fromEntries(await relevantFailures(store, others)), [key]: own },
+    };
   });
 }
 
 /** Returns the recorded maintenance failures as causes. */
 export async function failuresAsCauses(store: Store): Promise<CauseView[]> {
   const { failures = {} } = (await store.maintenance.failures().listed())?.spec ?? {};
-  return (await counting(store, failures)).map(([key, { kind, of, title, why, fix, since }]) => ({
+  return (await relevantFailures(store, failures)).map((
+    [key, { kind, of, title, why, fix, since }],
+  ) => ({
     id: `${kind}-${sha256(key).slice(-idLength)}`,
     kind,
     title,
@@ -40,18 +44,20 @@ export async function failuresAsCauses(store: Store): Promise<CauseView[]> {
 }
 
 /** Omits failures whose policy, node or instance no longer exists. */
-async function counting(
+async function relevantFailures(
   store: Store,
   failures: Readonly<Record<string, FailureSpec>>,
 ): Promise<[string, FailureSpec][]> {
   const found: [string, FailureSpec][] = [];
   for (const [key, failure] of Object.entries(failures)) {
-    if (failure.of === undefined || await isThere(store, failure.of)) found.push([key, failure]);
+    if (failure.of === undefined || await subjectExists(store, failure.of)) {
+      found.push([key, failure]);
+    }
   }
   return found;
 }
 
-async function isThere(
+async function subjectExists(
   store: Store,
   { ref, name, instance }: NonNullable<FailureSpec["of"]>,
 ): Promise<boolean> {

@@ -1,17 +1,17 @@
 import { formatServiceRef, type Problem, type ServiceRef } from "../../../base/mod.ts";
 import { partsOfInstanceId } from "../../../plan/mod.ts";
-import type { Standing } from "../state/standing.ts";
+import type { ServiceHealth } from "../state/standing.ts";
 import { withoutNumbers } from "../state/telling_lines.ts";
-import type { Cause, Found, HostFacts } from "./cause.ts";
+import type { Cause, HostFacts, ServiceIssue } from "./cause.ts";
 import { viewCause } from "./view_cause.ts";
 import type { CauseView } from "./views.ts";
 
 /** System errors for exhausted resources. Programs usually print them after a prefix of their own. */
-const lacks =
+const resourceErrors =
   /no space left on device|disk quota exceeded|read-only file system|too many open files|cannot allocate memory|input\/output error/i;
 
 /** Generic codes, which do not identify a cause if the program has logged nothing. */
-const ownCodes: ReadonlySet<string | undefined> = new Set([
+const genericCodes: ReadonlySet<string | undefined> = new Set([
   "AGENT_PROCESS_DIED",
   "AGENT_RESTART_LIMIT",
   "AGENT_NOT_READY",
@@ -20,7 +20,7 @@ const ownCodes: ReadonlySet<string | undefined> = new Set([
 ]);
 /** The problems in a cluster, before they are grouped by cause. */
 export interface Symptoms {
-  readonly services: readonly ({ readonly ref: ServiceRef } & Standing)[];
+  readonly services: readonly ({ readonly ref: ServiceRef } & ServiceHealth)[];
   readonly hosts: readonly HostFacts[];
   /** Instances that cannot be placed, or cannot leave their current host. */
   readonly refusals?: readonly Refusal[];
@@ -65,15 +65,15 @@ export function findCauses(symptoms: Symptoms): CauseView[] {
     }
   }
   const all = services.flatMap(({ ref, troubles }) =>
-    troubles.map((each): Found => ({ ...each, ref }))
+    troubles.map((each): ServiceIssue => ({ ...each, ref }))
   );
-  const causeOf = new Map<Found, Cause>();
+  const causeOf = new Map<ServiceIssue, Cause>();
   for (const each of all) {
     if (each.how === "waits") continue;
     const { host, moved } = hosts.get(each.host) ?? {};
     const cause = each.how === "lost"
       ? open({ kind: "host", words: each.host, host: host ?? removedHost(each.host), moved })
-      : open({ kind: each.how === "job" ? "job" : "instances", words: wordsOf(each) });
+      : open({ kind: each.how === "job" ? "job" : "instances", words: groupingKey(each) });
     cause.failed.push(each);
     causeOf.set(each, cause);
   }
@@ -91,12 +91,15 @@ export function findCauses(symptoms: Symptoms): CauseView[] {
     const words = `${ref.namespace}/${ref.service}`;
     open({ kind: "change", words, told: { title, why, fix }, since });
   }
-  lead(all, causeOf);
+  attachWaiting(all, causeOf);
   return [...causes.values()].map((each) => viewCause(each, symptoms.backedUp)).sort(byUrgency);
 }
 
 /** Adds each waiting program to the causes of its transitive dependencies. */
-function lead(all: readonly Found[], causeOf: ReadonlyMap<Found, Cause>): void {
+function attachWaiting(
+  all: readonly ServiceIssue[],
+  causeOf: ReadonlyMap<ServiceIssue, Cause>,
+): void {
   const named = byName(all);
   for (const first of all) {
     if (first.how !== "waits" || !first.isProgram) continue;
@@ -113,8 +116,8 @@ function lead(all: readonly Found[], causeOf: ReadonlyMap<Found, Cause>): void {
 }
 
 /** Indexes issues by both instance id and node name. */
-function byName(all: readonly Found[]): ReadonlyMap<string, readonly Found[]> {
-  const found = new Map<string, Found[]>();
+function byName(all: readonly ServiceIssue[]): ReadonlyMap<string, readonly ServiceIssue[]> {
+  const found = new Map<string, ServiceIssue[]>();
   for (const each of all) {
     const { namespace, service } = each.ref;
     for (const name of [each.id, partsOfInstanceId(each.id).node]) {
@@ -157,18 +160,18 @@ function byUrgency(a: CauseView, b: CauseView): number {
 }
 
 /** Groups failures by message, ignoring numbers and names. Generic failures are grouped only within one node. */
-function wordsOf(found: Found): string {
+function groupingKey(found: ServiceIssue): string {
   const { ref, id, log, reason = "", code } = found;
   const said = log?.at(-1);
-  const lacking = lacks.exec(said ?? reason);
+  const lacking = resourceErrors.exec(said ?? reason);
   if (lacking) return lacking[0].toLowerCase();
   if (said !== undefined) return withoutNames(said, found);
   const words = withoutNames(reason, found);
   const { node } = partsOfInstanceId(id);
-  return ownCodes.has(code) ? `${formatServiceRef(ref)}/${node}: ${words}` : words;
+  return genericCodes.has(code) ? `${formatServiceRef(ref)}/${node}: ${words}` : words;
 }
 
-function withoutNames(text: string, { ref, id, host }: Found): string {
+function withoutNames(text: string, { ref, id, host }: ServiceIssue): string {
   const names = [id, partsOfInstanceId(id).node, ref.service, host].map((each) =>
     RegExp.escape(each)
   );

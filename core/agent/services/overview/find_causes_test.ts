@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { Trouble } from "../state/standing.ts";
+import type { InstanceIssue } from "../state/standing.ts";
 import type { HostFacts } from "./cause.ts";
 import { findCauses, type Symptoms } from "./find_causes.ts";
 
@@ -8,7 +8,7 @@ const refOf = (service: string) => ({ namespace: "default", service });
 /** A service whose programs have the given issues. */
 function service(
   name: string,
-  ...troubles: (Partial<Trouble> & Pick<Trouble, "id">)[]
+  ...troubles: (Partial<InstanceIssue> & Pick<InstanceIssue, "id">)[]
 ): Symptoms["services"][number] {
   const base = { host: "bravo", how: "failed", isProgram: true } as const;
   return { ref: refOf(name), copies: {}, troubles: troubles.map((each) => ({ ...base, ...each })) };

@@ -2,7 +2,7 @@ import { formatServiceRef } from "../../../base/mod.ts";
 import { partsOfInstanceId } from "../../../plan/mod.ts";
 import { sha256 } from "../../../store/mod.ts";
 import { because } from "../../runtime/context/event_text.ts";
-import type { Cause, Found, HostFacts } from "./cause.ts";
+import type { Cause, HostFacts, ServiceIssue } from "./cause.ts";
 import type { CauseView } from "./views.ts";
 
 /** The maximum number of instances and nodes that a cause lists. */
@@ -14,7 +14,7 @@ const idLength = 12;
 
 export function viewCause(cause: Cause, backedUp: ReadonlySet<string> = new Set()): CauseView {
   const { kind, words, failed, waiting, host } = cause;
-  const { title, reason, fix, since, log = [] } = tell(cause, backedUp);
+  const { title, reason, fix, since, log = [] } = describeCause(cause, backedUp);
   const nodes = new Map(waiting.map(({ ref, id }) => {
     const { node } = partsOfInstanceId(id);
     return [`${ref.namespace}/${ref.service}/${node}`, { ref, node }];
@@ -37,11 +37,13 @@ export function viewCause(cause: Cause, backedUp: ReadonlySet<string> = new Set(
   };
 }
 
-type Told = Pick<CauseView, "title" | "reason" | "fix" | "since"> & Partial<Pick<CauseView, "log">>;
+type CauseText =
+  & Pick<CauseView, "title" | "reason" | "fix" | "since">
+  & Partial<Pick<CauseView, "log">>;
 
-function tell(cause: Cause, backedUp: ReadonlySet<string>): Told {
+function describeCause(cause: Cause, backedUp: ReadonlySet<string>): CauseText {
   const { kind, host, told, since } = cause;
-  if (host) return { ...tellHost(host, cause, backedUp), since };
+  if (host) return { ...describeDownHost(host, cause, backedUp), since };
   const { failed } = cause;
   if (told) {
     const who = failed.some((each) => each.host) ? "No other host" : "No host";
@@ -88,7 +90,7 @@ function commandOf({ kind, host, words, failed: [first] }: Cause): string | unde
 }
 
 /** Describes a host that is down, and the instances that depend on the host. */
-function tellHost(
+function describeDownHost(
   { name, liveness, isLost }: HostFacts,
   { failed, moved = 0, refused: [refused] }: Cause,
   backedUp: ReadonlySet<string>,
@@ -138,7 +140,7 @@ function agree(verb: string, subjects: readonly string[]): string {
   return subjects.length === 1 ? `${verb}s` : verb;
 }
 
-function nodesOf(found: readonly Pick<Found, "ref" | "id">[]): string[] {
+function nodesOf(found: readonly Pick<ServiceIssue, "ref" | "id">[]): string[] {
   const names = found.map(({ ref, id }) =>
     `${partsOfInstanceId(id).node} of ${formatServiceRef(ref)}`
   );
@@ -146,7 +148,7 @@ function nodesOf(found: readonly Pick<Found, "ref" | "id">[]): string[] {
 }
 
 /** Returns the sorted, distinct nodes of instances, such as `shop/web`. */
-function nodePaths(found: readonly Pick<Found, "ref" | "id">[]): string[] {
+function nodePaths(found: readonly Pick<ServiceIssue, "ref" | "id">[]): string[] {
   const paths = found.map(({ ref, id }) =>
     `${formatServiceRef(ref)}/${partsOfInstanceId(id).node}`
   );

@@ -67,7 +67,7 @@ export function builtInController(context: ServicesContext): Controller {
     action: "register the plugins and profiles of this version",
     interval: { ms: 5 * 60_000 },
     async reconcile() {
-      if (context.options.builtIn) await bring(context);
+      if (context.options.builtIn) await registerIfAllUpgraded(context);
       // Reload the catalog even if another host registered the new plugins.
       if (await context.catalog.refresh()) context.bus.requestReconcile("all", "plugins");
     },
@@ -79,7 +79,7 @@ export function builtInController(context: ServicesContext): Controller {
  */
 export async function hostsOfOtherVersions(context: Context): Promise<string[]> {
   const { builtIn } = context.options;
-  return builtIn ? await hostsThat(({ brings }) => brings !== builtIn.digest, context) : [];
+  return builtIn ? await findHosts(({ brings }) => brings !== builtIn.digest, context) : [];
 }
 
 /** Rejects a plugin that some host could not call, because that host's agent could then reconcile no service. */
@@ -97,7 +97,7 @@ export async function refuseUnknownContract(
       fix: "Run khutulun install with the same version on every host",
     });
   }
-  const older = await hostsThat((spec) => !knowsContract(spec, contract), context);
+  const older = await findHosts((spec) => !knowsContract(spec, contract), context);
   if (older.length === 0) return;
   const hosts = older.map((each) => `"${each}"`).join(", ");
   fail("AGENT_HOST_OLDER", {
@@ -140,7 +140,7 @@ export function knowsContract(
 }
 
 /** Returns the names of the matching hosts, except for hosts that have left or are both lost and dead. */
-async function hostsThat(
+async function findHosts(
   isSo: (spec: HostSpec) => boolean,
   { membership, store }: Pick<ServicesContext, "membership" | "store">,
 ): Promise<string[]> {
@@ -164,7 +164,7 @@ export function otherVersionsText(names: readonly string[]): string {
     "new plugins and profiles are used once all hosts have them";
 }
 
-async function bring(context: ServicesContext): Promise<void> {
+async function registerIfAllUpgraded(context: ServicesContext): Promise<void> {
   const { logger, options, recorder, store } = context;
   if ((await hostsOfOtherVersions(context)).length > 0) return;
   const changed = await registerBuiltIn(store, await options.builtIn!.read());

@@ -66,7 +66,7 @@ Deno.test("a newly started agent uses the upgraded version of a pinned built-in 
     assert.equal(await versionFor(new PluginCatalog(store), first), "2.0.0");
     const [pinned] = (await new PluginCatalog(store).pinned("default", { tcp: first })).all;
     assert.deepEqual([pinned.manifest.version, pinned.digest], ["2.0.0", first]);
-    assert.equal(await new PluginCatalog(store).inPlaceOf(first), second);
+    assert.equal(await new PluginCatalog(store).effectiveDigest(first), second);
   }));
 
 Deno.test("a slow, stale read of the plugins does not undo an upgrade", () =>

@@ -7,7 +7,7 @@ import { defaultNamespace } from "../../../base/mod.ts";
 import type { FilePart } from "../../../store/mod.ts";
 import { bindMethods, operationFactory } from "../../runtime/api/operation.ts";
 import { dnsLabel, namespaceQuery, packageKind } from "../../runtime/api/schemas.ts";
-import { PackageDesk } from "./package_desk.ts";
+import { PackageHandler } from "./package_desk.ts";
 import { asRegistered } from "./profiles.ts";
 import { listTypes, showType } from "./types.ts";
 import {
@@ -24,8 +24,10 @@ import {
   upload,
 } from "./views.ts";
 
-export function packageHandlers(...[context, runtime]: ConstructorParameters<typeof PackageDesk>) {
-  const packages = new PackageDesk(context, runtime);
+export function packageHandlers(
+  ...[context, runtime]: ConstructorParameters<typeof PackageHandler>
+) {
+  const packages = new PackageHandler(context, runtime);
   return {
     packages: context.isolation.guardAll({
       ...bindMethods(packages, "list", "register", "remove"),
@@ -59,7 +61,7 @@ export const packageOperations = {
   }),
   register: operation({
     path: z.strictObject({ kind: packageKind, namespace: dnsLabel }),
-    body: z.strictObject({ upload: upload, name: z.string().optional() }),
+    body: z.strictObject({ upload, name: z.string().optional() }),
     response: registerAnswer,
     failsOnErrors: true,
     handle: (agent, { path, body }, { by }) =>

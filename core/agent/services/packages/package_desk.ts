@@ -31,7 +31,7 @@ import type {
 type Kind = PackageRef["kind"];
 
 /** Registers, shows and removes packages. A package is validated before it is stored. */
-export class PackageDesk {
+export class PackageHandler {
   constructor(private readonly context: ServicesContext, private readonly runtime: PluginRuntime) {
   }
 
@@ -124,7 +124,7 @@ export class PackageDesk {
       const wasm = files.get(moduleFile)?.bytes;
       const module = await moduleOf(this.context, this.runtime, manifest, wasm);
       const facts = { version, ...(description !== undefined && { description }) };
-      const problems = await callFirst(this.context, this.runtime, manifest, module);
+      const problems = await testCall(this.context, this.runtime, manifest, module);
       return { name, facts, problems };
     }
     const entry = kind === "profile" ? profileEntry(files, named) : entryOf(files, named);
@@ -138,8 +138,10 @@ export class PackageDesk {
 
   /** Returns the permissions that a plugin has gained since `before`, such as `may run (change): systemctl start *`. */
   async #gainedPermissions(files: PackageFiles, name: string, before?: PackageRef) {
-    const old = before ? reachOf((await this.context.catalog.read(before)).manifest) : [];
-    return reachOf(manifestOf(files, name)).filter((line) => !old.includes(line));
+    const old = before
+      ? describePermissions((await this.context.catalog.read(before)).manifest)
+      : [];
+    return describePermissions(manifestOf(files, name)).filter((line) => !old.includes(line));
   }
 
   async #require(kind: Kind, name: string, namespace: string) {
@@ -177,10 +179,10 @@ export class PackageDesk {
       const { template, plugins } = asked.spec;
       const isUsed = ref.kind === "plugin"
         ? plugins[ref.name] !== undefined &&
-          await catalog.inPlaceOf(plugins[ref.name]) === ref.digest
+          await catalog.effectiveDigest(plugins[ref.name]) === ref.digest
         : ref.kind === "template"
         ? template.name === ref.name && template.digest === ref.digest ||
-          await this.#standsIn(service, ref)
+          await this.#isSubstituteFor(service, ref)
         : await this.#imports(template, ref);
       if (isUsed) users.push(formatServiceRef(service));
     }
@@ -188,7 +190,10 @@ export class PackageDesk {
   }
 
   /** Whether a template substitutes for nodes of a service, which then needs the template's artifacts. */
-  async #standsIn(service: ServiceRef, { namespace, name, digest }: PackageRef): Promise<boolean> {
+  async #isSubstituteFor(
+    service: ServiceRef,
+    { namespace, name, digest }: PackageRef,
+  ): Promise<boolean> {
     const graph = await this.context.store.graph(service).listed();
     return graph !== undefined &&
       substitutesIn(graph.spec.clout).some(({ ref }) =>
@@ -246,12 +251,12 @@ function checkName(
   });
 }
 
-const sights = {
+const lookupScopes = {
   service: "instances of its service",
   namespace: "instances of every service of its namespace",
 } as const;
 
-function reachOf(manifest: Manifest): string[] {
+function describePermissions(manifest: Manifest): string[] {
   return [
     ...(manifest.servedBy === undefined ? [] : [
       `is served by: ${manifest.servedBy.node} of ${formatServiceRef(manifest.servedBy.ref)}`,
@@ -261,7 +266,7 @@ function reachOf(manifest: Manifest): string[] {
     ...manifest.writes.map((path) => `may write: ${path}`),
     ...manifest.calls.map((plugin) => `may call plugin: ${plugin}`),
     ...manifest.reaches.map((place) => `may reach: ${place}`),
-    ...(manifest.sees === undefined ? [] : [`may look up: ${sights[manifest.sees]}`]),
+    ...(manifest.sees === undefined ? [] : [`may look up: ${lookupScopes[manifest.sees]}`]),
     ...manifest.environment.map((name) => `may set the variable: ${name}`),
   ];
 }
@@ -269,7 +274,7 @@ function reachOf(manifest: Manifest): string[] {
 /**
  * Calls `describe` on a plugin before registration. A failure is only a warning, because a plugin may omit that verb.
  */
-export async function callFirst(
+export async function testCall(
   { files, host, logger, options, processes, store }: ServicesContext,
   runtime: PluginRuntime,
   manifest: Manifest,

@@ -31,13 +31,13 @@ export class PluginCatalog implements PluginSource {
   /** The successor of each replaced built-in plugin, by the replaced digest. */
   #successors: ReadonlyMap<string, PackageRef> = new Map();
   /** Replaced plugins with the code of their successors, by the replaced digest. */
-  readonly #mended = new Map<string, CataloguedPlugin>();
+  readonly #upgraded = new Map<string, CataloguedPlugin>();
   readonly #driftCheckers = new Map<string, CataloguedPlugin>();
 
   /** Sequence numbers of the reads of `common`, so that a slow read cannot overwrite a newer result. */
-  #looksBegun = 0;
-  #lookLearnt = 0;
-  #firstLook: Promise<unknown> | undefined;
+  #readsStarted = 0;
+  #lastAppliedRead = 0;
+  #firstRead: Promise<unknown> | undefined;
 
   /** Without `servers`, plugins that are served by a program cannot be called. */
   constructor(private readonly store: Store, readonly servers?: PluginServers) {
@@ -51,7 +51,7 @@ export class PluginCatalog implements PluginSource {
   /** Checks for upgraded built-in plugins. Returns true if any plugin has a new successor. */
   async refresh(): Promise<boolean> {
     const before = this.#successors;
-    await this.#look();
+    await this.#readCommon();
     return this.#successors !== before;
   }
 
@@ -63,7 +63,7 @@ export class PluginCatalog implements PluginSource {
     const found = new Map<string, PinnedPlugin>();
     for (const each of new Set([commonNamespace, namespace])) {
       const currents = each === commonNamespace
-        ? await this.#look()
+        ? await this.#readCommon()
         : await this.store.packages.currents(each, "plugin");
       for (const { name, digest } of currents) {
         const pinned = pins[name];
@@ -75,23 +75,23 @@ export class PluginCatalog implements PluginSource {
   }
 
   /** Returns the digest of the plugin that actually runs for a pinned digest. */
-  async inPlaceOf(digest: string): Promise<string> {
+  async effectiveDigest(digest: string): Promise<string> {
     return (await this.#successorOf(digest))?.digest ?? digest;
   }
 
   async #successorOf(digest: string): Promise<PackageRef | undefined> {
-    if (this.#lookLearnt === 0) {
-      await (this.#firstLook ??= this.#look().finally(() => this.#firstLook = undefined));
+    if (this.#lastAppliedRead === 0) {
+      await (this.#firstRead ??= this.#readCommon().finally(() => this.#firstRead = undefined));
     }
     return this.#successors.get(digest);
   }
 
   /** Lists the plugins of `common`, and updates the successors. */
-  async #look(): Promise<readonly CurrentPackage[]> {
-    const look = ++this.#looksBegun;
+  async #readCommon(): Promise<readonly CurrentPackage[]> {
+    const look = ++this.#readsStarted;
     const common = await this.store.packages.currents(commonNamespace, "plugin");
-    if (look < this.#lookLearnt) return common;
-    this.#lookLearnt = look;
+    if (look < this.#lastAppliedRead) return common;
+    this.#lastAppliedRead = look;
     const successors = successorsIn(common);
     const isKnown = successors.size === this.#successors.size &&
       [...successors].every(([old, { digest }]) => this.#successors.get(old)?.digest === digest);
@@ -107,7 +107,7 @@ export class PluginCatalog implements PluginSource {
 
   async find(namespace: string, name: string, digest: string): Promise<CataloguedPlugin> {
     const successor = await this.#successorOf(digest);
-    if (successor) return await this.#mend(digest, successor);
+    if (successor) return await this.#upgrade(digest, successor);
     const known = this.#byDigest.get(digest);
     if (known) return known;
     for (const each of new Set([namespace, commonNamespace])) {
@@ -142,11 +142,11 @@ export class PluginCatalog implements PluginSource {
   }
 
   /** Returns a plugin under its pinned digest, with its successor's code. */
-  async #mend(digest: string, successor: PackageRef): Promise<CataloguedPlugin> {
-    const known = this.#mended.get(digest);
+  async #upgrade(digest: string, successor: PackageRef): Promise<CataloguedPlugin> {
+    const known = this.#upgraded.get(digest);
     if (known?.ref.digest === successor.digest) return known;
     const plugin = { ...await this.read(successor), digest };
-    this.#mended.set(digest, plugin);
+    this.#upgraded.set(digest, plugin);
     return plugin;
   }
 

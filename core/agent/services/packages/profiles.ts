@@ -14,7 +14,7 @@ export function asRegistered({ package: name, files }: ProfileFiles): Registered
 }
 
 /** Digests of built-in profiles, by name. */
-type BroughtProfiles = Readonly<Record<string, string>>;
+type BuiltInProfileDigests = Readonly<Record<string, string>>;
 
 /** The profiles that a namespace's templates may import: the namespace's own, then those of `common`. */
 export class ProfileCatalog {
@@ -29,7 +29,7 @@ export class ProfileCatalog {
   }
 
   /** Returns the digests of the built-in profiles, which a graph records. */
-  async brought(namespace: string): Promise<BroughtProfiles> {
+  async brought(namespace: string): Promise<BuiltInProfileDigests> {
     const found = (await this.#currents(namespace)).filter(({ by }) => by === "agent");
     return Object.fromEntries(found.map(({ name, digest }) => [name, digest]));
   }
@@ -38,7 +38,10 @@ export class ProfileCatalog {
    * Returns the profiles with the built-in versions that a graph recorded, or `undefined` if those are still current. A
    * graph without such a record used the first version.
    */
-  async asThen(namespace: string, then: BroughtProfiles = {}): Promise<ProfileFiles[] | undefined> {
+  async asThen(
+    namespace: string,
+    then: BuiltInProfileDigests = {},
+  ): Promise<ProfileFiles[] | undefined> {
     const now = await this.#currents(namespace);
     const earlier = now.map((each): PackageRef => {
       if (each.by !== "agent") return each;

@@ -12,7 +12,7 @@ import { endpointsOf, isEndpointAttribute, readExternalAttribute } from "../../.
 import { externalNodeOf, type Instance } from "../../../plan/mod.ts";
 import type { ArtifactFile, ProfileSource } from "../../../tosca/mod.ts";
 import { edgeItemId, type EvaluationPlace } from "../state/evaluation.ts";
-import { hasFiles, ownPaths, pathFor, tellsOwnFiles } from "../state/trusted_ends.ts";
+import { hasFiles, isTlsPathsAttribute, ownPaths, pathFor } from "../state/trusted_ends.ts";
 import { jsonToValue } from "../state/values.ts";
 import { placeOf } from "../state/wiring.ts";
 import type { Language, ProfileFiles } from "./language.ts";
@@ -135,7 +135,7 @@ function read(call: GraphCall, place: EvaluationPlace): Value | undefined {
     return capability?.attributes.get(name) ?? capability?.properties.get(name);
   }
   if (call.function === "get_property") return vertex?.properties.get(name);
-  if (found && place.trustedPlace && tellsOwnFiles(found, name)) {
+  if (found && place.trustedPlace && isTlsPathsAttribute(found, name)) {
     return ownPaths(place.trustedPlace(instance));
   }
   return observed(place, instance.id, name) ?? vertex?.attributes.get(name) ??

@@ -229,11 +229,11 @@ export class HostFunctions {
     if (!isRefused) {
       const defaultFix =
         "Correct the error that the plugin reports, or report it to the plugin's author";
-      return new ProblemError(gaveUp("PLUGIN_PANIC", message, fix ?? defaultFix));
+      return new ProblemError(panicProblem("PLUGIN_PANIC", message, fix ?? defaultFix));
     }
     const why = message.slice(id.length + 2);
     const defaultFix = "Correct the template, then deploy again";
-    return new ItemProblemError(gaveUp("PLUGIN_REFUSED", why, fix ?? defaultFix), id);
+    return new ItemProblemError(panicProblem("PLUGIN_REFUSED", why, fix ?? defaultFix), id);
   }
 
   async #lookUp(query: HostFunctionInputs["lookup"]): Promise<HostFunctionOutputs["lookup"]> {
@@ -309,7 +309,7 @@ function ownItem(given: Pick<Item, "id"> & Partial<Item>, items: readonly Item[]
   return { ...own, ...given, ...fixed, operations, isMoved };
 }
 
-function gaveUp(code: ProblemCode, why: string, fix: string): Problem {
+function panicProblem(code: ProblemCode, why: string, fix: string): Problem {
   const [shortWhy, shortFix] = [why, fix].map((each) => each.slice(0, messageLengthMax));
   return problem(code, { what: "", why: shortWhy, fix: shortFix });
 }

@@ -95,14 +95,14 @@ export class PluginInvoker {
       const call = () => this.#run(invocation);
       return await (this.services.measure?.(ref.name, call) ?? call());
     } catch (error) {
-      throw located(error, invocation);
+      throw withCallContext(error, invocation);
     }
   }
 
   async #run(invocation: Invocation): Promise<Response> {
     const { plugin, request } = invocation;
     const { limits } = plugin.manifest;
-    const told = await this.#toldTo(request, plugin.manifest);
+    const told = await this.#requestForContract(request, plugin.manifest);
     const permissions = new Permissions(plugin.manifest, this.#filesAt, told.host, request.items);
     const called: Response[] = [];
     const host = new HostFunctions(invocation, permissions, {
@@ -124,19 +124,28 @@ export class PluginInvoker {
       (function_, input) => host.serve(function_ as HostFunctionName, input),
       { ...limits, outputBytesMax },
     );
-    const response = sayHowToRead(decodeResponse(output, told), called);
+    const response = inheritLineFormats(decodeResponse(output, told), called);
     for (const item of response.items) if (item.command) permissions.checkAttach(item.command.argv);
     return response;
   }
 
   /** Returns the request with only the fields of the plugin's contract version. */
-  async #toldTo(request: PluginRequest, { contract, calls }: Manifest): Promise<Request> {
+  async #requestForContract(
+    request: PluginRequest,
+    { contract, calls }: Manifest,
+  ): Promise<Request> {
     const { host, items: [item] } = request;
     if (contract === 1) {
       const { quadlets: _, ...paths } = host.paths;
       // A plugin that delegates to the script plugin must know whether an item has scripts.
-      const items = calls.includes("script") ? request.items : request.items.map(itemOfFirst);
-      return { contract, ...request, items, host: { ...host, paths }, ...optionsOfFirst(request) };
+      const items = calls.includes("script") ? request.items : request.items.map(itemForContract1);
+      return {
+        contract,
+        ...request,
+        items,
+        host: { ...host, paths },
+        ...optionsForContract1(request),
+      };
     }
     const peers = await this.services.peers?.(host.id) ?? [];
     const kept = item && this.services.kept?.(item);
@@ -146,21 +155,21 @@ export class PluginInvoker {
 }
 
 /** Removes the item fields that contract 1 lacks. */
-function itemOfFirst(item: Item): Item {
+function itemForContract1(item: Item): Item {
   if (item.operations === undefined && item.isMoved === undefined) return item;
   const { operations: _, isMoved: __, ...known } = item;
   return known;
 }
 
 /** Removes the options that contract 1 lacks. */
-function optionsOfFirst({ options }: PluginRequest): Pick<PluginRequest, "options"> {
+function optionsForContract1({ options }: PluginRequest): Pick<PluginRequest, "options"> {
   if (options?.terminal === undefined) return {};
   const { terminal: _, ...known } = options;
   return { options: known };
 }
 
 /** If a plugin forwards a command from a nested call, copies the command's `lines` format from the nested response. */
-function sayHowToRead(response: Response, called: readonly Response[]): Response {
+function inheritLineFormats(response: Response, called: readonly Response[]): Response {
   const known = called.flatMap(({ items }) => items)
     .flatMap(({ command }) => command?.lines ? [command] : []);
   if (known.length === 0) return response;
@@ -209,7 +218,7 @@ function decodeResponse(output: Uint8Array, request: Request): Response {
 }
 
 /** Adds the plugin, verb and items to an error, because the code that threw the error knew only the cause. */
-function located(error: unknown, { plugin, request }: Invocation): unknown {
+function withCallContext(error: unknown, { plugin, request }: Invocation): unknown {
   if (!(error instanceof ProblemError)) return error;
   const { problem } = error;
   if (problem.where?.path !== undefined) return error;

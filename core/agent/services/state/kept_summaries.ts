@@ -2,7 +2,7 @@ import type { NamedCertificate, ServiceHostUsage } from "../../../plan/mod.ts";
 import type { Files } from "../../../ports/mod.ts";
 import { sha256 } from "../../../store/mod.ts";
 import type { MetricsPort } from "./metrics_ports.ts";
-import type { Standing } from "./standing.ts";
+import type { ServiceHealth } from "./standing.ts";
 import type { ServiceView } from "./views.ts";
 
 /** A cached service summary, with the data that is needed to invalidate it. */
@@ -16,13 +16,13 @@ export interface KnownSummary {
 }
 
 /** Increment this when the summary format changes, because two builds may have the same version. */
-const form = 3;
+const formatVersion = 3;
 
 /**
  * Persists service summaries on the local disk, so that a restarted agent reads only the changed services. A file that
  * is missing, damaged, or from another version or cluster is treated as empty.
  */
-export class KeptSummaries {
+export class SummaryCache {
   readonly #path: string;
   readonly #kind: string;
 
@@ -31,7 +31,7 @@ export class KeptSummaries {
     { own, version, cluster }: Readonly<Record<"own" | "version" | "cluster", string>>,
   ) {
     this.#path = `${own}/summaries.json`;
-    this.#kind = `${form} ${version} ${cluster}`;
+    this.#kind = `${formatVersion} ${version} ${cluster}`;
   }
 
   async read(): Promise<Map<string, KnownSummary>> {
@@ -67,7 +67,7 @@ export class KeptSummaries {
 export interface ServiceSummary {
   readonly view: ServiceView;
   readonly hosts: readonly ServiceHostUsage[];
-  readonly standing: Standing;
+  readonly standing: ServiceHealth;
   readonly metrics?: readonly MetricsPort[];
   readonly certificates?: readonly NamedCertificate[];
 }

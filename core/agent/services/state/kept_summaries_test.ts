@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { MemoryDisk, MemoryFiles } from "../../../sim/mod.ts";
-import { KeptSummaries, type KnownSummary } from "./kept_summaries.ts";
+import { type KnownSummary, SummaryCache } from "./kept_summaries.ts";
 
 const view = {
   ref: { namespace: "default", service: "shop" },
@@ -21,23 +21,23 @@ const place = { own: "/own", version: "1", cluster: "c" };
 async function written(): Promise<MemoryFiles> {
   const files = new MemoryFiles(new MemoryDisk(() => 0));
   await files.makeDirectory("/own");
-  await new KeptSummaries(files, place).write(summaries);
+  await new SummaryCache(files, place).write(summaries);
   return files;
 }
 
 Deno.test("read() returns the summaries that were written last", async () => {
   const files = await written();
-  assert.deepEqual(await new KeptSummaries(files, place).read(), summaries);
-  await new KeptSummaries(files, place).write(new Map());
-  assert.equal((await new KeptSummaries(files, place).read()).size, 0);
+  assert.deepEqual(await new SummaryCache(files, place).read(), summaries);
+  await new SummaryCache(files, place).write(new Map());
+  assert.equal((await new SummaryCache(files, place).read()).size, 0);
 });
 
 Deno.test("read() ignores a cache that is damaged, or from another version or cluster", async () => {
   const files = await written();
-  assert.equal((await new KeptSummaries(files, { ...place, version: "2" }).read()).size, 0);
-  assert.equal((await new KeptSummaries(files, { ...place, cluster: "d" }).read()).size, 0);
+  assert.equal((await new SummaryCache(files, { ...place, version: "2" }).read()).size, 0);
+  assert.equal((await new SummaryCache(files, { ...place, cluster: "d" }).read()).size, 0);
   await files.append("/own/summaries.json", " ");
-  assert.equal((await new KeptSummaries(files, place).read()).size, 0);
+  assert.equal((await new SummaryCache(files, place).read()).size, 0);
   await files.remove("/own/summaries.json");
-  assert.equal((await new KeptSummaries(files, place).read()).size, 0);
+  assert.equal((await new SummaryCache(files, place).read()).size, 0);
 });

@@ -14,7 +14,7 @@ interface Placed {
 }
 
 /** A program of another service that connects to a node of this service. */
-export interface CallerElsewhere {
+export interface ExternalCaller {
   readonly host: string;
   readonly node: string;
   readonly edge: Edge;
@@ -52,7 +52,7 @@ export function portOpenedBy(
 }
 
 /** Returns the replicas of a node that another service's relationship targets. */
-export function copiesLedTo(
+export function targetedReplicas(
   { clout, instances }: { readonly clout: Clout; readonly instances: readonly Instance[] },
   node: string,
   edge: Edge,
@@ -71,7 +71,7 @@ export function callersOf(
   service: Placed & {
     readonly instances: readonly Instance[];
     readonly state?: ServiceState;
-    readonly elsewhere?: readonly CallerElsewhere[];
+    readonly elsewhere?: readonly ExternalCaller[];
   },
   port: Instance,
   before: unknown,
@@ -85,7 +85,7 @@ export function callersOf(
     .filter(({ edge }) => hasType(edge, reservesType)).map(({ source }) => source);
   const links = users.flatMap((user) => wiring.incoming.get(placeOf(user)) ?? []);
   const others = elsewhere.filter(({ node, edge }) =>
-    copiesLedTo(service, node, edge).some((target) => isOpened({ edge, target }))
+    targetedReplicas(service, node, edge).some((target) => isOpened({ edge, target }))
   );
   const connected = new Set([
     ...links.filter((link) => link.source.want === "running" && isOpened(link))

@@ -32,7 +32,7 @@ export interface ServiceState {
 export type Presence = Pick<Membership, "liveness"> & Partial<Pick<Membership, "api">>;
 
 /** Treats every host as alive, for callers that need only the stored documents. */
-const everybody: Presence = { liveness: () => "alive" };
+const allAlive: Presence = { liveness: () => "alive" };
 
 /** `listed` may return stale documents from a cached directory listing. Use `newest` before making a decision. */
 export type Reading = "listed" | "newest";
@@ -41,7 +41,7 @@ export type Reading = "listed" | "newest";
 export async function readServiceState(
   store: Store,
   ref: ServiceRef,
-  presence: Presence = everybody,
+  presence: Presence = allAlive,
   reading: Reading = "listed",
 ): Promise<ServiceState> {
   const [latest, graph, listed] = await Promise.all([
@@ -94,7 +94,7 @@ const readsMax = 16;
 export async function readServiceStates(
   store: Store,
   refs: readonly ServiceRef[],
-  presence: Presence = everybody,
+  presence: Presence = allAlive,
 ): Promise<ServiceState[]> {
   const states = await mapConcurrently(
     refs,
@@ -108,7 +108,7 @@ export async function readServiceStates(
 export async function requireService(
   store: Store,
   ref: ServiceRef,
-  presence: Presence = everybody,
+  presence: Presence = allAlive,
   reading: Reading = "listed",
 ): Promise<ServiceState> {
   const state = await readServiceState(store, ref, presence, reading);
@@ -146,7 +146,7 @@ export function isRemoved(state: ServiceState, instance: Instance): boolean {
   return removed.some(({ id, epoch }) => id === instance.id && epoch >= instance.epoch);
 }
 
-interface Settlement {
+interface ServiceProgress {
   /** `ready`, `working`, `degraded`, `failed` or `deleting`. */
   readonly phase: string;
   readonly done: number;
@@ -154,7 +154,7 @@ interface Settlement {
 }
 
 /** Returns a service's progress. Pending removals on hosts that are down do not prevent it from being ready. */
-export function settlementOf(state: ServiceState): Settlement {
+export function settlementOf(state: ServiceState): ServiceProgress {
   const generation = state.graph?.generation ?? 0;
   const wanted = state.instances.filter((each) => each.want !== "absent");
   const isDeleting = state.asked?.spec.deleting ?? false;

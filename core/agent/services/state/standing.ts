@@ -17,23 +17,23 @@ import {
   phaseOf,
   type ServiceState,
 } from "./service_state.ts";
-import { tellingLines } from "./telling_lines.ts";
+import { logExcerpt } from "./telling_lines.ts";
 import { templateFix, viewConnection } from "./view_connections.ts";
 import type { FailureParts, State } from "./views.ts";
 import { dataDirectories, hasData } from "./why_not_ready.ts";
 import { awaitedLinks, type Link, placeOf, wire, type Wiring } from "./wiring.ts";
 
 /** A service's health without its graph: the hosts and states of its programs, and its issues. */
-export interface Standing {
+export interface ServiceHealth {
   /** The hosts of the programs, by state and node. */
   readonly copies: Readonly<Partial<Record<State, Readonly<Record<string, readonly string[]>>>>>;
-  readonly troubles: readonly Trouble[];
+  readonly troubles: readonly InstanceIssue[];
   /** Set if the last change failed and was rolled back. */
   readonly takenBack?: Pick<Problem, "what" | "why" | "fix"> & { readonly at: string };
 }
 
 /** An instance that has failed or is waiting. */
-export interface Trouble extends FailureParts {
+export interface InstanceIssue extends FailureParts {
   readonly id: string;
   readonly host: string;
   /** `lost`: the host is down. `held`: a relationship has failed, and the template must be corrected. */
@@ -54,7 +54,7 @@ export interface Trouble extends FailureParts {
   readonly needs?: readonly string[];
 }
 
-export function standingOf(state: ServiceState): Standing {
+export function serviceHealthOf(state: ServiceState): ServiceHealth {
   const { graph, instances } = state;
   const vertexes = graph?.spec.clout.vertexes;
   const there = instances.filter((each) => each.want !== "absent" || !isRemoved(state, each));
@@ -68,21 +68,21 @@ export function standingOf(state: ServiceState): Standing {
     const found = stateOf(state, each);
     return found === "failed" || found === "waits";
   });
-  const takenBack = takenBackIn(state);
+  const takenBack = rollbackOf(state);
   return {
     copies,
-    troubles: wrong.length === 0 ? [] : troublesOf(state, wrong),
+    troubles: wrong.length === 0 ? [] : issuesOf(state, wrong),
     ...(takenBack && { takenBack }),
   };
 }
 
-function takenBackIn({ ref, asked }: ServiceState): Standing["takenBack"] {
+function rollbackOf({ ref, asked }: ServiceState): ServiceHealth["takenBack"] {
   if (asked?.spec.rolledBack === undefined) return undefined;
   const { what, why, fix } = rolledBackProblem(ref, asked.spec.rolledBack);
   return { what, why, fix, at: asked.spec.asked.at };
 }
 
-function troublesOf(state: ServiceState, wrong: readonly Instance[]): Trouble[] {
+function issuesOf(state: ServiceState, wrong: readonly Instance[]): InstanceIssue[] {
   if (state.graph === undefined) return [];
   const { clout } = state.graph.spec;
   const wiring = wire(clout, state.instances);
@@ -124,7 +124,7 @@ function whyHeld(
   state: ServiceState,
   wiring: Wiring,
   links: readonly Link[],
-): Pick<Trouble, "reason" | "fix"> | undefined {
+): Pick<InstanceIssue, "reason" | "fix"> | undefined {
   for (const link of links) {
     const { phase, why } = viewConnection(state, wiring, link);
     if (phase !== "failed" || !why || phaseOf(state, link.target) !== "ready") continue;
@@ -135,10 +135,10 @@ function whyHeld(
   }
 }
 
-function failureOf(state: ServiceState, instance: Instance): Partial<Trouble> {
+function failureOf(state: ServiceState, instance: Instance): Partial<InstanceIssue> {
   const { since, failedSince = since, code, restarts } = observedHere(state, instance) ?? {};
   const { log, ...parts } = failurePartsOf(state, instance);
-  const lines = tellingLines(log ?? []);
+  const lines = logExcerpt(log ?? []);
   return {
     ...(failedSince !== undefined && { since: failedSince }),
     ...(code !== undefined && { code }),

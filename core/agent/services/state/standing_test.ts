@@ -4,7 +4,7 @@ import { jsonToClout } from "../../../clout/mod.ts";
 import type { Instance } from "../../../plan/mod.ts";
 import type { ObservedItem } from "../../../store/mod.ts";
 import type { ServiceState } from "./service_state.ts";
-import { standingOf } from "./standing.ts";
+import { serviceHealthOf } from "./standing.ts";
 
 function instance(id: string, host: string, parts: Partial<Instance> = {}): Instance {
   const vertex = id.slice(0, id.lastIndexOf("-"));
@@ -25,7 +25,7 @@ function standing(
   });
   const instances = [instance("client-0", "a"), instance("web-0", "b"), ...others];
   const clout = jsonToClout(JSON.parse(helloGraph()));
-  return standingOf({
+  return serviceHealthOf({
     ref: { namespace: "default", service: "hello" },
     asked: { generation: 1, spec: {} },
     graph: { generation: 2, spec: { clout, serviceGeneration: 1, instances } },

@@ -2,7 +2,7 @@ import { formatServiceRef, mapConcurrently } from "../../../base/mod.ts";
 import { certificatesIn, usageByHost } from "../../../plan/mod.ts";
 import { isSettled, type Store } from "../../../store/mod.ts";
 import type { Controller } from "../../runtime/controllers/controller.ts";
-import type { KeptSummaries, KnownSummary, ServiceSummary } from "./kept_summaries.ts";
+import type { KnownSummary, ServiceSummary, SummaryCache } from "./kept_summaries.ts";
 import { viewService } from "./make_views.ts";
 import { metricsPorts } from "./metrics_ports.ts";
 import {
@@ -12,7 +12,7 @@ import {
   readServiceStates,
   type ServiceState,
 } from "./service_state.ts";
-import { standingOf } from "./standing.ts";
+import { serviceHealthOf } from "./standing.ts";
 
 /** Much higher than the reconcile concurrency, so that the first service list after a restart is fast. */
 const readsMax = 128;
@@ -35,7 +35,7 @@ export class ServiceSummaries {
   constructor(
     private readonly store: Store,
     private readonly presence: Presence,
-    private readonly kept: Pick<KeptSummaries, "read" | "write">,
+    private readonly kept: Pick<SummaryCache, "read" | "write">,
   ) {
   }
 
@@ -54,13 +54,13 @@ export class ServiceSummaries {
     // Summarise each service immediately, because all graphs together may not fit into memory.
     const read = await mapConcurrently(changed, readsMax, async ({ ref, stamp }) => {
       const [state] = await readServiceStates(this.store, [ref], this.presence);
-      return state && this.#note(known, state, stamp);
+      return state && this.#summarize(known, state, stamp);
     });
     if (namespace === undefined) {
       const keys = new Set(refs.map(formatServiceRef));
       for (const key of known.keys()) if (!keys.has(key)) known.delete(key);
     }
-    await this.#keep(known);
+    await this.#persist(known);
     const news = read.values();
     return found.flatMap(({ summary }) => summary ?? news.next().value ?? []);
   }
@@ -101,7 +101,7 @@ export class ServiceSummaries {
       before.away === awayAmong(before.summary.hosts.map(({ host }) => host), this.presence).join();
   }
 
-  #note(
+  #summarize(
     known: Map<string, KnownSummary>,
     state: ServiceState,
     stamp: string | undefined,
@@ -123,7 +123,7 @@ export class ServiceSummaries {
     return summary;
   }
 
-  async #keep(known: ReadonlyMap<string, KnownSummary>): Promise<void> {
+  async #persist(known: ReadonlyMap<string, KnownSummary>): Promise<void> {
     if (this.#new === 0 || this.#new < known.size * newPart) return;
     this.#new = 0;
     await this.kept.write(known);
@@ -138,7 +138,7 @@ function summaryOf(state: ServiceState): ServiceSummary {
   return {
     view: viewService(state),
     hosts,
-    standing: standingOf(state),
+    standing: serviceHealthOf(state),
     ...(metrics.length > 0 && { metrics }),
     ...(certificates.length > 0 && { certificates }),
   };

@@ -7,7 +7,7 @@ import { MemoryDisk, MemoryFiles } from "../../../sim/mod.ts";
 import { openStore, type Store } from "../../../store/mod.ts";
 import { viewService } from "./make_views.ts";
 import { readServiceStates } from "./service_state.ts";
-import { KeptSummaries, type KnownSummary } from "./kept_summaries.ts";
+import { type KnownSummary, SummaryCache } from "./kept_summaries.ts";
 import { ServiceSummaries } from "./summaries.ts";
 
 const clout = jsonToClout({ format: 1, policies: [], outputs: {}, vertexes: [] });
@@ -88,7 +88,7 @@ Deno.test("all() rereads only the services that have changed", async () => {
 Deno.test("all() needs no more reads for many unchanged services than for few, even after a restart", async () => {
   const state = await MemoryState.seeded();
   const disk = new MemoryFiles(new MemoryDisk(() => 0));
-  const kept = () => new KeptSummaries(disk, { own: "", version: "1", cluster: "c" });
+  const kept = () => new SummaryCache(disk, { own: "", version: "1", cluster: "c" });
   await state.clock.run((async () => {
     const { options } = state.life();
     const counted = counting(options.files);

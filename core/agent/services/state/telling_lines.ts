@@ -23,7 +23,7 @@ const isNoise = [
 /**
  * Returns the last informative log lines, oldest first. Skips stack frames, and repeats that differ only in numbers.
  */
-export function tellingLines(log: readonly string[]): string[] {
+export function logExcerpt(log: readonly string[]): string[] {
   const different = new Map<string, string>();
   for (const line of log) {
     if (isNoise.some((each) => each.test(line))) continue;

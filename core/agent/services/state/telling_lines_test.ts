@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { tellingLines } from "./telling_lines.ts";
+import { logExcerpt } from "./telling_lines.ts";
 
 Deno.test("logExcerpt() returns the last lines that differ in more than numbers", () => {
   const log = ["starting", "42: no luck at 10:01", "57: no luck at 10:02"];
-  assert.deepEqual(tellingLines(log), ["starting", "57: no luck at 10:02"]);
-  assert.deepEqual(tellingLines(["x".repeat(10_000)])[0].length, 500);
+  assert.deepEqual(logExcerpt(log), ["starting", "57: no luck at 10:02"]);
+  assert.deepEqual(logExcerpt(["x".repeat(10_000)])[0].length, 500);
 });
 
 Deno.test("logExcerpt() extracts the error message from a stack trace", () => {
@@ -27,7 +27,7 @@ Deno.test("logExcerpt() extracts the error message from a stack trace", () => {
     go: ["panic: no such host", "goroutine 1 [running]:", "main.main()", "\t/srv/a.go:4 +0x1d"],
   };
   for (const [language, log] of Object.entries(stacks)) {
-    assert.match(tellingLines(log).at(-1)!, /no such host/, language);
+    assert.match(logExcerpt(log).at(-1)!, /no such host/, language);
   }
-  assert.deepEqual(tellingLines(["    at a (b.js:1:2)", "Node.js v22.1.0"]), []);
+  assert.deepEqual(logExcerpt(["    at a (b.js:1:2)", "Node.js v22.1.0"]), []);
 });

@@ -153,11 +153,11 @@ function namesTrusted(vertex: Vertex): boolean {
       ? path.length === 1 && path[0] === vertex.id
       : value.args.some(isNamed);
   };
-  return tellsOwnFiles(vertex, "trusted") && isNamed(vertex.properties);
+  return isTlsPathsAttribute(vertex, "trusted") && isNamed(vertex.properties);
 }
 
 /** Whether an attribute is the built-in `trusted` attribute, which holds the paths of a node's certificate files. */
-export function tellsOwnFiles(vertex: Vertex, name: string): boolean {
+export function isTlsPathsAttribute(vertex: Vertex, name: string): boolean {
   return name === "trusted" && isWorkload(vertex) && !ownNames(vertex).has(name);
 }
 

@@ -92,7 +92,7 @@ Deno.test("a program inside a container gets no certificate files of its own", (
     },
     db: {},
   });
-  assert.match(whyNoFiles(clout.vertexes.get("web")!)!, /let the container/);
+  assert.match(whyNoFiles(clout.vertexes.get("web")!)!, /give them to the container/);
 });
 
 Deno.test("a certificate stays in use as long as its program may connect", () => {

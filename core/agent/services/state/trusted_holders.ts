@@ -4,14 +4,14 @@ import type { ServiceState } from "./service_state.ts";
 import { trustedEndsOf } from "./trusted_ends.ts";
 
 /** The state of a certificate's holder. A `leaving` holder is about to stop, and may connect until then. */
-export type Holding = "there" | "leaving" | "gone";
+export type HolderState = "there" | "leaving" | "gone";
 
 /** Returns whether a certificate's holder still connects to the node `to`. `state` is the holder's service. */
 export function holdingOf(
   state: ServiceState | undefined,
   { connection, host }: IssuedSpec,
   to: { readonly service: string; readonly node: string },
-): Holding {
+): HolderState {
   if (state?.graph === undefined) return "gone";
   const { clout } = state.graph.spec;
   const source = state.instances.find((each) => {

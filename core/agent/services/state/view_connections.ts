@@ -62,7 +62,11 @@ function conditionOf(
     return { phase, why: `${target.id} is lost: host "${target.host}" is down` };
   }
   const since = observedItem(state, target.id)?.since;
-  return { phase, ...(since !== undefined && { since }), why: tell(state, target, phase) };
+  return {
+    phase,
+    ...(since !== undefined && { since }),
+    why: describeUnreadyTarget(state, target, phase),
+  };
 }
 
 /** Returns the reason why the source of a mutual TLS connection has no certificate. */
@@ -71,7 +75,7 @@ function whyUntrusted(state: ServiceState, { edge, source }: Link): string | und
   return seen?.code === "TRUST_CONNECTION" ? seen.why : undefined;
 }
 
-function tell(state: ServiceState, instance: Instance, phase: string): string {
+function describeUnreadyTarget(state: ServiceState, instance: Instance, phase: string): string {
   const { id, host } = instance;
   const stopped = stoppedBy(instance);
   if (stopped && phase === "stopped") return `${id} on host "${host}": ${whyStopped(stopped)}`;
