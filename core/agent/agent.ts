@@ -2,7 +2,7 @@ import type { AttachedProcess, Endpoint, TerminalOptions } from "../ports/mod.ts
 import type { AttachCommand } from "./runtime/members/attach.ts";
 import type { Membership } from "./runtime/members/membership.ts";
 import type { PeerUseCases } from "./runtime/members/peers.ts";
-import type { MeshUseCases } from "./features/mesh/mesh_api.ts";
+import type { MeshOperations } from "./features/mesh/mesh_api.ts";
 import type { UseCases } from "./operations.ts";
 
 /** An agent of one host. */
@@ -11,7 +11,7 @@ export interface Agent {
   /** Answers what agents of other hosts ask. */
   readonly peer: PeerUseCases;
   /** Answers instances that run on this host. */
-  readonly mesh: MeshUseCases;
+  readonly mesh: MeshOperations;
   readonly membership: Membership;
   /** Starts a command that the use cases have answered with, here or on the host where its instance is. */
   attach(command: AttachCommand, terminal?: TerminalOptions): AttachedProcess;

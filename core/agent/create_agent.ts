@@ -2,14 +2,14 @@ import type { HeldLock } from "../ports/mod.ts";
 import type { Agent } from "./agent.ts";
 import type { Feature } from "./engine/feature.ts";
 import { createKernel, installHooks } from "./engine/mod.ts";
-import { Loop } from "./engine/reconcile/loop.ts";
+import { ReconcileQueue } from "./engine/reconcile/loop.ts";
 import { driftController } from "./engine/reconcile/drift.ts";
 import { HostCheckPlugins } from "./services/packages/host_check_plugins.ts";
 import { enterCluster } from "./enter_cluster.ts";
 import { dataFeature } from "./features/data/mod.ts";
 import { lockHost } from "./features/hosts/admin/lock_host.ts";
 import { hostsFeature } from "./features/hosts/mod.ts";
-import type { MakeDoors } from "./features/mesh/mesh_sockets.ts";
+import type { CreateSocketServer } from "./features/mesh/mesh_sockets.ts";
 import { meshFeature } from "./features/mesh/mod.ts";
 import { recoveryFeature } from "./features/recovery/mod.ts";
 import { securityFeature } from "./features/security/mod.ts";
@@ -30,7 +30,10 @@ import type { Language } from "./services/packages/language.ts";
 import { createServicesContext } from "./services/services_context.ts";
 
 /** The agent's options, with the host's trust material and the server for mesh sockets. A simulation has neither. */
-type TrustedOptions = AgentOptions & { readonly trust?: HostTrust; readonly doors?: MakeDoors };
+type TrustedOptions = AgentOptions & {
+  readonly trust?: HostTrust;
+  readonly doors?: CreateSocketServer;
+};
 
 /**
  * Creates an agent on the given ports. Fails without changing anything if the state is missing, empty, read-only, of another cluster
@@ -62,7 +65,7 @@ async function assemble(
   const entered = await enterCluster(ports, given);
   const { membership, heartbeatBefore, publishHost } = entered;
   const kernel = createKernel(createServicesContext(entered.context, language), ports, entered);
-  const loop = new Loop(kernel, kernel.deployer);
+  const loop = new ReconcileQueue(kernel, kernel.deployer);
 
   const security = await securityFeature(kernel, given.trust, membership);
   const data = await dataFeature(kernel, {
@@ -74,7 +77,7 @@ async function assemble(
   const hosts = await hostsFeature(kernel, { data, security, heartbeatBefore });
   const recovery = await recoveryFeature(
     kernel,
-    () => publishHost().then(() => data.context.copies.tell()),
+    () => publishHost().then(() => data.context.copies.publish()),
   );
   // Hooks run in this order, and status lines appear in this order.
   const reporting = [recovery, mesh, tasks, data, security, hosts] as const;
@@ -110,7 +113,7 @@ async function assemble(
 async function runAgent(
   kernel: ReturnType<typeof createKernel>,
   { loop, membership, features }: {
-    readonly loop: Loop;
+    readonly loop: ReconcileQueue;
     readonly membership: GossipMembership;
     readonly features: readonly Feature[];
   },

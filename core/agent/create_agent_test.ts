@@ -67,7 +67,10 @@ Deno.test("createAgent() keeps a host's name after its machine is renamed, and r
   const findings = await host.clock.run(useCases.doctor());
   const [found] = findings.filter(({ message }) => message.includes("gamma"));
   assert.equal(found.status, "warning");
-  assert.match(found.message, /^This machine is called "gamma" now, and is host "alpha" of its/);
+  assert.match(
+    found.message,
+    /^This machine was renamed to "gamma", but its cluster still knows it as host "alpha"/,
+  );
   assert.match(
     found.fix!,
     /^Nothing to do\. To rename the host to "gamma": khutulun host drain alpha/,

@@ -9,9 +9,13 @@ import { contractVersions } from "../plugin/mod.ts";
 import type { Endpoint } from "../ports/mod.ts";
 import { type HostSpec, openLocalStore, openStore, stateFormat } from "../store/mod.ts";
 import { ringKeys } from "../trust/mod.ts";
-import { checkMachine, checkMode, underOwnName } from "./features/hosts/admin/own_machine.ts";
+import {
+  checkMachine,
+  checkMode,
+  withClusterHostName,
+} from "./features/hosts/admin/own_machine.ts";
 import { hostIdOf } from "./features/hosts/admin/seed.ts";
-import { bootCharacters } from "./features/hosts/admin/tell_absence.ts";
+import { bootIdPrefixLength } from "./features/hosts/admin/tell_absence.ts";
 import type { HostTrust } from "./features/security/trust/host_trust.ts";
 import type { AgentContext } from "./runtime/context/agent_context.ts";
 import type { AgentOptions, AgentPorts } from "./runtime/context/agent_ports.ts";
@@ -56,7 +60,7 @@ export async function enterCluster(
     });
   }
   await checkMachine(files, given, self);
-  const options = underOwnName(given, self.host, logger);
+  const options = withClusterHostName(given, self.host, logger);
   const writer = { host: self.host, boot };
   const own = openLocalStore({ ...ownOptions, writer });
   await own.syncDirectories();
@@ -160,7 +164,7 @@ const absences: readonly ProblemCode[] = [
 function lifeOf({ random }: AgentPorts, { boot }: AgentOptions): string {
   const bytes = random.bytes(4);
   const life = Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
-  return `${boot.slice(0, bootCharacters)}.${life}`;
+  return `${boot.slice(0, bootIdPrefixLength)}.${life}`;
 }
 
 function createContext(

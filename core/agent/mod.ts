@@ -20,12 +20,17 @@ export { copyParts } from "./features/data/directories/copy_parts.ts";
 export { toscaLanguage } from "./services/packages/tosca_language.ts";
 export { builtInDigest } from "./services/packages/built_in.ts";
 export { beatMeanwhile } from "./runtime/fencing/beat_meanwhile.ts";
-export { bootCharacters } from "./features/hosts/admin/tell_absence.ts";
+export { bootIdPrefixLength } from "./features/hosts/admin/tell_absence.ts";
 export { joinCluster, type JoinOptions } from "./features/hosts/admin/join.ts";
 export { lockHost } from "./features/hosts/admin/lock_host.ts";
-export { chooseOwnAddress } from "./features/hosts/admin/own_address.ts";
+export { chooseAdvertisedAddress } from "./features/hosts/admin/own_address.ts";
 export { checkMachine } from "./features/hosts/admin/own_machine.ts";
-export { checkSeed, seedCluster, type Seeded, seedingNote } from "./features/hosts/admin/seed.ts";
+export {
+  checkSeed,
+  seedCluster,
+  type Seeded,
+  seedMarkerPath,
+} from "./features/hosts/admin/seed.ts";
 export type { Agent } from "./agent.ts";
 export type {
   AgentOptions,
@@ -57,7 +62,7 @@ export { HostTrust, openTrust } from "./features/security/trust/host_trust.ts";
 export type { TrustOwner } from "./features/security/trust/trust_files.ts";
 export {
   joinByToken,
-  type JoinDoor,
+  type JoinClient,
   type TokenJoin,
 } from "./features/hosts/admin/join_by_token.ts";
 export { rejoinWithKeys } from "./features/hosts/admin/rejoin_with_keys.ts";
@@ -87,7 +92,7 @@ export type {
 } from "./runtime/members/upkeep_requests.ts";
 export type { MetricFamily } from "./runtime/context/metric_family.ts";
 export type { MetricsTargets } from "./features/status/metrics/targets.ts";
-export type { InstanceDoors, MakeDoors } from "./features/mesh/mesh_sockets.ts";
+export type { CreateSocketServer, InstanceSocketServer } from "./features/mesh/mesh_sockets.ts";
 export type * from "./features/mesh/mesh_api.ts";
 export { ProposalRefused } from "./engine/deploy/proposal_refused.ts";
 export type * from "./features/data/moves/requests.ts";

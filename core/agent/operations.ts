@@ -1,7 +1,7 @@
 /** Collects the API operations and handlers of the kernel and of all features. */
 
 import { jsonToClout } from "../clout/mod.ts";
-import { planHere } from "./engine/deploy/plan_here.ts";
+import { planLocalHost } from "./engine/deploy/plan_here.ts";
 import type { Feature } from "./engine/feature.ts";
 import { HookChain } from "./engine/hook_chain.ts";
 import type { Kernel } from "./engine/mod.ts";
@@ -55,7 +55,7 @@ export function kernelPeerHandlers(
 ): Pick<PeerUseCases, "hostPlan" | "owned" | "upkeep"> {
   const requests = new HookChain(features.flatMap(({ peerRequests }) => peerRequests ?? []));
   return {
-    hostPlan: async (request) => await planHere(kernel, request, jsonToClout(request.clout)),
+    hostPlan: async (request) => await planLocalHost(kernel, request, jsonToClout(request.clout)),
     owned: (filter) => ownedHere(kernel, filter),
     // The compiler cannot see that a request fits the handler of its own kind.
     upkeep: async (request) =>

@@ -14,7 +14,7 @@ export interface ResolverFacts {
 }
 
 /** The file that makes each resolver forward the cluster's zone. */
-export const namesPaths: Readonly<Record<HostResolver, string>> = {
+export const dnsConfigPaths: Readonly<Record<HostResolver, string>> = {
   resolved: "/etc/systemd/system/khutulun-names.service",
   dnsmasq: "/etc/dnsmasq.d/khutulun.conf",
 };
@@ -40,7 +40,7 @@ export function chooseResolver(facts: ResolverFacts): HostResolver | undefined {
 }
 
 /** Whether a container's unit uses the host's resolver, and therefore needs the link address. */
-export function asksHost(unitText: string): boolean {
+export function usesHostResolver(unitText: string): boolean {
   return unitText.includes(`--dns=${linkAddress}`);
 }
 
@@ -65,7 +65,7 @@ export function dnsSteps(
       isResolved
         ? "write the unit that makes systemd-resolved forward to this agent"
         : "write the unit that adds a DNS address for containers",
-      namesPaths.resolved,
+      dnsConfigPaths.resolved,
       dnsUnit(
         `DNS names in ${zone}`,
         unitOptions,
@@ -77,7 +77,7 @@ export function dnsSteps(
       writeStep(
         "dnsmasq",
         "make dnsmasq forward to this agent",
-        namesPaths.dnsmasq,
+        dnsConfigPaths.dnsmasq,
         dnsmasqConfig(zone),
       ),
       step("resolver", "restart dnsmasq", systemctl(environment, ["restart", "dnsmasq"])),
@@ -114,7 +114,7 @@ const answerSteps = [
  * restart.
  */
 export function removeDnsSteps(resolver: HostResolver, isAsked: boolean): Step[] {
-  const forget = (why: string): Step => removeStep("names", why, namesPaths[resolver]);
+  const forget = (why: string): Step => removeStep("names", why, dnsConfigPaths[resolver]);
   if (resolver === "dnsmasq") {
     // dnsmasq may be uninstalled or stopped, which is no error.
     const restart = { ...systemctl(environment, ["try-restart", "dnsmasq"]), okExit: [0, 5] };
@@ -126,7 +126,7 @@ export function removeDnsSteps(resolver: HostResolver, isAsked: boolean): Step[]
   if (isAsked) {
     const text = dnsUnit("Address at which containers ask for names", [], addressCommands);
     const why = "keep the DNS address that running containers use";
-    return inOrder([writeStep("names", why, namesPaths.resolved, text), ...startSteps]);
+    return inOrder([writeStep("names", why, dnsConfigPaths.resolved, text), ...startSteps]);
   }
   return inOrder([
     step("resolver", "remove the network link for the cluster's DNS zone", {

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import type { Step } from "../plan/mod.ts";
 import {
-  asksHost,
   chooseResolver,
   dnsSteps,
   type HostResolver,
   removeDnsSteps,
+  usesHostResolver,
 } from "./dns_steps.ts";
 
 const zone = "home.khutulun.internal";
@@ -107,8 +107,8 @@ Deno.test("removeDnsSteps() undoes dnsSteps()", () => {
 
 Deno.test("removeDnsSteps() keeps the resolver address if containers use it", () => {
   const unit = "ExecStart=podman run --name web --dns=169.254.53.53 web:1";
-  assert.equal(asksHost(unit), true);
-  const steps = removeDnsSteps("resolved", asksHost(unit));
+  assert.equal(usesHostResolver(unit), true);
+  const steps = removeDnsSteps("resolved", usesHostResolver(unit));
   assert.deepEqual(linesOf(steps), [
     "write /etc/systemd/system/khutulun-names.service",
     "systemctl daemon-reload",

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { wordName } from "../agent/engine/reconcile/boot_gate.ts";
+import { gateFileName } from "../agent/engine/reconcile/boot_gate.ts";
 import { gateUnit } from "./gate_unit.ts";
 
 Deno.test("gateUnit() renders the expected unit text", () => {
@@ -22,5 +22,5 @@ ExecStop=/bin/rm -f %t/khutulun/checked
 });
 
 Deno.test("the gate waits for the file that the agent creates", () => {
-  assert.ok(gateUnit("/enabled").includes(`test -e %t/khutulun/${wordName};`));
+  assert.ok(gateUnit("/enabled").includes(`test -e %t/khutulun/${gateFileName};`));
 });

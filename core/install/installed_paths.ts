@@ -36,7 +36,11 @@ export function installedPaths(
 }
 
 /** Returns the executable that a unit starts, or `undefined` if it is not at a known installation path. */
-export function programOf(unit: string, mode: "system" | "user", home: string): string | undefined {
+export function executableInUnit(
+  unit: string,
+  mode: "system" | "user",
+  home: string,
+): string | undefined {
   const places = [installedPaths(mode, home).executable, packagedExecutable];
   return places.find((each) => unit.includes(startLine(each)));
 }

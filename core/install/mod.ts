@@ -7,8 +7,8 @@
  */
 export { agentUnit } from "./agent_unit.ts";
 export { type InstallFacts, type InstallRequest, planInstall } from "./plan_install.ts";
-export { asksHost, chooseResolver, namesPaths } from "./dns_steps.ts";
+export { chooseResolver, dnsConfigPaths, usesHostResolver } from "./dns_steps.ts";
 export { executeInstall } from "./execute_install.ts";
-export { installedPaths, packagedExecutable, programOf } from "./installed_paths.ts";
+export { executableInUnit, installedPaths, packagedExecutable } from "./installed_paths.ts";
 
 export { isUnitStarting, type UnitWatchOptions, watchAgentUnit } from "./unit_watch.ts";

@@ -4,7 +4,7 @@ import type { Step } from "../plan/mod.ts";
 
 import { updateMountLines } from "./agent_unit.ts";
 import { dnsSteps, type HostResolver, removeDnsSteps } from "./dns_steps.ts";
-import { installedPaths, programOf, updateExecutable } from "./installed_paths.ts";
+import { executableInUnit, installedPaths, updateExecutable } from "./installed_paths.ts";
 import { installSteps, uninstallSteps, upgradeSteps } from "./install_steps.ts";
 
 export type InstallRequest =
@@ -27,7 +27,7 @@ export interface InstallFacts {
   readonly mode: "system" | "user";
   readonly home: string;
   /** The default path of shared storage. */
-  readonly usualState: string;
+  readonly defaultState: string;
   /** The path of shared storage, if the host already belongs to a cluster. */
   readonly knownState?: string;
   /** The shell command that deletes the host's cluster membership and keys. */
@@ -63,7 +63,7 @@ export interface InstallFacts {
 export function planInstall(request: InstallRequest, facts: InstallFacts): Step[] {
   const { mode, home, manager } = facts;
   const paths = installedPaths(mode, home);
-  const replaced = programOf(facts.installedUnit ?? "", mode, home);
+  const replaced = executableInUnit(facts.installedUnit ?? "", mode, home);
   const noNames = mode === "system"
     ? facts.named.flatMap((each) => removeDnsSteps(each, facts.isAskedByContainers))
     : [];
@@ -105,7 +105,7 @@ export function planInstall(request: InstallRequest, facts: InstallFacts): Step[
     return upgradeSteps(options, updatedUnit(facts, replaced));
   }
   const { name, address } = request;
-  const state = request.state ?? facts.knownState ?? facts.usualState;
+  const state = request.state ?? facts.knownState ?? facts.defaultState;
   if (facts.knownState !== undefined && !facts.isClusterIn(state)) {
     const known = facts.knownState;
     const better = state === known ? "Mount it" : "Leave out --state";

@@ -7,7 +7,7 @@ import { type InstallFacts, type InstallRequest, planInstall } from "./plan_inst
 const facts: InstallFacts = {
   mode: "system",
   home: "/root",
-  usualState: "/mnt/khutulun",
+  defaultState: "/mnt/khutulun",
   forgetCommand: forget({ config: "/etc/khutulun", own: "/var/lib/khutulun" }),
   isClusterIn: (state) => state !== "/mnt/other",
   program: "./khutulun",

@@ -1,17 +1,17 @@
 import { homedir } from "node:os";
 import { resolve } from "node:path";
 import {
-  asksHost,
   chooseResolver,
+  dnsConfigPaths,
+  executableInUnit,
   executeInstall,
   installedPaths,
   type InstallFacts,
   isUnitStarting,
-  namesPaths,
   packagedExecutable,
   planInstall,
-  programOf,
   type UnitWatchOptions,
+  usesHostResolver,
   watchAgentUnit,
 } from "../install/mod.ts";
 import { checkShare, forget, runStep } from "../agent/mod.ts";
@@ -60,7 +60,7 @@ async function checkNewState(
   { mode = defaultMode(), state }: SeedOptions,
   onProgress: (line: string) => void,
 ): Promise<void> {
-  const { knownState, usualState } = await readInstallFacts(source, mode);
+  const { knownState, defaultState: usualState } = await readInstallFacts(source, mode);
   if (knownState !== undefined) return;
   const share = new IsolatedFiles();
   try {
@@ -159,7 +159,7 @@ async function readInstallFacts(source: URL, mode: "system" | "user"): Promise<I
   return {
     mode,
     home,
-    usualState: paths.state,
+    defaultState: paths.state,
     knownState: known?.state,
     forgetCommand: forget(paths),
     isClusterIn: (state) => exists(`${state}/cluster.yaml`),
@@ -175,7 +175,7 @@ async function readInstallFacts(source: URL, mode: "system" | "user"): Promise<I
     }),
     isOpenToContainers: !/^ENABLED=yes/m.test(await textOf("/etc/ufw/ufw.conf") ?? ""),
     isAskedByContainers: await anyContainerUsesHostDns([paths.units, paths.quadlets ?? ""]),
-    named: (["resolved", "dnsmasq"] as const).filter((each) => exists(namesPaths[each])),
+    named: (["resolved", "dnsmasq"] as const).filter((each) => exists(dnsConfigPaths[each])),
     userName: facts.userName,
     manager: chooseManager(mode, facts),
   };
@@ -195,7 +195,9 @@ async function anyContainerUsesHostDns(folders: readonly string[]): Promise<bool
   for (const folder of folders.filter(exists)) {
     for await (const { isFile, name } of Deno.readDir(folder)) {
       if (!isFile || !name.startsWith("khutulun.")) continue;
-      if (asksHost(await Deno.readTextFile(`${folder}/${name}`).catch(() => ""))) return true;
+      if (usesHostResolver(await Deno.readTextFile(`${folder}/${name}`).catch(() => ""))) {
+        return true;
+      }
     }
   }
   return false;
@@ -214,7 +216,7 @@ export async function installedAgent(
   const { socket } = resolvePaths(undefined, mode);
   const home = homedir();
   const unit = await Deno.readTextFile(installedPaths(mode, home).unit).catch(() => "");
-  const program = installedPaths(mode, home, programOf(unit, mode, home)).executable;
+  const program = installedPaths(mode, home, executableInUnit(unit, mode, home)).executable;
   return {
     program,
     isPackaged: program === packagedExecutable,

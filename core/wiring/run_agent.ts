@@ -2,8 +2,8 @@ import {
   type Agent,
   builtInDigest,
   createAgent,
+  type CreateSocketServer,
   type HostTrust,
-  type MakeDoors,
   openTrust,
   toscaLanguage,
 } from "../agent/mod.ts";
@@ -65,7 +65,7 @@ export async function runAgent(source: URL, asked: SeedOptions): Promise<number>
 }
 
 /** Serves the mesh API to this host's instances, with one Unix socket per instance. */
-function meshSockets(sockets: InstanceSockets): MakeDoors {
+function meshSockets(sockets: InstanceSockets): CreateSocketServer {
   return (mesh) => {
     const app = new MeshApp(mesh);
     return {

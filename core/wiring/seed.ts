@@ -4,13 +4,13 @@ import {
   checkMachine,
   checkSeed,
   checkShare,
-  chooseOwnAddress,
+  chooseAdvertisedAddress,
   type Embedded,
   HostTrust,
   lockHost,
   rejoinWithKeys,
   seedCluster,
-  seedingNote,
+  seedMarkerPath,
   type SeedOptions,
   type TrustOwner,
 } from "../agent/mod.ts";
@@ -36,7 +36,7 @@ export async function seedIfNew(
   signal: AbortSignal,
 ): Promise<AgentOptions> {
   const { files, logger } = ports;
-  const marker = seedingNote(options);
+  const marker = seedMarkerPath(options);
   const known = await localStore(ports, options).agent.read();
   const state = resolve(asked.state ?? known?.state ?? options.state);
   const wasInterrupted = await files.stat(marker);
@@ -127,7 +127,7 @@ async function withCurrentAddress(
   const { agent } = localStore(ports, options);
   for (let polls = 0;; polls++) {
     const known = (await agent.read())!;
-    const choice = chooseOwnAddress({
+    const choice = chooseAdvertisedAddress({
       known: known.address,
       isGiven: known.isAddressGiven ?? false,
       local: localAddresses(),

@@ -2,7 +2,7 @@
  * Wiring for TLS: the API server for peers and remote users, the clients for peer agents, and the client for joining a
  * cluster. It is loaded on demand.
  */
-import type { Agent, HostTrust, JoinDoor, Peers } from "../agent/mod.ts";
+import type { Agent, HostTrust, JoinClient, Peers } from "../agent/mod.ts";
 import { attachThrough, Client, type Connection, copyThrough, ProblemsError } from "../api/mod.ts";
 import type { ApiServer, Caller } from "../api/server/mod.ts";
 import { fail, parseEndpoint, ProblemError } from "../base/mod.ts";
@@ -147,7 +147,7 @@ async function firstProblemOnly<T>(call: Promise<T>): Promise<T> {
  * The client for joining a cluster. It first fetches the CA certificate unauthenticated, then connects with the CA that
  * the token pins.
  */
-export const joinClient: JoinDoor = {
+export const joinClient: JoinClient = {
   authorityOf: (at, serverName) =>
     readServerAuthority(at, { serverName, timeoutMs: joinTimeoutMs }),
 

@@ -1,4 +1,4 @@
-import { beatMeanwhile, bootCharacters } from "../agent/mod.ts";
+import { beatMeanwhile, bootIdPrefixLength } from "../agent/mod.ts";
 import type { SeedOptions } from "../cli/mod.ts";
 import {
   IsolatedFiles,
@@ -37,7 +37,10 @@ async function writeHeartbeats(
   signal: AbortSignal,
 ): Promise<void> {
   const { config, own } = resolvePaths(undefined, mode);
-  const id = (await Deno.readTextFile("/proc/sys/kernel/random/boot_id")).slice(0, bootCharacters);
+  const id = (await Deno.readTextFile("/proc/sys/kernel/random/boot_id")).slice(
+    0,
+    bootIdPrefixLength,
+  );
   const [clock, random, boot] = [systemClock, systemRandom, `${id}.upgrade`];
   const agent = await openLocalStore({
     ...{ clock, random, files: new LocalFiles(), locks: new LocalLocks() },

@@ -3,7 +3,7 @@ import { setAgentClock } from "./api/agent_clock.ts";
 import { ClusterEvents } from "./api/cluster_events.ts";
 import { type Query, useQuery } from "./api/use_query.ts";
 import { StatusBanners } from "./status_banners.tsx";
-import type { BoardView } from "./api/types.ts";
+import type { ClusterOverview } from "./api/types.ts";
 import { AppContext, type AppState } from "./app_context.ts";
 import { HomePage } from "./home/home_page.tsx";
 import { HostPage } from "./host/host_page.tsx";
@@ -32,7 +32,7 @@ export function App() {
 
 function Layout({ events }: { events: ClusterEvents }) {
   const { route, navigate, setParams } = useRouter();
-  const boardQuery = useQuery<BoardView>("/v1/board", { pollMs: pollIntervalMs });
+  const boardQuery = useQuery<ClusterOverview>("/v1/board", { pollMs: pollIntervalMs });
   const board = boardQuery.value;
   const connection = useConnection(events);
   const searchInput = useRef<HTMLInputElement>(null);
@@ -74,7 +74,7 @@ function Layout({ events }: { events: ClusterEvents }) {
   );
 }
 
-function Page({ boardQuery: { value: board, error } }: { boardQuery: Query<BoardView> }) {
+function Page({ boardQuery: { value: board, error } }: { boardQuery: Query<ClusterOverview> }) {
   const { route: { page, ref, host, path } } = useContext(AppContext);
   useFocusOnNavigation(path, board !== undefined);
   if (!board) {
@@ -111,7 +111,7 @@ function useFocusOnNavigation(path: string, isLoaded: boolean): void {
  * Reloads the page when the agent's version changes, because the dashboard must match its agent. Waits while a change
  * panel is open.
  */
-function useReloadOnUpgrade(board: BoardView | undefined, isBusy: boolean): void {
+function useReloadOnUpgrade(board: ClusterOverview | undefined, isBusy: boolean): void {
   const version = useRef<string>(undefined);
   useEffect(() => {
     if (!board) return;

@@ -1,6 +1,6 @@
 import { createContext } from "preact";
 import type { ClusterEvents } from "./api/cluster_events.ts";
-import type { BoardView } from "./api/types.ts";
+import type { ClusterOverview } from "./api/types.ts";
 import type { Route } from "./routes.ts";
 
 /** The context that all components share. */
@@ -8,7 +8,7 @@ export interface AppState {
   readonly events: ClusterEvents;
   readonly route: Route;
   /** The cluster overview. Absent until the first response. */
-  readonly board?: BoardView;
+  readonly board?: ClusterOverview;
   /** False while the agent is unreachable and the page shows stale data. */
   readonly isLive: boolean;
   /** Whether buttons that make changes are shown. They are hidden from read-only users. */

@@ -1,6 +1,6 @@
-import type { BoardView, InstanceView } from "./api/types.ts";
+import type { ClusterOverview, InstanceView } from "./api/types.ts";
 
-type Hosts = Pick<BoardView, "hosts"> | undefined;
+type Hosts = Pick<ClusterOverview, "hosts"> | undefined;
 
 /** Returns the display name of a host. Instances and plans carry the host's id, which usually equals its name. */
 export function hostName(board: Hosts, id: string): string {

@@ -1,9 +1,9 @@
 import { formatServiceRef } from "../../core/base/mod.ts";
-import type { BoardView } from "./api/types.ts";
+import type { ClusterOverview } from "./api/types.ts";
 import type { Route } from "./routes.ts";
 
 /** Returns the tab's title. The number of problems comes first, because narrow tabs truncate the title. */
-export function titleOf({ ref, host }: Route, board: BoardView | undefined): string {
+export function titleOf({ ref, host }: Route, board: ClusterOverview | undefined): string {
   const causes = board?.causes.length ?? 0;
   const subject = ref ? formatServiceRef(ref) : host;
   const cluster = board?.cluster.name ?? "Khutulun";

@@ -1,7 +1,7 @@
 /** Tests the DNS server over real loopback sockets, with Deno's resolver as an independent client. */
 import assert from "node:assert/strict";
-import { NameDesk } from "../../core/agent/features/mesh/name_desk.ts";
-import { serveNames } from "../../core/agent/features/mesh/serve_names.ts";
+import { DnsHandler } from "../../core/agent/features/mesh/name_desk.ts";
+import { serveDns } from "../../core/agent/features/mesh/serve_names.ts";
 import { copy } from "../../core/mesh/_examples.ts";
 import type { Clock } from "../../core/ports/mod.ts";
 import { networkTransports, systemClock, systemRandom } from "../../core/platform/mod.ts";
@@ -20,14 +20,14 @@ async function served(copies: number, during = clock) {
     { length: copies },
     (_, index) => copy("web", index, { ports: { http: 8_000 + index } }),
   );
-  const desk = new NameDesk({ clock: systemClock, random: systemRandom }, "home", {
+  const desk = new DnsHandler({ clock: systemClock, random: systemRandom }, "home", {
     copies: ({ service }) =>
       Promise.resolve(service === "shop" ? { to: { web }, all: { web } } : undefined),
     address: () => Promise.resolve(undefined),
     isNamespace: () => Promise.resolve(false),
   });
   const ports = { clock: during, transports: networkTransports };
-  return await serveNames(
+  return await serveDns(
     ports,
     { host: "127.0.0.1", port: 0 },
     (message, over) => desk.answer(message, over),

@@ -237,7 +237,7 @@ const attacks: readonly [string, Attack, ProblemCode, RegExp][] = [
     "writes an artifact that it was not given",
     { options: { do: "artifact", path: `${home}/khutulun.shop.web-0/x` } },
     "PLUGIN_PERMISSION",
-    /"\/etc\/shadow" is no artifact/,
+    /"\/etc\/shadow" is not an artifact/,
   ],
   [
     "declares an invalid resource",
@@ -285,7 +285,7 @@ const attacks: readonly [string, Attack, ProblemCode, RegExp][] = [
     "calls for another's item",
     { options: { do: "call for another" } },
     "PLUGIN_HOST_CALL",
-    /"bank-0" is none of the items/,
+    /"bank-0" is not an item of the request/,
   ],
 ];
 

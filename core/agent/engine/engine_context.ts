@@ -1,9 +1,9 @@
 import type { ServicesContext } from "../services/services_context.ts";
-import type { LastingCommands } from "./execute/lasting_commands.ts";
+import type { BackgroundCommandTracker } from "./execute/lasting_commands.ts";
 import type { HookChain } from "./hook_chain.ts";
 import type { ReconcileHooks } from "./hooks.ts";
 import type { HostPlanner } from "./host_plan/host_planner.ts";
-import type { RecentAnswers } from "./host_plan/recent_answers.ts";
+import type { PluginResponseCache } from "./host_plan/recent_answers.ts";
 
 /** The context of the services layer, with the planners and the hooks of the features. */
 export interface EngineContext extends ServicesContext {
@@ -11,7 +11,7 @@ export interface EngineContext extends ServicesContext {
   /** Plans for an empty host. */
   readonly freshPlanner: HostPlanner;
   /** The cache of recent plugin responses. */
-  readonly recent: RecentAnswers;
-  readonly lasting: LastingCommands;
+  readonly recent: PluginResponseCache;
+  readonly lasting: BackgroundCommandTracker;
   readonly hooks: HookChain<ReconcileHooks>;
 }

@@ -15,13 +15,13 @@ import type { ServicesContext } from "../services/services_context.ts";
 import { Deployer } from "./deploy/deployer.ts";
 import type { EngineContext } from "./engine_context.ts";
 import { emptyFiles, idleProcesses } from "./execute/empty_host.ts";
-import { LastingCommands } from "./execute/lasting_commands.ts";
+import { BackgroundCommandTracker } from "./execute/lasting_commands.ts";
 import type { Feature } from "./feature.ts";
 import { HookChain } from "./hook_chain.ts";
 import type { ReconcileHooks } from "./hooks.ts";
 import { HostPlanner } from "./host_plan/host_planner.ts";
 import { lookupService } from "./host_plan/lookup_service.ts";
-import { RecentAnswers } from "./host_plan/recent_answers.ts";
+import { PluginResponseCache } from "./host_plan/recent_answers.ts";
 import { RenderedFiles } from "./host_plan/rendered_files.ts";
 
 /** The context that a feature's factory receives. */
@@ -56,7 +56,7 @@ export function createKernel(
   const invoker = new PluginInvoker((path) => filesAt(path, roots), processes, ...shared);
   const freshInvoker = new PluginInvoker(emptyFiles, idleProcesses(processes), ...shared);
   const renderedFiles = new RenderedFiles(ports, facts);
-  const recent = new RecentAnswers(clock);
+  const recent = new PluginResponseCache(clock);
   const hooks = new HookChain<ReconcileHooks>();
   const context: EngineContext = {
     ...services,
@@ -64,7 +64,7 @@ export function createKernel(
     recent,
     planner: new HostPlanner(invoker, facts, { recent, renderedFiles, hooks }),
     freshPlanner: new HostPlanner(freshInvoker, facts, { renderedFiles }),
-    lasting: new LastingCommands({ ...services, background: ports.background, recent }),
+    lasting: new BackgroundCommandTracker({ ...services, background: ports.background, recent }),
   };
   return { ...context, ports, peerAddresses, deployer: new Deployer(context) };
 }

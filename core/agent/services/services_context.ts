@@ -1,6 +1,6 @@
 import type { AgentContext } from "../runtime/context/agent_context.ts";
 import { Listeners } from "./claims/listeners.ts";
-import { SnapshotMaker } from "./items/snapshots.ts";
+import { SnapshotBuilder } from "./items/snapshots.ts";
 import type { Language } from "./packages/language.ts";
 import { PluginCatalog } from "./packages/plugin_catalog.ts";
 import { PluginServers } from "./packages/plugin_servers.ts";
@@ -15,7 +15,7 @@ export interface ServicesContext extends AgentContext {
   readonly profiles: ProfileCatalog;
   readonly substitutes: SubstituteCatalog;
   readonly language: Language;
-  readonly snapshots: SnapshotMaker;
+  readonly snapshots: SnapshotBuilder;
   readonly summaries: ServiceSummaries;
   readonly listeners: Listeners;
 }
@@ -28,7 +28,7 @@ export function createServicesContext(context: AgentContext, language: Language)
     profiles: new ProfileCatalog(store),
     substitutes: new SubstituteCatalog(store),
     language,
-    snapshots: new SnapshotMaker(store, language, membership, cluster.name),
+    snapshots: new SnapshotBuilder(store, language, membership, cluster.name),
     summaries: new ServiceSummaries(
       store,
       membership,

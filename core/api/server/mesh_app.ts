@@ -2,7 +2,7 @@ import { z } from "zod";
 import {
   type InstanceRef,
   jsonObject,
-  type MeshUseCases,
+  type MeshOperations,
   ProposalRefused,
 } from "../../agent/mod.ts";
 import { fail, problem } from "../../base/mod.ts";
@@ -42,10 +42,10 @@ const addresses = "GET /v1/self, GET /v1/self/watch, PUT /v1/self/attributes, PO
  * identifies the caller.
  */
 export class MeshApp {
-  readonly #mesh: () => MeshUseCases;
+  readonly #mesh: () => MeshOperations;
   readonly #watchers = new Map<string, number>();
 
-  constructor(mesh: () => MeshUseCases) {
+  constructor(mesh: () => MeshOperations) {
     this.#mesh = mesh;
   }
 
@@ -98,7 +98,7 @@ export class MeshApp {
     });
   }
 
-  #watch(mesh: MeshUseCases, who: InstanceRef): Response {
+  #watch(mesh: MeshOperations, who: InstanceRef): Response {
     const key = `${who.namespace}/${who.service}/${who.instance}`;
     const count = this.#watchers.get(key) ?? 0;
     if (count >= watchersMax) {

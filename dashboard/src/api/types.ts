@@ -1,17 +1,18 @@
 /** The types of the agent's API responses. The dashboard imports them from `core/` only through this file. */
 export type { Problem, ServiceRef } from "../../../core/base/mod.ts";
 export type {
-  BoardHost,
-  BoardService,
-  BoardView,
   CauseView,
+  ClusterOverview,
   ConnectionView,
   DeployAnswer,
   DoctorFinding,
+  EventSummaryView,
   GenerationView,
   HostDetail,
   InstanceView,
   LogLine,
+  OverviewHost,
+  OverviewService,
   PlanView,
   Progress,
   RehearsalView,
@@ -19,5 +20,4 @@ export type {
   ServiceDetail,
   ServiceOptions,
   State,
-  StoryView,
 } from "../../../core/api/mod.ts";

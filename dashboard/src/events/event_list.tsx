@@ -1,6 +1,6 @@
 import { Fragment } from "preact";
 import { agentNowMs } from "../api/agent_clock.ts";
-import type { StoryView } from "../api/types.ts";
+import type { EventSummaryView } from "../api/types.ts";
 import { StatusIcon } from "../components/status_icon.tsx";
 import { hostUrl, serviceUrl } from "../routes.ts";
 import { formatAuthor } from "../format/text.ts";
@@ -8,7 +8,7 @@ import { formatDateTime, formatTime } from "../format/times.ts";
 import { groupByDay } from "./days.ts";
 
 /** The list of event summaries, newest first. */
-export function EventList({ summaries }: { summaries: readonly StoryView[] }) {
+export function EventList({ summaries }: { summaries: readonly EventSummaryView[] }) {
   return (
     <ol class="events">
       {groupByDay(summaries, agentNowMs()).map(({ name, stories }) => (
@@ -21,7 +21,7 @@ export function EventList({ summaries }: { summaries: readonly StoryView[] }) {
   );
 }
 
-function EventItem({ summary }: { summary: StoryView }) {
+function EventItem({ summary }: { summary: EventSummaryView }) {
   const to = addressOf(summary);
   const author = formatAuthor(summary.by).trim();
   return (
@@ -37,7 +37,7 @@ function EventItem({ summary }: { summary: StoryView }) {
   );
 }
 
-function addressOf({ ref, item, host }: StoryView): string | undefined {
+function addressOf({ ref, item, host }: EventSummaryView): string | undefined {
   if (ref) return serviceUrl(ref, { at: item });
   return host === undefined ? undefined : hostUrl(host);
 }

@@ -1,5 +1,5 @@
 import { deepEqual, equal } from "node:assert/strict";
-import type { StoryView } from "../api/types.ts";
+import type { EventSummaryView } from "../api/types.ts";
 import { groupByDay } from "./days.ts";
 import { visitAt } from "./visits.ts";
 
@@ -17,7 +17,7 @@ Deno.test("visitAt() starts a new visit after 30 minutes of absence, and records
 
 Deno.test("groupByDay() groups events by calendar day", () => {
   const now = new Date(2026, 5, 10, 9).getTime();
-  const story = (hoursAgo: number): StoryView => ({
+  const story = (hoursAgo: number): EventSummaryView => ({
     ...{ id: String(hoursAgo), state: "ready", title: "", more: [] },
     at: new Date(now - hoursAgo * 60 * minute).toISOString(),
   });

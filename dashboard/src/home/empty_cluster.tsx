@@ -1,9 +1,9 @@
-import type { BoardView } from "../api/types.ts";
+import type { ClusterOverview } from "../api/types.ts";
 import { CopyCommand } from "../components/copy_command.tsx";
 import { spellNumber } from "../format/numbers.ts";
 
 /** The empty state of a new cluster, with the commands to get started. */
-export function EmptyCluster({ hosts }: { hosts: BoardView["hosts"] }) {
+export function EmptyCluster({ hosts }: { hosts: ClusterOverview["hosts"] }) {
   const isOne = hosts.length === 1;
   return (
     <div class="page empty">

@@ -1,21 +1,21 @@
 import { livenessText } from "../../../core/base/mod.ts";
-import type { BoardView } from "../api/types.ts";
+import type { ClusterOverview } from "../api/types.ts";
 import { formatCount, formatNumber, formatProcessCount } from "../format/numbers.ts";
 
 /** Returns the home page's heading. Counts root causes, not the individual failures that they produce. */
-export function headline({ causes }: Pick<BoardView, "causes">): string {
+export function headline({ causes }: Pick<ClusterOverview, "causes">): string {
   if (causes.length === 0) return "Everything is healthy";
   return `${formatCount(causes.length, "problem needs", "problems need")} attention`;
 }
 
 /** Returns the line below the heading: the number of running processes and of hosts. */
-export function summary({ causes, ready, wanted, hosts }: BoardView): string {
+export function summary({ causes, ready, wanted, hosts }: ClusterOverview): string {
   const run = formatProcessCount(ready, wanted);
   const status = causes.length > 0 && ready < wanted ? `Everything else is healthy: ${run}` : run;
   return `${status} on ${hostsText(hosts)}.`;
 }
 
-function hostsText(hosts: BoardView["hosts"]): string {
+function hostsText(hosts: ClusterOverview["hosts"]): string {
   const offline = hosts.filter(({ liveness }) => liveness === "dead" || liveness === "left");
   const online = formatCount(hosts.length - offline.length, "host");
   if (offline.length === 0) return online;

@@ -3,7 +3,7 @@ import { agentNowMs } from "../api/agent_clock.ts";
 import { useQuery } from "../api/use_query.ts";
 import { Overview } from "../overview/overview.tsx";
 import { RestartFailedPanel } from "../change/restart_failed_panel.tsx";
-import type { BoardView, CauseView, StoryView } from "../api/types.ts";
+import type { CauseView, ClusterOverview, EventSummaryView } from "../api/types.ts";
 import { AppContext } from "../app_context.ts";
 import { EventList } from "../events/event_list.tsx";
 import { recordVisit } from "../events/visits.ts";
@@ -16,12 +16,12 @@ import { headline, summary } from "./headline.ts";
 const causesMax = 3;
 
 /** The home page: a health summary, problem cards, the cluster overview and recent events. */
-export function HomePage({ board }: { board: BoardView }) {
+export function HomePage({ board }: { board: ClusterOverview }) {
   const isEmpty = board.services.length === 0 && board.causes.length === 0;
   return isEmpty ? <EmptyCluster hosts={board.hosts} /> : <ClusterHome board={board} />;
 }
 
-function ClusterHome({ board }: { board: BoardView }) {
+function ClusterHome({ board }: { board: ClusterOverview }) {
   const { route, setParams } = useContext(AppContext);
   const { causes } = board;
   const isAll = route.query.get("causes") === "all";
@@ -73,7 +73,7 @@ const visitIntervalMs = 60_000;
 /** Lists the events since the user's last visit, followed by earlier events if there is room. */
 function RecentEvents({ isWall }: { isWall: boolean }) {
   const [sinceMs, setSince] = useState<number>();
-  const { value: stories = [] } = useQuery<StoryView[]>(`/v1/story?limit=${eventsMax}`);
+  const { value: stories = [] } = useQuery<EventSummaryView[]>(`/v1/story?limit=${eventsMax}`);
   useEffect(() => {
     if (isWall) return;
     const record = () => document.hidden || setSince(recordVisit(agentNowMs()));

@@ -2,7 +2,7 @@ import { useContext } from "preact/hooks";
 import { livenessText } from "../../../core/base/mod.ts";
 import { useQuery } from "../api/use_query.ts";
 import { hostActions, HostPanel } from "../change/host_panel.tsx";
-import type { HostDetail, StoryView } from "../api/types.ts";
+import type { EventSummaryView, HostDetail } from "../api/types.ts";
 import { AppContext } from "../app_context.ts";
 import { ActionButton } from "../components/action_button.tsx";
 import { StatusIcon } from "../components/status_icon.tsx";
@@ -108,7 +108,7 @@ function Actions(
 const eventsMax = 12;
 
 function HostEvents({ host }: { host: string }) {
-  const { value = [] } = useQuery<StoryView[]>(
+  const { value = [] } = useQuery<EventSummaryView[]>(
     `/v1/story?${new URLSearchParams({ host, limit: String(eventsMax) })}`,
   );
   if (value.length === 0) return null;

@@ -1,6 +1,6 @@
 import { useMemo, useRef } from "preact/hooks";
 import { formatServiceRef } from "../../../core/base/mod.ts";
-import type { BoardHost, BoardService, State } from "../api/types.ts";
+import type { OverviewHost, OverviewService, State } from "../api/types.ts";
 import { chunksOf, VirtualChunk } from "../components/virtual_chunk.tsx";
 import { StatusIcon } from "../components/status_icon.tsx";
 import { ServiceName } from "../components/service_name.tsx";
@@ -25,7 +25,7 @@ export function Heatmap({ hosts, services, total }: OverviewProps) {
   const strip = useMemo(() => createStrip(columns.order.length), [columns]);
   const frame = useRef<HTMLDivElement>(null);
   const gone = strip.draw(columnsWhere(columns, ({ liveness }) => liveness === "dead"), "gone");
-  const row = (service: BoardService) => (
+  const row = (service: OverviewService) => (
     <HeatmapRow
       key={`${service.namespace} ${service.name}`}
       {...{ service, columns, strip, gone }}
@@ -57,12 +57,15 @@ export function Heatmap({ hosts, services, total }: OverviewProps) {
   );
 }
 
-function columnsWhere({ order }: HostColumns, predicate: (host: BoardHost) => boolean): number[] {
+function columnsWhere(
+  { order }: HostColumns,
+  predicate: (host: OverviewHost) => boolean,
+): number[] {
   return order.flatMap((host, at) => predicate(host) ? [at] : []);
 }
 
 function HeatmapRow({ service, columns, strip, gone }: {
-  service: BoardService;
+  service: OverviewService;
   columns: HostColumns;
   strip: Strip;
   gone: string;

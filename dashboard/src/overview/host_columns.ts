@@ -1,10 +1,10 @@
-import type { BoardHost } from "../api/types.ts";
+import type { OverviewHost } from "../api/types.ts";
 
 /** The order and grouping of hosts in the heat map. */
 export interface HostColumns {
   /** Maps a host's index in the API response to its column in the heat map. */
   readonly columnOf: readonly number[];
-  readonly order: readonly BoardHost[];
+  readonly order: readonly OverviewHost[];
   /**
    * Runs of adjacent hosts with the same label value, such as `r1`. If no label is suitable, there is one unnamed
    * group.
@@ -18,9 +18,9 @@ const locationLabels = ["rack", "row", "room", "zone", "site", "region"];
 const natural = new Intl.Collator("en", { numeric: true });
 
 /** Orders hosts so that hosts in the same failure domain, such as a rack, are adjacent. */
-export function arrangeHosts(hosts: readonly BoardHost[]): HostColumns {
+export function arrangeHosts(hosts: readonly OverviewHost[]): HostColumns {
   const label = groupingLabel(hosts);
-  const groupOf = ({ labels }: BoardHost) => label === undefined ? "" : labels?.[label] ?? "";
+  const groupOf = ({ labels }: OverviewHost) => label === undefined ? "" : labels?.[label] ?? "";
   const order = hosts.toSorted((a, b) =>
     natural.compare(groupOf(a), groupOf(b)) || natural.compare(a.name, b.name)
   );
@@ -33,7 +33,7 @@ export function arrangeHosts(hosts: readonly BoardHost[]): HostColumns {
 }
 
 /** Returns a label that divides the hosts into a few groups. Location labels are preferred. */
-function groupingLabel(hosts: readonly BoardHost[]): string | undefined {
+function groupingLabel(hosts: readonly OverviewHost[]): string | undefined {
   const values = new Map<string, Set<string>>();
   const counts = new Map<string, number>();
   for (const { labels = {} } of hosts) {

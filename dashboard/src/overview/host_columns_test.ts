@@ -1,9 +1,9 @@
 import { deepEqual } from "node:assert/strict";
-import type { BoardHost } from "../api/types.ts";
+import type { OverviewHost } from "../api/types.ts";
 import { createStrip } from "./strip.ts";
 import { arrangeHosts } from "./host_columns.ts";
 
-const host = (name: string, labels?: Record<string, string>): BoardHost => ({
+const host = (name: string, labels?: Record<string, string>): OverviewHost => ({
   name,
   address: "",
   ...labels && { labels },

@@ -1,17 +1,17 @@
 import type { RefObject } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { livenessText } from "../../../core/base/mod.ts";
-import type { BoardHost } from "../api/types.ts";
+import type { OverviewHost } from "../api/types.ts";
 
 interface Hover {
-  readonly host: BoardHost;
+  readonly host: OverviewHost;
   readonly leftPx: number;
 }
 
 /** A tooltip with the name of the host under the pointer, because heat map columns are too narrow for names. */
 export function HostTooltip({ frame, hosts }: {
   frame: RefObject<HTMLElement | null>;
-  hosts: readonly BoardHost[];
+  hosts: readonly OverviewHost[];
 }) {
   const [hover, setHover] = useState<Hover>();
   useEffect(() => {

@@ -1,5 +1,5 @@
 import { useContext } from "preact/hooks";
-import type { BoardView } from "../api/types.ts";
+import type { ClusterOverview } from "../api/types.ts";
 import { AppContext } from "../app_context.ts";
 import { formatNumber } from "../format/numbers.ts";
 import { hiddenRowsText, rowsMax, sortRows } from "./rows.ts";
@@ -10,7 +10,7 @@ import { Heatmap } from "./heatmap.tsx";
 const columnsMax = 12;
 
 /** The cluster overview: one row per service and one column per host, so a failure of either shows as a line. */
-export function Overview({ board }: { board: Pick<BoardView, "hosts" | "services"> }) {
+export function Overview({ board }: { board: Pick<ClusterOverview, "hosts" | "services"> }) {
   const { route, setParams } = useContext(AppContext);
   const sorted = sortRows(board.services);
   const isOpen = route.query.get("services") === "all" || sorted.length <= rowsMax;

@@ -1,4 +1,4 @@
-import type { BoardService, ServiceRef, State } from "../api/types.ts";
+import type { OverviewService, ServiceRef, State } from "../api/types.ts";
 import { states } from "../states.ts";
 
 /** The summary of one service in the overview. */
@@ -18,7 +18,7 @@ export interface Chip {
 /** The number of services that the overview shows until the user expands the list. */
 export const rowsMax = 18;
 
-export function summarizeService(service: BoardService): Row {
+export function summarizeService(service: OverviewService): Row {
   const count = (state: State) =>
     Object.values(service[state] ?? {}).reduce((sum, on) => sum + on.length, 0);
   const ready = count("ready");
@@ -30,12 +30,12 @@ export function summarizeService(service: BoardService): Row {
   };
 }
 
-export function refOf({ namespace = "default", name }: BoardService): ServiceRef {
+export function refOf({ namespace = "default", name }: OverviewService): ServiceRef {
   return { namespace, service: name };
 }
 
 /** A service can be degraded although all its processes run, so the service's phase counts too. */
-function stateOf({ phase = "ready" }: BoardService, has: (state: State) => boolean): State {
+function stateOf({ phase = "ready" }: OverviewService, has: (state: State) => boolean): State {
   if (has("failed") || phase === "failed" || phase === "degraded") return "failed";
   if (has("waits")) return "waits";
   if (phase === "ready") return "ready";
@@ -48,15 +48,15 @@ function stateOf({ phase = "ready" }: BoardService, has: (state: State) => boole
  * If all services fit, ties are sorted by name, so that a deploy does not reorder rows. Otherwise the agent's order is
  * kept, which breaks ties by most recent change.
  */
-export function sortRows(services: readonly BoardService[]): readonly BoardService[] {
+export function sortRows(services: readonly OverviewService[]): readonly OverviewService[] {
   if (services.length > rowsMax) return services;
-  const rank = (service: BoardService) => states.indexOf(summarizeService(service).state);
-  const name = ({ namespace = "default", name }: BoardService) => `${namespace}/${name}`;
+  const rank = (service: OverviewService) => states.indexOf(summarizeService(service).state);
+  const name = ({ namespace = "default", name }: OverviewService) => `${namespace}/${name}`;
   return services.toSorted((a, b) => rank(a) - rank(b) || name(a).localeCompare(name(b)));
 }
 
 /** Groups a service's instances by host index. Index -1 holds the instances that are not placed yet. */
-export function chipsOf(service: BoardService): ReadonlyMap<number, readonly Chip[]> {
+export function chipsOf(service: OverviewService): ReadonlyMap<number, readonly Chip[]> {
   const cells = new Map<number, Map<string, State[]>>();
   for (const state of states) {
     for (const [node, hostIndexes] of Object.entries(service[state] ?? {})) {
@@ -75,7 +75,7 @@ export function chipsOf(service: BoardService): ReadonlyMap<number, readonly Chi
 
 /** Summarises the services that the overview hides: `980 more, all healthy`. */
 export function hiddenRowsText(
-  services: readonly BoardService[],
+  services: readonly OverviewService[],
   count: (value: number) => string,
 ) {
   const unhealthy = services.filter(({ phase = "ready" }) =>

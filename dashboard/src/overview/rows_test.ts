@@ -1,8 +1,8 @@
 import { deepEqual, equal } from "node:assert/strict";
-import type { BoardService } from "../api/types.ts";
+import type { OverviewService } from "../api/types.ts";
 import { chipsOf, hiddenRowsText, sortRows, summarizeService } from "./rows.ts";
 
-const shop: BoardService = {
+const shop: OverviewService = {
   name: "shop",
   phase: "degraded",
   ready: { web: [0, 0, 1], api: [1] },
@@ -13,7 +13,7 @@ const shop: BoardService = {
 Deno.test("summarizeService() counts ready and desired instances, and reports the worst state", () => {
   const ref = { namespace: "default", service: "shop" };
   deepEqual(summarizeService(shop), { ref, state: "failed", ready: 4, wanted: 7 });
-  const state = (service: Partial<BoardService>) =>
+  const state = (service: Partial<OverviewService>) =>
     summarizeService({ name: "x", ...service }).state;
   equal(state({ ready: { web: [0] } }), "ready");
   equal(state({ ready: { web: [0] }, waits: { web: [0] } }), "waits");
@@ -33,8 +33,9 @@ Deno.test("chipsOf() groups a node's instances by host, worst state first", () =
 });
 
 Deno.test("sortRows() puts unhealthy services first and sorts a short list by name", () => {
-  const well = (name: string): BoardService => ({ name, ready: { a: [0] } });
-  const names = (services: readonly BoardService[]) => sortRows(services).map(({ name }) => name);
+  const well = (name: string): OverviewService => ({ name, ready: { a: [0] } });
+  const names = (services: readonly OverviewService[]) =>
+    sortRows(services).map(({ name }) => name);
   deepEqual(names([well("wiki"), shop, well("clock")]), ["shop", "clock", "wiki"]);
   const many = Array.from({ length: 30 }, (_, at) => well(`s${30 - at}`));
   deepEqual(names(many), many.map(({ name }) => name));

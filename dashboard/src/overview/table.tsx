@@ -1,5 +1,5 @@
 import { livenessText } from "../../../core/base/mod.ts";
-import type { BoardHost, BoardService } from "../api/types.ts";
+import type { OverviewHost, OverviewService } from "../api/types.ts";
 import { chunksOf, VirtualChunk } from "../components/virtual_chunk.tsx";
 import { StatusIcon } from "../components/status_icon.tsx";
 import { hostUrl, serviceUrl } from "../routes.ts";
@@ -10,8 +10,8 @@ import { type Chip, chipsOf, summarizeService } from "./rows.ts";
 import { ServiceHeader } from "./service_header.tsx";
 
 export interface OverviewProps {
-  readonly hosts: readonly BoardHost[];
-  readonly services: readonly BoardService[];
+  readonly hosts: readonly OverviewHost[];
+  readonly services: readonly OverviewService[];
   /** The number of services, including hidden services. */
   readonly total: number;
 }
@@ -25,7 +25,7 @@ const rowPx = 46;
 export function OverviewTable({ hosts, services, total }: OverviewProps) {
   const hasUnplaced = services.some((each) => chipsOf(each).has(-1));
   const hostIndexes = [...hosts.keys(), ...hasUnplaced ? [-1] : []];
-  const row = (service: BoardService) => (
+  const row = (service: OverviewService) => (
     <Row key={`${service.namespace} ${service.name}`} {...{ service, hosts, hostIndexes }} />
   );
   return (
@@ -56,7 +56,7 @@ export function OverviewTable({ hosts, services, total }: OverviewProps) {
   );
 }
 
-function HostHeader({ host }: { host: BoardHost }) {
+function HostHeader({ host }: { host: OverviewHost }) {
   const { name, address, liveness, cordoned, drained, load, restarting } = host;
   const state = liveness
     ? livenessText(liveness, restarting)
@@ -77,8 +77,8 @@ function HostHeader({ host }: { host: BoardHost }) {
 }
 
 function Row({ service, hosts, hostIndexes }: {
-  service: BoardService;
-  hosts: readonly BoardHost[];
+  service: OverviewService;
+  hosts: readonly OverviewHost[];
   hostIndexes: readonly number[];
 }) {
   const row = summarizeService(service);

@@ -1,10 +1,10 @@
-import type { BoardHost } from "../api/types.ts";
+import type { OverviewHost } from "../api/types.ts";
 import { formatPercent } from "../format/numbers.ts";
 
 export const nearlyFull = 0.85;
 const full = 0.98;
 
-type Usage = NonNullable<BoardHost["load"]>;
+type Usage = NonNullable<OverviewHost["load"]>;
 const names = ["cpu", "memory", "disk"] as const satisfies readonly (keyof Usage)[];
 
 /** Usage bars for a host's CPU, memory and disk. A nearly full resource is highlighted and shows its percentage. */

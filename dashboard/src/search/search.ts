@@ -1,5 +1,5 @@
 import { formatServiceRef } from "../../../core/base/mod.ts";
-import type { BoardView, ConnectionView, InstanceView, ServiceRef } from "../api/types.ts";
+import type { ClusterOverview, ConnectionView, InstanceView, ServiceRef } from "../api/types.ts";
 import { refOf } from "../overview/rows.ts";
 import { hostUrl, serviceUrl } from "../routes.ts";
 
@@ -12,7 +12,7 @@ export interface SearchResult {
 
 /** The searchable data. The overview is already loaded; instances and connections are fetched when the user types. */
 export interface SearchIndex {
-  readonly board: Pick<BoardView, "hosts" | "services">;
+  readonly board: Pick<ClusterOverview, "hosts" | "services">;
   readonly instances: readonly InstanceView[];
   readonly connections: readonly ConnectionView[];
 }

@@ -4,7 +4,13 @@ import { useQuery } from "../api/use_query.ts";
 import { serviceApiUrl } from "../change/operations.ts";
 import { affectedInstances } from "../change/plan_summary.ts";
 import { serviceActions, ServicePanel } from "../change/service_panel.tsx";
-import type { InstanceView, PlanView, ServiceDetail, ServiceRef, StoryView } from "../api/types.ts";
+import type {
+  EventSummaryView,
+  InstanceView,
+  PlanView,
+  ServiceDetail,
+  ServiceRef,
+} from "../api/types.ts";
 import { AppContext } from "../app_context.ts";
 import { withHostNames } from "../host_names.ts";
 import { Age } from "../components/age.tsx";
@@ -142,7 +148,7 @@ const eventsMax = 12;
 
 function ServiceEvents({ serviceRef }: { serviceRef: ServiceRef }) {
   const query = new URLSearchParams({ ...serviceRef, limit: String(eventsMax) });
-  const { value = [] } = useQuery<StoryView[]>(`/v1/story?${query}`, {
+  const { value = [] } = useQuery<EventSummaryView[]>(`/v1/story?${query}`, {
     refetchOn: affectsService(serviceRef),
   });
   if (value.length === 0) return null;

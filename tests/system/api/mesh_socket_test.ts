@@ -1,12 +1,12 @@
 /** Tests the mesh API, through which an instance calls its agent, over a real socket with a fake agent. */
 import assert from "node:assert/strict";
-import { type InstanceRef, type MeshUseCases, ProposalRefused } from "../../../core/agent/mod.ts";
+import { type InstanceRef, type MeshOperations, ProposalRefused } from "../../../core/agent/mod.ts";
 import { MeshApp } from "../../../core/api/server/mod.ts";
 import { problem } from "../../../core/base/mod.ts";
 import { connectToSocket, InstanceSockets } from "../../../core/platform/http/mod.ts";
 import { testWith } from "../../support/needs.ts";
 
-type View = Awaited<ReturnType<MeshUseCases["self"]>>;
+type View = Awaited<ReturnType<MeshOperations["self"]>>;
 
 const help = { startCommand: "khutulun seed" };
 const who: InstanceRef = { namespace: "default", service: "shop", instance: "scaler-0" };
@@ -23,14 +23,14 @@ const view: View = {
 };
 
 /** A fake of the agent's mesh operations that returns fixed values and records the calls. */
-class FakeMesh implements MeshUseCases {
+class FakeMesh implements MeshOperations {
   readonly asked: unknown[] = [];
 
   self(by: InstanceRef): Promise<View> {
     return Promise.resolve({ ...view, instance: by.instance });
   }
 
-  report(...asked: Parameters<MeshUseCases["report"]>): Promise<void> {
+  report(...asked: Parameters<MeshOperations["report"]>): Promise<void> {
     this.asked.push(asked);
     return Promise.resolve();
   }
@@ -45,17 +45,17 @@ class FakeMesh implements MeshUseCases {
     return Promise.resolve([]);
   }
 
-  deployService(...asked: Parameters<MeshUseCases["deployService"]>) {
+  deployService(...asked: Parameters<MeshOperations["deployService"]>) {
     this.asked.push(asked);
     return Promise.resolve({ generation: 1, changes: [] });
   }
 
-  deleteService(...asked: Parameters<MeshUseCases["deleteService"]>) {
+  deleteService(...asked: Parameters<MeshOperations["deleteService"]>) {
     this.asked.push(asked);
     return Promise.resolve({ generation: 2, changes: [] });
   }
 
-  propose(...asked: Parameters<MeshUseCases["propose"]>) {
+  propose(...asked: Parameters<MeshOperations["propose"]>) {
     this.asked.push(asked);
     const [, { inputs }] = asked;
     if (inputs.copies === 4) {

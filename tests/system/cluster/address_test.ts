@@ -30,7 +30,7 @@ testWith(
       assert.equal(host.address, usual);
       assert.ok(host.api!.startsWith(`${usual}:`), host.api);
       const doctor = await agent.run(["doctor"]);
-      assert.match(doctor.stdout + doctor.stderr, /reached at .* now: it had 192\.0\.2\.7 before/);
+      assert.match(doctor.stdout + doctor.stderr, /changed its address from 192\.0\.2\.7 to \S+/);
     }),
 );
 

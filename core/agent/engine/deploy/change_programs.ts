@@ -1,10 +1,10 @@
 import { didYouMean, fail, formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
 import { type Instance, isProgram, type Stopped, stoppedBy } from "../../../plan/mod.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
-import type { Redraft } from "./draft.ts";
+import type { ServiceChange } from "./draft.ts";
 
 /** Restarts the named instances, or else all running programs. A named instance that is stopped is started. */
-export function restartChange(state: ServiceState, names: readonly string[]): Redraft {
+export function restartChange(state: ServiceState, names: readonly string[]): ServiceChange {
   const there = state.instances.filter(({ want }) => want !== "absent");
   const ids = there.map(({ id }) => id);
   const unknown = names.find((each) => !ids.includes(each));
@@ -28,7 +28,7 @@ export function stopChange(
   state: ServiceState,
   names: readonly string[],
   stopped: Stopped,
-): Redraft | undefined {
+): ServiceChange | undefined {
   // A temporary stop, such as for a data export, becomes permanent.
   const running = choosePrograms(state, names, "stop")
     .filter((each) => each.want === "running" || each.stopped?.hold);
@@ -37,7 +37,10 @@ export function stopChange(
 }
 
 /** Starts the selected programs. Returns `undefined` if none is stopped. */
-export function startChange(state: ServiceState, names: readonly string[]): Redraft | undefined {
+export function startChange(
+  state: ServiceState,
+  names: readonly string[],
+): ServiceChange | undefined {
   const stopped = choosePrograms(state, names, "start").filter((each) => stoppedBy(each));
   if (stopped.length === 0) return undefined;
   return { stops: new Map(stopped.map(({ id }) => [id, undefined])) };

@@ -20,7 +20,7 @@ import type { ChildRequestSpec, InputChange } from "../../../store/mod.ts";
 import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { ChangeAges } from "./change_ages.ts";
-import { ancestorsOf, childrenOf, whyWithParent } from "./child_services.ts";
+import { ancestorsOf, childrenOf, parentDeletedReason } from "./child_services.ts";
 import { appendChange, changeValues, isSameChildRequest } from "./child_requests.ts";
 import type { Deployer } from "./deployer.ts";
 import { findTemplate, readTemplate } from "./find_template.ts";
@@ -177,7 +177,7 @@ export class ChildProposals {
     const { membership, store } = this.#context;
     const { asked } = await readServiceState(store, parent, membership, "newest");
     if (asked && !asked.spec.deleting) return;
-    const why = whyWithParent(parent);
+    const why = parentDeletedReason(parent);
     await this.#deployer.delete(child, { why, confirm: true });
     const what = `Cannot deploy child service "${child.service}"`;
     const fix = `Deploy "${formatServiceRef(parent)}" again`;

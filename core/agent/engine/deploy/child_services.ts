@@ -53,7 +53,7 @@ export async function deleteChildren(
     try {
       const state = await requireService(store, child, undefined, "newest");
       const isGoing = await isBeingDeleted(store, state);
-      if (!isGoing || forget.length > 0) await remove(child, whyWithParent(parent.ref));
+      if (!isGoing || forget.length > 0) await remove(child, parentDeletedReason(parent.ref));
     } catch (error) {
       const code = error instanceof ProblemError ? error.problem.code : undefined;
       // A damaged child detects the parent's deletion after it is repaired.
@@ -118,6 +118,6 @@ export function childServiceWarnings(
   })];
 }
 
-export function whyWithParent(parent: ServiceRef): string {
+export function parentDeletedReason(parent: ServiceRef): string {
   return `its parent service "${formatServiceRef(parent)}" is deleted`;
 }

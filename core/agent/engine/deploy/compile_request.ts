@@ -38,7 +38,7 @@ export async function compileRequest(
 ): Promise<Compiled> {
   const [known, profiles, stand] = await Promise.all([
     catalog.of(namespace),
-    catalog.brought(namespace),
+    catalog.builtInDigests(namespace),
     substitutes.of(namespace, request.files),
   ]);
   const compile = async (profiles: readonly ProfileFiles[]) => {
@@ -50,7 +50,7 @@ export async function compileRequest(
     return { clout: hasErrors(problems) ? undefined : whole.value, problems };
   };
   const { clout, problems } = await compile(known);
-  const earlier = clout && there && await catalog.asThen(namespace, there.profiles);
+  const earlier = clout && there && await catalog.withRecordedVersions(namespace, there.profiles);
   if (!earlier) return { clout, comparable: clout, profiles, problems };
   // The template may use features that the earlier profiles lack.
   const comparable = (await compile(earlier)).clout ?? clout;

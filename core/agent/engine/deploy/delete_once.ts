@@ -16,7 +16,7 @@ import { ancestorsOf, formatServiceList } from "./child_services.ts";
 import type { Drafter } from "./draft.ts";
 import { takeInventory } from "./inventory.ts";
 import { removals } from "./placing.ts";
-import { refuseStale, toPlanView, unchangedAnswer } from "./plan_view.ts";
+import { checkSavedPlan, toPlanView, unchangedAnswer } from "./plan_view.ts";
 import type { DeleteOptions, DeployAnswer } from "./requests.ts";
 import { announceGeneration, askedNow, type RequestOrigin, writeRequest } from "./write_draft.ts";
 
@@ -78,7 +78,7 @@ export async function deleteOnce(
   const problems = [...service.problems, ...hosts.flatMap((each) => each.problems)];
   const { clout } = state.graph.spec;
   const plan = toPlanView({ ref }, { service, hosts, problems, clout });
-  if (saved) refuseStale(saved, plan);
+  if (saved) checkSavedPlan(saved, plan);
   if (dryRun) return { generation, changed: false, plan, problems };
 
   const { parent, hadChildren } = state.asked.spec.asked;

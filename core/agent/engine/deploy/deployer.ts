@@ -33,9 +33,9 @@ import {
   mayHaveChildren,
 } from "./child_services.ts";
 import { deleteOnce, type Deletion } from "./delete_once.ts";
-import { type Draft, type DraftBasis, Drafter, type Redraft, settingsOf } from "./draft.ts";
+import { type Draft, type DraftBasis, Drafter, type ServiceChange, settingsOf } from "./draft.ts";
 import { unlessConfirmed } from "./emptied_data.ts";
-import { refuseStale, toPlanView, unchangedAnswer, withProblems } from "./plan_view.ts";
+import { checkSavedPlan, toPlanView, unchangedAnswer, withProblems } from "./plan_view.ts";
 import type {
   Confirmation,
   DeployAnswer,
@@ -56,7 +56,7 @@ interface ChangeOptions extends RequestOrigin, PlannedChange, Confirmation {
 }
 
 /** A change to a service, with the fields that it sets in the request record. */
-type DecidedChange = Redraft & Pick<RequestOrigin, "parent" | "rollbackTo">;
+type DecidedChange = ServiceChange & Pick<RequestOrigin, "parent" | "rollbackTo">;
 
 interface ChildDeploy extends DraftBasis, Required<Pick<RequestOrigin, "parent">> {
   readonly request: DeployRequest;
@@ -161,7 +161,7 @@ export class Deployer {
   }
 
   /** Fails over the instances of hosts that are down or have left. Instances that fit nowhere else stay assigned. */
-  async takeOver(ref: ServiceRef, hosts: readonly string[]): Promise<DeployAnswer> {
+  async failOver(ref: ServiceRef, hosts: readonly string[]): Promise<DeployAnswer> {
     const { host: self, membership } = this.#context;
     const { asked } = await this.#newest(ref);
     if (asked?.spec.deleting) return await this.delete(ref, {});
@@ -176,10 +176,10 @@ export class Deployer {
   }
 
   /** Returns the reasons why instances cannot be placed on other hosts. Changes nothing. */
-  async refusals(ref: ServiceRef): Promise<readonly Problem[]> {
+  async placementFailures(ref: ServiceRef): Promise<readonly Problem[]> {
     const state = await readServiceState(this.#context.store, ref, this.#context.membership);
     if (!state.graph || !state.asked || state.asked.spec.deleting) return [];
-    const { graph } = await this.#drafter.prepareAgain(state);
+    const { graph } = await this.#drafter.prepareChange(state);
     return graph ? (await this.#drafter.place(graph)).problems.filter(isPlacementFailure) : [];
   }
 
@@ -239,7 +239,7 @@ export class Deployer {
     const generation = draft.state.graph?.generation ?? 0;
     const problems = unlessConfirmed(plan.problems, confirm || dryRun);
     if (hasErrors(problems)) return { generation, changed: false, plan, problems };
-    if (saved) refuseStale(saved, plan);
+    if (saved) checkSavedPlan(saved, plan);
     if (isUpToDate(draft) || dryRun) return { generation, changed: false, plan, problems };
     // A deploy during a deletion creates a new service, so the old service's children must still be deleted.
     if (await isBeingDeleted(this.#context.store, draft.state)) {
@@ -292,7 +292,7 @@ export class Deployer {
       const isConfirmed = confirm || dryRun || wanted.spec === undefined;
       const problems = unlessConfirmed(plan.problems, isConfirmed);
       if (hasErrors(problems)) return { generation, changed: false, plan, problems };
-      if (saved) refuseStale(saved, plan);
+      if (saved) checkSavedPlan(saved, plan);
       const isSame = isNothing
         ? isNothing(state.graph.spec.clout, draft.clout!)
         : isSamePlacement(draft.service.instances, state.instances) &&

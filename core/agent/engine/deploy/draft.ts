@@ -20,9 +20,9 @@ import {
 import { packageDigest, type PackageRef, type ServiceSpec } from "../../../store/mod.ts";
 import { askPeer } from "../../runtime/members/ask_peer.ts";
 import type { HostPlanRequest } from "../../runtime/members/peers.ts";
-import { earlierData } from "../../services/data/earlier_data.ts";
+import { earlierDataWarnings } from "../../services/data/earlier_data.ts";
 import type { ArtifactIndex } from "../../services/items/snapshots.ts";
-import type { Realisers } from "../../services/packages/realisers.ts";
+import type { PluginResolver } from "../../services/packages/realisers.ts";
 import { entryOf, type PackageFiles, readUpload } from "../../services/packages/upload.ts";
 import { missingSecrets } from "../../services/state/secrets_read.ts";
 import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
@@ -39,8 +39,8 @@ import {
 } from "./find_template.ts";
 import { takeInventory } from "./inventory.ts";
 import { compileWithProposedInputs } from "./proposed_inputs.ts";
-import { askPlacing, type PlacementChange, type PlacementRequest } from "./placing.ts";
-import { planHere } from "./plan_here.ts";
+import { type PlacementChange, type PlacementRequest, preparePlacement } from "./placing.ts";
+import { planLocalHost } from "./plan_here.ts";
 import type { DeployRequest } from "./requests.ts";
 
 /** A planned deploy that has not been written yet. */
@@ -52,7 +52,7 @@ export interface Draft extends Compiled {
   readonly inputs: JsonObject;
   /** The rest of the request, other than the template and inputs. */
   readonly settings: RequestSettings;
-  readonly realisers: Realisers;
+  readonly realisers: PluginResolver;
   readonly service: ServicePlan;
   readonly hosts: readonly HostPlan[];
 }
@@ -60,7 +60,7 @@ export interface Draft extends Compiled {
 type DraftParts = Omit<Draft, "clout" | "service" | "hosts" | "problems">;
 
 /** A draft before placement. `graph` is absent if the template has errors. */
-export interface Prepared {
+export interface PreparedDraft {
   readonly parts: DraftParts;
   readonly graph?: PlacementRequest;
   readonly problems: readonly Problem[];
@@ -69,7 +69,7 @@ export interface Prepared {
 export type RequestSettings = Pick<ServiceSpec, "scale" | "update" | "rolledBack">;
 
 /** A change to a deployed service. `spec` replaces the service's request. */
-export interface Redraft extends Omit<PlacementChange, "scale" | "isAsBefore"> {
+export interface ServiceChange extends Omit<PlacementChange, "scale" | "isAsBefore"> {
   readonly spec?: ServiceSpec;
   /** Inputs that instances have set keep their values, even if `spec` has other values. */
   readonly keepsSet?: boolean;
@@ -102,7 +102,7 @@ export class Drafter {
   }
 
   /** Resolves and compiles the requested template. Does not place instances. */
-  async prepare(request: DeployRequest, known: DraftBasis = {}): Promise<Prepared> {
+  async prepare(request: DeployRequest, known: DraftBasis = {}): Promise<PreparedDraft> {
     const { catalog, membership, snapshots, store } = this.#context;
     checkRef(request.ref);
     const state = known.state ??
@@ -144,11 +144,11 @@ export class Drafter {
   }
 
   /** Plans a change to a deployed service. Compiles only if the change has a different template, inputs or plugins. */
-  async draftChange(state: ServiceState, change: Redraft = {}): Promise<Draft> {
-    return await this.#finish(await this.prepareAgain(state, change));
+  async draftChange(state: ServiceState, change: ServiceChange = {}): Promise<Draft> {
+    return await this.#finish(await this.prepareChange(state, change));
   }
 
-  async prepareAgain(state: ServiceState, redraft: Redraft = {}): Promise<Prepared> {
+  async prepareChange(state: ServiceState, redraft: ServiceChange = {}): Promise<PreparedDraft> {
     const { catalog, snapshots } = this.#context;
     const { spec = state.asked!.spec, keepsSet, suppose, ...change } = redraft;
     const { template, plugins } = spec;
@@ -183,7 +183,7 @@ export class Drafter {
   }
 
   /** Places the graph, and asks the hosts for their steps. */
-  async #finish({ parts, problems: before, graph }: Prepared): Promise<Draft> {
+  async #finish({ parts, problems: before, graph }: PreparedDraft): Promise<Draft> {
     const { clock, snapshots, store } = this.#context;
     const { state } = parts;
     if (graph === undefined) {
@@ -192,7 +192,7 @@ export class Drafter {
     const { clout } = graph;
     const service = await this.place(graph);
     const missing = await missingSecrets(state.ref, clout, store);
-    const earlier = state.graph === undefined ? await earlierData(state.ref, store) : [];
+    const earlier = state.graph === undefined ? await earlierDataWarnings(state.ref, store) : [];
     const elsewhere = await snapshots.elsewhere({ ref: state.ref, clout });
     const sources = changedSources(state, clout, service.instances);
     const problems = [
@@ -253,7 +253,7 @@ export class Drafter {
 
   /** Assigns instances to hosts, without contacting other hosts. */
   async place(graph: PlacementRequest): Promise<ServicePlan> {
-    const { placing, inventory, problems } = await askPlacing(this.#context, graph);
+    const { placing, inventory, problems } = await preparePlacement(this.#context, graph);
     const known = await takeInventory(this.#context, inventory);
     const hosts = graph.suppose?.(known, inventory.requests !== undefined) ?? known;
     const plan = planService({ ...placing, hosts });
@@ -277,7 +277,7 @@ export class Drafter {
     // `stopped` affects no step, and older agents reject unknown fields.
     const instances = request.instances.map(({ stopped: _, ...each }) => each);
     return await Promise.all(hosts.map((host) => {
-      if (host === this.#context.host) return planHere(this.#context, request, clout);
+      if (host === this.#context.host) return planLocalHost(this.#context, request, clout);
       json ??= cloutToJson(clout);
       return askPeer(this.#context, host, { ...request, instances, clout: json });
     }));

@@ -7,7 +7,7 @@ import {
   sumUsage,
 } from "../../../plan/mod.ts";
 import type { HostSpec } from "../../../store/mod.ts";
-import { knowsContract } from "../../services/packages/built_in.ts";
+import { supportsContract } from "../../services/packages/built_in.ts";
 import type { PinnedPlugin } from "../../services/packages/realisers.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { findMissing } from "./missing_commands.ts";
@@ -77,7 +77,7 @@ async function readHost(
   const listeners = isHere && hasListeners
     ? await context.listeners.find(claimed)
     : (written?.listeners ?? []).filter(({ key }) => !claimed.has(key));
-  const unknown = plugins.find(({ manifest }) => !knowsContract(spec, manifest.contract));
+  const unknown = plugins.find(({ manifest }) => !supportsContract(spec, manifest.contract));
   const isLost = wanted?.spec.lost === true && !isHere;
   return {
     id,

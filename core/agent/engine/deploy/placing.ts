@@ -11,7 +11,7 @@ import {
 import { heldData } from "../../services/data/held_data.ts";
 import { buildItems } from "../../services/items/items.ts";
 import type { ArtifactIndex } from "../../services/items/snapshots.ts";
-import type { Realisers } from "../../services/packages/realisers.ts";
+import type { PluginResolver } from "../../services/packages/realisers.ts";
 import { isRemoved, type ServiceState } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
 
@@ -37,7 +37,7 @@ export type PlacementChange = Pick<
 
 export interface PlacementRequest {
   readonly state: ServiceState;
-  readonly realisers: Realisers;
+  readonly realisers: PluginResolver;
   readonly comparable: Clout | undefined;
   readonly clout: Clout;
   readonly artifacts: ArtifactIndex;
@@ -50,7 +50,7 @@ export interface PlacementRequest {
 }
 
 /** Asks plugins for each node's claims. Returns the placement input, and the options for taking the host inventory. */
-export async function askPlacing(
+export async function preparePlacement(
   context: EngineContext,
   request: PlacementRequest,
 ): Promise<{ placing: PlacementInput; inventory: InventoryOptions; problems: readonly Problem[] }> {
@@ -133,7 +133,7 @@ async function collectPlacementNeeds(
   return { needs, unitCommands, problems: [...new Set(found)] };
 }
 
-function placeholderInstances(clout: Clout, realisers: Realisers, host: string): Instance[] {
+function placeholderInstances(clout: Clout, realisers: PluginResolver, host: string): Instance[] {
   return [...clout.vertexes.values()].flatMap((vertex) => {
     const plugin = realisers.forNode(vertex.types);
     if (plugin === undefined || vertex.substitution) return [];

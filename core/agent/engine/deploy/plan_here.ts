@@ -8,7 +8,7 @@ import { profileFile } from "../../services/packages/profile_files.ts";
 import { substituteFile } from "../../services/packages/substitutes.ts";
 import { noticeWarnings } from "../../services/state/notices.ts";
 import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
-import { unkeptVolumes } from "../../services/state/unkept_volumes.ts";
+import { ephemeralVolumeWarnings } from "../../services/state/unkept_volumes.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { planRemoval, replacedItems } from "../host_plan/former_items.ts";
 import { replacingSteps } from "../host_plan/replacing_steps.ts";
@@ -16,18 +16,21 @@ import { currentFiles } from "./current_files.ts";
 import { unmetStartNeeds } from "./start_needs.ts";
 
 /** Returns the steps that the request would run on the local host. */
-export async function planHere(
+export async function planLocalHost(
   context: EngineContext,
   request: Omit<HostPlanRequest, "clout">,
   clout: Clout,
 ): Promise<HostPlan> {
   const planner = request.isFresh ? context.freshPlanner : context.planner;
   const snapshot = await snapshotOf(context, request, clout);
-  const { snapshot: foreseen } = await planner.foresee(snapshot);
+  const { snapshot: foreseen } = await planner.predictAttributes(snapshot);
   const { plan: made, items, answers } = await planner.plan(foreseen, undefined, { keeps: true });
   const told = [...answers.responses].map(([id, each]) => [id, each.attributes] as const);
   const notices = request.isFresh ? [] : noticeWarnings(told, context.options.hostName);
-  const plan = { ...made, problems: [...made.problems, ...unkeptVolumes(told), ...notices] };
+  const plan = {
+    ...made,
+    problems: [...made.problems, ...ephemeralVolumeWarnings(told), ...notices],
+  };
   if (request.isFresh) return plan;
   const unmet = await unmetStartNeeds(context, items.map(({ item }) => item), made.steps);
   const previewed = (await context.hooks.run("previewSteps", foreseen)).flat();

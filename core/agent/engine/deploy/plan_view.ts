@@ -63,7 +63,7 @@ function changesOf(
 export function unchangedAnswer(state: ServiceState, request: PlannedChange): DeployAnswer {
   const draft = { service: emptyPlan(state), hosts: [], problems: [], clout: undefined };
   const plan = toPlanView({ ref: state.ref }, draft);
-  if (request.plan) refuseStale(request.plan, plan);
+  if (request.plan) checkSavedPlan(request.plan, plan);
   const generation = state.graph?.generation ?? 0;
   return { generation, changed: false, ...(request.dryRun && { plan }), problems: [] };
 }
@@ -84,7 +84,7 @@ export function withProblems(
 }
 
 /** Throws if the same request now produces a plan that differs from the saved plan. */
-export function refuseStale(saved: SavedPlan, now: PlanView): void {
+export function checkSavedPlan(saved: SavedPlan, now: PlanView): void {
   if (saved.digest !== now.saved.digest) failStale(saved, now.saved.baseGeneration);
 }
 

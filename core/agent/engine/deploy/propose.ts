@@ -7,7 +7,7 @@ import { valueToJson } from "../../services/state/values.ts";
 import type { EngineContext } from "../engine_context.ts";
 import type { ChangeAges } from "./change_ages.ts";
 import type { Deployer } from "./deployer.ts";
-import type { Redraft } from "./draft.ts";
+import type { ServiceChange } from "./draft.ts";
 import { inputChangesOf } from "./proposed_inputs.ts";
 import { ProposalRefused, templateOfProposer } from "./proposal_refused.ts";
 
@@ -27,7 +27,7 @@ export async function propose(
   const by = `${formatServiceRef(ref)}/${instance}`;
   const why = visibleLine(proposal.why);
   const names = Object.keys(proposal.inputs);
-  const change = async (state: ServiceState): Promise<Redraft | undefined> => {
+  const change = async (state: ServiceState): Promise<ServiceChange | undefined> => {
     const { generation, spec: { clout } } = state.graph!;
     const proposer = { by, template: templateOfProposer(state, instance, host) };
     const changes = await inputChangesOf(store, state);

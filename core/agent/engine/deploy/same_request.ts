@@ -2,7 +2,7 @@ import { type JsonObject, sameJson } from "../../../base/mod.ts";
 import { type Clout, cloutToJson } from "../../../clout/mod.ts";
 import type { Instance } from "../../../plan/mod.ts";
 import type { ServiceSpec } from "../../../store/mod.ts";
-import { type ServiceState, settlementOf } from "../../services/state/service_state.ts";
+import { serviceProgress, type ServiceState } from "../../services/state/service_state.ts";
 import type { Draft } from "./draft.ts";
 
 /** Whether two requests are equal, ignoring author and time. */
@@ -31,7 +31,7 @@ export function isUpToDate({ state, service, comparable, ...draft }: Draft): boo
     plugins: draft.realisers.pins,
     ...draft.settings,
     // Update settings are irrelevant once the service is ready.
-    ...(settlementOf(state).phase === "ready" && { update: asked.spec.update }),
+    ...(serviceProgress(state).phase === "ready" && { update: asked.spec.update }),
     asked: asked.spec.asked,
   };
   return isSameRequest(asked.spec, spec) &&

@@ -15,7 +15,7 @@ import { takeClaims } from "../../services/claims/take_claims.ts";
 import { heldData } from "../../services/data/held_data.ts";
 import { recordRelocation } from "../../services/data/relocation_guard.ts";
 import { isBeingDeleted } from "../../services/state/being_deleted.ts";
-import { previousOf } from "../../services/state/rolled_back.ts";
+import { rollbackTargetOf } from "../../services/state/rolled_back.ts";
 import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { mayHaveChildren } from "./child_services.ts";
@@ -61,7 +61,7 @@ export async function writeDraft(
         instances: instances as unknown as JsonObject[],
         ...(draft.profiles && { profiles: draft.profiles }),
         ...(!draft.settings.rolledBack &&
-          previousOf(state, asked.generation, { changes, isProposed: asking.isProposed })),
+          rollbackTargetOf(state, asked.generation, { changes, isProposed: asking.isProposed })),
       },
       service.baseGeneration,
       { isPart: true, read: state.graph },

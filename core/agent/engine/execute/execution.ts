@@ -123,7 +123,7 @@ export class Execution {
       await this.#executor.run(step, this.#signal);
       this.#end(tracked, { kind: "done" });
     } catch (error) {
-      if (isUnderWay(error)) this.#end(tracked, { kind: "skipped", problem: error.problem });
+      if (isStillRunning(error)) this.#end(tracked, { kind: "skipped", problem: error.problem });
       else this.#end(tracked, failed(step, error));
     }
   }
@@ -174,7 +174,7 @@ export class Execution {
 }
 
 /** Whether the error means that the step's command is still running in the background. */
-export function isUnderWay(error: unknown): error is ProblemError {
+export function isStillRunning(error: unknown): error is ProblemError {
   return error instanceof ProblemError && error.problem.code === "AGENT_STEP_LASTS";
 }
 

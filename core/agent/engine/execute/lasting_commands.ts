@@ -19,7 +19,7 @@ import type {
 import { timeText } from "../../runtime/context/agent_context.ts";
 import type { Bus } from "../../runtime/context/bus.ts";
 import type { Recorder } from "../../runtime/context/recorder.ts";
-import type { RecentAnswers } from "../host_plan/recent_answers.ts";
+import type { PluginResponseCache } from "../host_plan/recent_answers.ts";
 
 /** How long after a command's start a reconcile pass waits for it, before the pass continues without the result. */
 const foregroundWaitMs = 3_000;
@@ -56,7 +56,7 @@ interface Services {
   readonly background: BackgroundCommands;
   readonly bus: Bus;
   readonly recorder: Pick<Recorder, "record">;
-  readonly recent: Pick<RecentAnswers, "forget">;
+  readonly recent: Pick<PluginResponseCache, "forget">;
 }
 
 interface Run {
@@ -91,7 +91,7 @@ interface Requester extends CommandRequester {
  *
  * The commands outlive the agent. A restarted agent reattaches to them before it starts or stops any command.
  */
-export class LastingCommands {
+export class BackgroundCommandTracker {
   readonly #clock: Clock;
   readonly #services: Services;
   readonly #runs = new Set<Run>();

@@ -4,7 +4,7 @@ import type { Step } from "../../../plan/mod.ts";
 import type { CommandResult } from "../../../ports/mod.ts";
 import { VirtualClock } from "../../../sim/mod.ts";
 import { Bus } from "../../runtime/context/bus.ts";
-import { LastingCommands } from "./lasting_commands.ts";
+import { BackgroundCommandTracker } from "./lasting_commands.ts";
 
 const done: CommandResult = { exit: 0, stdout: "", stderr: "", truncated: false };
 const argv = ["pull", "web"];
@@ -22,7 +22,7 @@ Deno.test("run() restarts a background command that was being cancelled for anot
   const clock = new VirtualClock();
   const bus = new Bus();
   let begun = 0;
-  const commands = new LastingCommands({
+  const commands = new BackgroundCommandTracker({
     clock,
     bus,
     background: {

@@ -3,11 +3,11 @@ import type { Step } from "../../../plan/mod.ts";
 import type { HostFacts } from "../../../plugin/mod.ts";
 import type { ServiceSnapshot } from "../../services/items/built_item.ts";
 import {
-  endsProgram,
-  hasCopyUsers,
-  placedCopiesOf,
+  clientsOfReplica,
+  hasReplicaClients,
+  placedServiceOf,
   qualifiedName,
-  usersOfCopy,
+  stopsProgram,
 } from "../../services/items/copy_users.ts";
 
 /** Extends the description of each step that stops or restarts a replica with the clients that the step waits for. */
@@ -16,18 +16,18 @@ export async function describeDrainWaits(
   snapshot: Pick<ServiceSnapshot, "ref" | "clout" | "instances" | "consumers">,
   host: HostFacts,
 ): Promise<readonly Step[]> {
-  if (!steps.some(endsProgram)) return steps;
+  if (!steps.some(stopsProgram)) return steps;
   const consumers = [
-    ...hasCopyUsers(snapshot.clout) ? [snapshot] : [],
-    ...(await snapshot.consumers?.() ?? []).map(placedCopiesOf),
+    ...hasReplicaClients(snapshot.clout) ? [snapshot] : [],
+    ...(await snapshot.consumers?.() ?? []).map(placedServiceOf),
   ];
   if (consumers.length === 0) return steps;
   return steps.map((step) => {
-    if (!endsProgram(step)) return step;
+    if (!stopsProgram(step)) return step;
     const copy = snapshot.instances.find((each) => each.id === step.item && each.host === host.id);
     if (copy === undefined) return step;
     const users = consumers.flatMap((consumer) =>
-      usersOfCopy(copy, snapshot, consumer, host)
+      clientsOfReplica(copy, snapshot, consumer, host)
         .map(({ id }) => qualifiedName(id, consumer.ref, snapshot.ref))
     );
     if (users.length === 0) return step;

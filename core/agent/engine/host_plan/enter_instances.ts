@@ -2,16 +2,16 @@ import { type JsonObject, ProblemError } from "../../../base/mod.ts";
 import type { Verb } from "../../../plugin/mod.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
 import type { CheckPorts } from "../../services/items/health.ts";
-import type { Realisers } from "../../services/packages/realisers.ts";
-import type { Answers } from "./recent_answers.ts";
+import type { PluginResolver } from "../../services/packages/realisers.ts";
+import type { PluginResponses } from "./recent_answers.ts";
 
 interface Planner {
   ask(
     verb: Verb,
-    realisers: Pick<Realisers, "pins">,
+    realisers: Pick<PluginResolver, "pins">,
     items: readonly BuiltItem[],
     options?: JsonObject,
-  ): Promise<Answers>;
+  ): Promise<PluginResponses>;
 }
 
 /**
@@ -21,7 +21,7 @@ interface Planner {
  */
 export function enterInstances(
   planner: Planner,
-  realisers: Pick<Realisers, "pins">,
+  realisers: Pick<PluginResolver, "pins">,
 ): CheckPorts["enter"] {
   const enter: CheckPorts["enter"] = async (built, argv) => {
     const options = { argv: [...argv], check: true };

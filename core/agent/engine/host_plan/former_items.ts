@@ -5,10 +5,10 @@ import type { PlacementsSpec } from "../../../store/mod.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { movedAway, waitsOf } from "./host_planner.ts";
-import type { Answers } from "./recent_answers.ts";
+import type { PluginResponses } from "./recent_answers.ts";
 
 /** An item in the last-applied record on the host's local disk. */
-export interface Made {
+export interface AppliedItem {
   readonly item: Item;
   readonly plugin: { readonly name: string; readonly digest: string };
   readonly needs: readonly string[];
@@ -16,8 +16,10 @@ export interface Made {
   readonly leaves?: true;
 }
 
-export function madeIn(written: Pick<PlacementsSpec, "items"> | undefined): readonly Made[] {
-  return (written?.items ?? []) as unknown as readonly Made[];
+export function appliedItems(
+  written: Pick<PlacementsSpec, "items"> | undefined,
+): readonly AppliedItem[] {
+  return (written?.items ?? []) as unknown as readonly AppliedItem[];
 }
 
 /** The resources that each item of a service owns on this host. */
@@ -32,7 +34,7 @@ export function replacedItems(
   built: readonly BuiltItem[],
   ledger: Ledger,
 ): string[] {
-  const former = new Map(madeIn(made).map((each) => [each.item.id, each]));
+  const former = new Map(appliedItems(made).map((each) => [each.item.id, each]));
   return built.filter((each) =>
     isReplaced(former.get(each.item.id), each) &&
     ledger.get(each.item.id)?.some((owned) => /^(unit|process|pod|network):/.test(owned))
@@ -40,7 +42,10 @@ export function replacedItems(
 }
 
 /** Whether the instance was created by a different plugin, or by the same plugin as a different type. */
-function isReplaced(former: Made | undefined, { item, plugin: { manifest } }: BuiltItem): boolean {
+function isReplaced(
+  former: AppliedItem | undefined,
+  { item, plugin: { manifest } }: BuiltItem,
+): boolean {
   if (former === undefined) return false;
   if (former.plugin.name !== manifest.name) return true;
   const kindOf = ({ types }: Item) => types.find((type) => manifest.realises.nodes.includes(type));
@@ -61,11 +66,11 @@ export async function planRemoval(
     /** The items that stay on this host. */
     readonly staying: readonly Item[];
   },
-): Promise<{ readonly going: readonly BuiltItem[]; answers: Answers; plan: HostPlan }> {
+): Promise<{ readonly going: readonly BuiltItem[]; answers: PluginResponses; plan: HostPlan }> {
   const ledger = await own.ledger.of(ref);
   const moved = movedAway(ids, instances);
   const going: BuiltItem[] = [];
-  for (const { item, plugin, needs } of madeIn({ items })) {
+  for (const { item, plugin, needs } of appliedItems({ items })) {
     const owned = ledger.get(item.id) ?? [];
     if (!ids.includes(item.id) || owned.length === 0) continue;
     const isMoved = moved.has(item.id) && { isMoved: true as const };

@@ -1,15 +1,15 @@
 import { deepEqual } from "node:assert/strict";
 import type { Item } from "../../../plugin/mod.ts";
 import type { EngineContext } from "../engine_context.ts";
-import { type Made, planRemoval } from "./former_items.ts";
+import { type AppliedItem, planRemoval } from "./former_items.ts";
 
-function made(id: string, needs: readonly string[] = []): Made {
+function made(id: string, needs: readonly string[] = []): AppliedItem {
   const item = { id, kind: "instance", types: ["some"], want: "running" } as unknown as Item;
   return { item, needs, plugin: { name: "any", digest: "" } };
 }
 
 /** Returns the order in which items with the given resources are removed. */
-async function removalOf(owned: Record<string, string>, items: readonly Made[]) {
+async function removalOf(owned: Record<string, string>, items: readonly AppliedItem[]) {
   const step = ({ id }: Item) => ({
     key: id,
     item: id,

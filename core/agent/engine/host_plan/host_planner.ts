@@ -22,14 +22,14 @@ import {
 } from "../../../plan/mod.ts";
 import type { HostFacts, Item, ItemResponse, Verb } from "../../../plugin/mod.ts";
 import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
-import { farEnds } from "../../services/items/far_ends.ts";
+import { remoteDependencies } from "../../services/items/far_ends.ts";
 import { buildItems } from "../../services/items/items.ts";
 import type { Invoker } from "../../services/packages/invoker.ts";
-import type { PinnedPlugin, Realisers } from "../../services/packages/realisers.ts";
+import type { PinnedPlugin, PluginResolver } from "../../services/packages/realisers.ts";
 import { HookChain } from "../hook_chain.ts";
 import type { PlanHooks, PlannedRemovals } from "../hooks.ts";
 import { enterInstances } from "./enter_instances.ts";
-import type { Answers, RecentAnswers } from "./recent_answers.ts";
+import type { PluginResponseCache, PluginResponses } from "./recent_answers.ts";
 import {
   inUse,
   notReplaceable,
@@ -57,7 +57,7 @@ const cached = { keeps: true, takes: true };
  */
 export class HostPlanner {
   readonly #invoker: Invoker;
-  readonly #recent: RecentAnswers | undefined;
+  readonly #recent: PluginResponseCache | undefined;
   readonly hooks: HookChain<PlanHooks>;
   readonly #renderedFiles: RenderedFiles | undefined;
   /** Caches the items of each snapshot, because a reconcile pass requests them repeatedly. */
@@ -67,7 +67,7 @@ export class HostPlanner {
     invoker: Invoker,
     readonly host: HostFacts,
     { recent, renderedFiles, hooks = new HookChain() }: {
-      readonly recent?: RecentAnswers;
+      readonly recent?: PluginResponseCache;
       readonly renderedFiles?: RenderedFiles;
       readonly hooks?: HookChain<PlanHooks>;
     } = {},
@@ -91,7 +91,9 @@ export class HostPlanner {
    * Predicts the attributes that follow from placement and claims (verb `place`), and propagates them between items
    * until they are stable.
    */
-  async foresee(before: ServiceSnapshot): Promise<{ snapshot: ServiceSnapshot; answers: Answers }> {
+  async predictAttributes(
+    before: ServiceSnapshot,
+  ): Promise<{ snapshot: ServiceSnapshot; answers: PluginResponses }> {
     let snapshot = await this.#predictRemoteAttributes(before);
     const asked = new Map<string, Item>();
     const responses = new Map<string, ItemResponse>();
@@ -117,7 +119,7 @@ export class HostPlanner {
   /** Adds the predicted attributes of the remote instances that local items are related to. */
   async #predictRemoteAttributes(snapshot: ServiceSnapshot): Promise<ServiceSnapshot> {
     const attributes = new Map(snapshot.attributes);
-    for (const { host, items } of farEnds(snapshot, this.host)) {
+    for (const { host, items } of remoteDependencies(snapshot, this.host)) {
       const answers = await this.#askCached("place", snapshot, items, { ...cached, host });
       for (const [id, response] of answers.responses) attributes.set(id, response.attributes ?? {});
     }
@@ -139,7 +141,7 @@ export class HostPlanner {
       /** Whether an item is known to have never started. */
       readonly isUnstarted?: (item: string) => boolean;
     } = {},
-  ): Promise<{ plan: HostPlan; items: readonly BuiltItem[]; answers: Answers }> {
+  ): Promise<{ plan: HostPlan; items: readonly BuiltItem[]; answers: PluginResponses }> {
     const built = this.items(snapshot);
     const { items: rendered, texts } = await this.#renderedFiles?.render(built, snapshot) ??
       { items: built, texts: new Map() };
@@ -236,7 +238,7 @@ export class HostPlanner {
     { ref, realisers: { pins } }: Pick<ServiceSnapshot, "ref" | "realisers">,
     items: readonly BuiltItem[],
     { keeps, takes, host = this.host }: { keeps?: boolean; takes?: boolean; host?: HostFacts },
-  ): Promise<Answers> {
+  ): Promise<PluginResponses> {
     const recent = this.#recent;
     const ask = () => this.#askAll({ verb, pins, host }, items);
     if (recent === undefined || items.length === 0) return await ask();
@@ -253,14 +255,14 @@ export class HostPlanner {
   /** Calls each plugin once with all of its items, in order. */
   ask(
     verb: Verb,
-    { pins }: Pick<Realisers, "pins">,
+    { pins }: Pick<PluginResolver, "pins">,
     items: readonly BuiltItem[],
     options?: JsonObject,
-  ): Promise<Answers> {
+  ): Promise<PluginResponses> {
     return this.#askAll({ verb, pins, options, host: this.host }, items);
   }
 
-  async #askAll(question: PluginQuery, items: readonly BuiltItem[]): Promise<Answers> {
+  async #askAll(question: PluginQuery, items: readonly BuiltItem[]): Promise<PluginResponses> {
     if (items.length > 0) await this.hooks.run("beforePluginCall");
     const groups = Map.groupBy(items, ({ plugin }) => plugin);
     const seen = items[0]?.seen;
@@ -272,7 +274,11 @@ export class HostPlanner {
     return mergeResponses(...all);
   }
 
-  async #askOne(plugin: PinnedPlugin, question: PluginQuery, items: Item[]): Promise<Answers> {
+  async #askOne(
+    plugin: PinnedPlugin,
+    question: PluginQuery,
+    items: Item[],
+  ): Promise<PluginResponses> {
     const { verb, pins, options, seen, host } = question;
     try {
       const { response, steps } = await this.#invoker.call(
@@ -293,7 +299,7 @@ export class HostPlanner {
         return { responses, steps: [], problems: new Map() };
       }
       if (items.length > 1 && items.length <= singlesMax) {
-        const all: Answers[] = [];
+        const all: PluginResponses[] = [];
         for (const item of items) all.push(await this.#askOne(plugin, question, [item]));
         return mergeResponses(...all);
       }
@@ -308,7 +314,7 @@ export class HostPlanner {
 /** Merges the responses' attributes into the known attributes. Returns `undefined` if nothing changes. */
 function mergeAttributes(
   known: ServiceSnapshot["attributes"],
-  responses: Answers["responses"],
+  responses: PluginResponses["responses"],
 ): ServiceSnapshot["attributes"] | undefined {
   const news = [...responses].flatMap(([id, response]) => {
     const before = known.get(id);
@@ -391,9 +397,9 @@ function obstacleProblem(built: BuiltItem, host: string): Problem[] {
 
 /** Reports resting items as absent, regardless of their plugin's response, because their resources stay in place. */
 function asGone(
-  responses: Answers["responses"],
+  responses: PluginResponses["responses"],
   resting: ReadonlySet<string>,
-): Answers["responses"] {
+): PluginResponses["responses"] {
   if (resting.size === 0) return responses;
   return new Map([...responses].map(([id, response]) => [
     id,
@@ -401,7 +407,10 @@ function asGone(
   ]));
 }
 
-function withoutItems(answers: Answers, items: ReadonlyMap<string, unknown>): Answers {
+function withoutItems(
+  answers: PluginResponses,
+  items: ReadonlyMap<string, unknown>,
+): PluginResponses {
   return {
     ...answers,
     responses: new Map([...answers.responses].filter(([id]) => !items.has(id))),
@@ -409,7 +418,7 @@ function withoutItems(answers: Answers, items: ReadonlyMap<string, unknown>): An
   };
 }
 
-function mergeResponses(...all: readonly Answers[]): Answers {
+function mergeResponses(...all: readonly PluginResponses[]): PluginResponses {
   return {
     responses: new Map(all.flatMap((each) => [...each.responses])),
     steps: all.flatMap((each) => [...each.steps]),

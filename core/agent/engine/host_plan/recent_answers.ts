@@ -10,7 +10,7 @@ const servicesMax = 16;
 
 interface CacheEntry {
   readonly question: unknown;
-  readonly answers: Answers;
+  readonly answers: PluginResponses;
   readonly isOnce: boolean;
   readonly atMs: number;
 }
@@ -21,7 +21,7 @@ interface CacheEntry {
  * Entries are invalidated when a step runs for the service or the host changes. The pass's next round calls the plugins
  * again, which corrects any stale response.
  */
-export class RecentAnswers {
+export class PluginResponseCache {
   readonly #clock: Pick<Clock, "monotonicMs">;
   readonly #services = new Map<string, readonly CacheEntry[]>();
 
@@ -38,7 +38,7 @@ export class RecentAnswers {
   keep(
     ref: ServiceRef,
     question: unknown,
-    answers: Answers,
+    answers: PluginResponses,
     { isOnce }: { readonly isOnce: boolean },
   ): void {
     const key = formatServiceRef(ref);
@@ -50,7 +50,7 @@ export class RecentAnswers {
     if (this.#services.size > servicesMax) this.#services.delete(oldest);
   }
 
-  find(ref: ServiceRef, question: unknown): Answers | undefined {
+  find(ref: ServiceRef, question: unknown): PluginResponses | undefined {
     const key = formatServiceRef(ref);
     const kept = this.#fresh(key);
     const found = kept.find((each) => sameJson(each.question, question));
@@ -71,7 +71,7 @@ export class RecentAnswers {
 }
 
 /** The plugin responses for a set of items. */
-export interface Answers {
+export interface PluginResponses {
   readonly responses: ReadonlyMap<string, ItemResponse>;
   readonly steps: readonly Step[];
   /** The errors of failed plugin calls, by item. */

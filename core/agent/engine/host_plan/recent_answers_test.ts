@@ -3,14 +3,14 @@ import { models } from "../../../../tests/support/plugins/model_plugins.ts";
 import { SimulatedHost } from "../../../../tests/support/simulation/simulated_host.ts";
 import { deployHello } from "../../../../tests/support/simulation/simulated_service.ts";
 import { VirtualClock } from "../../../sim/mod.ts";
-import { type Answers, RecentAnswers } from "./recent_answers.ts";
+import { PluginResponseCache, type PluginResponses } from "./recent_answers.ts";
 
 const shop = { namespace: "default", service: "shop" };
 const cafe = { namespace: "default", service: "cafe" };
-const answers: Answers = { responses: new Map(), steps: [], problems: new Map() };
+const answers: PluginResponses = { responses: new Map(), steps: [], problems: new Map() };
 
 Deno.test("find() returns cached responses only for the same question and service", () => {
-  const recent = new RecentAnswers(new VirtualClock());
+  const recent = new PluginResponseCache(new VirtualClock());
   recent.keep(shop, ["place", { a: 1, b: 2 }], answers, { isOnce: false });
   assert.equal(recent.find(shop, ["place", { b: 2, a: 1 }]), answers);
   assert.equal(recent.find(shop, ["place", { b: 2, a: 1 }]), answers);
@@ -19,7 +19,7 @@ Deno.test("find() returns cached responses only for the same question and servic
 });
 
 Deno.test("find() returns a single-use entry only once", () => {
-  const recent = new RecentAnswers(new VirtualClock());
+  const recent = new PluginResponseCache(new VirtualClock());
   recent.keep(shop, "reconcile", answers, { isOnce: true });
   assert.equal(recent.find(shop, "reconcile"), answers);
   assert.equal(recent.find(shop, "reconcile"), undefined);
@@ -27,7 +27,7 @@ Deno.test("find() returns a single-use entry only once", () => {
 
 Deno.test("find() ignores expired and invalidated entries", async () => {
   const clock = new VirtualClock();
-  const recent = new RecentAnswers(clock);
+  const recent = new PluginResponseCache(clock);
   recent.keep(shop, "place", answers, { isOnce: false });
   await clock.advance(2_001);
   assert.equal(recent.find(shop, "place"), undefined);
@@ -41,7 +41,7 @@ Deno.test("find() ignores expired and invalidated entries", async () => {
 });
 
 Deno.test("keep() evicts the oldest service if the cache is full", () => {
-  const recent = new RecentAnswers(new VirtualClock());
+  const recent = new PluginResponseCache(new VirtualClock());
   const of = (index: number) => ({ namespace: "default", service: `s${index}` });
   for (let index = 0; index < 20; index++) {
     recent.keep(of(index), "place", answers, { isOnce: false });
@@ -68,7 +68,7 @@ Deno.test("the reconcile pass after a deploy reuses the draft's plugin responses
 
 Deno.test("keep() drops expired entries that were never looked up", async () => {
   const clock = new VirtualClock();
-  const recent = new RecentAnswers(clock);
+  const recent = new PluginResponseCache(clock);
   for (let minute = 0; minute < 100; minute++) {
     recent.keep(shop, ["place", { uptime: minute }], answers, { isOnce: false });
     await clock.advance(60_000);

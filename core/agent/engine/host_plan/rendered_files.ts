@@ -13,7 +13,7 @@ import type { Files, Renderer } from "../../../ports/mod.ts";
 import { sha256 } from "../../../store/mod.ts";
 import { isRendered } from "../../services/items/artifact_names.ts";
 import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
-import { hasFilesRead } from "../../services/items/copy_users.ts";
+import { rereadsFiles } from "../../services/items/copy_users.ts";
 import { knownService } from "../../services/items/known_service.ts";
 import type { ShownPaths } from "../../services/state/trusted_ends.ts";
 
@@ -211,7 +211,7 @@ export function itemsChanged(
   items: readonly BuiltItem[],
 ): ReadonlySet<string> {
   const others = steps.filter((step) =>
-    !(step.gate === undefined && hasFilesRead(step)) && !writesRendered(step, items)
+    !(step.gate === undefined && rereadsFiles(step)) && !writesRendered(step, items)
   );
   return new Set(others.map(({ item }) => item));
 }

@@ -4,7 +4,7 @@ import { isLongDownload, type Step } from "../../../plan/mod.ts";
  * Returns the items' long download steps, with their dependencies and the ungated commands that depend only on those
  * steps.
  */
-export function bringingSteps(steps: readonly Step[], items: readonly string[]): Step[] {
+export function downloadSteps(steps: readonly Step[], items: readonly string[]): Step[] {
   const byKey = new Map(steps.map((step) => [step.key, step]));
   const chosen = new Set(steps.filter((step) => items.includes(step.item) && isLongDownload(step)));
   for (const { needs } of chosen) for (const key of needs) chosen.add(byKey.get(key)!);
@@ -24,7 +24,7 @@ export function replacingSteps(
   removal: readonly Step[],
   items: readonly string[],
 ): Step[] {
-  const first = bringingSteps(steps, items);
+  const first = downloadSteps(steps, items);
   const rest = steps.filter((step) => !first.includes(step));
   const isRestart = ({ item, do: effect }: Step) =>
     items.includes(item) && "exec" in effect && effect.exec.argv[0] === "systemctl" &&

@@ -34,12 +34,12 @@ function askedToStop({ instances }: ServiceState, host: string): readonly Instan
 }
 
 /** The file in the runtime directory whose existence opens the boot gate. */
-export const wordName = "checked";
+export const gateFileName = "checked";
 
 /** Whether an earlier agent process opened the gate, which means that the host has not rebooted since. */
 export async function isBootGateOpen({ files, options }: EngineContext): Promise<boolean> {
   if (options.systemd === "none") return true;
-  return await files.stat(`${options.paths.runtime}/${wordName}`) !== undefined;
+  return await files.stat(`${options.paths.runtime}/${gateFileName}`) !== undefined;
 }
 
 /** Opens the gate until the next reboot. Without systemd there is no gate, because the agent starts all programs. */
@@ -47,5 +47,5 @@ export async function openBootGate(context: EngineContext): Promise<void> {
   if (await isBootGateOpen(context)) return;
   const { files, options: { paths } } = context;
   await files.makeDirectory(paths.runtime, { parents: true });
-  await files.writeNew(`${paths.runtime}/${wordName}`, "");
+  await files.writeNew(`${paths.runtime}/${gateFileName}`, "");
 }

@@ -4,7 +4,7 @@ import { type FoldedLine, foldLines } from "../../runtime/context/fold_lines.ts"
 import { pollUntilFound } from "../../runtime/context/poll_until_found.ts";
 import { refusedLog } from "../../runtime/context/refused_log.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
-import type { Realisers } from "../../services/packages/realisers.ts";
+import type { PluginResolver } from "../../services/packages/realisers.ts";
 import type { EngineContext } from "../engine_context.ts";
 
 /** The number of distinct log lines shown for a failed item, and the number of lines read to find them. */
@@ -45,7 +45,7 @@ export class ItemLogs {
    */
   async lastLines(
     built: BuiltItem,
-    realisers: Realisers,
+    realisers: PluginResolver,
   ): Promise<{ readonly lines: readonly FoldedLine[]; readonly isOwn: boolean }> {
     const { clock, planner } = this.#context;
     // Lines reach the journal after a delay, but appear in a log file immediately.
@@ -61,7 +61,7 @@ export class ItemLogs {
     for (const id of this.#starts.keys()) if (!items.has(id)) this.#starts.delete(id);
   }
 
-  async #read(built: BuiltItem, realisers: Realisers, own: boolean): Promise<FoldedLine[]> {
+  async #read(built: BuiltItem, realisers: PluginResolver, own: boolean): Promise<FoldedLine[]> {
     const { clock, planner, processes } = this.#context;
     const { id } = built.item;
     const start = this.#starts.get(id);

@@ -11,13 +11,18 @@ import {
   readHealthChecks,
   runCheck,
 } from "../../services/items/health.ts";
-import { leftOf, type LeftOnHosts, readLeft, withLeft } from "../../services/items/left_values.ts";
-import type { Realisers } from "../../services/packages/realisers.ts";
+import {
+  readRunState,
+  type RunStateByHost,
+  runStateOf,
+  withRunOutputs,
+} from "../../services/items/left_values.ts";
+import type { PluginResolver } from "../../services/packages/realisers.ts";
 import { hostOfScripts, isOfScripts } from "../../services/state/edge_scripts.ts";
 import { isOpenToConnections, whyClosed } from "../../services/state/open_ports.ts";
-import { lookElsewhere } from "../../services/state/ports_elsewhere.ts";
+import { checkExternalPort } from "../../services/state/ports_elsewhere.ts";
 import {
-  isLacking,
+  isDegradedButUsable,
   observedItem,
   phaseOf,
   readServiceState,
@@ -44,7 +49,7 @@ const activityKinds = /^(unit|process|container|pod|machine|domain):/;
 export class ItemWatch {
   readonly #context: EngineContext;
   readonly #checks: ReadonlyMap<string, HealthCheck>;
-  readonly #realisers: Realisers;
+  readonly #realisers: PluginResolver;
   readonly #enter: CheckPorts["enter"];
   readonly #memory: PassMemory;
   readonly #touched = new Set<string>();
@@ -143,7 +148,8 @@ export class ItemWatch {
     }
     for (const [id, found] of observations) {
       const instance = this.#state.instances.find((each) => each.id === id);
-      const isEnough = instance !== undefined && isLacking(this.#state, instance, found.phase);
+      const isEnough = instance !== undefined &&
+        isDegradedButUsable(this.#state, instance, found.phase);
       if (isEnough) observations.set(id, { ...found, phase: "ready" });
     }
     return observations;
@@ -227,7 +233,7 @@ export class ItemWatch {
     const observations = new Map<string, Observation>();
     const { clock, planner } = this.#context;
     const { responses, problems } = await planner.ask("observe", this.#realisers, here);
-    const left = await readLeft(this.#context.store, this.#state, [this.#context.host]);
+    const left = await readRunState(this.#context.store, this.#state, [this.#context.host]);
     for (const { item } of here) {
       const response = responses.get(item.id);
       if (response === undefined) {
@@ -267,12 +273,14 @@ export class ItemWatch {
   }
 
   /** Adds the attributes that an instance's operations have set. */
-  #withLeft({ id, epoch }: Item, left: LeftOnHosts, attributes: JsonObject): JsonObject {
+  #withLeft({ id, epoch }: Item, left: RunStateByHost, attributes: JsonObject): JsonObject {
     const { graph, instances } = this.#state;
     const { host } = this.#context;
     const instance = instances.find((each) => each.id === id && each.host === host);
     const vertex = instance && graph?.spec.clout.vertexes.get(instance.vertex);
-    return vertex ? withLeft(attributes, vertex, leftOf(left, { id, host, epoch })) : attributes;
+    return vertex
+      ? withRunOutputs(attributes, vertex, runStateOf(left, { id, host, epoch }))
+      : attributes;
   }
 
   /** Refreshes the items' owned resources from the ledger, because steps may have created more resources. */
@@ -323,7 +331,7 @@ export class ItemWatch {
 
   async #portElsewhere(name: string): Promise<Observation | undefined> {
     const { host } = this.#context;
-    const found = await lookElsewhere(this.#context, { ref: this.#state.ref, name, host });
+    const found = await checkExternalPort(this.#context, { ref: this.#state.ref, name, host });
     const phase = found?.why === undefined ? "ready" : "pending";
     return found && { ...found, phase, attributes: {}, runs: false };
   }

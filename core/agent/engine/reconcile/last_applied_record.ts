@@ -2,7 +2,7 @@ import { type JsonObject, type Problem, sameJson, toProblem } from "../../../bas
 import type { PlacementsSpec } from "../../../store/mod.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
 import type { EngineContext } from "../engine_context.ts";
-import { type Made, madeIn } from "../host_plan/former_items.ts";
+import { type AppliedItem, appliedItems } from "../host_plan/former_items.ts";
 
 type Placements = ReturnType<EngineContext["own"]["placements"]>;
 
@@ -11,7 +11,7 @@ export interface AppliedItems {
   readonly pins: Readonly<Record<string, string>>;
   readonly built: readonly BuiltItem[];
   /** Orphaned items that are still being removed. */
-  readonly leaving: readonly Made[];
+  readonly leaving: readonly AppliedItem[];
 }
 
 /**
@@ -44,7 +44,7 @@ export class LastAppliedRecord {
     const before = await this.read();
     const lacking = lackingIn(before, built);
     if (lacking.length === 0) return new Map();
-    const all = [...madeIn(before), ...leaving, ...lacking.map(asMade)];
+    const all = [...appliedItems(before), ...leaving, ...lacking.map(asMade)];
     const items = asJson([...new Map(all.map((each) => [each.item.id, each])).values()]);
     const made = { pins: { ...pins, ...before?.pins }, items };
     const newest = Math.max(generation ?? 0, before?.generation ?? 0);
@@ -82,14 +82,14 @@ export class LastAppliedRecord {
   /** Rewrites the record without the given items. */
   async strike(made: PlacementsSpec, ids: ReadonlySet<string>): Promise<void> {
     this.#written = undefined;
-    const items = asJson(madeIn(made).filter(({ item }) => !ids.has(item.id)));
+    const items = asJson(appliedItems(made).filter(({ item }) => !ids.has(item.id)));
     await this.#open().write({ ...made, items });
   }
 
   /** Removes the items that own no resources on this host. The other entries are still needed for their removal. */
   async forgetGone(ledger: ReadonlyMap<string, readonly string[]>): Promise<void> {
     const made = await this.read();
-    const all = madeIn(made).map(({ item }) => item.id);
+    const all = appliedItems(made).map(({ item }) => item.id);
     const gone = all.filter((id) => !ledger.get(id)?.length);
     if (made === undefined || gone.length === all.length) await this.remove();
     else await this.strike(made, new Set(gone));
@@ -101,14 +101,14 @@ export class LastAppliedRecord {
   }
 
   /** Returns the entries of retained data directories that have no instance in the graph. */
-  async #atRest(resting: ReadonlySet<string>, built: readonly BuiltItem[]): Promise<Made[]> {
+  async #atRest(resting: ReadonlySet<string>, built: readonly BuiltItem[]): Promise<AppliedItem[]> {
     const left = new Set([...resting].filter((id) => !built.some(({ item }) => item.id === id)));
     if (left.size === 0) return [];
-    return madeIn(this.#written ?? await this.read()).filter(({ item }) => left.has(item.id));
+    return appliedItems(this.#written ?? await this.read()).filter(({ item }) => left.has(item.id));
   }
 }
 
-function asMade({ item, plugin, needs }: BuiltItem): Made {
+function asMade({ item, plugin, needs }: BuiltItem): AppliedItem {
   return {
     // The ledger lists the owned resources, and removal does not need the attributes.
     item: { ...item, owned: [], attributes: {} },
@@ -117,7 +117,7 @@ function asMade({ item, plugin, needs }: BuiltItem): Made {
   };
 }
 
-function asJson(items: readonly Made[]): JsonObject[] {
+function asJson(items: readonly AppliedItem[]): JsonObject[] {
   return items as unknown as JsonObject[];
 }
 
@@ -125,6 +125,6 @@ function lackingIn(
   written: Pick<PlacementsSpec, "items"> | undefined,
   built: readonly BuiltItem[],
 ): BuiltItem[] {
-  const known = new Set(madeIn(written).map(({ item }) => item.id));
+  const known = new Set(appliedItems(written).map(({ item }) => item.id));
   return built.filter(({ item }) => !known.has(item.id));
 }

@@ -72,7 +72,7 @@ interface Entry {
  * Schedules the reconcile passes of all services on this host. A pass is triggered by an event (a new generation, a
  * changed unit), by a requeue (a retry, a delayed restart), or by the periodic resync.
  */
-export class Loop {
+export class ReconcileQueue {
   readonly #context: EngineContext;
   readonly #deployer: ReconcilerDeployer;
 

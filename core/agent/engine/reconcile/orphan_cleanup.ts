@@ -2,7 +2,7 @@ import type { Problem, ServiceRef } from "../../../base/mod.ts";
 import type { Item } from "../../../plugin/mod.ts";
 import type { PlacementsSpec } from "../../../store/mod.ts";
 import { freeOrphanedClaims } from "../../services/claims/free_claims.ts";
-import { dataAtRest } from "../../services/data/held_data.ts";
+import { idleDirectories } from "../../services/data/held_data.ts";
 import { leavingRecorder } from "../../services/data/leaving_recorder.ts";
 import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
 import { isOfScripts, isWantedAnywhere } from "../../services/state/edge_scripts.ts";
@@ -10,8 +10,13 @@ import type { ServiceState } from "../../services/state/service_state.ts";
 import { wire } from "../../services/state/wiring.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { executePlan } from "../execute/execute_plan.ts";
-import { type Made, madeIn, planRemoval, replacedItems } from "../host_plan/former_items.ts";
-import { bringingSteps } from "../host_plan/replacing_steps.ts";
+import {
+  type AppliedItem,
+  appliedItems,
+  planRemoval,
+  replacedItems,
+} from "../host_plan/former_items.ts";
+import { downloadSteps } from "../host_plan/replacing_steps.ts";
 import { isPartOf } from "./item_records.ts";
 import type { LastAppliedRecord } from "./last_applied_record.ts";
 
@@ -42,7 +47,7 @@ export class OrphanCleanup {
   readonly #ref: ServiceRef;
   readonly #record: LastAppliedRecord;
   #goneSinceMs: number | undefined;
-  #leaving: readonly Made[] = [];
+  #leaving: readonly AppliedItem[] = [];
   /** The newest generation that is known to have no instance left over from another node type. */
   #settled = 0;
 
@@ -53,7 +58,7 @@ export class OrphanCleanup {
   }
 
   /** Items whose removal has failed or is still running. They stay in the last-applied record until they are gone. */
-  get leaving(): readonly Made[] {
+  get leaving(): readonly AppliedItem[] {
     return this.#leaving;
   }
 
@@ -74,7 +79,7 @@ export class OrphanCleanup {
     }
     const made = await this.#record.read();
     if (made === undefined) return { problems: [] };
-    const known = madeIn(made).filter(({ item }) => strange.includes(item.id));
+    const known = appliedItems(made).filter(({ item }) => strange.includes(item.id));
     this.#leaving = known.filter(({ leaves }) => leaves);
     let left = strange;
     if (state.graph !== undefined) {
@@ -159,7 +164,7 @@ export class OrphanCleanup {
     if (strange.length === 0) return [];
     // The target side of a relationship can be on this host while its source instance is on another host.
     const known = new Set(here().map(({ item }) => item.id));
-    const resting = await dataAtRest(this.#context, state);
+    const resting = await idleDirectories(this.#context, state);
     return strange.filter((id) => !known.has(id) && !resting.has(id));
   }
 
@@ -226,9 +231,9 @@ async function prepareReplacements(
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, Problem>> {
   const { hooks, planner } = context;
-  const { snapshot: foreseen } = await planner.foresee(snapshot);
+  const { snapshot: foreseen } = await planner.predictAttributes(snapshot);
   const { plan, items } = await planner.plan(foreseen);
-  const steps = bringingSteps(plan.steps, ids);
+  const steps = downloadSteps(plan.steps, ids);
   if (steps.length === 0) return new Map();
   // Pulling an image may require registry credentials.
   const preparing = items.map(({ item }) => item).filter(({ id }) => ids.includes(id));
@@ -265,7 +270,7 @@ export async function orphanedScripts(
   const made = ids.size > 0 ? await own.placements(ref).read() : undefined;
   // Ignore a graph that is older than the last-applied generation, because the directory listing was stale.
   if (made === undefined || graph === undefined || graph.generation < made.generation) return [];
-  const all = madeIn(made).filter(({ item }) => ids.has(item.id));
+  const all = appliedItems(made).filter(({ item }) => ids.has(item.id));
   return await Promise.all(all.map(async ({ item, plugin }): Promise<BuiltItem> => {
     const sources = instances.filter(({ id }) => item.id.startsWith(`${id}.`));
     const isStopping = sources.length > 0 && sources.every(({ want }) => want !== "running");

@@ -1,7 +1,7 @@
 import { type ServiceRef, toProblem } from "../../../base/mod.ts";
 import { isBeingDeleted } from "../../services/state/being_deleted.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
-import { whyWithParent } from "../deploy/child_services.ts";
+import { parentDeletedReason } from "../deploy/child_services.ts";
 import type { Deployer } from "../deploy/deployer.ts";
 import type { EngineContext } from "../engine_context.ts";
 
@@ -58,7 +58,7 @@ export class ParentWatch {
       const leftMs = this.#absentSinceMs + absentMs - clock.monotonicMs();
       if (leftMs > 0) return leftMs;
     }
-    await this.#deployer.delete(ref, { why: whyWithParent(parent), confirm: true });
+    await this.#deployer.delete(ref, { why: parentDeletedReason(parent), confirm: true });
     return undefined;
   }
 }

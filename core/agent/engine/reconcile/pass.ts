@@ -1,9 +1,9 @@
 import { type Problem, problem, ProblemError, sameJson } from "../../../base/mod.ts";
 import { type HostPlan, type Instance, type Step, stepText } from "../../../plan/mod.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
-import { needingStopped } from "../../services/items/needing_stopped.ts";
+import { waitingForStopped } from "../../services/items/needing_stopped.ts";
 import { hasPodmanHealth, podmanHealthPollMs } from "../../services/state/podman_health.ts";
-import type { Answers } from "../host_plan/recent_answers.ts";
+import type { PluginResponses } from "../host_plan/recent_answers.ts";
 import { itemsRendered } from "../host_plan/rendered_files.ts";
 import { isPartOf, type ItemRecord, reasonOf } from "./item_records.ts";
 import { isServing } from "./observations.ts";
@@ -124,7 +124,7 @@ async function observeExisting(pass: PassState): Promise<void> {
     want === "running" && (owned.length > 0 || reported.has(id))
   );
   await pass.observe(existing.map(({ id }) => id));
-  const idle = needingStopped(pass.items, pass.subject.snapshot.instances);
+  const idle = waitingForStopped(pass.items, pass.subject.snapshot.instances);
   await Promise.all(existing.map(async ({ id, kind, owned, properties }) => {
     const { observation } = pass.records.of(id);
     // A relationship without resources on this host cannot have exited, and jobs have their own retry policy.
@@ -236,7 +236,7 @@ async function recordRepairs(pass: PassState, plan: HostPlan): Promise<void> {
   }
 }
 
-function recordAnswers(pass: PassState, plan: HostPlan, answers: Answers): void {
+function recordAnswers(pass: PassState, plan: HostPlan, answers: PluginResponses): void {
   const { records } = pass;
   for (const [id, each] of answers.problems) records.of(id).problem = each;
   records.clear("waiting");

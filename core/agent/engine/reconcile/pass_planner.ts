@@ -1,7 +1,7 @@
 /** Plans the steps of a pass. Each function holds the items that must not change yet for one reason, and plans the rest. */
 import type { HostPlan } from "../../../plan/mod.ts";
 import type { ServiceSnapshot } from "../../services/items/built_item.ts";
-import { needingStopped } from "../../services/items/needing_stopped.ts";
+import { waitingForStopped } from "../../services/items/needing_stopped.ts";
 import { itemsChanged } from "../host_plan/rendered_files.ts";
 import { reasonOf } from "./item_records.ts";
 import type { PassState } from "./pass_state.ts";
@@ -91,7 +91,7 @@ function scheduleFencePoll(pass: PassState, isFenced: boolean): void {
 async function planWithoutIdle(pass: PassState, snapshot: ServiceSnapshot) {
   const planned = await planUnheld(pass, snapshot);
   const starting = startedBy(planned.plan);
-  const idle = [...needingStopped(planned.items, snapshot.instances)].filter(([id]) =>
+  const idle = [...waitingForStopped(planned.items, snapshot.instances)].filter(([id]) =>
     starting.has(id)
   );
   if (idle.length === 0) return planned;

@@ -5,7 +5,7 @@ import { timeText } from "../../runtime/context/agent_context.ts";
 import { phaseText } from "../../runtime/context/event_text.ts";
 import { claimsOn, freeReplacedClaims } from "../../services/claims/free_claims.ts";
 import { hasRendered } from "../../services/items/artifact_names.ts";
-import { settlementOf } from "../../services/state/service_state.ts";
+import { serviceProgress } from "../../services/state/service_state.ts";
 import { collectFindings, exitOf } from "./findings.ts";
 import { buildStatus, type Findings, type PhaseChange } from "./observations.ts";
 import type { PassState } from "./pass_state.ts";
@@ -55,7 +55,7 @@ export async function reportPass(
     if (status.isNews || hasInterimStatus) pass.notifyStatus();
   }
   await releaseObsoleteClaims(pass, findings);
-  let { done } = settlementOf(state);
+  let { done } = serviceProgress(state);
   await Promise.all(status.phases.map((change) => {
     done += Number(change.to === "ready") - Number(change.from === "ready");
     return reportPhaseChange(pass, change, done);
@@ -66,7 +66,7 @@ export async function reportPass(
   const failed = [...records.all("problem").values(), ...(ledgerProblem ? [ledgerProblem] : [])];
   const problems = rollback ? [rollback] : [...new Set(failed)];
   const after = { ...state, observed: new Map([...state.observed, [host, status.spec]]) };
-  const { phase, total, ...count } = settlementOf(after);
+  const { phase, total, ...count } = serviceProgress(after);
   if (isGone || phase === "ready") {
     const message = isGone ? "Everything is deleted" : "Everything is ready";
     pass.publishProgress({
@@ -172,7 +172,7 @@ async function reportPhaseChange(pass: PassState, change: PhaseChange, done: num
   const end = to === "failed" ? exitOf(pass, item) : undefined;
   const ended = end && end.exitCode === undefined ? { ended: end.how } : {};
   await pass.record({ item, type: to, data: { ...(isAgain && { isAgain }), ...reason, ...ended } });
-  const { total } = settlementOf(pass.subject.state);
+  const { total } = serviceProgress(pass.subject.state);
   const { problem } = pass.records.of(item);
   const at = timeText(pass.context.clock.nowMs());
   const details = { message: phaseText(item, to, { isAgain }), ...(problem && { problem }) };

@@ -7,8 +7,8 @@ import { hasRendered } from "../../services/items/artifact_names.ts";
 import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
 import { remoteReplicas } from "../../services/items/find_elsewhere.ts";
 import {
-  isEnding,
-  isOut,
+  isDraining,
+  isUnavailable,
   phaseOf,
   runningPhases,
   type ServiceState,
@@ -83,7 +83,7 @@ export class PassState {
     this.memory.flapDampers.set(state.ref.service, damping);
     // A drained replica has not failed, so it receives traffic as soon as it is ready again.
     const afterMs = damping.record(
-      state.instances.filter((each) => !isEnding(state, each)),
+      state.instances.filter((each) => !isDraining(state, each)),
       (each) => phaseOf(state, each) === "ready",
       this.context.clock.monotonicMs(),
     );
@@ -104,7 +104,7 @@ export class PassState {
   readonly #findFailed = (): ReadonlySet<string> => {
     const { state } = this.subject;
     return this.#failed ??= new Set(
-      state.instances.filter((each) => isOut(state, each)).map(({ id }) => id),
+      state.instances.filter((each) => isUnavailable(state, each)).map(({ id }) => id),
     );
   };
 

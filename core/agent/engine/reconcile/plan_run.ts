@@ -5,7 +5,7 @@ import { timeText } from "../../runtime/context/agent_context.ts";
 import { leavingRecorder } from "../../services/data/leaving_recorder.ts";
 import { hasNewestData } from "../../services/data/newest_data.ts";
 import { executePlan } from "../execute/execute_plan.ts";
-import { isUnderWay } from "../execute/execution.ts";
+import { isStillRunning } from "../execute/execution.ts";
 import type { ExecutionResult } from "../execute/executor.ts";
 import { writesRendered } from "../host_plan/rendered_files.ts";
 import { reasonOf } from "./item_records.ts";
@@ -92,7 +92,7 @@ function isRequestedChange(pass: PassState, id: string): boolean {
  * service manager is restarting the item, so that the normal readiness wait handles the failure.
  */
 async function explainFailedStart({ watch }: PassState, step: Step, error: unknown) {
-  if (step.gate !== "start" || isUnderWay(error)) return error;
+  if (step.gate !== "start" || isStillRunning(error)) return error;
   const observation = (await watch.look([step.item]).catch(() => undefined))?.get(step.item);
   if (observation?.phase === "starting" && Number(observation.attributes.restarts) > 0) return;
   if (observation?.phase !== "failed") return error;

@@ -7,10 +7,10 @@ import type { HostPlanner } from "../host_plan/host_planner.ts";
  * unchanged input.
  */
 export class PredictedAttributes {
-  readonly #planner: Pick<HostPlanner, "foresee">;
+  readonly #planner: Pick<HostPlanner, "predictAttributes">;
   #last: { readonly from: ServiceSnapshot; readonly found: ServiceSnapshot } | undefined;
 
-  constructor(planner: Pick<HostPlanner, "foresee">) {
+  constructor(planner: Pick<HostPlanner, "predictAttributes">) {
     this.#planner = planner;
   }
 
@@ -19,7 +19,7 @@ export class PredictedAttributes {
     if (this.#last && isKnown(snapshot, this.#last)) return this.#last.found;
     // Copy the map, because the caller may modify it.
     const from = { ...snapshot, jobs: snapshot.jobs && new Map(snapshot.jobs) };
-    const { snapshot: found } = await this.#planner.foresee(from);
+    const { snapshot: found } = await this.#planner.predictAttributes(from);
     this.#last = { from, found };
     return found;
   }

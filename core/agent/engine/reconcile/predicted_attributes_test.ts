@@ -15,7 +15,7 @@ const owned = new Map([["web-0", ["file:/a"]]]);
 Deno.test("predicted attributes are requested from plugins again only if the snapshot has changed", async () => {
   let asked = 0;
   const foreseen = new PredictedAttributes({
-    foresee: (snapshot) => {
+    predictAttributes: (snapshot) => {
       asked++;
       const attributes = new Map([...snapshot.attributes, ["web-0", { port: 80 }]]);
       const answers = { responses: new Map(), steps: [], problems: new Map() };

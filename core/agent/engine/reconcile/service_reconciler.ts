@@ -1,6 +1,6 @@
 import type { ServiceRef } from "../../../base/mod.ts";
 import { externalNodesIn, followsOf, type Instance } from "../../../plan/mod.ts";
-import { dataAtRest } from "../../services/data/held_data.ts";
+import { idleDirectories } from "../../services/data/held_data.ts";
 import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
 import { currentSnapshot } from "../../services/items/current_snapshot.ts";
 import { isOpenToOthers } from "../../services/items/find_callers.ts";
@@ -197,7 +197,7 @@ export class ServiceReconciler {
     }
     // Keep the old record while an instance still runs as its old node type, because its removal needs that record.
     if (!result.isGone && !signal.aborted && waiting.size === 0) {
-      const resting = await dataAtRest(this.#context, state);
+      const resting = await idleDirectories(this.#context, state);
       await this.#made.replace(result.generation, { ...making, built: pass.items }, resting);
     }
     const againMs = parentMs === undefined

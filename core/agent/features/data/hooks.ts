@@ -1,8 +1,8 @@
 import type { PassHooks, ReconcileHooks } from "../../engine/hooks.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import type { DataContext } from "./directories/data_context.ts";
-import { DataMarks } from "./directories/data_marks.ts";
-import { DirectoryEnds } from "./directories/directory_ends.ts";
+import { DirectoryTracker } from "./directories/data_marks.ts";
+import { DisposalPlanner } from "./directories/directory_ends.ts";
 import type { StaleScriptFolders } from "./directories/stale_script_folders.ts";
 import { plannedRenames, relocateData } from "./restore/relocate_data.ts";
 import { restoreData } from "./restore/restore_data.ts";
@@ -10,7 +10,7 @@ import { restoreData } from "./restore/restore_data.ts";
 /** The hooks that protect data directories while the engine plans and executes steps. */
 export function dataHooks(context: DataContext, staleFolders: StaleScriptFolders): ReconcileHooks {
   const { copies, options } = context;
-  const ends = new DirectoryEnds({ ...context, dataDirectory: options.paths.data });
+  const ends = new DisposalPlanner({ ...context, dataDirectory: options.paths.data });
   return {
     // A disk can return at any moment, and plugins must not read stale script records on that disk.
     beforePluginCall: () => staleFolders.cleanUp(),
@@ -20,12 +20,12 @@ export function dataHooks(context: DataContext, staleFolders: StaleScriptFolders
     beforeEffect: (ref, step) => staleFolders.beforeStep(ref, step),
     beforeRelease: (ref, items) => staleFolders.beforeRelease(ref, items),
     setAside: (ref, item, effect, facts) => copies.setAside(ref, item, effect, facts),
-    afterSetAside: () => copies.tell(),
+    afterSetAside: () => copies.publish(),
   };
 }
 
 async function passHooks(context: DataContext, state: ServiceState): Promise<PassHooks> {
-  const marks = await DataMarks.of(context, state);
+  const marks = await DirectoryTracker.of(context, state);
   return {
     async beforeObserve(snapshot, signal) {
       const hasRestores = state.instances.some(({ restores }) => restores !== undefined);

@@ -7,22 +7,22 @@ import type { Feature } from "../../engine/feature.ts";
 import type { Kernel } from "../../engine/mod.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import type { BackupContext } from "./backups/backup_context.ts";
-import { BackupDesk } from "./backups/backup_desk.ts";
-import { BackupKeeper } from "./backups/backup_keeper.ts";
+import { BackupHandler } from "./backups/backup_desk.ts";
+import { BackupController } from "./backups/backup_keeper.ts";
 import { BackupQueue } from "./backups/backup_queue.ts";
 import { backupMetrics, backupNotes, examineBackups } from "./backups/tell_backups.ts";
-import { Backups } from "./directories/backups.ts";
-import { Copies } from "./directories/copies.ts";
+import { ArchiveImporter } from "./directories/backups.ts";
+import { SetAsideStore } from "./directories/copies.ts";
 import { copyParts } from "./directories/copy_parts.ts";
 import type { DataContext } from "./directories/data_context.ts";
 import { DataDisks } from "./directories/data_disks.ts";
 import { OutgoingMoves } from "./directories/outgoing_moves.ts";
 import { StaleScriptFolders } from "./directories/stale_script_folders.ts";
 import { dataHooks } from "./hooks.ts";
-import { DataDesk } from "./moves/data_desk.ts";
+import { DataHandler } from "./moves/data_desk.ts";
 import { DataExports } from "./moves/data_exports.ts";
 import { IncomingMoves } from "./moves/incoming_moves.ts";
-import { MoveDesk } from "./moves/move_desk.ts";
+import { MoveHandler } from "./moves/move_desk.ts";
 import { dataHandlers } from "./operations.ts";
 
 export type DataFeature = Awaited<ReturnType<typeof dataFeature>>;
@@ -34,25 +34,25 @@ export async function dataFeature(
   const { bus, clock, options: { paths }, random } = kernel;
   const disks = new DataDisks(kernel);
   await disks.remember(paths.data);
-  const copies = new Copies(kernel);
+  const copies = new SetAsideStore(kernel);
   const outgoing = new OutgoingMoves(clock, bus, random);
   const copying = copyParts(kernel.ports, paths.runtime);
   const context: DataContext = { ...kernel, copies, disks, outgoing, copying };
   const staleFolders = new StaleScriptFolders(context);
-  const moves = new MoveDesk(context);
+  const moves = new MoveHandler(context);
   const incoming = new IncomingMoves(context, moves);
   const exports = new DataExports(context);
-  const archives = new Backups(context);
+  const archives = new ArchiveImporter(context);
   const queue = new BackupQueue(context, random);
-  const backups = new BackupKeeper({ ...context, ...parts, exports, queue });
+  const backups = new BackupController({ ...context, ...parts, exports, queue });
   const peerHandlers = {
     purgeData: (names) => copies.purge(names),
     copyData: (id, request) => exports.copyData(id, request),
     takeBackup: (request) => archives.take(request),
     moveStep: (request) => moves.step(request),
   } satisfies Feature["peerHandlers"];
-  const data = new DataDesk(context, peerHandlers);
-  const backupDesk = new BackupDesk(context, backups);
+  const data = new DataHandler(context, peerHandlers);
+  const backupDesk = new BackupHandler(context, backups);
   return {
     context,
     moves,
@@ -65,12 +65,12 @@ export async function dataFeature(
       localServices: () => incoming.copied(),
       stoppedInstances: (ref) => outgoing.stopped(ref),
       onService(state) {
-        for (const each of [incoming, exports, backups]) each.see(state);
+        for (const each of [incoming, exports, backups]) each.onServiceChanged(state);
       },
     },
     handlers: dataHandlers(context, { data, moves, exports, backups: backupDesk }),
     peerHandlers,
-    peerRequests: { backup: async ({ task }) => ({ backups: await backups.answer(task) }) },
+    peerRequests: { backup: async ({ task }) => ({ backups: await backups.runTask(task) }) },
     status: {
       why: (state) => backupNotes(context, state),
       doctor: () => examineBackups(context),

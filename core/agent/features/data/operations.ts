@@ -19,13 +19,13 @@ import {
   moveStep,
 } from "../../runtime/members/peers.ts";
 import { readServices, viewEachService } from "../../services/state/read_services.ts";
-import type { BackupDesk } from "./backups/backup_desk.ts";
+import type { BackupHandler } from "./backups/backup_desk.ts";
 import { viewBackups } from "./backups/tell_backups.ts";
 import { backupOptions, backupOutcome, backupView } from "./backups/views.ts";
 import type { DataContext } from "./directories/data_context.ts";
-import type { DataDesk } from "./moves/data_desk.ts";
+import type { DataHandler } from "./moves/data_desk.ts";
 import type { DataExports } from "./moves/data_exports.ts";
-import type { MoveDesk } from "./moves/move_desk.ts";
+import type { MoveHandler } from "./moves/move_desk.ts";
 import {
   dataView,
   moveOptions,
@@ -35,10 +35,10 @@ import {
 } from "./moves/requests.ts";
 
 export function dataHandlers(context: DataContext, { data, moves, exports, backups }: {
-  readonly data: DataDesk;
-  readonly moves: MoveDesk;
+  readonly data: DataHandler;
+  readonly moves: MoveHandler;
   readonly exports: DataExports;
-  readonly backups: BackupDesk;
+  readonly backups: BackupHandler;
 }) {
   const { isolation } = context;
   return {

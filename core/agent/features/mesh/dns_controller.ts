@@ -6,8 +6,8 @@ import { type Controller, onStart } from "../../runtime/controllers/controller.t
 import { findHost } from "../../runtime/members/find_host.ts";
 import type { ServicesContext } from "../../services/services_context.ts";
 import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
-import { NameDesk, type NameSources } from "./name_desk.ts";
-import { serveNames } from "./serve_names.ts";
+import { DnsHandler, type NameSources } from "./name_desk.ts";
+import { serveDns } from "./serve_names.ts";
 
 /** The retry interval while another program uses the port. */
 const retryMs = 60_000;
@@ -15,8 +15,8 @@ const retryMs = 60_000;
 /** Opens the DNS server. The agent works without the server if the port is in use. */
 export function dnsController(kernel: Kernel, at: Endpoint): Controller {
   const { cluster, logger, ports } = kernel;
-  const desk = new NameDesk(ports, cluster.name, storageNameSources(kernel));
-  let server: Awaited<ReturnType<typeof serveNames>> | undefined;
+  const desk = new DnsHandler(ports, cluster.name, storageNameSources(kernel));
+  let server: Awaited<ReturnType<typeof serveDns>> | undefined;
   let hasWarned = false;
   return {
     name: "dns",
@@ -25,7 +25,7 @@ export function dnsController(kernel: Kernel, at: Endpoint): Controller {
     runsWhileIsolated: true,
     async reconcile() {
       try {
-        server = await serveNames(ports, at, (message, over) => desk.answer(message, over));
+        server = await serveDns(ports, at, (message, over) => desk.answer(message, over));
       } catch (error) {
         const { why, what } = toProblem(error, "listen");
         if (!hasWarned) {

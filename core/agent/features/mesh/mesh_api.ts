@@ -2,7 +2,7 @@ import type { JsonObject, ServiceRef } from "../../../base/mod.ts";
 import type { ChildRequest, Proposal, View } from "../../../mesh/mod.ts";
 
 /** The operations of the mesh API. The caller is a local instance, identified by its private socket. */
-export interface MeshUseCases {
+export interface MeshOperations {
   /** Returns the instance's view, or the last known view while shared storage is unreachable. */
   self(who: InstanceRef): Promise<View>;
   /** Yields the complete view immediately and after each change, at most once per second. */

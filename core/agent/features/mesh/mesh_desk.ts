@@ -13,7 +13,7 @@ import { ProposalRefused } from "../../engine/deploy/proposal_refused.ts";
 import { propose } from "../../engine/deploy/propose.ts";
 import type { DeployAnswer } from "../../engine/deploy/requests.ts";
 import type { EngineContext } from "../../engine/engine_context.ts";
-import type { ChildView, InstanceRef, MeshUseCases, ProposalAnswer } from "./mesh_api.ts";
+import type { ChildView, InstanceRef, MeshOperations, ProposalAnswer } from "./mesh_api.ts";
 import type { Reports } from "./reports.ts";
 import { Views } from "./views.ts";
 import type { Kernel } from "../../engine/mod.ts";
@@ -25,7 +25,7 @@ const busyMs = 1_000;
 export type Audit = (entry: Omit<AuditEntry, "at" | "host">) => Promise<void>;
 
 /** Handles mesh API requests from local instances. */
-export function createMeshHandler(kernel: Kernel, reports: Reports, audit: Audit): MeshUseCases {
+export function createMeshHandler(kernel: Kernel, reports: Reports, audit: Audit): MeshOperations {
   const { clock, deployer, isolation } = kernel;
   const inputAges = new ChangeAges(clock);
   const children = new ChildProposals(kernel, deployer);

@@ -3,10 +3,10 @@ import type { Processes } from "../../../ports/mod.ts";
 import { findUser, type HostUser } from "../../runtime/context/find_user.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
 import { meshDirectory, type MeshSocket } from "../../services/items/mesh_socket.ts";
-import type { InstanceRef, MeshUseCases } from "./mesh_api.ts";
+import type { InstanceRef, MeshOperations } from "./mesh_api.ts";
 
 /** Serves the mesh API on Unix sockets. The code that starts the agent provides the implementation. */
-export interface InstanceDoors {
+export interface InstanceSocketServer {
   /**
    * Opens an instance's socket, unless it is open. Only `owner` (by default, the agent's user) can connect. With `all`,
    * access is limited only by the agent's private parent directory.
@@ -17,17 +17,17 @@ export interface InstanceDoors {
 }
 
 /** Creates the socket server. `mesh` may be called once the first socket is opened. */
-export type MakeDoors = (mesh: () => MeshUseCases) => InstanceDoors;
+export type CreateSocketServer = (mesh: () => MeshOperations) => InstanceSocketServer;
 
 /** Opens the mesh socket of each local instance that needs one, before the instance starts. */
 export class MeshSockets {
   readonly #processes: Pick<Processes, "run">;
   readonly #runtime: string;
-  readonly #server: InstanceDoors | undefined;
+  readonly #server: InstanceSocketServer | undefined;
   /** The paths of the open sockets, by item name. */
   readonly #open = new Map<string, string>();
 
-  constructor(processes: Pick<Processes, "run">, runtime: string, doors?: InstanceDoors) {
+  constructor(processes: Pick<Processes, "run">, runtime: string, doors?: InstanceSocketServer) {
     this.#processes = processes;
     this.#runtime = runtime;
     this.#server = doors;

@@ -4,13 +4,13 @@ import type { Feature } from "../../engine/feature.ts";
 import type { Kernel } from "../../engine/mod.ts";
 import { dnsController, whyUnnamed } from "./dns_controller.ts";
 import { type Audit, createMeshHandler } from "./mesh_desk.ts";
-import { type MakeDoors, MeshSockets } from "./mesh_sockets.ts";
+import { type CreateSocketServer, MeshSockets } from "./mesh_sockets.ts";
 
 import { Reports } from "./reports.ts";
 
 export function meshFeature(
   kernel: Kernel,
-  { doors, audit }: { readonly doors?: MakeDoors; readonly audit: Audit },
+  { doors, audit }: { readonly doors?: CreateSocketServer; readonly audit: Audit },
 ) {
   const { options: { listen, paths }, processes } = kernel;
   const reports = new Reports(kernel);

@@ -40,7 +40,7 @@ const recentMs = 10_000;
 const cacheEntriesMax = 1_024;
 
 /** Answers DNS queries by reading shared storage on demand. Serves stale values while shared storage is unreachable. */
-export class NameDesk {
+export class DnsHandler {
   readonly #clock: Clock;
   readonly #random: Random;
   readonly #sources: NameSources;

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readReply, writeQuestion } from "../../../mesh/_dns_examples.ts";
 import { copy } from "../../../mesh/_examples.ts";
 import { VirtualClock } from "../../../sim/mod.ts";
-import { NameDesk } from "./name_desk.ts";
+import { DnsHandler } from "./name_desk.ts";
 
 /** A DNS handler for one service, with fake storage that the test controls. */
 function createHandler() {
@@ -17,7 +17,7 @@ function createHandler() {
     return { to: { web }, all: { web } };
   };
   const random = { next: () => 0, bytes: (count: number) => new Uint8Array(count) };
-  const desk = new NameDesk({ clock, random }, "home", {
+  const desk = new DnsHandler({ clock, random }, "home", {
     async copies(ref) {
       if (ref.service === "shop") state.looks++;
       await state.trouble?.();

@@ -21,7 +21,7 @@ const messageBytesMax = 4_096;
 const lengthBytes = 2;
 
 /** Serves DNS over UDP and TCP until the returned transport is closed. */
-export async function serveNames(
+export async function serveDns(
   { clock, transports }: { readonly clock: Clock; readonly transports: Transports },
   at: Endpoint,
   answer: AnswerMessage,

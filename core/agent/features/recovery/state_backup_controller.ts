@@ -7,7 +7,7 @@ import { LongTasks } from "../../runtime/context/long_tasks.ts";
 import { afterMs, type Controller, onStart } from "../../runtime/controllers/controller.ts";
 import { Mutex } from "../../runtime/controllers/mutex.ts";
 import { WorkQueue } from "../../runtime/controllers/work_queue.ts";
-import { noteFailure } from "../../services/overview/failures.ts";
+import { recordMaintenanceFailure } from "../../services/overview/failures.ts";
 import { dueMs } from "../data/backups/series.ts";
 import { StateArchives } from "./state_archive.ts";
 import type { StateBackupOutcome, StateBackupSchedule, StateBackupView } from "./views.ts";
@@ -52,7 +52,7 @@ export class StateBackupController {
       await StateArchives.open(this.context, schedule.to, this.context.shutdown.signal);
       const spec = { ...schedule, since: timeText(clock.nowMs()) };
       await this.#update(host, () => spec);
-      await noteFailure(this.context, failureKey(host), undefined);
+      await recordMaintenanceFailure(this.context, failureKey(host), undefined);
       this.#queue.add();
       return this.#view(host, spec);
     });
@@ -68,7 +68,7 @@ export class StateBackupController {
         });
       }
       await this.#update(host, () => undefined);
-      await noteFailure(this.context, failureKey(host), undefined);
+      await recordMaintenanceFailure(this.context, failureKey(host), undefined);
     });
   }
 
@@ -100,7 +100,12 @@ export class StateBackupController {
       const why = cause ? `${what}: ${cause}` : what;
       await this.#update(host, (before) => before && { ...before, why });
       const title = `The backup of the cluster's state has failed on ${host}`;
-      await noteFailure(this.context, failureKey(host), { kind: "backup", title, why, fix });
+      await recordMaintenanceFailure(this.context, failureKey(host), {
+        kind: "backup",
+        title,
+        why,
+        fix,
+      });
       throw error;
     }
   }
@@ -117,7 +122,7 @@ export class StateBackupController {
       await archives.prune(path, spec.keep);
       const done = { since: at, last: { path, at }, why: undefined };
       await this.#update(host, (before) => before && { ...before, ...done });
-      await noteFailure(this.context, failureKey(host), undefined);
+      await recordMaintenanceFailure(this.context, failureKey(host), undefined);
       return path;
     };
     return this.#mutex.run(() => this.context.isolation.guard(backUp));

@@ -6,20 +6,20 @@
 import type { Feature } from "../../engine/feature.ts";
 import type { Kernel } from "../../engine/mod.ts";
 import { withoutRebooting } from "../hosts/reboots/round.ts";
-import { AlertKeeper } from "./alerts/alert_keeper.ts";
+import { AlertController } from "./alerts/alert_keeper.ts";
 import { type StatusDependencies, statusHandlers } from "./operations.ts";
-import { BoardDesk } from "./overview/board_desk.ts";
+import { OverviewHandler } from "./overview/board_desk.ts";
 
 export function statusFeature(kernel: Kernel, dependencies: StatusDependencies) {
   const { deployer, heartbeat, isolation } = kernel;
-  const board = new BoardDesk(kernel, {
+  const board = new OverviewHandler(kernel, {
     guard: (work) => isolation.guard(work),
     isolated: () => isolation.problem,
     unwritten: () => heartbeat.problem,
-    refusals: (ref) => deployer.refusals(ref),
+    refusals: (ref) => deployer.placementFailures(ref),
   });
   const causes = async () => withoutRebooting(kernel, await board.causes());
-  const keeper = new AlertKeeper(kernel, causes, dependencies.security.openSecret);
+  const keeper = new AlertController(kernel, causes, dependencies.security.openSecret);
   return {
     controllers: [keeper.controller()],
     handlers: statusHandlers(kernel, dependencies, board, keeper),

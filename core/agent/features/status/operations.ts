@@ -6,7 +6,7 @@ import type { PackageRef, StateEvent, Store } from "../../../store/mod.ts";
 import type { StatusSource } from "../../engine/feature.ts";
 import { HookChain } from "../../engine/hook_chain.ts";
 import type { Kernel } from "../../engine/mod.ts";
-import type { Loop } from "../../engine/reconcile/loop.ts";
+import type { ReconcileQueue } from "../../engine/reconcile/loop.ts";
 import { bindMethods, operationFactory, refOf } from "../../runtime/api/operation.ts";
 import {
   dnsLabel,
@@ -19,22 +19,22 @@ import {
 } from "../../runtime/api/schemas.ts";
 import { type Progress, progress } from "../../runtime/context/progress.ts";
 import type { ExecOptions, LogOptions } from "../../runtime/members/attach.ts";
-import type { FoundElsewhere } from "../../services/items/built_item.ts";
-import { boardView, doctorFinding } from "../../services/overview/views.ts";
-import { closedElsewhere } from "../../services/state/ports_elsewhere.ts";
+import type { ExternalNodes } from "../../services/items/built_item.ts";
+import { clusterOverview, doctorFinding } from "../../services/overview/views.ts";
+import { closedExternalPorts } from "../../services/state/ports_elsewhere.ts";
 import { readNamedServices } from "../../services/state/read_services.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import { connectionView, instanceView } from "../../services/state/views.ts";
 import type { DataFeature } from "../data/mod.ts";
 import { listHosts } from "../hosts/admin/list_hosts.ts";
-import { tellCluster } from "../hosts/admin/tell_cluster.ts";
+import { buildClusterStatus } from "../hosts/admin/tell_cluster.ts";
 import { clusterStatus } from "../hosts/admin/views.ts";
 import type { SecurityFeature } from "../security/mod.ts";
-import { AlertDesk } from "./alerts/alert_desk.ts";
-import type { AlertKeeper } from "./alerts/alert_keeper.ts";
+import { AlertHandler } from "./alerts/alert_desk.ts";
+import type { AlertController } from "./alerts/alert_keeper.ts";
 import { receiver, receiverView } from "./alerts/views.ts";
-import { StoryDesk } from "./event_summaries/story_desk.ts";
-import { story, type StoryFilter } from "./event_summaries/views.ts";
+import { EventSummaryHandler } from "./event_summaries/story_desk.ts";
+import { type EventSummaryFilter, story } from "./event_summaries/views.ts";
 import { findExec } from "./inspect/attach_commands.ts";
 import { readConnections } from "./inspect/connections_elsewhere.ts";
 import { examine } from "./inspect/doctor.ts";
@@ -58,27 +58,27 @@ import {
   stateEvent,
 } from "./inspect/views.ts";
 import { isWanted, readEvents, watchEvents } from "./inspect/watch_events.ts";
-import { MetricsDesk, type MetricsOptions } from "./metrics/metrics_desk.ts";
+import { MetricsHandler, type MetricsOptions } from "./metrics/metrics_desk.ts";
 import { findTargets, metricsTargets, type TargetKind } from "./metrics/targets.ts";
-import type { BoardDesk } from "./overview/board_desk.ts";
+import type { OverviewHandler } from "./overview/board_desk.ts";
 
 export interface StatusDependencies {
   readonly data: DataFeature;
   readonly security: SecurityFeature;
   readonly sources: readonly StatusSource[];
-  readonly loop: Pick<Loop, "hasReconciled">;
+  readonly loop: Pick<ReconcileQueue, "hasReconciled">;
 }
 
 /** Handlers outside `guardAll` also work while shared storage is unreachable. */
 export function statusHandlers(
   kernel: Kernel,
   { data, security, sources, loop }: StatusDependencies,
-  board: BoardDesk,
-  keeper: AlertKeeper,
+  board: OverviewHandler,
+  keeper: AlertController,
 ) {
-  const alerts = new AlertDesk(kernel, keeper);
-  const metrics = new MetricsDesk(kernel, () => board.board(), sources);
-  const stories = new StoryDesk(kernel);
+  const alerts = new AlertHandler(kernel, keeper);
+  const metrics = new MetricsHandler(kernel, () => board.board(), sources);
+  const stories = new EventSummaryHandler(kernel);
   const { deployer, isolation, store, summaries } = kernel;
   return {
     services: {
@@ -114,7 +114,7 @@ export function statusHandlers(
       watchEvents(kernel, (event) => isWanted(event, filter), signal, filter.after),
     ...isolation.guardAll({
       cluster: async () =>
-        tellCluster(kernel, {
+        buildClusterStatus(kernel, {
           hosts: await listHosts(kernel),
           services: (await summaries.all()).map(({ view }) => view),
           causes: await board.causes(),
@@ -123,22 +123,22 @@ export function statusHandlers(
       namespaces: () => listNamespaces(store),
       why: (name: string, namespace: string) =>
         explainByName(kernel, name, namespace, {
-          refusals: (ref) => deployer.refusals(ref),
+          refusals: (ref) => deployer.placementFailures(ref),
           data: data.locate,
           elsewhere: (state) => findRemoteNodes(kernel, state),
           features: sources,
         }),
       events: (filter: EventFilter) => readEvents(kernel, filter),
-      stories: (filter: StoryFilter) => stories.read(filter),
+      stories: (filter: EventSummaryFilter) => stories.read(filter),
     }),
   };
 }
 
-async function findRemoteNodes(kernel: Kernel, state: ServiceState): Promise<FoundElsewhere> {
+async function findRemoteNodes(kernel: Kernel, state: ServiceState): Promise<ExternalNodes> {
   const { ref, graph } = state;
   if (graph === undefined) return { copies: new Map(), openedBy: new Map(), problems: [] };
   const found = await kernel.snapshots.elsewhere({ ref, ...graph.spec });
-  const closed = await closedElsewhere(kernel, state, found.openedBy);
+  const closed = await closedExternalPorts(kernel, state, found.openedBy);
   return { ...found, problems: [...found.problems, ...closed] };
 }
 
@@ -268,7 +268,7 @@ export const statusOperations = {
     handle: (agent) => agent.cluster(),
   }),
   board: operation({
-    response: boardView,
+    response: clusterOverview,
     isSafeForReaders: true,
     handle: async (agent, _, { role }) => ({ ...await agent.board(), role }),
   }),

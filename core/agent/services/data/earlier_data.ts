@@ -10,7 +10,7 @@ import {
 import { type HostDataSpec, skipDamaged, type Store } from "../../../store/mod.ts";
 
 /** A data directory that a host has set aside. */
-export type Copy = HostDataSpec["aside"][number] & { readonly host: string };
+export type SetAsideDirectory = HostDataSpec["aside"][number] & { readonly host: string };
 
 type DataStore = Pick<Store, "data" | "hosts">;
 
@@ -19,15 +19,15 @@ const namedMax = 5;
 const readsMax = 16;
 
 /** Returns the set-aside directories of the matching services on all hosts, oldest first. */
-export async function copiesOf(
+export async function listSetAside(
   store: DataStore,
   { namespace, service }: Partial<ServiceRef>,
-): Promise<Copy[]> {
+): Promise<SetAsideDirectory[]> {
   const hosts = await store.hosts();
   const found = await mapConcurrently(hosts, readsMax, async (host) => {
     // One host's damaged document must not hide the directories of other hosts.
     const data = await store.data(host).read().catch(skipDamaged);
-    return (data?.aside ?? []).map((each): Copy => ({ ...each, host }));
+    return (data?.aside ?? []).map((each): SetAsideDirectory => ({ ...each, host }));
   });
   const copies = found.flat().filter((each) =>
     (namespace === undefined || each.namespace === namespace) &&
@@ -39,8 +39,8 @@ export async function copiesOf(
 /**
  * Warns if an earlier service of the same name has left set-aside data, which a new service does not use automatically.
  */
-export async function earlierData(ref: ServiceRef, store: DataStore): Promise<Problem[]> {
-  const copies = (await copiesOf(store, ref)).filter(({ purging }) => !purging);
+export async function earlierDataWarnings(ref: ServiceRef, store: DataStore): Promise<Problem[]> {
+  const copies = (await listSetAside(store, ref)).filter(({ purging }) => !purging);
   if (copies.length === 0) return [];
   const service = formatServiceRef(ref);
   const named = copies.slice(-namedMax).map(({ item, host, sizeBytes }) =>

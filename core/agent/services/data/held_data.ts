@@ -4,7 +4,7 @@ import type { Clout } from "../../../clout/mod.ts";
 import { type HeldData, type Instance, instanceId, mayHoldData } from "../../../plan/mod.ts";
 import type { AgentContext } from "../../runtime/context/agent_context.ts";
 import type { ServiceState } from "../state/service_state.ts";
-import { placeOf, wire, type Wiring } from "../state/wiring.ts";
+import { instanceKey, wire, type Wiring } from "../state/wiring.ts";
 import { isEmptyKey } from "./restore_keys.ts";
 
 /** Returns the directories that may hold data, each with its host and the instances that may have written to it. */
@@ -43,7 +43,7 @@ function usersIn({ graph, instances }: ServiceState, directory: Instance): reado
  */
 export function usersOf(clout: Clout, wiring: Wiring, directory: Instance): readonly string[] {
   if (directory.rests) return idleDirectoryUsers(clout, directory);
-  const users = (wiring.incoming.get(placeOf(directory)) ?? []).map(({ source }) => source)
+  const users = (wiring.incoming.get(instanceKey(directory)) ?? []).map(({ source }) => source)
     .filter(({ host, want }) => host === directory.host && want !== "absent");
   return [...new Set(users.map(({ id }) => id))];
 }
@@ -74,7 +74,7 @@ function assumedData(state: ServiceState, host: string): HeldData[] {
 }
 
 /** Returns the directories on this host that no instance uses, and that stay in place because their users may return. */
-export async function dataAtRest(
+export async function idleDirectories(
   { own }: Pick<AgentContext, "own">,
   { ref, graph }: ServiceState,
 ): Promise<ReadonlySet<string>> {

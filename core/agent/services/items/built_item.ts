@@ -3,7 +3,7 @@ import type { Clout, Edge, Value } from "../../../clout/mod.ts";
 import type { ExternalReplicas, FlapDamper, ObservedService, Zone } from "../../../mesh/mod.ts";
 import type { Instance } from "../../../plan/mod.ts";
 import type { Item, SeenInstance } from "../../../plugin/mod.ts";
-import type { PinnedPlugin, Realisers } from "../packages/realisers.ts";
+import type { PinnedPlugin, PluginResolver } from "../packages/realisers.ts";
 import type { Evaluate } from "../state/evaluation.ts";
 import type { Callers, ExternalCaller } from "../state/open_ports.ts";
 import type { ServiceState } from "../state/service_state.ts";
@@ -56,7 +56,7 @@ export interface ServiceSnapshot {
   readonly attributes: ReadonlyMap<string, JsonObject>;
   /** The resources that each item owns according to the local ledger, by item id. */
   readonly owned: ReadonlyMap<string, readonly string[]>;
-  readonly realisers: Realisers;
+  readonly realisers: PluginResolver;
   /** Running instances that are unhealthy, and that their plugins must restart. */
   readonly unwell?: ReadonlySet<string>;
   /** Instances that have failed or whose host is down. Clients with other replicas do not wait for them. */
@@ -91,7 +91,7 @@ export interface ServiceSnapshot {
 }
 
 /** The other services that a graph refers to. */
-export interface RemoteServices extends Pick<FoundElsewhere, "problems"> {
+export interface RemoteServices extends Pick<ExternalNodes, "problems"> {
   /** The services that exist. */
   readonly services: readonly RemoteService[];
   /** The vertexes whose service cannot be read. Unlike a missing node, such a node may have replicas. */
@@ -99,7 +99,7 @@ export interface RemoteServices extends Pick<FoundElsewhere, "problems"> {
 }
 
 /** The nodes of other services that a graph refers to, by placeholder vertex. */
-export interface FoundElsewhere {
+export interface ExternalNodes {
   readonly copies: ReadonlyMap<string, ExternalReplicas>;
   /** The remote ports that each relationship opens to its source's host, as `SERVICE/INSTANCE`. */
   readonly openedBy: ReadonlyMap<Edge, readonly string[]>;

@@ -21,12 +21,12 @@ interface PlacedService {
 }
 
 /** Requires a service that has a graph. */
-export function placedCopiesOf({ ref, graph, instances }: ServiceState): PlacedService {
+export function placedServiceOf({ ref, graph, instances }: ServiceState): PlacedService {
   return { ref, clout: graph!.spec.clout, instances };
 }
 
 /** Whether any node of a graph sends traffic to all replicas of another node. */
-export function hasCopyUsers({ vertexes }: Clout): boolean {
+export function hasReplicaClients({ vertexes }: Clout): boolean {
   return [...vertexes.values()].some(({ edges }) => edges.some(sendsToAllReplicas));
 }
 
@@ -41,7 +41,7 @@ function sendsToAllReplicas(edge: Edge): boolean {
  * A client lists the replicas in a rendered file or in variables. Variables change only if a replica is removed, and no
  * client is restarted for a replica that merely restarts.
  */
-export function usersOfCopy(
+export function clientsOfReplica(
   copy: Instance,
   owner: PlacedService,
   consumer: PlacedService,
@@ -85,13 +85,13 @@ export function qualifiedName(name: string, owner: ServiceRef, viewer: ServiceRe
 }
 
 /** Whether a step stops or restarts a running program. */
-export function endsProgram({ gate, do: effect }: Pick<Step, "gate" | "do">): boolean {
+export function stopsProgram({ gate, do: effect }: Pick<Step, "gate" | "do">): boolean {
   if (gate === undefined) return false;
   return gate === "stop" || "end" in effect || isCommandOf("restart", effect);
 }
 
 /** Whether a step makes a program read its files, by starting or reloading the program. */
-export function hasFilesRead({ gate, do: effect }: Pick<Step, "gate" | "do">): boolean {
+export function rereadsFiles({ gate, do: effect }: Pick<Step, "gate" | "do">): boolean {
   return gate === "start" || isCommandOf("reload", effect);
 }
 

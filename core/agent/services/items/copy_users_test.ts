@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { JsonObject } from "../../../base/mod.ts";
 import { jsonToClout } from "../../../clout/mod.ts";
 import type { Instance } from "../../../plan/mod.ts";
-import { usersOfCopy } from "./copy_users.ts";
+import { clientsOfReplica } from "./copy_users.ts";
 
 const type = (name: string) => `org.khutulun:1.0::${name}`;
 
@@ -41,7 +41,7 @@ function usersOf(copy: Instance, systemd: "system" | "none" = "system", ...other
   const nodes = ["other", "operator", "reader", "writer", "balancer"];
   const instances = [copy, ...others, ...nodes.map((name) => instance(`${name}-0`))];
   const service = { ref: { namespace: "default", service: "shop" }, clout, instances };
-  return usersOfCopy(copy, service, service, { systemd }).map(({ vertex }) => vertex).join();
+  return clientsOfReplica(copy, service, service, { systemd }).map(({ vertex }) => vertex).join();
 }
 
 Deno.test("clientsOfReplica() returns the clients that can switch replicas, and none if there is no other replica", () => {

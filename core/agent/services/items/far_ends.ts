@@ -1,6 +1,6 @@
 import type { Instance } from "../../../plan/mod.ts";
 import type { HostFacts } from "../../../plugin/mod.ts";
-import { placeOf, wire } from "../state/wiring.ts";
+import { instanceKey, wire } from "../state/wiring.ts";
 import type { BuiltItem, ServiceSnapshot } from "./built_item.ts";
 import { buildItems } from "./items.ts";
 
@@ -15,7 +15,10 @@ interface RemoteDependencies {
  * Returns the remote dependencies of a host's items that have no observed attributes yet. Their attributes can be
  * predicted from placement and claims, so the host need not wait for the remote host's report.
  */
-export function farEnds(snapshot: ServiceSnapshot, host: HostFacts): readonly RemoteDependencies[] {
+export function remoteDependencies(
+  snapshot: ServiceSnapshot,
+  host: HostFacts,
+): readonly RemoteDependencies[] {
   const { addresses, attributes, instances } = snapshot;
   if (instances.every((each) => each.host === host.id)) return [];
   const unknown = reachedFrom(snapshot, host.id).filter((each) =>
@@ -39,7 +42,7 @@ function reachedFrom({ clout, instances }: ServiceSnapshot, host: string): Insta
   );
   // Iterating a `Set` also visits the elements that are added during the loop.
   for (const each of reached) {
-    for (const { target } of outgoing.get(placeOf(each)) ?? []) reached.add(target);
+    for (const { target } of outgoing.get(instanceKey(each)) ?? []) reached.add(target);
   }
   return [...reached];
 }

@@ -16,7 +16,7 @@ import { isDamaged, type Store } from "../../../store/mod.ts";
 import { portOpenedBy, targetedReplicas } from "../state/open_ports.ts";
 import { type Presence, readServiceState, type ServiceState } from "../state/service_state.ts";
 import { wire } from "../state/wiring.ts";
-import type { FoundElsewhere, RemoteService, RemoteServices } from "./built_item.ts";
+import type { ExternalNodes, RemoteService, RemoteServices } from "./built_item.ts";
 import { observedService } from "./known_service.ts";
 import { observedAttributes } from "./observed_attributes.ts";
 
@@ -33,7 +33,7 @@ export async function findExternalNodes(
   ref: ServiceRef,
   clout: Clout,
   { store, presence, addressesOf }: Sources,
-): Promise<FoundElsewhere & RemoteServices> {
+): Promise<ExternalNodes & RemoteServices> {
   const services: RemoteService[] = [];
   const unreadable = new Set<string>();
   const openedBy = new Map<Edge, readonly string[]>();

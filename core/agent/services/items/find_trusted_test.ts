@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { modelLanguage } from "../../../../tests/support/simulation/simulated_host.ts";
 import { jsonToClout } from "../../../clout/mod.ts";
 import type { HostFacts } from "../../../plugin/mod.ts";
-import { type PinnedPlugin, Realisers } from "../packages/realisers.ts";
+import { type PinnedPlugin, PluginResolver } from "../packages/realisers.ts";
 import type { ServiceSnapshot } from "./built_item.ts";
 import { buildItems } from "./items.ts";
 
@@ -31,7 +31,7 @@ function clientOf(elsewhere: ServiceSnapshot["elsewhere"]) {
     clout: jsonToClout({ format: 1, vertexes }),
     instances: [{ ...instance, claims: [] }],
     ...{ addresses: new Map(), attributes: new Map(), owned: new Map(), elsewhere },
-    realisers: new Realisers([{
+    realisers: new PluginResolver([{
       manifest: { name: "all", realises: { nodes: typed("Process"), edges: [] } },
     } as unknown as PinnedPlugin]),
     evaluate: modelLanguage.evaluate,

@@ -20,7 +20,7 @@ import type { PinnedPlugin } from "../packages/realisers.ts";
 import { edgeItemId, type EvaluationPlace } from "../state/evaluation.ts";
 import { type TrustedPlace, trustedPlaceOf } from "../state/trusted_ends.ts";
 import { evaluateAll, type KnownValues } from "../state/values.ts";
-import { type Link, placeOf, wire, type Wiring } from "../state/wiring.ts";
+import { instanceKey, type Link, wire, type Wiring } from "../state/wiring.ts";
 import { fileNameOf, folderNameOf, isUnpacked } from "./artifact_names.ts";
 import type { Obstacle, ServiceSnapshot } from "./built_item.ts";
 import { buildOperations, type OperationOwner } from "./operations.ts";
@@ -235,7 +235,7 @@ export class ItemValues {
 
   /** Evaluates the declared values of an instance's node, or of one of its links, once. */
   #declared(kind: "properties" | "attributes", instance: Instance, link?: Link): KnownValues {
-    const key = `${kind} ${link?.id ?? ""} ${placeOf(instance)}`;
+    const key = `${kind} ${link?.id ?? ""} ${instanceKey(instance)}`;
     if (!this.#known.has(key)) {
       const owner = link?.edge ?? this.parts(instance).vertex;
       this.#known.set(key, this.evaluate(owner && withAllValues(owner)[kind], instance));
@@ -251,11 +251,11 @@ export class ItemValues {
   }
 
   outgoing(instance: Instance): readonly Link[] {
-    return this.wiring.outgoing.get(placeOf(instance)) ?? [];
+    return this.wiring.outgoing.get(instanceKey(instance)) ?? [];
   }
 
   incoming(instance: Instance): readonly Link[] {
-    return this.wiring.incoming.get(placeOf(instance)) ?? [];
+    return this.wiring.incoming.get(instanceKey(instance)) ?? [];
   }
 }
 

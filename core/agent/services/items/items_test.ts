@@ -3,7 +3,7 @@ import { modelLanguage } from "../../../../tests/support/simulation/simulated_ho
 import { jsonToClout } from "../../../clout/mod.ts";
 import type { Instance } from "../../../plan/mod.ts";
 import type { HostFacts } from "../../../plugin/mod.ts";
-import { type PinnedPlugin, Realisers } from "../packages/realisers.ts";
+import { type PinnedPlugin, PluginResolver } from "../packages/realisers.ts";
 import type { ServiceSnapshot } from "./built_item.ts";
 import { buildItems } from "./items.ts";
 
@@ -28,7 +28,7 @@ function snapshotOf(
     clout: jsonToClout({ format: 1, vertexes }),
     instances: instances.map((each) => ({ index: 0, want: "running", claims: [], ...each })),
     ...{ addresses: new Map(), attributes: new Map(), owned: new Map() },
-    realisers: new Realisers([{
+    realisers: new PluginResolver([{
       manifest: {
         name: "all",
         realises: { nodes: vertexes.flatMap(({ types }) => types), edges: [] },

@@ -1,8 +1,8 @@
 import type { KnownService, ObservedService } from "../../../mesh/mod.ts";
 import type { HostFacts } from "../../../plugin/mod.ts";
-import { isEnding, phaseOf, type ServiceState } from "../state/service_state.ts";
+import { isDraining, phaseOf, type ServiceState } from "../state/service_state.ts";
 import { valueToJson } from "../state/values.ts";
-import { placeOf, wire } from "../state/wiring.ts";
+import { instanceKey, wire } from "../state/wiring.ts";
 import type { ServiceSnapshot } from "./built_item.ts";
 import { seeInstances } from "./items.ts";
 
@@ -14,9 +14,9 @@ export function observedService(
   const { outgoing } = wire(clout, instances);
   return {
     ...{ clout, instances, addresses, attributes },
-    relatedTo: (instance) => outgoing.get(placeOf(instance)) ?? [],
+    relatedTo: (instance) => outgoing.get(instanceKey(instance)) ?? [],
     phaseOf: (instance) => phaseOf(state, instance) as ReturnType<ObservedService["phaseOf"]>,
-    isEnding: (instance) => isEnding(state, instance),
+    isEnding: (instance) => isDraining(state, instance),
     attributesOn: (host) =>
       new Map(state.observed.get(host)?.items.map(({ id, attributes }) => [id, attributes])),
   };

@@ -4,7 +4,7 @@ import { jsonToClout } from "../../../clout/mod.ts";
 import { viewFrom } from "../../../mesh/mod.ts";
 import type { Instance } from "../../../plan/mod.ts";
 import type { HostFacts } from "../../../plugin/mod.ts";
-import { Realisers } from "../packages/realisers.ts";
+import { PluginResolver } from "../packages/realisers.ts";
 import type { ServiceState } from "../state/service_state.ts";
 import type { ServiceSnapshot } from "./built_item.ts";
 import { knownService } from "./known_service.ts";
@@ -43,7 +43,7 @@ Deno.test("knownService() returns the observed status and the current values of 
     ...{ ref: { namespace: "default", service: "shop" }, clout, instances },
     addresses: new Map([["alpha", "10.0.0.1"], ["bravo", "10.0.0.2"], ["charlie", "10.0.0.3"]]),
     attributes: new Map([["web-0", { greeting: "hello" }]]),
-    realisers: new Realisers([]),
+    realisers: new PluginResolver([]),
     evaluate: modelLanguage.evaluate,
   } as unknown as ServiceSnapshot;
   const ready = { id: "web-0", phase: "ready", epoch: 1 };

@@ -10,14 +10,14 @@ import {
 import type { ServiceState } from "../state/service_state.ts";
 
 /** The persisted run state of a service, by host. */
-export type LeftOnHosts = ReadonlyMap<string, PersistedRunStateSpec>;
+export type RunStateByHost = ReadonlyMap<string, PersistedRunStateSpec>;
 
 /** Reads the persisted run state of the given hosts. Reads nothing for a service without operations. */
-export async function readLeft(
+export async function readRunState(
   store: Store,
   { ref, graph }: Pick<ServiceState, "ref" | "graph">,
   hosts: readonly string[],
-): Promise<LeftOnHosts> {
+): Promise<RunStateByHost> {
   if (graph === undefined || !hasOperations(graph.spec.clout)) return new Map();
   const specs = await Promise.all(
     hosts.map(async (host) =>
@@ -28,7 +28,7 @@ export async function readLeft(
 }
 
 /** Merges the outputs of runs into an instance's `outputs`, and into the attributes that the template maps them to. */
-export function withLeft(
+export function withRunOutputs(
   attributes: JsonObject,
   vertex: Pick<Vertex, "interfaces"> | undefined,
   left: InstanceRunStateSpec | undefined,
@@ -55,8 +55,8 @@ export function withLeft(
 }
 
 /** Returns the run state that an instance's own host has recorded for the instance's current epoch. */
-export function leftOf(
-  left: LeftOnHosts,
+export function runStateOf(
+  left: RunStateByHost,
   { id, host, epoch }: Pick<Instance, "id" | "host" | "epoch">,
 ): InstanceRunStateSpec | undefined {
   const found = left.get(host)?.instances[id];

@@ -3,7 +3,7 @@ import { formatRequester, type Instance, stoppedBy } from "../../../plan/mod.ts"
 import type { BuiltItem } from "./built_item.ts";
 
 /** Returns a wait reason for each instance that should run but depends on a stopped instance. */
-export function needingStopped(
+export function waitingForStopped(
   items: readonly Pick<BuiltItem, "item" | "needs">[],
   instances: readonly Instance[],
 ): ReadonlyMap<string, WaitReason> {

@@ -9,7 +9,7 @@ import { profilesWithFilesIn } from "../packages/profile_files.ts";
 import { substitutesIn } from "../packages/substitutes.ts";
 import type { PackageFiles } from "../packages/upload.ts";
 import type { ServiceState } from "../state/service_state.ts";
-import type { FoundElsewhere, RemoteServices, ServiceSnapshot } from "./built_item.ts";
+import type { ExternalNodes, RemoteServices, ServiceSnapshot } from "./built_item.ts";
 import { findCallers, readConsumerServices } from "./find_callers.ts";
 import { findExternalNodes, serviceReplicas } from "./find_elsewhere.ts";
 
@@ -21,7 +21,7 @@ export type SnapshotParts =
   & { readonly artifacts: ArtifactIndex };
 
 /** Builds `ServiceSnapshot`s. Caches package indexes and host addresses. */
-export class SnapshotMaker {
+export class SnapshotBuilder {
   readonly #zone: Zone;
   readonly #indexes = new LruCache<ArtifactIndex>({ entriesMax: 256 });
 
@@ -68,7 +68,7 @@ export class SnapshotMaker {
 
   elsewhere(
     { ref, clout }: Pick<SnapshotParts, "ref" | "clout">,
-  ): Promise<FoundElsewhere & RemoteServices> {
+  ): Promise<ExternalNodes & RemoteServices> {
     return findExternalNodes(ref, clout, {
       store: this.store,
       presence: this.membership,

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { modelLanguage } from "../../../../tests/support/simulation/simulated_host.ts";
 import type { Endpoint } from "../../../ports/mod.ts";
 import type { Store } from "../../../store/mod.ts";
-import { Realisers } from "../packages/realisers.ts";
-import { SnapshotMaker, type SnapshotParts } from "./snapshots.ts";
+import { PluginResolver } from "../packages/realisers.ts";
+import { SnapshotBuilder, type SnapshotParts } from "./snapshots.ts";
 
 Deno.test("make() caches a host's address until the host's endpoint changes", async () => {
   let [address, reads] = ["10.0.0.2", 0];
@@ -17,14 +17,14 @@ Deno.test("make() caches a host's address until the host's endpoint changes", as
     }),
   } as unknown as Store;
   const membership = { api: () => api, liveness: () => "alive" as const };
-  const snapshots = new SnapshotMaker(store, modelLanguage, membership, "home");
+  const snapshots = new SnapshotBuilder(store, modelLanguage, membership, "home");
   const parts = {
     ref: { namespace: "default", service: "shop" },
     clout: { vertexes: new Map() },
     instances: [{ id: "web-0", host: "bravo" }],
     attributes: new Map(),
     owned: new Map(),
-    realisers: new Realisers([]),
+    realisers: new PluginResolver([]),
     artifacts: new Map(),
   } as unknown as SnapshotParts;
   const find = async () => (await snapshots.make(parts)).addresses.get("bravo");

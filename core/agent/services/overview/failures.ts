@@ -7,7 +7,7 @@ import type { CauseView } from "./views.ts";
 const idLength = 12;
 
 /** Records or clears a maintenance failure. The cluster overview shows recorded failures as causes. */
-export async function noteFailure(
+export async function recordMaintenanceFailure(
   { store, clock }: Pick<AgentContext, "store" | "clock">,
   key: string,
   failure: Omit<FailureSpec, "since"> | undefined,

@@ -23,14 +23,14 @@ export interface Symptoms {
   readonly services: readonly ({ readonly ref: ServiceRef } & ServiceHealth)[];
   readonly hosts: readonly HostFacts[];
   /** Instances that cannot be placed, or cannot leave their current host. */
-  readonly refusals?: readonly Refusal[];
+  readonly refusals?: readonly PlacementFailure[];
   /** The directories on down hosts that have a backup, as `SERVICE DIRECTORY`. */
   readonly backedUp?: ReadonlySet<string>;
   /** The reason why shared storage cannot be written. */
   readonly unwritten?: Problem;
 }
 
-export interface Refusal {
+export interface PlacementFailure {
   readonly ref: ServiceRef;
   readonly why: string;
   readonly fix?: string;

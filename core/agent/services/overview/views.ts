@@ -40,7 +40,7 @@ export type CauseView = Infer<typeof causeView>;
 const copies = z.record(z.string(), z.array(z.number())).optional();
 
 /** The cluster overview. To keep it small, it omits defaults: a live host, the default namespace, the phase `ready`. */
-export const boardView = z.strictObject({
+export const clusterOverview = z.strictObject({
   cluster: z.strictObject({ id: z.string(), name: z.string(), mode: z.enum(["system", "user"]) }),
   agent: z.strictObject({ host: z.string(), version: z.string() }),
   at: z.string(),
@@ -72,7 +72,7 @@ export const boardView = z.strictObject({
   })),
   causes: z.array(causeView),
 }).meta({ id: "Board" });
-export type BoardView = Infer<typeof boardView>;
+export type ClusterOverview = Infer<typeof clusterOverview>;
 
 export const doctorFinding = z.strictObject({
   check: z.string(),
@@ -82,6 +82,6 @@ export const doctorFinding = z.strictObject({
 }).meta({ id: "DoctorFinding" });
 export type DoctorFinding = Infer<typeof doctorFinding>;
 
-export type BoardHost = BoardView["hosts"][number];
-export type BoardCopies = NonNullable<Infer<typeof copies>>;
-export type BoardService = BoardView["services"][number];
+export type OverviewHost = ClusterOverview["hosts"][number];
+export type OverviewReplicas = NonNullable<Infer<typeof copies>>;
+export type OverviewService = ClusterOverview["services"][number];

@@ -97,7 +97,7 @@ export async function refuseUnknownContract(
       fix: "Run khutulun install with the same version on every host",
     });
   }
-  const older = await findHosts((spec) => !knowsContract(spec, contract), context);
+  const older = await findHosts((spec) => !supportsContract(spec, contract), context);
   if (older.length === 0) return;
   const hosts = older.map((each) => `"${each}"`).join(", ");
   fail("AGENT_HOST_OLDER", {
@@ -117,11 +117,11 @@ export async function refuseOlderHost(
   { catalog, host, store }: Pick<ServicesContext, "catalog" | "host" | "store">,
 ): Promise<void> {
   // Every registered plugin has a contract version that this agent supports.
-  if (contractVersions.every((each) => knowsContract({ contracts }, each))) return;
+  if (contractVersions.every((each) => supportsContract({ contracts }, each))) return;
   for (const namespace of new Set([commonNamespace, ...await store.namespaces()])) {
     for (const plugin of await store.packages.currents(namespace, "plugin")) {
       const { contract } = (await catalog.read(plugin)).manifest;
-      if (knowsContract({ contracts }, contract)) continue;
+      if (supportsContract({ contracts }, contract)) continue;
       fail("AGENT_HOST_OLDER", {
         what: `Cannot let "${name}" join: its version of Khutulun is too old for this cluster`,
         why: `Plugin "${plugin.name}" needs version ${contract} of the plugin contract, ` +
@@ -132,7 +132,7 @@ export async function refuseOlderHost(
   }
 }
 
-export function knowsContract(
+export function supportsContract(
   { contracts = [1] }: Pick<HostSpec, "contracts">,
   contract: number,
 ): boolean {
@@ -158,7 +158,7 @@ async function findHosts(
   return names.sort(compareStrings);
 }
 
-export function otherVersionsText(names: readonly string[]): string {
+export function formatOtherVersions(names: readonly string[]): string {
   const hosts = names.map((name) => `"${name}"`).join(", ");
   return `${names.length === 1 ? `Host ${hosts} runs` : `Hosts ${hosts} run`} another version: ` +
     "new plugins and profiles are used once all hosts have them";

@@ -4,7 +4,7 @@ import { type CurrentPackage, type PackageRef, sha256, type Store } from "../../
 import { parseData } from "../../../yaml/mod.ts";
 import type { LoadedPlugin, PluginSource } from "../plugins/mod.ts";
 import type { PluginServers } from "./plugin_servers.ts";
-import { type PinnedPlugin, Realisers } from "./realisers.ts";
+import { type PinnedPlugin, PluginResolver } from "./realisers.ts";
 import type { PackageFiles } from "./upload.ts";
 
 export const manifestFile = "plugin.yaml";
@@ -59,7 +59,7 @@ export class PluginCatalog implements PluginSource {
   async current(
     namespace: string,
     pins: Readonly<Record<string, string>> = {},
-  ): Promise<Realisers> {
+  ): Promise<PluginResolver> {
     const found = new Map<string, PinnedPlugin>();
     for (const each of new Set([commonNamespace, namespace])) {
       const currents = each === commonNamespace
@@ -71,7 +71,7 @@ export class PluginCatalog implements PluginSource {
         found.set(name, await this.find(each, name, isMended ? pinned : digest));
       }
     }
-    return new Realisers(found.values());
+    return new PluginResolver(found.values());
   }
 
   /** Returns the digest of the plugin that actually runs for a pinned digest. */
@@ -100,9 +100,9 @@ export class PluginCatalog implements PluginSource {
   }
 
   /** Returns the plugins that a service is pinned to, ignoring later registrations. */
-  async pinned(namespace: string, pins: Readonly<Record<string, string>>): Promise<Realisers> {
+  async pinned(namespace: string, pins: Readonly<Record<string, string>>): Promise<PluginResolver> {
     const plugins = Object.entries(pins).map((pin) => this.find(namespace, ...pin));
-    return new Realisers(await Promise.all(plugins));
+    return new PluginResolver(await Promise.all(plugins));
   }
 
   async find(namespace: string, name: string, digest: string): Promise<CataloguedPlugin> {

@@ -29,7 +29,7 @@ export class ProfileCatalog {
   }
 
   /** Returns the digests of the built-in profiles, which a graph records. */
-  async brought(namespace: string): Promise<BuiltInProfileDigests> {
+  async builtInDigests(namespace: string): Promise<BuiltInProfileDigests> {
     const found = (await this.#currents(namespace)).filter(({ by }) => by === "agent");
     return Object.fromEntries(found.map(({ name, digest }) => [name, digest]));
   }
@@ -38,7 +38,7 @@ export class ProfileCatalog {
    * Returns the profiles with the built-in versions that a graph recorded, or `undefined` if those are still current. A
    * graph without such a record used the first version.
    */
-  async asThen(
+  async withRecordedVersions(
     namespace: string,
     then: BuiltInProfileDigests = {},
   ): Promise<ProfileFiles[] | undefined> {

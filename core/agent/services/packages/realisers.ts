@@ -7,7 +7,7 @@ export interface PinnedPlugin {
   readonly digest: string;
 }
 
-export class Realisers {
+export class PluginResolver {
   readonly all: readonly PinnedPlugin[];
   /** The pinned digests, by plugin name. */
   readonly pins: Readonly<Record<string, string>>;

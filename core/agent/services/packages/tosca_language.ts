@@ -14,7 +14,7 @@ import type { ArtifactFile, ProfileSource } from "../../../tosca/mod.ts";
 import { edgeItemId, type EvaluationPlace } from "../state/evaluation.ts";
 import { hasFiles, isTlsPathsAttribute, ownPaths, pathFor } from "../state/trusted_ends.ts";
 import { jsonToValue } from "../state/values.ts";
-import { placeOf } from "../state/wiring.ts";
+import { instanceKey } from "../state/wiring.ts";
 import type { Language, ProfileFiles } from "./language.ts";
 import type { PackageFiles } from "./upload.ts";
 
@@ -161,7 +161,7 @@ function readRelationship(
     const read = copies && readExternalAttribute(found, name, copies);
     return read === undefined ? undefined : jsonToValue(read);
   }
-  const relatedTo = (each: Instance) => place.wiring.outgoing.get(placeOf(each)) ?? [];
+  const relatedTo = (each: Instance) => place.wiring.outgoing.get(instanceKey(each)) ?? [];
   const links = relatedTo(instance).filter(({ edge }) => edgeKey(edge) === key);
   if (isPlace && name === "endpoints") {
     return endpointsOf({ ...place, relatedTo }, links);
@@ -217,11 +217,11 @@ function instanceOf(vertex: string, place: EvaluationPlace): Instance | undefine
   while (ring.length > 0) {
     const found = ring.find((each) => each.vertex === vertex);
     if (found) return found;
-    for (const each of ring) seen.add(placeOf(each));
+    for (const each of ring) seen.add(instanceKey(each));
     ring = ring.flatMap((each) => [
-      ...(wiring.outgoing.get(placeOf(each)) ?? []).map((link) => link.target),
-      ...(wiring.incoming.get(placeOf(each)) ?? []).map((link) => link.source),
-    ]).filter((each) => !seen.has(placeOf(each)));
+      ...(wiring.outgoing.get(instanceKey(each)) ?? []).map((link) => link.target),
+      ...(wiring.incoming.get(instanceKey(each)) ?? []).map((link) => link.source),
+    ]).filter((each) => !seen.has(instanceKey(each)));
   }
   return instances.find((each) => each.vertex === vertex && each.want !== "absent");
 }

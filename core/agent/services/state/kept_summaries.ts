@@ -6,7 +6,7 @@ import type { ServiceHealth } from "./standing.ts";
 import type { ServiceView } from "./views.ts";
 
 /** A cached service summary, with the data that is needed to invalidate it. */
-export interface KnownSummary {
+export interface CachedSummary {
   readonly stamp: string;
   /** The service's hosts that were down. */
   readonly away: string;
@@ -34,7 +34,7 @@ export class SummaryCache {
     this.#kind = `${formatVersion} ${version} ${cluster}`;
   }
 
-  async read(): Promise<Map<string, KnownSummary>> {
+  async read(): Promise<Map<string, CachedSummary>> {
     try {
       const text = await this.files.readText(this.#path);
       const end = text.indexOf("\n");
@@ -45,7 +45,7 @@ export class SummaryCache {
     }
   }
 
-  async write(summaries: ReadonlyMap<string, KnownSummary>): Promise<void> {
+  async write(summaries: ReadonlyMap<string, CachedSummary>): Promise<void> {
     const text = JSON.stringify([...summaries]);
     const temporary = `${this.#path}.tmp`;
     try {

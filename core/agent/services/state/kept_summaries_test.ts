@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { MemoryDisk, MemoryFiles } from "../../../sim/mod.ts";
-import { type KnownSummary, SummaryCache } from "./kept_summaries.ts";
+import { type CachedSummary, SummaryCache } from "./kept_summaries.ts";
 
 const view = {
   ref: { namespace: "default", service: "shop" },
@@ -11,7 +11,7 @@ const view = {
   wanted: 1,
   changed: "noon",
 };
-const summaries = new Map<string, KnownSummary>([["shop", {
+const summaries = new Map<string, CachedSummary>([["shop", {
   stamp: "1 2",
   away: "",
   summary: { view, hosts: [], standing: { copies: {}, troubles: [] } },

@@ -12,14 +12,14 @@ import {
   observedHere,
   observedItem,
   phaseOf,
+  serviceProgress,
   type ServiceState,
-  settlementOf,
 } from "./service_state.ts";
 import type { EachHostView, InstanceView, ServiceView, State } from "./views.ts";
 import { whyNotReady, whyServiceWaits } from "./why_not_ready.ts";
 
 export function viewService(state: ServiceState): ServiceView {
-  const { done } = settlementOf(state);
+  const { done } = serviceProgress(state);
   const asked = state.asked?.spec;
   const stopped = state.instances.flatMap((each) => {
     const { at, by } = stoppedBy(each) ?? {};
@@ -63,7 +63,7 @@ export function viewEachHost(state: ServiceState): EachHostView[] {
 
 /** Returns a service's phase, or `stopped` if all of its programs were stopped. */
 export function serviceStatus(state: ServiceState): string {
-  const { phase } = settlementOf(state);
+  const { phase } = serviceProgress(state);
   const programs = state.instances.filter(({ want, vertex }) =>
     want !== "absent" && isProgram(state.graph?.spec.clout.vertexes.get(vertex))
   );

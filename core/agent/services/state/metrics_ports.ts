@@ -1,7 +1,7 @@
 import { hasType } from "../../../clout/mod.ts";
 import { partsOfInstanceId } from "../../../plan/mod.ts";
 import type { ServiceState } from "./service_state.ts";
-import { placeOf, wire } from "./wiring.ts";
+import { instanceKey, wire } from "./wiring.ts";
 
 const portType = "org.khutulun:1.0::Port";
 const reservesType = "org.khutulun:1.0::Reserves";
@@ -35,7 +35,7 @@ export function metricsPorts(
   return instances.flatMap((port) => {
     const path = paths.get(port.vertex);
     const number = port.claims.find(({ name }) => name === "port")?.key;
-    const user = (incoming.get(placeOf(port)) ?? [])
+    const user = (incoming.get(instanceKey(port)) ?? [])
       .find(({ edge, source }) => hasType(edge, reservesType) && source.want === "running")?.source;
     if (path === undefined || number === undefined || user === undefined) return [];
     const [{ node }, { node: name }] = [partsOfInstanceId(user.id), partsOfInstanceId(port.id)];

@@ -3,7 +3,7 @@ import { type Clout, type Edge, hasType, type Vertex } from "../../../clout/mod.
 import { exposesReplicas, portOfRelationship } from "../../../mesh/mod.ts";
 import { type Instance, targetsAllReplicas } from "../../../plan/mod.ts";
 import { isRemoved, observedHere, type ServiceState } from "./service_state.ts";
-import { type Link, placeOf, type Wiring } from "./wiring.ts";
+import { instanceKey, type Link, type Wiring } from "./wiring.ts";
 
 const portType = "org.khutulun:1.0::Port";
 const reservesType = "org.khutulun:1.0::Reserves";
@@ -44,7 +44,7 @@ export function portOpenedBy(
   { edge, target }: Pick<Link, "edge" | "target">,
 ): Instance | undefined {
   if (!exposesReplicas(edge)) return undefined;
-  const ports = (wiring.outgoing.get(placeOf(target)) ?? [])
+  const ports = (wiring.outgoing.get(instanceKey(target)) ?? [])
     .filter((each) => hasType(each.edge, reservesType))
     .map((each) => ({ name: clout.vertexes.get(each.target.vertex)?.name ?? "", at: each.target }));
   const meant = portOfRelationship(edge, ports)?.at;
@@ -81,9 +81,9 @@ export function callersOf(
   if (port.want !== "running" || !isOpenToConnections(clout.vertexes.get(port.vertex))) {
     return undefined;
   }
-  const users = (wiring.incoming.get(placeOf(port)) ?? [])
+  const users = (wiring.incoming.get(instanceKey(port)) ?? [])
     .filter(({ edge }) => hasType(edge, reservesType)).map(({ source }) => source);
-  const links = users.flatMap((user) => wiring.incoming.get(placeOf(user)) ?? []);
+  const links = users.flatMap((user) => wiring.incoming.get(instanceKey(user)) ?? []);
   const others = elsewhere.filter(({ node, edge }) =>
     targetedReplicas(service, node, edge).some((target) => isOpened({ edge, target }))
   );

@@ -10,7 +10,7 @@ interface Sources {
 }
 
 /** Checks whether another service's port (`warehouse/sql-0`) is open to a host. `undefined` means an unknown port. */
-export async function lookElsewhere(
+export async function checkExternalPort(
   { store, membership }: Sources,
   { ref, name, host }: { readonly ref: ServiceRef; readonly name: string; readonly host: string },
 ): Promise<{ readonly why?: string } | undefined> {
@@ -21,7 +21,7 @@ export async function lookElsewhere(
 }
 
 /** Returns a warning for each port of another service that is not yet open to a client's host. */
-export async function closedElsewhere(
+export async function closedExternalPorts(
   sources: Sources,
   { ref, graph, instances }: ServiceState,
   openedBy: ReadonlyMap<Edge, readonly string[]>,
@@ -31,7 +31,7 @@ export async function closedElsewhere(
     const edges = want === "running" ? graph?.spec.clout.vertexes.get(vertex)?.edges ?? [] : [];
     for (const edge of edges) {
       for (const name of openedBy.get(edge) ?? []) {
-        const { why } = await lookElsewhere(sources, { ref, name, host }) ?? {};
+        const { why } = await checkExternalPort(sources, { ref, name, host }) ?? {};
         if (why === undefined) continue;
         closed.push(problem("AGENT_ELSEWHERE", {
           severity: "warning",

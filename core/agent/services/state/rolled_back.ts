@@ -16,7 +16,7 @@ import {
  * There is no target if no running instance changes, or for a restart or move after a completed update. An update in
  * progress keeps its target if a program changes the service meanwhile.
  */
-export function previousOf(
+export function rollbackTargetOf(
   state: ServiceState,
   next: number,
   { changes, isProposed }: {

@@ -154,7 +154,7 @@ interface ServiceProgress {
 }
 
 /** Returns a service's progress. Pending removals on hosts that are down do not prevent it from being ready. */
-export function settlementOf(state: ServiceState): ServiceProgress {
+export function serviceProgress(state: ServiceState): ServiceProgress {
   const generation = state.graph?.generation ?? 0;
   const wanted = state.instances.filter((each) => each.want !== "absent");
   const isDeleting = state.asked?.spec.deleting ?? false;
@@ -208,7 +208,11 @@ export function isStranded({ away }: ServiceState, { host, stranded }: Instance)
  * Whether a resource such as a port is degraded but usable: programs start, and an operator must fix the rest. A
  * degraded directory is never usable, because writes are lost while its file system is not mounted.
  */
-export function isLacking(state: ServiceState, instance: Instance, phase: string): boolean {
+export function isDegradedButUsable(
+  state: ServiceState,
+  instance: Instance,
+  phase: string,
+): boolean {
   const vertex = state.graph?.spec.clout.vertexes.get(instance.vertex);
   // A job whose last run failed is usable: it runs again on schedule or on request.
   return phase === "degraded" && !isDirectory(state, instance) &&
@@ -226,12 +230,12 @@ export function whyOutdated(state: ServiceState, instance: Instance): string | u
 }
 
 /** Whether an instance is being drained before a stop or restart. */
-export function isEnding({ observed }: ServiceState, { id, host }: Instance): boolean {
-  return observed.get(host)?.ending?.some((each) => copyOfEnding(each) === id) ?? false;
+export function isDraining({ observed }: ServiceState, { id, host }: Instance): boolean {
+  return observed.get(host)?.ending?.some((each) => instanceOfDrainEntry(each) === id) ?? false;
 }
 
 /** Returns the instance id in an entry of `ObservedSpec.ending`. */
-export function copyOfEnding(ending: string): string {
+export function instanceOfDrainEntry(ending: string): string {
   return ending.slice(0, ending.lastIndexOf("@"));
 }
 
@@ -261,7 +265,7 @@ export function phaseOf(state: ServiceState, instance: Instance): string {
 /**
  * Whether an instance has failed, is unhealthy, or is on a down host. Clients with other replicas do not wait for it.
  */
-export function isOut(state: ServiceState, instance: Instance): boolean {
+export function isUnavailable(state: ServiceState, instance: Instance): boolean {
   const phase = phaseOf(state, instance);
   return phase === "failed" || phase === "degraded" || phase === "lost";
 }

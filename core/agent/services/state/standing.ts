@@ -21,7 +21,7 @@ import { logExcerpt } from "./telling_lines.ts";
 import { templateFix, viewConnection } from "./view_connections.ts";
 import type { FailureParts, State } from "./views.ts";
 import { dataDirectories, hasData } from "./why_not_ready.ts";
-import { awaitedLinks, type Link, placeOf, wire, type Wiring } from "./wiring.ts";
+import { awaitedLinks, instanceKey, type Link, wire, type Wiring } from "./wiring.ts";
 
 /** A service's health without its graph: the hosts and states of its programs, and its issues. */
 export interface ServiceHealth {
@@ -92,7 +92,7 @@ function issuesOf(state: ServiceState, wrong: readonly Instance[]): InstanceIssu
     const vertex = clout.vertexes.get(each.vertex);
     const phase = phaseOf(state, each);
     const how = phase === "lost" ? "lost" : stateOf(state, each) === "waits" ? "waits" : "failed";
-    const links = how === "waits" ? wiring.outgoing.get(placeOf(each)) ?? [] : [];
+    const links = how === "waits" ? wiring.outgoing.get(instanceKey(each)) ?? [] : [];
     const needs = [
       ...awaitedLinks(links, () => false).map(({ target }) => target)
         .filter((target) => phaseOf(state, target) !== "ready").map(({ id }) => id),

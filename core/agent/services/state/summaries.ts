@@ -2,7 +2,7 @@ import { formatServiceRef, mapConcurrently } from "../../../base/mod.ts";
 import { certificatesIn, usageByHost } from "../../../plan/mod.ts";
 import { isSettled, type Store } from "../../../store/mod.ts";
 import type { Controller } from "../../runtime/controllers/controller.ts";
-import type { KnownSummary, ServiceSummary, SummaryCache } from "./kept_summaries.ts";
+import type { CachedSummary, ServiceSummary, SummaryCache } from "./kept_summaries.ts";
 import { viewService } from "./make_views.ts";
 import { metricsPorts } from "./metrics_ports.ts";
 import {
@@ -28,7 +28,7 @@ const newPart = 0.1;
 
 /** Caches a summary of each service. A service is read again only if the stamps of its two directories have changed. */
 export class ServiceSummaries {
-  #known: Promise<Map<string, KnownSummary>> | undefined;
+  #known: Promise<Map<string, CachedSummary>> | undefined;
   /** The number of summaries that have changed since the cache was last written to disk. */
   #new = 0;
 
@@ -96,13 +96,13 @@ export class ServiceSummaries {
     };
   }
 
-  #isSame(before: KnownSummary | undefined, stamp: string | undefined): boolean {
+  #isSame(before: CachedSummary | undefined, stamp: string | undefined): boolean {
     return before !== undefined && before.stamp === stamp &&
       before.away === awayAmong(before.summary.hosts.map(({ host }) => host), this.presence).join();
   }
 
   #summarize(
-    known: Map<string, KnownSummary>,
+    known: Map<string, CachedSummary>,
     state: ServiceState,
     stamp: string | undefined,
   ): ServiceSummary {
@@ -123,7 +123,7 @@ export class ServiceSummaries {
     return summary;
   }
 
-  async #persist(known: ReadonlyMap<string, KnownSummary>): Promise<void> {
+  async #persist(known: ReadonlyMap<string, CachedSummary>): Promise<void> {
     if (this.#new === 0 || this.#new < known.size * newPart) return;
     this.#new = 0;
     await this.kept.write(known);

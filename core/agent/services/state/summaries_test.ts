@@ -7,7 +7,7 @@ import { MemoryDisk, MemoryFiles } from "../../../sim/mod.ts";
 import { openStore, type Store } from "../../../store/mod.ts";
 import { viewService } from "./make_views.ts";
 import { readServiceStates } from "./service_state.ts";
-import { type KnownSummary, SummaryCache } from "./kept_summaries.ts";
+import { type CachedSummary, SummaryCache } from "./kept_summaries.ts";
 import { ServiceSummaries } from "./summaries.ts";
 
 const clout = jsonToClout({ format: 1, policies: [], outputs: {}, vertexes: [] });
@@ -197,7 +197,7 @@ Deno.test("elsewhere() returns only services that were read after their last cha
 Deno.test("elsewhere() tolerates the concurrent eviction of a summary", async () => {
   const known = new Map([["shop", { stamp: "1", concerned: ["a"] }]]) as unknown as Map<
     string,
-    KnownSummary
+    CachedSummary
   >;
   const store = {
     services: () => Promise.resolve([refOf("shop")]),

@@ -5,7 +5,7 @@ import type { Instance } from "../../../plan/mod.ts";
 import type { ObservedItem, ObservedSpec } from "../../../store/mod.ts";
 import type { ServiceState } from "./service_state.ts";
 import { isTrustedByOthers, trustedEndsOf, whyNoFiles } from "./trusted_ends.ts";
-import { holdingOf } from "./trusted_holders.ts";
+import { holderStateOf } from "./trusted_holders.ts";
 import { viewConnections } from "./view_connections.ts";
 
 const typed = (...names: string[]) => names.map((name) => `org.khutulun:1.0::${name}`);
@@ -96,13 +96,17 @@ Deno.test("a program inside a container gets no certificate files of its own", (
 });
 
 Deno.test("a certificate stays in use as long as its program may connect", () => {
-  assert.equal(holdingOf(stateOf(), issued, to), "there");
-  assert.equal(holdingOf(stateOf(), { ...issued, host: "charlie" }, to), "gone", "it has moved");
-  assert.equal(holdingOf(stateOf(), issued, { ...to, node: "cache" }), "gone");
+  assert.equal(holderStateOf(stateOf(), issued, to), "there");
+  assert.equal(
+    holderStateOf(stateOf(), { ...issued, host: "charlie" }, to),
+    "gone",
+    "it has moved",
+  );
+  assert.equal(holderStateOf(stateOf(), issued, { ...to, node: "cache" }), "gone");
   const going = { web: { want: "absent" } } as const;
-  assert.equal(holdingOf(stateOf(going), issued, to), "leaving");
-  assert.equal(holdingOf(stateOf({ ...going, away: ["alpha"] }), issued, to), "gone");
-  assert.equal(holdingOf(undefined, issued, to), "gone", "its service is deleted");
+  assert.equal(holderStateOf(stateOf(going), issued, to), "leaving");
+  assert.equal(holderStateOf(stateOf({ ...going, away: ["alpha"] }), issued, to), "gone");
+  assert.equal(holderStateOf(undefined, issued, to), "gone", "its service is deleted");
 });
 
 Deno.test("the connection list shows why a program has no certificate", () => {

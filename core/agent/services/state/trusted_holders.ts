@@ -7,7 +7,7 @@ import { trustedEndsOf } from "./trusted_ends.ts";
 export type HolderState = "there" | "leaving" | "gone";
 
 /** Returns whether a certificate's holder still connects to the node `to`. `state` is the holder's service. */
-export function holdingOf(
+export function holderStateOf(
   state: ServiceState | undefined,
   { connection, host }: IssuedSpec,
   to: { readonly service: string; readonly node: string },

@@ -2,7 +2,7 @@ import { type JsonObject, type Problem, problem } from "../../../base/mod.ts";
 import { partsOfInstanceId } from "../../../plan/mod.ts";
 
 /** Warns about image volumes that have no Directory, and so lose their data on restart. Uses the attribute `unkept`. */
-export function unkeptVolumes(
+export function ephemeralVolumeWarnings(
   found: Iterable<readonly [instance: string, attributes: JsonObject | undefined]>,
 ): Problem[] {
   const pathsOf = new Map<string, Set<string>>();

@@ -2,26 +2,26 @@ import { type Instance, stoppedBy } from "../../../plan/mod.ts";
 import {
   haveActed,
   isAsWanted,
-  isLacking,
-  isOut,
+  isDegradedButUsable,
   isStranded,
+  isUnavailable,
   phaseOf,
   runningPhases,
   type ServiceState,
   whyOutdated,
 } from "./service_state.ts";
-import { awaitedLinks, placeOf, wire } from "./wiring.ts";
+import { awaitedLinks, instanceKey, wire } from "./wiring.ts";
 
 /**
  * Returns the instances that are blocked by a down host, a stopped instance or a problem that needs an operator,
  * including their dependents. Returns an empty list if the service can still make progress.
  */
-export function waitingForOthers(state: ServiceState): string[] {
+export function blockedInstances(state: ServiceState): string[] {
   const { asked, graph, instances, away } = state;
   if (graph === undefined || asked?.spec.deleting || !haveActed(state, graph.generation)) return [];
   const isCause = (each: Instance) =>
     isStranded(state, each) || stoppedBy(each) !== undefined ||
-    isLacking(state, each, phaseOf(state, each));
+    isDegradedButUsable(state, each, phaseOf(state, each));
   if (!instances.some(isCause)) return [];
   const { outgoing } = wire(graph.spec.clout, instances);
   const known = new Map<Instance, boolean>();
@@ -31,8 +31,8 @@ export function waitingForOthers(state: ServiceState): string[] {
     known.set(instance, false); // Breaks dependency cycles.
     const isHeld = phaseOf(state, instance) === "pending" ||
       whyOutdated(state, instance) !== undefined;
-    const links = isHeld ? outgoing.get(placeOf(instance)) ?? [] : [];
-    const needs = awaitedLinks(links, (each) => isOut(state, each));
+    const links = isHeld ? outgoing.get(instanceKey(instance)) ?? [] : [];
+    const needs = awaitedLinks(links, (each) => isUnavailable(state, each));
     const found = isCause(instance) || needs.some(({ target }) => waits(target));
     known.set(instance, found);
     return found;

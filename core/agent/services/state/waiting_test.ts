@@ -4,7 +4,7 @@ import { jsonToClout } from "../../../clout/mod.ts";
 import type { Instance } from "../../../plan/mod.ts";
 import type { ObservedSpec } from "../../../store/mod.ts";
 import type { ServiceState } from "./service_state.ts";
-import { waitingForOthers } from "./waiting.ts";
+import { blockedInstances } from "./waiting.ts";
 
 const ref = { namespace: "default", service: "hello" };
 
@@ -38,13 +38,13 @@ function state(
 }
 
 Deno.test("blockedInstances() returns a stranded instance if all other instances are ready", () => {
-  assert.deepEqual(waitingForOthers(state({ stranded: true }, {})), ["web-0"]);
+  assert.deepEqual(blockedInstances(state({ stranded: true }, {})), ["web-0"]);
 });
 
 Deno.test("blockedInstances() includes the dependents of a stranded instance", () => {
   const stranded = { stranded: true } as const;
-  assert.deepEqual(waitingForOthers(state(stranded, { phase: "pending" })), ["client-0", "web-0"]);
-  assert.deepEqual(waitingForOthers(state(stranded, { outdated: "it waits" })), [
+  assert.deepEqual(blockedInstances(state(stranded, { phase: "pending" })), ["client-0", "web-0"]);
+  assert.deepEqual(blockedInstances(state(stranded, { outdated: "it waits" })), [
     "client-0",
     "web-0",
   ]);
@@ -52,10 +52,10 @@ Deno.test("blockedInstances() includes the dependents of a stranded instance", (
 
 Deno.test("blockedInstances() is empty while the service can still make progress", () => {
   const stranded = { stranded: true } as const;
-  assert.deepEqual(waitingForOthers(state({}, {})), [], "another host may take it yet");
-  assert.deepEqual(waitingForOthers(state(stranded, { phase: "starting" })), []);
-  assert.deepEqual(waitingForOthers(state(stranded, { phase: "failed" })), []);
-  assert.deepEqual(waitingForOthers(state(stranded, {}, { acted: 1 })), []);
+  assert.deepEqual(blockedInstances(state({}, {})), [], "another host may take it yet");
+  assert.deepEqual(blockedInstances(state(stranded, { phase: "starting" })), []);
+  assert.deepEqual(blockedInstances(state(stranded, { phase: "failed" })), []);
+  assert.deepEqual(blockedInstances(state(stranded, {}, { acted: 1 })), []);
   const going = instance("client-1", "a", { want: "absent" });
-  assert.deepEqual(waitingForOthers(state(stranded, {}, { others: [going] })), []);
+  assert.deepEqual(blockedInstances(state(stranded, {}, { others: [going] })), []);
 });

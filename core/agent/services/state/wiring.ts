@@ -20,7 +20,7 @@ export interface Wiring {
 }
 
 /** Identifies an instance by id and host, because a moved instance exists on two hosts until the old one is removed. */
-export function placeOf({ id, host }: Pick<Instance, "id" | "host">): string {
+export function instanceKey({ id, host }: Pick<Instance, "id" | "host">): string {
   return `${id} on ${host}`;
 }
 
@@ -72,8 +72,8 @@ function makeWiring(clout: Clout, instances: readonly Instance[]): Wiring {
         const id = isOneOfMany ? `${key}.${target.id}` : key;
         const link = { id, edge, source, target };
         if (source.want !== "absent" || !byId.has(id)) byId.set(id, link);
-        push(outgoing, placeOf(source), link);
-        push(incoming, placeOf(target), link);
+        push(outgoing, instanceKey(source), link);
+        push(incoming, instanceKey(target), link);
       }
     }
   }

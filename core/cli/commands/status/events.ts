@@ -1,5 +1,5 @@
 import { formatServiceRef } from "../../../base/mod.ts";
-import { type AnswerOf, exitCodeOf, type StoryView, toProblems } from "../../../api/mod.ts";
+import { type AnswerOf, type EventSummaryView, exitCodeOf, toProblems } from "../../../api/mod.ts";
 import { isCountAsNamespace } from "./inventory.ts";
 import { exitCodes } from "../../exit_codes.ts";
 import type { NamespaceFlags, OutputFlags, WatchFlags } from "../../parser/flags.ts";
@@ -194,7 +194,7 @@ async function listEventSummaries(
   );
 }
 
-const summaryListing: Listing<StoryView> = {
+const summaryListing: Listing<EventSummaryView> = {
   plural: "events",
   name: (row) => row.id,
   isLog: true,

@@ -1,4 +1,4 @@
-import type { BoardHost, BoardView, CauseView } from "../../../api/mod.ts";
+import type { CauseView, ClusterOverview, OverviewHost } from "../../../api/mod.ts";
 import { livenessText } from "../../../base/mod.ts";
 import { drawLine, inColumns, type Line } from "./line.ts";
 import { rowsOf, selectableRows, type ServiceRow, type TopRows } from "./rows.ts";
@@ -8,7 +8,7 @@ import { type Paint, type Style, styleOf } from "../../render/terminal/style.ts"
 import { ago } from "../../render/times.ts";
 
 export interface Scene {
-  readonly board: BoardView;
+  readonly board: ClusterOverview;
   readonly view: TopView;
   /** The lines of the detail view, if a row is open. */
   readonly detail?: readonly string[];
@@ -121,7 +121,9 @@ function drawHosts({ hosts }: TopRows, room: number, { columns, paint }: DrawOpt
     .map((line) => drawLine(line, columns, paint)).concat("");
 }
 
-function hostLine({ cordoned, drained, liveness, load, lost, name, restarting }: BoardHost): Line {
+function hostLine(
+  { cordoned, drained, liveness, load, lost, name, restarting }: OverviewHost,
+): Line {
   const part = (value: number | undefined): Line[number] =>
     value === undefined
       ? "-"

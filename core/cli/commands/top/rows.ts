@@ -4,7 +4,12 @@ import {
   formatServiceRef,
   type ServiceRef,
 } from "../../../base/mod.ts";
-import type { BoardHost, BoardService, BoardView, CauseView } from "../../../api/mod.ts";
+import type {
+  CauseView,
+  ClusterOverview,
+  OverviewHost,
+  OverviewService,
+} from "../../../api/mod.ts";
 
 /** A selectable row: a problem or a service. */
 export type TopRow =
@@ -23,7 +28,7 @@ export interface ServiceRow {
 
 /** The rows of the cluster overview that match the filter. */
 export interface TopRows {
-  readonly hosts: readonly BoardHost[];
+  readonly hosts: readonly OverviewHost[];
   readonly causes: readonly CauseView[];
   readonly services: readonly ServiceRow[];
 }
@@ -35,7 +40,7 @@ const liveness = ["dead", "suspect", "left"];
  * Filters and sorts the overview: unhealthy rows first, then by name for a stable order. The filter matches a service's
  * name, phase or hosts. The hosts of matching services are shown too.
  */
-export function rowsOf(board: BoardView, filter = ""): TopRows {
+export function rowsOf(board: ClusterOverview, filter = ""): TopRows {
   const matches = (...words: readonly string[]) =>
     words.some((each) => each.toLowerCase().includes(filter.toLowerCase()));
   const services = board.services.map((each) => serviceRow(each, board.hosts))
@@ -63,7 +68,7 @@ export function selectableRows({ causes, services }: TopRows): TopRow[] {
   ];
 }
 
-function serviceRow(service: BoardService, hosts: readonly BoardHost[]): ServiceRow {
+function serviceRow(service: OverviewService, hosts: readonly OverviewHost[]): ServiceRow {
   const { name, namespace = defaultNamespace, phase = "ready" } = service;
   const { failed, ready, waits } = service;
   const [up, down] = [[ready], [waits, failed]].map((states) =>

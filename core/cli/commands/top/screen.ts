@@ -1,4 +1,4 @@
-import type { BoardView } from "../../../api/mod.ts";
+import type { ClusterOverview } from "../../../api/mod.ts";
 import { lineWidth, type Paint, painter } from "../../render/terminal/style.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { aboveMax, drawFrame, type Size } from "./frame.ts";
@@ -11,12 +11,12 @@ export class TopScreen {
   readonly paint: Paint;
   readonly #env: CliEnvironment;
   #view: TopView = initialView;
-  #board: BoardView;
+  #board: ClusterOverview;
   #detail: readonly string[] | undefined;
   #note: string | undefined;
   #drawn = "";
 
-  constructor(env: CliEnvironment, board: BoardView) {
+  constructor(env: CliEnvironment, board: ClusterOverview) {
     this.#env = env;
     this.#board = board;
     this.paint = painter(env, env.stdout);
@@ -31,7 +31,7 @@ export class TopScreen {
     return { rows: this.#env.stdout.rows(), columns: lineWidth(this.#env, this.#env.stdout) };
   }
 
-  showBoard(board: BoardView): void {
+  showBoard(board: ClusterOverview): void {
     this.#board = board;
     this.draw();
   }

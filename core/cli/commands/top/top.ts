@@ -1,4 +1,4 @@
-import type { BoardView, Client } from "../../../api/mod.ts";
+import type { Client, ClusterOverview } from "../../../api/mod.ts";
 import { withReconnect } from "../../client/reconnect.ts";
 import { painter, tableColumnsMax } from "../../render/terminal/style.ts";
 import type { CliEnvironment, UserTerminal } from "../../environment.ts";
@@ -32,7 +32,7 @@ async function runInteractive(
   env: CliEnvironment,
   flags: AgentFlags,
   { board, signal, terminal }: {
-    readonly board: BoardView;
+    readonly board: ClusterOverview;
     readonly signal: AbortSignal;
     readonly terminal: UserTerminal;
   },

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { BoardView } from "../../../api/mod.ts";
+import type { ClusterOverview } from "../../../api/mod.ts";
 import { SeededRandom } from "../../../sim/mod.ts";
 import type { Paint } from "../../render/terminal/style.ts";
 import { aboveMax, drawAll, drawFrame } from "./frame.ts";
@@ -10,7 +10,7 @@ import { initialView, press, type TopView } from "./view.ts";
 const plain: Paint = (_style, text) => text;
 const nowMs = Date.parse("2026-07-01T12:00:00Z");
 
-const board: BoardView = {
+const board: ClusterOverview = {
   cluster: { id: "c", name: "home", mode: "system" },
   agent: { host: "alpha", version: "1" },
   at: "2026-07-01T12:00:00Z",
@@ -98,7 +98,7 @@ Deno.test("drawFrame() fits any screen size, and shows the selected row on scree
   const random = new SeededRandom(7);
   const upTo = (most: number) => Math.floor(random.next() * most);
   for (let turn = 0; turn < 300; turn++) {
-    const many: BoardView = {
+    const many: ClusterOverview = {
       ...board,
       hosts: Array.from({ length: 1 + upTo(300) }, (_, at) => ({ name: `h${at}`, address: "" })),
       services: Array.from({ length: upTo(1_000) }, (_, at) => ({ name: `s${at}` })),
@@ -129,7 +129,7 @@ Deno.test("drawFrame() fits any screen size, and shows the selected row on scree
 Deno.test("drawFrame() omits no problem or host while the screen has unused lines", () => {
   const causes = Array.from({ length: 6 }, (_, at) => ({ ...board.causes[0], id: String(at) }));
   const view = initialView;
-  const draw = (of: BoardView) =>
+  const draw = (of: ClusterOverview) =>
     drawFrame({ board: of, view, nowMs }, { rows: 26, columns: 80 }, plain);
   const troubled = draw({ ...board, causes });
   assert.equal(troubled.filter((line) => line.includes("It ended with")).length, 6);

@@ -2,7 +2,7 @@
  * Fixture of a large cluster: 300 hosts in twelve racks, 1,000 services and about 7,000 processes, generated from a
  * seed.
  */
-import type { BoardHost, CauseView, StoryView } from "../../../../core/api/mod.ts";
+import type { CauseView, EventSummaryView, OverviewHost } from "../../../../core/api/mod.ts";
 import { minutesAgo, type Scene, type SceneNode, type SceneService } from "./scene.ts";
 
 const racks = 12;
@@ -30,7 +30,7 @@ function randomOf(seed: number): () => number {
 
 export function factory({ seed = 7, services = wanted }: FactorySizes = {}): Scene {
   const random = randomOf(seed);
-  const hosts = Array.from({ length: racks * hostsInRack }, (_, at): BoardHost => {
+  const hosts = Array.from({ length: racks * hostsInRack }, (_, at): OverviewHost => {
     const [rack, place] = [Math.floor(at / hostsInRack) + 1, at % hostsInRack + 1];
     const name = `h${String(rack).padStart(2, "0")}-${String(place).padStart(2, "0")}`;
     const isDead = name === "h06-13";
@@ -104,7 +104,7 @@ function causesOf(services: readonly SceneService[]): CauseView[] {
       kind: "host",
       title: "h06-13 is down",
       since: minutesAgo(27),
-      reason: "What it ran runs on other hosts now.",
+      reason: "Its instances have moved to other hosts.",
       fix: "Start h06-13. If it will not return: khutulun host lost h06-13 --confirm",
       log: [],
       failed: [],
@@ -116,7 +116,7 @@ function causesOf(services: readonly SceneService[]): CauseView[] {
   ];
 }
 
-const stories: readonly StoryView[] = [
+const stories: readonly EventSummaryView[] = [
   {
     id: "2",
     at: minutesAgo(26),

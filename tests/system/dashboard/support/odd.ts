@@ -78,7 +78,7 @@ export const odd: Scene = {
       id: "host-1",
       kind: "host",
       title: "gone is down",
-      reason: "database of shop waits for data that is there.",
+      reason: "database of shop waits for data on this host.",
       fix: "Start gone. If it will not return: khutulun host lost gone --confirm",
       log: [],
       failed: [],

@@ -1,10 +1,10 @@
 /** A scene is a compact description of a cluster. `scene_agent.ts` derives the agent's API responses from a scene. */
 import type {
-  BoardHost,
   CauseView,
+  EventSummaryView,
   InstanceView,
+  OverviewHost,
   State,
-  StoryView,
 } from "../../../../core/api/mod.ts";
 import type { DoctorFinding } from "../../../../core/api/mod.ts";
 import type { Json, Problem } from "../../../../core/base/mod.ts";
@@ -41,10 +41,10 @@ export interface SceneService {
 
 export interface Scene {
   readonly cluster: string;
-  readonly hosts: readonly BoardHost[];
+  readonly hosts: readonly OverviewHost[];
   readonly services: readonly SceneService[];
   readonly causes: readonly CauseView[];
-  readonly stories: readonly StoryView[];
+  readonly stories: readonly EventSummaryView[];
   /** Log lines, keyed by `service/instance`. */
   readonly logs?: Readonly<Record<string, readonly string[]>>;
   readonly doctor?: readonly DoctorFinding[];

@@ -1,6 +1,6 @@
 /** A fake agent that serves a scene through the real API server, which validates requests and responses. */
 import type { UseCases } from "../../../../core/agent/mod.ts";
-import type { BoardHost, HostDetail } from "../../../../core/api/mod.ts";
+import type { HostDetail, OverviewHost } from "../../../../core/api/mod.ts";
 import { fail, type ServiceRef } from "../../../../core/base/mod.ts";
 import { fakeAgent, type FakeAnswers } from "../../../support/fake_agent.ts";
 import { planChange } from "./plan_change.ts";
@@ -132,7 +132,7 @@ function boardOf({ scene, version }: SceneStage) {
   };
 }
 
-function hostDetail(scene: Scene, host: BoardHost): HostDetail {
+function hostDetail(scene: Scene, host: OverviewHost): HostDetail {
   const placed = scene.services.flatMap((each) => instancesOf(scene, each))
     .filter((each) => each.host === host.name);
   return {

@@ -1,9 +1,9 @@
 /** Derives the API views of a scene's service: its instances, their ports and directories, and their connections. */
 import type {
-  BoardHost,
-  BoardService,
   ConnectionView,
   InstanceView,
+  OverviewHost,
+  OverviewService,
   ServiceDetail,
   State,
 } from "../../../../core/api/mod.ts";
@@ -118,7 +118,10 @@ export function connectionsOf(scene: Scene, service: SceneService): ConnectionVi
   );
 }
 
-export function boardService(hosts: readonly BoardHost[], service: SceneService): BoardService {
+export function boardService(
+  hosts: readonly OverviewHost[],
+  service: SceneService,
+): OverviewService {
   const places = new Map(hosts.map(({ name }, place) => [name, place]));
   const states: Partial<Record<State, Record<string, number[]>>> = {};
   for (const [node, { on, overrides = {} }] of Object.entries(service.nodes)) {

@@ -11,14 +11,14 @@ import type { ObservedSpec } from "../../../../store/mod.ts";
 import { connectionsTo } from "../../../services/claims/connections.ts";
 import type { ServiceSnapshot } from "../../../services/items/built_item.ts";
 import {
-  endsProgram,
-  hasCopyUsers,
-  hasFilesRead,
-  placedCopiesOf,
+  clientsOfReplica,
+  hasReplicaClients,
+  placedServiceOf,
   qualifiedName,
-  usersOfCopy,
+  rereadsFiles,
+  stopsProgram,
 } from "../../../services/items/copy_users.ts";
-import { isEnding, phaseOf, type ServiceState } from "../../../services/state/service_state.ts";
+import { isDraining, phaseOf, type ServiceState } from "../../../services/state/service_state.ts";
 import type { EngineContext } from "../../engine_context.ts";
 import { abortedProblem } from "../../execute/execution.ts";
 import { drainAcknowledgements, type LocalClients } from "./drain_acknowledgements.ts";
@@ -115,10 +115,12 @@ export class ConnectionDrainer {
     isReady: (id: string) => boolean,
   ): Promise<ReadonlyMap<string, WaitReason>> {
     const found = new Map<string, WaitReason>();
-    const stopping = new Set(steps.filter(endsProgram).map(({ item }) => item));
+    const stopping = new Set(steps.filter(stopsProgram).map(({ item }) => item));
     if (stopping.size === 0) return found;
     this.#consumers = await this.#related.consumers?.() ?? [];
-    if (this.#consumers.length === 0 && !hasCopyUsers(this.#state.graph!.spec.clout)) return found;
+    if (this.#consumers.length === 0 && !hasReplicaClients(this.#state.graph!.spec.clout)) {
+      return found;
+    }
     for (const id of stopping) {
       const copy = this.#here(id);
       if (copy === undefined || copy.want === "running" && !isReady(id)) continue;
@@ -140,7 +142,7 @@ export class ConnectionDrainer {
    */
   async quiet(step: Step, signal: AbortSignal): Promise<void> {
     const copy = this.#free.has(step.item) ? this.#here(step.item) : undefined;
-    if (copy === undefined || !endsProgram(step)) return;
+    if (copy === undefined || !stopsProgram(step)) return;
     const withinMs = Math.min(this.#leftMs(copy), quietMaxMs);
     const quiet = this.#quiet.get(copy.id) ??
       waitForConnectionsToClose(this.#portsOf(copy), this.#context, withinMs, signal);
@@ -163,7 +165,7 @@ export class ConnectionDrainer {
   /** Tracks whether an item's program has loaded its rendered files, after a step that writes or reloads them. */
   noteStep(step: Step, isRendered: boolean): void {
     if (isRendered) this.#memory.unread.add(step.item);
-    else if (hasFilesRead(step)) this.#memory.unread.delete(step.item);
+    else if (rereadsFiles(step)) this.#memory.unread.delete(step.item);
   }
 
   /** Returns the draining part of this host's status, and how soon a replica that no client uses any more may be stopped. */
@@ -232,9 +234,9 @@ export class ConnectionDrainer {
   }
 
   #clientsOf(copy: Instance): Client[] {
-    const owner = placedCopiesOf(this.#state);
+    const owner = placedServiceOf(this.#state);
     return [this.#state, ...this.#consumers].flatMap((service) =>
-      usersOfCopy(copy, owner, placedCopiesOf(service), this.#context.planner.host)
+      clientsOfReplica(copy, owner, placedServiceOf(service), this.#context.planner.host)
         .filter(({ host }) => !service.away.has(host))
         .map((instance) => ({ instance, service }))
     );
@@ -245,7 +247,7 @@ export class ConnectionDrainer {
     const { seen } = this;
     return seen.instances.some((each) =>
       each !== copy && each.want === "running" && nodeOf(each) === nodeOf(copy) &&
-      phaseOf(seen, each) === "ready" && !isEnding(seen, each)
+      phaseOf(seen, each) === "ready" && !isDraining(seen, each)
     );
   }
 

@@ -1,7 +1,11 @@
 import { partsOfInstanceId } from "../../../../plan/mod.ts";
 import type { HostFacts } from "../../../../plugin/mod.ts";
-import { placedCopiesOf, qualifiedName, usersOfCopy } from "../../../services/items/copy_users.ts";
-import { copyOfEnding, type ServiceState } from "../../../services/state/service_state.ts";
+import {
+  clientsOfReplica,
+  placedServiceOf,
+  qualifiedName,
+} from "../../../services/items/copy_users.ts";
+import { instanceOfDrainEntry, type ServiceState } from "../../../services/state/service_state.ts";
 
 /** The state of the clients on this host at the end of a pass. */
 export interface LocalClients {
@@ -24,7 +28,12 @@ export function drainAcknowledgements(
   const isReleased = (owner: ServiceState, id: string, replicaHost: string): boolean => {
     const replica = owner.instances.find((each) => each.id === id && each.host === replicaHost);
     if (replica === undefined) return false;
-    const clients = usersOfCopy(replica, placedCopiesOf(owner), placedCopiesOf(consumer), host)
+    const clients = clientsOfReplica(
+      replica,
+      placedServiceOf(owner),
+      placedServiceOf(consumer),
+      host,
+    )
       .filter((each) => each.host === host.id);
     // A peer whose turn comes after the replica's would wait for the replica, and the replica for the peer.
     const isLaterPeer = (client: string) =>
@@ -34,7 +43,7 @@ export function drainAcknowledgements(
   };
   return owners.flatMap((owner) =>
     [...owner.observed].flatMap(([replicaHost, { ending = [] }]) =>
-      ending.filter((entry) => isReleased(owner, copyOfEnding(entry), replicaHost))
+      ending.filter((entry) => isReleased(owner, instanceOfDrainEntry(entry), replicaHost))
         .map((entry) => qualifiedName(entry, owner.ref, consumer.ref))
     )
   );

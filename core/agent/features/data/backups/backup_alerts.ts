@@ -2,8 +2,8 @@
 import { withoutLogin } from "../../../../backup/mod.ts";
 import { formatServiceRef, type ProblemParts, toProblem } from "../../../../base/mod.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
-import { noteFailure } from "../../../services/overview/failures.ts";
-import { changeSeries, readRecord, type Series, wholeKeyOf } from "./series.ts";
+import { recordMaintenanceFailure } from "../../../services/overview/failures.ts";
+import { changeSeries, clusterKeyOf, readRecord, type Series } from "./series.ts";
 
 type Fault = Pick<ProblemParts, "what" | "why" | "fix">;
 
@@ -20,7 +20,7 @@ export async function recordFailure(
     const { ref, rule: { policy }, directory: { id } } = series;
     await recorder.record({ ref, item: id, type: "backup-failed", data: { policy, why } });
     const title = `The backup of ${id} of ${formatServiceRef(ref)} has failed on ${host}`;
-    await noteFailure(context, wholeKeyOf(series), causeOf(series, title, fault));
+    await recordMaintenanceFailure(context, clusterKeyOf(series), causeOf(series, title, fault));
   }
 }
 
@@ -41,19 +41,23 @@ export async function recordWarning(
   const title = `The backup repository "${withoutLogin(first.rule.to)}" needs attention`;
   const cause = fault && (damage || isRepeated) ? causeOf(first, title, fault) : undefined;
   for (const series of group) {
-    await noteFailure(context, warningKeyOf(series), series === first ? cause : undefined);
+    await recordMaintenanceFailure(
+      context,
+      warningKeyOf(series),
+      series === first ? cause : undefined,
+    );
   }
   return warning;
 }
 
 /** Clears the alert causes that a deleted service with the same name has left. */
 export async function clearCauses(context: AgentContext, series: Series): Promise<void> {
-  await noteFailure(context, wholeKeyOf(series), undefined);
-  await noteFailure(context, warningKeyOf(series), undefined);
+  await recordMaintenanceFailure(context, clusterKeyOf(series), undefined);
+  await recordMaintenanceFailure(context, warningKeyOf(series), undefined);
 }
 
 function warningKeyOf(series: Series): string {
-  return `${wholeKeyOf(series)} repository`;
+  return `${clusterKeyOf(series)} repository`;
 }
 
 function reasonOf({ what, why }: Fault): string {
@@ -64,7 +68,7 @@ function causeOf(
   { ref, rule, directory }: Series,
   title: string,
   fault: Fault,
-): Parameters<typeof noteFailure>[2] {
+): Parameters<typeof recordMaintenanceFailure>[2] {
   const retry = `khutulun data backup ${formatServiceRef(ref)}`;
   const { fix } = fault;
   return {

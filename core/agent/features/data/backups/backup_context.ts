@@ -51,7 +51,7 @@ export function userOf(
 }
 
 /** Evaluates the arguments of a policy's command for an instance. */
-export async function wordsOf(
+export async function evaluateCommand(
   context: BackupContext,
   state: ServiceState,
   command: Value,

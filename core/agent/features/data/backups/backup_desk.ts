@@ -15,7 +15,7 @@ import { emptyKey, restoreKey } from "../../../services/data/restore_keys.ts";
 import { requireService } from "../../../services/state/service_state.ts";
 import type { DataContext } from "../directories/data_context.ts";
 import { restored } from "../moves/restored_data.ts";
-import type { BackupKeeper } from "./backup_keeper.ts";
+import type { BackupController } from "./backup_keeper.ts";
 import { describeWait, readClaims } from "./backup_queue.ts";
 import { type Series, seriesOf } from "./series.ts";
 import type { BackupOptions, BackupOutcome } from "./views.ts";
@@ -28,13 +28,13 @@ interface Placed extends Series {
 }
 
 /** Handles API requests to make, test and restore backups, by sending tasks to the hosts. */
-export class BackupDesk {
+export class BackupHandler {
   readonly #context: DataContext;
-  readonly #keeper: Pick<BackupKeeper, "answer">;
+  readonly #controller: Pick<BackupController, "runTask">;
 
-  constructor(context: DataContext, keeper: Pick<BackupKeeper, "answer">) {
+  constructor(context: DataContext, keeper: Pick<BackupController, "runTask">) {
     this.#context = context;
-    this.#keeper = keeper;
+    this.#controller = keeper;
   }
 
   async make(ref: ServiceRef, options: BackupOptions & Asking): Promise<BackupOutcome> {
@@ -89,7 +89,7 @@ export class BackupDesk {
       const [{ host, ref, rule: { policy } }] = group;
       const directories = group.map(({ directory }) => directory.id);
       const task = { ...request, id: `${id} ${policy}`, ref, policy, directories };
-      if (host === this.#context.host) return await this.#keeper.answer(task);
+      if (host === this.#context.host) return await this.#controller.runTask(task);
       const doing = verb === "make" ? "make a backup" : "read a backup";
       return (await askUpkeep(this.#context, host, { ask: "backup", task }, doing)).backups;
     }));

@@ -14,6 +14,7 @@ import { claimOf, isChanging, makeQueuedBackup } from "./queued_backup.ts";
 import { readBackup } from "./read_backup.ts";
 import {
   changeSeries,
+  clusterKeyOf,
   dueMs,
   findSeries,
   groupsOf,
@@ -21,13 +22,12 @@ import {
   readRecord,
   type Series,
   seriesOf,
-  wholeKeyOf,
 } from "./series.ts";
 
 const minuteMs = 60_000;
 
 /** Bounds the time until a change of the wall clock is noticed. */
-const lookEveryMs = 15 * minuteMs;
+const checkIntervalMs = 15 * minuteMs;
 
 /**
  * The delays between retries of a failed backup. There are only two retries, because each attempt may stop instances.
@@ -38,10 +38,10 @@ const retriesMs = [5 * minuteMs, 30 * minuteMs];
 const busyMs = 15_000;
 
 /** A due backup waits at most this long for a change of the service to finish. */
-const patienceMs = 10 * minuteMs;
+const changeWaitMsMax = 10 * minuteMs;
 
 /** Runs the scheduled backups of this host's directories, and the backup tasks that other hosts request. */
-export class BackupKeeper {
+export class BackupController {
   readonly #context: BackupContext;
   readonly #tasks: LongTasks<readonly BackupResult[]>;
   readonly #queue: WorkQueue<ServiceRef>;
@@ -60,7 +60,7 @@ export class BackupKeeper {
     this.#tasks = new LongTasks(context.clock);
   }
 
-  see(state: ServiceState): void {
+  onServiceChanged(state: ServiceState): void {
     const { ref, graph } = state;
     const name = formatServiceRef(ref);
     if (graph === undefined || !hasBackups(graph.spec.clout)) return;
@@ -93,7 +93,7 @@ export class BackupKeeper {
   }
 
   /** Returns `undefined` while the task is running. A backup continues even if the client has disconnected. */
-  answer(task: BackupTask): Promise<readonly BackupResult[] | undefined> {
+  runTask(task: BackupTask): Promise<readonly BackupResult[] | undefined> {
     return this.#tasks.ask(task.id, {
       run: (over) =>
         task.do === "make" ? this.#mutex.run(() => this.#make(task)) : this.#read(task, over),
@@ -109,7 +109,7 @@ export class BackupKeeper {
     for (const group of groupsOf(state, series)) {
       await this.#cleanUp(state, group);
       results.push(...await makeQueuedBackup(this.#context, state, group, { by, newRepository }));
-      this.#failed.delete(wholeKeyOf(group[0]));
+      this.#failed.delete(clusterKeyOf(group[0]));
     }
     return results;
   }
@@ -138,20 +138,20 @@ export class BackupKeeper {
     const state = await readServiceState(store, ref, membership, "newest");
     const here = seriesOf(state).filter(({ directory }) => directory.host === host);
     if (here.length === 0) return void this.#recoveries.delete(formatServiceRef(ref));
-    const waits = [lookEveryMs];
-    for (const group of groupsOf(state, here)) waits.push(await this.#lookAt(state, group));
+    const waits = [checkIntervalMs];
+    for (const group of groupsOf(state, here)) waits.push(await this.#runIfDue(state, group));
     return Math.min(...waits);
   }
 
-  async #lookAt(state: ServiceState, group: readonly Series[]): Promise<number> {
+  async #runIfDue(state: ServiceState, group: readonly Series[]): Promise<number> {
     const { clock } = this.#context;
     const since = await this.#cleanUp(state, group);
-    const key = wholeKeyOf(group[0]);
+    const key = clusterKeyOf(group[0]);
     const leftMs = (dueMs(group[0].rule, since, clock.nowMs()) ?? Infinity) - clock.nowMs();
     if (leftMs > 0) return leftMs;
     const { count = 0, nextMs = 0 } = this.#failed.get(key) ?? {};
     if (nextMs > clock.monotonicMs()) return nextMs - clock.monotonicMs();
-    if (isChanging(state, this.#context.host) && -leftMs < patienceMs) return busyMs;
+    if (isChanging(state, this.#context.host) && -leftMs < changeWaitMsMax) return busyMs;
     this.#failed.delete(key);
     try {
       await makeQueuedBackup(this.#context, state, group);

@@ -11,17 +11,24 @@ import {
 import { fail, formatServiceRef, type Problem, toProblem } from "../../../../base/mod.ts";
 import { timeText } from "../../../runtime/context/agent_context.ts";
 import type { BackupResult } from "../../../runtime/members/upkeep_requests.ts";
-import { noteFailure } from "../../../services/overview/failures.ts";
+import { recordMaintenanceFailure } from "../../../services/overview/failures.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
-import { findShared, sharedId } from "../directories/moved_data.ts";
+import { copySourceId, findCopySource } from "../directories/moved_data.ts";
 import { recordFailure, recordWarning } from "./backup_alerts.ts";
-import { type BackupContext, repositoryOf, userOf, wordsOf } from "./backup_context.ts";
+import { type BackupContext, evaluateCommand, repositoryOf, userOf } from "./backup_context.ts";
 import {
   type PreparedRepository,
   type PrepareOptions,
   prepareRepository,
 } from "./prepare_repository.ts";
-import { changeSeries, keyOf, readRecord, type Series, storedName, wholeKeyOf } from "./series.ts";
+import {
+  changeSeries,
+  clusterKeyOf,
+  keyOf,
+  readRecord,
+  type Series,
+  storedName,
+} from "./series.ts";
 
 export interface MakeOptions extends PrepareOptions {
   readonly by?: string;
@@ -48,7 +55,9 @@ export class BackupRun {
   async make(options: MakeOptions): Promise<BackupResult[]> {
     try {
       const results = await this.#make(options);
-      for (const each of this.#group) await noteFailure(this.#context, wholeKeyOf(each), undefined);
+      for (const each of this.#group) {
+        await recordMaintenanceFailure(this.#context, clusterKeyOf(each), undefined);
+      }
       return results;
     } catch (error) {
       if (!this.#signal.aborted) await recordFailure(this.#context, this.#group, error);
@@ -163,7 +172,7 @@ export class BackupRun {
     const user = userOf(this.#state, this.#group);
     const isStopped = user?.want === "stopped" && user.stopped?.hold === undefined;
     if (rule[name] === undefined || user === undefined || isStopped) return;
-    const words = await wordsOf(this.#context, this.#state, rule[name], user);
+    const words = await evaluateCommand(this.#context, this.#state, rule[name], user);
     const { argv, env, cwd } = await this.#context.inside(this.#state, user.id, words);
     const command = { argv, env, cwd, timeoutMs: commandMsMax };
     const result = await this.#context.processes.run(command, signal);
@@ -216,7 +225,7 @@ export class BackupRun {
       const { ref, directory: { id }, rule: { to } } = each;
       const refuse = (why: string, fix: string): never =>
         fail("AGENT_BACKUP_FAILED", { what: `Cannot back up ${id}`, why, fix });
-      const { path } = await findShared(this.#context, sharedId(ref, id)) ??
+      const { path } = await findCopySource(this.#context, copySourceId(ref, id)) ??
         refuse(
           "The directory has no local data: no instance has used it yet, or it is on a network share",
           "Start the service; back up a share on its server",

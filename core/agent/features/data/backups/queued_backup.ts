@@ -4,7 +4,7 @@ import type { ServiceRef } from "../../../../base/mod.ts";
 import { type Instance, partsOfInstanceId } from "../../../../plan/mod.ts";
 import type { BackupResult } from "../../../runtime/members/upkeep_requests.ts";
 import {
-  isOut,
+  isUnavailable,
   phaseOf,
   readServiceState,
   type ServiceState,
@@ -50,7 +50,7 @@ export function makeQueuedBackup(
       await waitForService(context, ref, reportWait, (now) => {
         const starting = now.instances.filter((each) =>
           replicas.includes(each.id) && each.want === "running" &&
-          phaseOf(now, each) !== "ready" && !isOut(now, each)
+          phaseOf(now, each) !== "ready" && !isUnavailable(now, each)
         ).map(({ id }) => id);
         return starting.length > 0 ? `${starting.join(", ")} to become ready` : undefined;
       }).catch(() => {}); // The backup's own result matters more than a failure of this wait.

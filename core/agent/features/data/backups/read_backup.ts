@@ -19,7 +19,7 @@ import { timeText } from "../../../runtime/context/agent_context.ts";
 import type { BackupResult } from "../../../runtime/members/upkeep_requests.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import { pathOf, serviceOf } from "../directories/copy_of.ts";
-import { type BackupContext, repositoryOf, userOf, wordsOf } from "./backup_context.ts";
+import { type BackupContext, evaluateCommand, repositoryOf, userOf } from "./backup_context.ts";
 import { changeSeries, readRecord, type Series, storedName } from "./series.ts";
 
 const checkMsMax = 6 * 60 * 60 * 1_000;
@@ -76,7 +76,7 @@ async function readClaimed(
   const to = withoutLogin(rule.to);
   const place = { path, from: `${to}, backup ${backup}`, isTrial };
   let found: Pick<BackupResult, "sizeBytes" | "checked"> = {};
-  const copy = await copies.bring(ref, id, place, async (aside) => {
+  const copy = await copies.create(ref, id, place, async (aside) => {
     await repository.extract(stored, aside);
     const trees = copying.openTrees(signal);
     if (!isTrial) return await trees.flush(aside);
@@ -159,7 +159,7 @@ async function check(
 ): Promise<Pick<BackupResult, "checked">> {
   const { rule, directory } = series;
   if (rule.check === undefined) return {};
-  const words = await wordsOf(context, state, rule.check, userOf(state, [series]));
+  const words = await evaluateCommand(context, state, rule.check, userOf(state, [series]));
   const argv = words.map((word) => word.replaceAll("%s", () => aside));
   const result = await context.processes.run({ argv, cwd: aside, timeoutMs: checkMsMax }, signal);
   if (result.exit === 0) return { checked: visibleLine(result.stdout.trim().split("\n").at(-1)!) };

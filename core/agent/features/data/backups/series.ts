@@ -73,7 +73,7 @@ export function keyOf({ rule, directory }: Series): string {
 }
 
 /** Returns the key of a series within the cluster. */
-export function wholeKeyOf(series: Series): string {
+export function clusterKeyOf(series: Series): string {
   return `backup ${formatServiceRef(series.ref)} ${keyOf(series)}`;
 }
 

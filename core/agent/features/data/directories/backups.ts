@@ -3,7 +3,7 @@ import { StreamWithResult } from "../../../../copy/mod.ts";
 import { LongTasks } from "../../../runtime/context/long_tasks.ts";
 import type { BackupAnswer, BackupRequest } from "../../../runtime/members/peers.ts";
 import { requireService } from "../../../services/state/service_state.ts";
-import type { Brought } from "./copies.ts";
+import type { CreatedCopy } from "./copies.ts";
 import { pathOf, serviceOf } from "./copy_of.ts";
 import type { DataContext } from "./data_context.ts";
 
@@ -11,9 +11,9 @@ import type { DataContext } from "./data_context.ts";
  * Imports a folder or tar file on this host as a set-aside directory, which the normal restore then puts in place. An
  * incomplete import is marked for deletion.
  */
-export class Backups {
+export class ArchiveImporter {
   readonly #context: DataContext;
-  readonly #tasks: LongTasks<Brought>;
+  readonly #tasks: LongTasks<CreatedCopy>;
 
   constructor(context: DataContext) {
     this.#context = context;
@@ -31,7 +31,7 @@ export class Backups {
   async #bring(
     { ref, directory, from }: BackupRequest,
     signal: AbortSignal,
-  ): Promise<Brought> {
+  ): Promise<CreatedCopy> {
     const { copies, copying, files, membership, options, store } = this.#context;
     const refuse = (why: string, fix: string): never =>
       fail("AGENT_DATA_BACKUP", {
@@ -64,7 +64,7 @@ export class Backups {
         "Name a folder or a tar file outside the data",
       );
     }
-    return await copies.bring(ref, directory, { path, from }, async (aside) => {
+    return await copies.create(ref, directory, { path, from }, async (aside) => {
       await this.#fill(aside, real, info!.kind === "directory", refuse, signal);
       await this.#checkNames(path, aside, refuse);
     });

@@ -18,20 +18,20 @@ import {
   copyName,
   hourMs,
   isFull,
-  type KeptCopy,
-  keptHours,
-  Records,
+  retentionHours,
+  type SetAsideCopy,
+  SetAsideRecords,
 } from "./tell_copies.ts";
 
 /** How long `publish()` waits for the sizes of new copies. The controller measures larger copies later. */
 const quickMeasureMs = 2_000;
 const measureMsMax = 60 * 60 * 1_000;
-const againMs = 30_000;
+const retryDelayMs = 30_000;
 const purgeMsMax = 6 * 60 * 60 * 1_000;
 
-export type Brought = Pick<AsideSpec, "copy" | "at">;
+export type CreatedCopy = Pick<AsideSpec, "copy" | "at">;
 
-type CopiesParts =
+type SetAsideStoreParts =
   & Pick<AgentContext, "clock" | "files" | "host" | "logger" | "own" | "processes" | "recorder">
   & { readonly store: Pick<Store, "data"> };
 
@@ -40,26 +40,26 @@ type CopiesParts =
  * "copy". The store publishes its copies to shared storage, and deletes a copy on request or when the copy expires. No
  * other class deletes these directories.
  */
-export class Copies {
-  readonly #parts: CopiesParts;
-  readonly #records: Records;
+export class SetAsideStore {
+  readonly #parts: SetAsideStoreParts;
+  readonly #records: SetAsideRecords;
   /** The ids of copies that are being renamed. */
-  readonly #underway = new Set<string>();
+  readonly #renaming = new Set<string>();
   /** The ids of copies that are being filled. */
-  readonly #bringing = new Set<string>();
+  readonly #creating = new Set<string>();
   /** Whether a copy's disk is not mounted. No event reports a new mount, so the controller then polls. */
   #isDiskAway = false;
   readonly #queue: WorkQueue;
-  #areNamesKept = false;
+  #areRenamesSynced = false;
   /** The monotonic start time of the hour that is counted next. */
   #hourBeganMs: number;
   readonly #publishMutex = new Mutex();
   readonly #returnMutex = new Mutex();
 
-  constructor(parts: CopiesParts) {
+  constructor(parts: SetAsideStoreParts) {
     this.#parts = parts;
     this.#queue = new WorkQueue(parts.clock);
-    this.#records = new Records(parts.own.aside);
+    this.#records = new SetAsideRecords(parts.own.aside);
     this.#hourBeganMs = parts.clock.monotonicMs();
   }
 
@@ -114,7 +114,7 @@ export class Copies {
       if (known.isAwaited || known.mount !== mount) return;
       // A power loss interrupted setting the directory aside, so the rename may have been lost.
       await this.#records.change(copy, { isAwaited: true, inode });
-      return await this.tell();
+      return await this.publish();
     }
     const where = { path, aside: asidePath(path, copy), mount };
     const pending = {
@@ -123,22 +123,22 @@ export class Copies {
       isAwaited: true as const,
     };
     await this.#records.add({ copy, namespace, service, item, ...where, ...pending });
-    await this.tell();
+    await this.publish();
   }
 
   /**
    * Sets aside pending directories whose disk has returned. Call before creating a directory or starting an instance.
    */
-  takeReturned(): Promise<void> {
+  setAsidePending(): Promise<void> {
     return this.#returnMutex.run(async () => {
-      await this.#keepNames();
+      await this.#syncEarlierRenames();
       const awaited = (await this.#records.all()).filter(({ isAwaited }) => isAwaited);
       if (awaited.length === 0) return;
       const mounts = await readMounts(this.#parts.files);
       for (const each of awaited) {
         if (await isDiskMissing(this.#parts.files, mounts, each)) continue;
         // One failed rename must not block other services.
-        await this.#takeReturned(each).catch((error) => {
+        await this.#setAsidePending(each).catch((error) => {
           this.#warn(error, `set aside "${each.path}", whose disk is back`);
         });
       }
@@ -149,20 +149,20 @@ export class Copies {
    * Syncs the renames of the previous agent process, which may have been killed before its own sync. Otherwise a power
    * loss could return a directory to its old path, which the ledger has already released.
    */
-  async #keepNames(): Promise<void> {
-    if (this.#areNamesKept) return;
+  async #syncEarlierRenames(): Promise<void> {
+    if (this.#areRenamesSynced) return;
     const parents = new Set((await this.#records.all()).map(({ aside }) => parentOf(aside)));
-    this.#areNamesKept = true;
+    this.#areRenamesSynced = true;
     for (const parent of parents) {
       await this.#parts.files.syncDirectory(parent).catch((error) => {
         if (error instanceof FileError && error.code === "ENOENT") return; // The disk is not mounted.
-        this.#areNamesKept = false;
+        this.#areRenamesSynced = false;
         this.#warn(error, `sync "${parent}"`);
       });
     }
   }
 
-  async #takeReturned(record: AsideSpec): Promise<void> {
+  async #setAsidePending(record: AsideSpec): Promise<void> {
     const { files, recorder } = this.#parts;
     const { copy, path, aside, item, inode, namespace, service } = record;
     // If the target exists, the agent was killed after the rename.
@@ -188,28 +188,28 @@ export class Copies {
    * Creates a copy next to `path`, and calls `fill` to write its files. The copy is marked for deletion until `fill`
    * succeeds, so an interrupted call leaves no data behind. A trial copy stays marked.
    */
-  async bring(
+  async create(
     { namespace, service }: ServiceRef,
     item: string,
     { path, from, isTrial }: { path: string; from: string; isTrial?: boolean },
     fill: (aside: string) => Promise<void>,
-  ): Promise<Brought> {
+  ): Promise<CreatedCopy> {
     const { files } = this.#parts;
     const { at, hours } = await this.#stamp();
     const copy = copyName(path, from, at);
     const aside = asidePath(path, copy);
     const record = { copy, namespace, service, item, path, aside, at, hours, from };
-    this.#bringing.add(copy);
+    this.#creating.add(copy);
     try {
       await this.#records.add({ ...record, purging: true });
       await files.makeDirectory(aside, { parents: true, mode: 0o700 });
       await fill(aside);
       if (!isTrial) await this.#records.add(record);
     } finally {
-      this.#bringing.delete(copy);
+      this.#creating.delete(copy);
       this.#queue.add();
     }
-    await this.tell();
+    await this.publish();
     return { copy, at };
   }
 
@@ -228,10 +228,10 @@ export class Copies {
    * Returns the copies, including copies on unmounted disks. Removes the records of directories that an administrator
    * has deleted, and records whose rename never happened.
    */
-  async list(): Promise<KeptCopy[]> {
+  async list(): Promise<SetAsideCopy[]> {
     const { files } = this.#parts;
-    await this.takeReturned();
-    const known: KeptCopy[] = [];
+    await this.setAsidePending();
+    const known: SetAsideCopy[] = [];
     let mounts: readonly Mount[] | undefined;
     for (const each of await this.#records.all()) {
       // A pending directory that could not be renamed stays listed, so that the rename is retried.
@@ -241,7 +241,7 @@ export class Copies {
         mounts ??= await readMounts(files);
         isAway = !mounts.some(({ at }) => at === each.mount);
       }
-      const isMoving = this.#underway.has(each.copy) || this.#bringing.has(each.copy);
+      const isMoving = this.#renaming.has(each.copy) || this.#creating.has(each.copy);
       if (isThere) {
         mounts ??= await readMounts(files);
         // An administrator may have moved the copy to another disk.
@@ -262,9 +262,9 @@ export class Copies {
   }
 
   /** Measures new copies and publishes the list to shared storage. The controller retries after a failure. */
-  async tell(): Promise<void> {
+  async publish(): Promise<void> {
     try {
-      await this.#measureAndTell({ timeoutMs: quickMeasureMs });
+      await this.#measureAndPublish({ timeoutMs: quickMeasureMs });
     } catch (error) {
       this.#warn(error, "list the data that was set aside");
     }
@@ -275,7 +275,7 @@ export class Copies {
   async purge(copies: readonly string[]): Promise<string[]> {
     const found = (await this.list()).filter(({ copy }) => copies.includes(copy));
     for (const { copy } of found) await this.#records.change(copy, { purging: true });
-    await this.tell();
+    await this.publish();
     return found.map(({ copy }) => copy);
   }
 
@@ -287,7 +287,7 @@ export class Copies {
       action: "check the data that was set aside",
       queue: this.#queue,
       triggers: [onStart],
-      retryDelay: { ms: againMs },
+      retryDelay: { ms: retryDelayMs },
       runsWhileIsolated: true,
       reconcile: async (_, signal) => {
         if (clock.monotonicMs() - this.#hourBeganMs >= hourMs) {
@@ -295,9 +295,9 @@ export class Copies {
           await this.#age();
         }
         await this.#deletePurged(signal);
-        await this.#measureAndTell({ timeoutMs: measureMsMax, signal });
+        await this.#measureAndPublish({ timeoutMs: measureMsMax, signal });
         const leftMs = this.#hourBeganMs + hourMs - clock.monotonicMs();
-        return { ms: this.#isDiskAway ? Math.min(againMs, leftMs) : leftMs };
+        return { ms: this.#isDiskAway ? Math.min(retryDelayMs, leftMs) : leftMs };
       },
     };
   }
@@ -316,7 +316,7 @@ export class Copies {
     if (copies.length === 0) return;
     const hours = await this.#records.countHour();
     for (const each of copies) {
-      if (each.purging || each.isAwaited || hours - each.hours < keptHours) continue;
+      if (each.purging || each.isAwaited || hours - each.hours < retentionHours) continue;
       await this.#records.change(each.copy, { purging: true });
     }
   }
@@ -326,7 +326,7 @@ export class Copies {
     for (const each of await this.list()) {
       const { copy, aside, item, service, namespace, purging, unmounted } = each;
       // A copy on an unmounted disk is deleted when the disk returns.
-      if (!purging || unmounted || signal.aborted || this.#bringing.has(copy)) continue;
+      if (!purging || unmounted || signal.aborted || this.#creating.has(copy)) continue;
       if (!await files.stat(aside)) continue;
       const argv = ["rm", "-rf", "--one-file-system", "--", aside];
       await processes.run({ argv, timeoutMs: purgeMsMax }, signal);
@@ -342,7 +342,7 @@ export class Copies {
     }
   }
 
-  async #measureAndTell(
+  async #measureAndPublish(
     options: { readonly timeoutMs: number; readonly signal?: AbortSignal },
   ): Promise<void> {
     const { clock, host, processes, store } = this.#parts;
@@ -353,7 +353,7 @@ export class Copies {
     await this.#publishMutex.run(async () => {
       // A purged copy on an unmounted disk is not published.
       const published = (await this.list()).filter(({ copy, purging, unmounted }) =>
-        !this.#bringing.has(copy) && !(purging && unmounted !== undefined)
+        !this.#creating.has(copy) && !(purging && unmounted !== undefined)
       );
       await this.#records.publish(published, store.data(host), clock);
     });
@@ -370,14 +370,14 @@ export class Copies {
   ): Promise<void> {
     const below = (await this.#records.all()).filter(({ aside }) => aside.startsWith(`${from}/`));
     const moving = [copy, ...below.map((each) => each.copy)];
-    for (const each of moving) this.#underway.add(each);
+    for (const each of moving) this.#renaming.add(each);
     try {
       await rename();
       for (const each of below) {
         await this.#records.change(each.copy, { aside: to + each.aside.slice(from.length) });
       }
     } finally {
-      for (const each of moving) this.#underway.delete(each);
+      for (const each of moving) this.#renaming.delete(each);
     }
   }
 

@@ -16,7 +16,7 @@ import { type HostDataSpec, openLocalStore } from "../../../../store/mod.ts";
 import { eventText } from "../../../runtime/context/event_text.ts";
 import type { Happening } from "../../../runtime/context/happenings.ts";
 import type { Recorder } from "../../../runtime/context/recorder.ts";
-import { Copies } from "./copies.ts";
+import { SetAsideStore } from "./copies.ts";
 
 const ref = { namespace: "default", service: "shop" };
 const hourMs = 3_600_000;
@@ -52,7 +52,7 @@ function host(commands: Readonly<Record<string, FakeCommand>> = {}) {
   let isStateAway = false;
   const events: string[] = [];
   const life = ({ isFull = false, disk = files } = {}) =>
-    new Copies({
+    new SetAsideStore({
       clock,
       files: disk,
       processes,
@@ -75,9 +75,9 @@ function host(commands: Readonly<Record<string, FakeCommand>> = {}) {
       } as unknown as Recorder,
       host: "alpha",
     });
-  const aside = async (copies: Copies, path: string, name: string) => {
+  const aside = async (copies: SetAsideStore, path: string, name: string) => {
     await copies.setAside(ref, "data-0", { path, recursive: true, aside: `${path}.aside-${name}` });
-    await copies.tell();
+    await copies.publish();
   };
   const write = async (path: string, text = "x") => {
     await files.makeDirectory(path.slice(0, path.lastIndexOf("/")), { parents: true });
@@ -121,7 +121,7 @@ Deno.test("set-aside data is published with its size and expiry date", async () 
     until: "2027-01-17",
   }]);
   const before = writes();
-  await clock.run(life().tell());
+  await clock.run(life().publish());
   equal(writes(), before, "nothing is written where nothing is new");
 });
 
@@ -234,7 +234,7 @@ Deno.test("a restarted agent syncs the renames of the killed agent", async () =>
     rules: [{ operations: ["syncDirectory"], subject: /^\/data$/, fault: { fail: "EIO" } }],
   });
   await rejects(aside(life({ disk: new MemoryFiles(machine.disk, faults) }), "/data/rows", "one"));
-  await life().takeReturned();
+  await life().setAsidePending();
   machine.disk.powerLoss();
   deepEqual(await files.list("/data"), ["rows.aside-one"]);
 });

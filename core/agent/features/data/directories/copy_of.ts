@@ -5,7 +5,7 @@ import { type Instance, resourceName } from "../../../../plan/mod.ts";
 import { type PeerUseCases, unreachablePeers } from "../../../runtime/members/peers.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import type { DataContext } from "./data_context.ts";
-import { sharedId } from "./moved_data.ts";
+import { copySourceId } from "./moved_data.ts";
 
 export interface CopiedService {
   readonly ref: ServiceRef;
@@ -28,7 +28,7 @@ export function copyOf(
     readonly peer?: PeerUseCases;
   },
 ): IncomingCopy {
-  const id = sharedId(service.ref, directory);
+  const id = copySourceId(service.ref, directory);
   return new IncomingCopy({ ...copying, ask: (request) => peer.copyData(id, request) }, {
     id: move,
     path: pathOf(service, directory, options.paths.data),

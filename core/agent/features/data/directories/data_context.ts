@@ -2,13 +2,13 @@ import { parseEndpoint } from "../../../../base/mod.ts";
 import type { CopyParts } from "../../../../copy/mod.ts";
 import type { Kernel } from "../../../engine/mod.ts";
 import type { PeerUseCases } from "../../../runtime/members/peers.ts";
-import type { Copies } from "./copies.ts";
+import type { SetAsideStore } from "./copies.ts";
 import type { DataDisks } from "./data_disks.ts";
 import type { OutgoingMoves } from "./outgoing_moves.ts";
 
 /** The kernel, extended with the parts that manage the data of services. */
 export interface DataContext extends Kernel {
-  readonly copies: Copies;
+  readonly copies: SetAsideStore;
   readonly disks: DataDisks;
   readonly outgoing: OutgoingMoves;
   readonly copying: CopyParts;

@@ -9,7 +9,7 @@ import type { DataContext } from "./data_context.ts";
 import type { DataDisk } from "./data_disks.ts";
 import { DirectoryUsers } from "./directory_users.ts";
 import { LocalDirectories } from "./local_directories.ts";
-import { MarkRecords, withMark } from "./mark_records.ts";
+import { DirectoryRecords, withRecord } from "./mark_records.ts";
 
 /**
  * Tracks the data directories of one service on this host, during one reconcile pass.
@@ -19,12 +19,12 @@ import { MarkRecords, withMark } from "./mark_records.ts";
  * 2. Before each later start, each directory is compared with its record. Otherwise a program whose disk is not mounted
  *    would silently start with an empty directory.
  */
-export class DataMarks {
+export class DirectoryTracker {
   readonly #parts: DataContext;
   readonly #state: ServiceState;
   readonly #directories: LocalDirectories;
   readonly #users: DirectoryUsers;
-  readonly records: MarkRecords;
+  readonly records: DirectoryRecords;
 
   private constructor(
     parts: DataContext,
@@ -35,13 +35,13 @@ export class DataMarks {
     this.#state = state;
     this.#directories = new LocalDirectories(parts);
     this.#users = new DirectoryUsers(state, parts.host);
-    this.records = new MarkRecords(parts, state, this.#directories, this.#users, marks);
+    this.records = new DirectoryRecords(parts, state, this.#directories, this.#users, marks);
   }
 
-  static async of(parts: DataContext, state: ServiceState): Promise<DataMarks> {
-    await parts.copies.takeReturned();
+  static async of(parts: DataContext, state: ServiceState): Promise<DirectoryTracker> {
+    await parts.copies.setAsidePending();
     const marks = (await parts.own.marks(state.ref).read())?.marks ?? [];
-    const all = new DataMarks(parts, state, marks);
+    const all = new DirectoryTracker(parts, state, marks);
     await all.#findRenamed();
     await all.records.dropStale();
     return all;
@@ -74,7 +74,7 @@ export class DataMarks {
     const isMounted = async () => isMountPoint && await this.#directories.isMounted(path);
     // A disk can be mounted or unmounted at any moment, so check both before and after listing the files.
     if (await isMounted()) return undefined;
-    const now = await this.#directories.lookAt(path);
+    const now = await this.#directories.inspect(path);
     // Files below a mount point may be older than the service.
     const isIt = now.inode === inode || inode === undefined && !isMountPoint;
     if (!now.hadFiles || !isIt) return undefined;
@@ -85,8 +85,8 @@ export class DataMarks {
     const marks = this.records.all.map(async (mark): Promise<DataDirectorySpec> => {
       const { next, mount, ...others } = mark;
       if (next === undefined) return mark;
-      const before = await this.#directories.lookAt(mark.path);
-      const after = await this.#directories.lookAt(next);
+      const before = await this.#directories.inspect(mark.path);
+      const after = await this.#directories.inspect(next);
       const isThere = after.inode !== undefined &&
         (mark.inode === undefined ? before.inode === undefined : after.inode === mark.inode);
       const at = (await this.#directories.mountOf(next))?.at;
@@ -106,14 +106,14 @@ export class DataMarks {
       const path = pathOf(directory.id);
       if (path === undefined) continue;
       if (!this.#isMountedByService(directory, path)) await this.#parts.disks.remember(path);
-      if (!await this.#directories.isKept(path)) continue;
+      if (!await this.#directories.isPersistent(path)) continue;
       const known = marks.find((each) => each.directory.id === directory.id);
       const isSame = known?.path === path;
       const disk = isSame ? undefined : await this.#diskToRecord(directory, path);
       if (disk?.isShared) continue;
       // The rename failed. Keep the old record, or the instance would start with an empty directory.
       if (!isSame && await this.leftAt(directory.id) !== undefined) continue;
-      marks = withMark(marks, {
+      marks = withRecord(marks, {
         ...await this.#markOf(directory, path, known?.restored),
         ...(disk && { mount: disk.at }),
         ...(isSame && known.mount !== undefined && { mount: known.mount }),
@@ -123,7 +123,7 @@ export class DataMarks {
       });
     }
     await this.records.write(marks);
-    await this.records.tell();
+    await this.records.publish();
   }
 
   /**
@@ -146,7 +146,7 @@ export class DataMarks {
 
   /** Accepts a directory's current content as its data, after a restore or a move. */
   async accept(directory: Instance, path: string, restored: string): Promise<void> {
-    if (!await this.#directories.isKept(path)) return;
+    if (!await this.#directories.isPersistent(path)) return;
     const before = this.records.of(directory.id);
     // A directory that is still waiting for its disk has never been created, so there is nothing to set aside.
     const isUnused = before?.inode === undefined && needsDisk(before?.restored ?? "");
@@ -156,8 +156,8 @@ export class DataMarks {
     const keepsDisk = disk !== undefined && (disk.isMounted || needsDisk(restored));
     if (disk !== undefined && !keepsDisk) await this.#parts.disks.forget(disk.at);
     const accepted = keepsDisk ? { ...mark, mount: disk.at } : mark;
-    await this.records.write(withMark(this.records.all, accepted));
-    await this.records.tell();
+    await this.records.write(withRecord(this.records.all, accepted));
+    await this.records.publish();
   }
 
   /** Returns a problem for each item whose data is missing. With `pathOf`, also checks directories without a record. */
@@ -210,7 +210,7 @@ export class DataMarks {
     if (this.#isMountedByService(directory, path)) return undefined;
     const mark = this.records.of(directory.id);
     const mount = mark?.path === path
-      ? (await this.#directories.isAway(mark) ? mark.mount : undefined)
+      ? (await this.#directories.isDiskMissing(mark) ? mark.mount : undefined)
       : (await this.#parts.disks.missing(path))?.at;
     return mount === undefined ? undefined : this.#missingData(directory.id, notMounted(mount));
   }
@@ -236,7 +236,7 @@ export class DataMarks {
   async #diskToRecord(directory: Instance, path: string): Promise<DataDisk | undefined> {
     const disk = await this.#diskOf(directory, path);
     if (disk === undefined || disk.isMounted) return disk;
-    return (await this.#directories.lookAt(path)).hadFiles ? undefined : disk;
+    return (await this.#directories.inspect(path)).hadFiles ? undefined : disk;
   }
 
   #isMountedByService({ vertex }: Instance, path: string): boolean {
@@ -257,9 +257,9 @@ export class DataMarks {
 
   async #whyMissing(mark: DataDirectorySpec): Promise<string | undefined> {
     const { path, mount, inode, hadFiles } = mark;
-    if (await this.#directories.isAway(mark)) return notMounted(mount!);
+    if (await this.#directories.isDiskMissing(mark)) return notMounted(mount!);
     if (inode === undefined) return undefined;
-    const now = await this.#directories.lookAt(path);
+    const now = await this.#directories.inspect(path);
     if (now.inode === undefined) {
       const above = (await this.#directories.mountOf(path))?.at;
       return above === mount || mount === undefined
@@ -274,7 +274,7 @@ export class DataMarks {
 
   /** Accepts a directory that an administrator has put in place of the recorded directory, and records an event. */
   async #noteReplaced(mark: DataDirectorySpec): Promise<void> {
-    const now = await this.#directories.lookAt(mark.path);
+    const now = await this.#directories.inspect(mark.path);
     if (mark.inode === undefined || now.inode === mark.inode) return;
     const { mount: _, ...others } = mark;
     const at = (await this.#directories.mountOf(mark.path))?.at;

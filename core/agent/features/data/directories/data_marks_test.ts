@@ -2,7 +2,7 @@ import { deepEqual, equal, ok } from "node:assert/strict";
 import { graph, host, plan } from "../../../../plan/_shop.ts";
 import { FakeMachine, MemoryFiles, VirtualClock } from "../../../../sim/mod.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
-import { DataMarks } from "./data_marks.ts";
+import { DirectoryTracker } from "./data_marks.ts";
 
 const clout = graph({
   db: { to: { directory: "data" } },
@@ -20,13 +20,13 @@ Deno.test("isOutdated() is true on every call for instances with data, once the 
       graph: () => ({ newest: () => Promise.resolve({ generation }) }),
       relocation: () => ({ newest: () => Promise.resolve(undefined) }),
     },
-  } as unknown as Parameters<typeof DataMarks.of>[0];
+  } as unknown as Parameters<typeof DirectoryTracker.of>[0];
   const state = {
     graph: { generation, spec: { clout } },
     instances: plan(clout, [host("a")]).instances,
     observed: new Map(),
   } as unknown as ServiceState;
-  const marks = await DataMarks.of(parts, state);
+  const marks = await DirectoryTracker.of(parts, state);
   const ask = async () => [
     await marks.isOutdated(new Set(["db-0"])),
     await marks.isOutdated(new Set(["web-0"])),
@@ -61,7 +61,7 @@ function withDisk(systemd: "system" | "user") {
     own: { marks: () => document },
     store: { observed: () => ({ write: () => Promise.resolve() }) },
     recorder: { record: () => Promise.resolve() },
-  } as unknown as Parameters<typeof DataMarks.of>[0];
+  } as unknown as Parameters<typeof DirectoryTracker.of>[0];
   const state = {
     ref: { namespace: "default", service: "shop" },
     graph: { generation: 1, spec: { clout: shop } },
@@ -90,7 +90,7 @@ function withDisk(systemd: "system" | "user") {
   };
   const pass = () =>
     clock.run((async () => {
-      const marks = await DataMarks.of(parts, state);
+      const marks = await DirectoryTracker.of(parts, state);
       const missing = await marks.missing(users);
       await marks.bind(users, () => "/srv/db");
       await marks.records.settle(new Map([["data-0", owned]]));

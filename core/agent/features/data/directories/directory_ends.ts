@@ -13,7 +13,7 @@ import type { AgentContext } from "../../../runtime/context/agent_context.ts";
 import { isUnreadable, readMounts } from "./read_mounts.ts";
 import { asidePath, copyName } from "./tell_copies.ts";
 
-interface DirectoryEndsParts extends Pick<AgentContext, "files" | "host" | "own"> {
+interface DisposalPlannerParts extends Pick<AgentContext, "files" | "host" | "own"> {
   /** The parent of directories without a `path` property. */
   readonly dataDirectory: string;
 }
@@ -49,10 +49,10 @@ export function removalsOfKept({ items, moved }: PlannedRemovals): Step[] {
  *
  * Every directory that the ledger lists for an item is data, unless its node has `content: scratch`.
  */
-export class DirectoryEnds {
-  readonly #parts: DirectoryEndsParts;
+export class DisposalPlanner {
+  readonly #parts: DisposalPlannerParts;
 
-  constructor(parts: DirectoryEndsParts) {
+  constructor(parts: DisposalPlannerParts) {
     this.#parts = parts;
   }
 
@@ -71,13 +71,13 @@ export class DirectoryEnds {
       for (const path of item ? removedDirectories(step) : []) {
         if (!isOwnDirectory(item!, path)) continue;
         mounts ??= await readMounts(this.#parts.files);
-        ends.set(path, await this.#endOf(path, item!, mounts, planned));
+        ends.set(path, await this.#disposalOf(path, item!, mounts, planned));
       }
     }
     return ends;
   }
 
-  async #endOf(
+  async #disposalOf(
     path: string,
     item: Item,
     mounts: readonly Mount[],

@@ -10,7 +10,7 @@ import {
   VirtualClock,
 } from "../../../../sim/mod.ts";
 import { openLocalStore } from "../../../../store/mod.ts";
-import { DirectoryEnds, removalsOfKept } from "./directory_ends.ts";
+import { DisposalPlanner, removalsOfKept } from "./directory_ends.ts";
 
 const ref = { namespace: "default", service: "shop" };
 const own = "/var/lib/khutulun/data/khutulun.shop.data-0";
@@ -47,7 +47,7 @@ async function host(mounts: readonly string[] = []) {
     return `${at + 20} 1 8:1 / ${path} rw,relatime - ${type} source rw`;
   });
   await files.writeNew("/proc/self/mountinfo", `${lines.join("\n")}\n`);
-  const ends = new DirectoryEnds({
+  const ends = new DisposalPlanner({
     host: "alpha",
     files,
     own: store,

@@ -30,7 +30,7 @@ export class LocalDirectories {
   }
 
   /** Returns a directory's inode and whether the directory has files. Returns `{}` if the directory does not exist. */
-  async lookAt(path: string): Promise<Pick<DataDirectorySpec, "inode" | "hadFiles">> {
+  async inspect(path: string): Promise<Pick<DataDirectorySpec, "inode" | "hadFiles">> {
     const { files } = this.#parts;
     try {
       const real = await files.realPath(path);
@@ -46,7 +46,7 @@ export class LocalDirectories {
   }
 
   /** Whether a directory's files are local to this host and survive a reboot. */
-  async isKept(path: string): Promise<boolean> {
+  async isPersistent(path: string): Promise<boolean> {
     const mount = await this.mountOf(path);
     if (mount === undefined) return true;
     if (isShared(mount)) return false;
@@ -70,12 +70,12 @@ export class LocalDirectories {
 
   /** Returns the mount point of a directory's current disk. An administrator may have moved the directory. */
   async mountNow({ path, inode }: DataDirectorySpec): Promise<string | undefined> {
-    const isThere = inode !== undefined && (await this.lookAt(path)).inode === inode;
+    const isThere = inode !== undefined && (await this.inspect(path)).inode === inode;
     return isThere ? (await this.mountOf(path))?.at : undefined;
   }
 
   /** Whether a directory's disk is unmounted or unreadable. */
-  async isAway(mark: DataDirectorySpec): Promise<boolean> {
+  async isDiskMissing(mark: DataDirectorySpec): Promise<boolean> {
     const { files } = this.#parts;
     this.#mounts = await readMounts(files);
     const isAway = await isDiskMissing(files, this.#mounts, mark);
@@ -85,12 +85,12 @@ export class LocalDirectories {
   }
 
   /** Returns the last result of `isDiskMissing()` for the path. */
-  wasAway(path: string): boolean {
+  wasDiskMissing(path: string): boolean {
     return this.#away.has(path);
   }
 
   /** Syncs all parents of a directory. If a power loss removed the directory's entry, its data would count as lost. */
-  async makeLast(path: string): Promise<void> {
+  async syncParents(path: string): Promise<void> {
     const { files } = this.#parts;
     for (let at = await realPathOf(files, path); at !== "/";) {
       at = at.slice(0, at.lastIndexOf("/")) || "/";

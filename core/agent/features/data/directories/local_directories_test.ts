@@ -11,7 +11,7 @@ Deno.test("an unreadable directory counts as having files", async () => {
   const lookAt = (faults: Faults) => {
     const files = new MemoryFiles(disk, faults);
     const parts = { files } as unknown as Pick<DataContext, "files" | "options">;
-    return clock.run(new LocalDirectories(parts).lookAt("/srv/db"));
+    return clock.run(new LocalDirectories(parts).inspect("/srv/db"));
   };
   deepEqual((await lookAt(new Faults())).hadFiles, undefined);
   deepEqual((await lookAt(new Faults({ clock, rules }))).hadFiles, true);

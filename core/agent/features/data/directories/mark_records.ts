@@ -6,13 +6,13 @@ import type { DirectoryUsers } from "./directory_users.ts";
 import { type LocalDirectories, realPathOf } from "./local_directories.ts";
 
 /** Maintains the directory records of one service on the local disk, and publishes them in the host's status. */
-export class MarkRecords {
+export class DirectoryRecords {
   readonly #parts: DataContext;
   readonly #state: ServiceState;
   readonly #directories: LocalDirectories;
   readonly #users: DirectoryUsers;
   #marks: readonly DataDirectorySpec[];
-  #told: readonly HeldDirectorySpec[] | undefined;
+  #published: readonly HeldDirectorySpec[] | undefined;
 
   constructor(
     parts: DataContext,
@@ -26,7 +26,7 @@ export class MarkRecords {
     this.#directories = directories;
     this.#users = users;
     this.#marks = marks;
-    this.#told = state.observed.get(parts.host)?.holds;
+    this.#published = state.observed.get(parts.host)?.holds;
   }
 
   get all(): readonly DataDirectorySpec[] {
@@ -39,7 +39,7 @@ export class MarkRecords {
 
   /** Whether the restore with this key has already replaced the directory's content. */
   hasRestored(directory: string, restored: string): boolean {
-    return [...this.#marks, ...this.#told ?? []].some((each) =>
+    return [...this.#marks, ...this.#published ?? []].some((each) =>
       each.directory.id === directory && each.restored === restored
     );
   }
@@ -52,7 +52,7 @@ export class MarkRecords {
       users,
       path,
       ...(restored !== undefined && { restored }),
-      ...(this.#directories.wasAway(path) && { unmounted: mount }),
+      ...(this.#directories.wasDiskMissing(path) && { unmounted: mount }),
     }));
   }
 
@@ -64,13 +64,13 @@ export class MarkRecords {
   }
 
   /** Publishes the records immediately. The rest of the host's status is written at the end of the pass. */
-  async tell(): Promise<void> {
+  async publish(): Promise<void> {
     const { host, store } = this.#parts;
     const { observed, ref } = this.#state;
-    if (sameJson(this.holds, this.#told ?? [])) return;
+    if (sameJson(this.holds, this.#published ?? [])) return;
     const before = observed.get(host) ?? { acted: 0, items: [], removed: [] };
     await store.observed(ref, host).write({ ...before, holds: this.holds });
-    this.#told = this.holds;
+    this.#published = this.holds;
   }
 
   /**
@@ -80,7 +80,7 @@ export class MarkRecords {
   async dropStale(): Promise<void> {
     const kept: DataDirectorySpec[] = [];
     for (const mark of this.#marks) {
-      if (await this.#directories.isAway(mark)) {
+      if (await this.#directories.isDiskMissing(mark)) {
         kept.push(mark);
         continue;
       }
@@ -103,7 +103,7 @@ export class MarkRecords {
       const owned = left.get(id) ?? [];
       const { rests: _, isMade: wasMade, isMountPoint: _was, ...rest } = mark;
       const isMountPoint = this.#users.isMountPoint(mark);
-      const isAway = await this.#directories.isAway(mark);
+      const isAway = await this.#directories.isDiskMissing(mark);
       // Do this before the ledger releases the directory: the agent may be killed afterwards, and the disk may return.
       if (isGone && isAway && wasMade) await this.awaitDisk(mark);
       if (isGone && owned.length === 0) {
@@ -118,9 +118,9 @@ export class MarkRecords {
       // Instances will not see the files that are below a mount point.
       const isHidden = isAway ||
         isMountPoint && !await this.#directories.isMounted(mark.path);
-      const found = mark.hadFiles || isHidden ? {} : await this.#directories.lookAt(mark.path);
+      const found = mark.hadFiles || isHidden ? {} : await this.#directories.inspect(mark.path);
       if (mark.inode === undefined && found.inode !== undefined) {
-        await this.#directories.makeLast(mark.path);
+        await this.#directories.syncParents(mark.path);
       }
       const mount = isAway ? undefined : await this.#directories.mountNow(mark);
       marks.push({
@@ -139,7 +139,7 @@ export class MarkRecords {
   async awaitDisk(mark: DataDirectorySpec): Promise<void> {
     const { copies, files } = this.#parts;
     const { directory: { id }, path, mount, inode } = mark;
-    if (mount === undefined || !await this.#directories.isAway(mark)) return;
+    if (mount === undefined || !await this.#directories.isDiskMissing(mark)) return;
     // Mount points, and directories that another service uses, stay in place.
     if (mount === await realPathOf(files, path) || await this.#isUsedElsewhere(path)) return;
     await copies.awaitDisk(this.#state.ref, id, { path, mount, inode });
@@ -157,7 +157,7 @@ export class MarkRecords {
 
   async #hasLeft({ path, inode, leaves }: DataDirectorySpec): Promise<boolean> {
     if (!leaves) return false;
-    const now = await this.#directories.lookAt(path);
+    const now = await this.#directories.inspect(path);
     return now.inode === undefined || inode !== undefined && now.inode !== inode;
   }
 
@@ -169,14 +169,14 @@ export class MarkRecords {
       // Inode numbers are unique only within one disk.
       const isOther = each.mount !== undefined && mount !== undefined && each.mount !== mount;
       if (each.path !== path || isOther) continue;
-      if ((await this.#directories.lookAt(each.aside)).inode === inode) return true;
+      if ((await this.#directories.inspect(each.aside)).inode === inode) return true;
     }
     return false;
   }
 }
 
 /** Adds a record, or replaces the earlier record of the same directory. */
-export function withMark(
+export function withRecord(
   marks: readonly DataDirectorySpec[],
   mark: DataDirectorySpec,
 ): readonly DataDirectorySpec[] {

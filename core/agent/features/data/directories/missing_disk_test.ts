@@ -10,7 +10,7 @@ import {
 import type { Problem } from "../../../../base/mod.ts";
 import type { MemoryDisk } from "../../../../sim/mod.ts";
 import type { DataView } from "../../../mod.ts";
-import { sharedId } from "./moved_data.ts";
+import { copySourceId } from "./moved_data.ts";
 
 const site = "/own/data/khutulun.hello.site-0";
 
@@ -325,7 +325,7 @@ Deno.test("the copy of a cancelled move is not used as data when its disk return
   write(`${site}/page`, "copied");
   const notes = { root: `${site}.incoming-0123456789ab`, mount: "/own/data" };
   const placed = disk.find(site)!.inode;
-  const folder = `/own/copies/0123456789ab.${sharedId(helloRef, "site-0")}`;
+  const folder = `/own/copies/0123456789ab.${copySourceId(helloRef, "site-0")}`;
   disk.makeDirectory(folder, 0o700, true);
   write(`${folder}/copy.json`, JSON.stringify({ ...notes, placed }));
   disk.syncAll();
@@ -352,7 +352,7 @@ Deno.test("moved data is still used when its disk returns, despite leftover reco
   const { disk } = cluster.of(home).host.machine;
   const placed = disk.find("/.disk/content/khutulun.hello.site-0")!.inode;
   const notes = { root: `${site}.incoming-0123456789ab`, mount: "/own/data", placed };
-  const folder = `/own/copies/0123456789ab.${sharedId(helloRef, "site-0")}`;
+  const folder = `/own/copies/0123456789ab.${copySourceId(helloRef, "site-0")}`;
   disk.makeDirectory(folder, 0o700, true);
   disk.append(`${folder}/copy.json`, new TextEncoder().encode(JSON.stringify(notes)), 0o644, true);
   disk.syncAll();
@@ -399,7 +399,9 @@ Deno.test("a directory on a missing disk stays in place if another service uses 
 Deno.test("no data is copied from below the mount point of a missing disk", async () => {
   const { cluster, clock, home } = await withoutDisk();
   cluster.of(home).host.machine.disk.makeDirectory(site, 0o755, true);
-  const answer = cluster.agent(home).peer.copyData(sharedId(helloRef, "site-0"), { ask: "size" });
+  const answer = cluster.agent(home).peer.copyData(copySourceId(helloRef, "site-0"), {
+    ask: "size",
+  });
   const code = await clock.run(answer.then(() => "copied", ({ problem }) => problem.code));
   equal(code, "COPY_UNMOUNTED");
   await cluster.close();

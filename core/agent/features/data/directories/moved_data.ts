@@ -59,13 +59,13 @@ export function moveOf(key: string): string | undefined {
 const digestCharacters = 12;
 
 /** Returns the id by which another host requests a directory of a service. */
-export function sharedId({ namespace, service }: ServiceRef, directory: string): string {
+export function copySourceId({ namespace, service }: ServiceRef, directory: string): string {
   const digest = sha256(directory).slice("sha256:".length, "sha256:".length + digestCharacters);
   return `${namespace}.${service}.${digest}`;
 }
 
 /** Finds a directory by its copy source id. Fails if its disk is not mounted, because the path may then be empty. */
-export async function findShared(
+export async function findCopySource(
   { files, own }: Pick<DataContext, "files" | "own">,
   id: string,
 ): Promise<{ readonly path: string } | undefined> {
@@ -73,7 +73,7 @@ export async function findShared(
   if (!isDnsLabel(namespace ?? "") || !isDnsLabel(service ?? "")) return undefined;
   const ref = { namespace, service };
   const { marks = [] } = await own.marks(ref).read() ?? {};
-  const found = marks.find(({ directory }) => sharedId(ref, directory.id) === id);
+  const found = marks.find(({ directory }) => copySourceId(ref, directory.id) === id);
   if (found?.mount === undefined) return found;
   if ((await readMounts(files)).some(({ at }) => at === found.mount)) return found;
   fail("COPY_UNMOUNTED", {

@@ -5,7 +5,7 @@ import type { Controller } from "../../../runtime/controllers/controller.ts";
 import { type Delay, WorkQueue } from "../../../runtime/controllers/work_queue.ts";
 
 /** A hold expires, and its instances restart, if the target host does not renew the hold for this long. */
-const silenceMs = 60_000;
+const holdTimeoutMs = 60_000;
 
 export interface MoveRef {
   readonly ref: ServiceRef;
@@ -56,7 +56,7 @@ export class OutgoingMoves {
   /** Creates or renews the hold of a move, and returns the hold's id. */
   hold({ ref, instance, move }: MoveRef, instances: readonly string[]): string {
     const key = keyOf(ref, instance);
-    const untilMs = this.#clock.monotonicMs() + silenceMs;
+    const untilMs = this.#clock.monotonicMs() + holdTimeoutMs;
     const known = this.#holds.get(key);
     if (known?.move === move) {
       known.untilMs = Math.max(known.untilMs, untilMs);
@@ -66,7 +66,7 @@ export class OutgoingMoves {
     const hold = { id, move, instances, untilMs, isSeen: false, isFinishing: false };
     this.#holds.set(key, hold);
     this.#bus.requestReconcile(ref, "move");
-    this.#expiries.addAfter({ ref, instance }, { ms: silenceMs });
+    this.#expiries.addAfter({ ref, instance }, { ms: holdTimeoutMs });
     return id;
   }
 
@@ -120,7 +120,7 @@ export class OutgoingMoves {
       return done;
     } finally {
       hold.isFinishing = false;
-      hold.untilMs = this.#clock.monotonicMs() + silenceMs;
+      hold.untilMs = this.#clock.monotonicMs() + holdTimeoutMs;
     }
   }
 
@@ -139,7 +139,7 @@ export class OutgoingMoves {
     const hold = this.#holds.get(key);
     if (hold === undefined) return;
     const leftMs = hold.untilMs - this.#clock.monotonicMs();
-    if (leftMs > 0) return { ms: Math.min(leftMs, silenceMs) };
+    if (leftMs > 0) return { ms: Math.min(leftMs, holdTimeoutMs) };
     this.#holds.delete(key);
     this.#bus.requestReconcile(ref, "move");
   }

@@ -117,7 +117,9 @@ export class StaleScriptFolders {
     if (ownedFiles === undefined) return;
     // Any remaining file was written by a script, and is data.
     const aside = asidePath(path, copyName(host, path, info.inode));
-    if (await copies.setAside({ namespace, service }, item, { path, aside })) await copies.tell();
+    if (await copies.setAside({ namespace, service }, item, { path, aside })) {
+      await copies.publish();
+    }
   }
 
   /**

@@ -14,10 +14,10 @@ import { Mutex } from "../../../runtime/controllers/mutex.ts";
 const measuredTogetherMax = 200;
 
 /** A host publishes only this many of its newest copies. */
-const toldMax = 2_000;
+const publishedMax = 2_000;
 
 /** The retention of set-aside data. Only hours in which the agent runs count. */
-export const keptHours = 30 * 24;
+export const retentionHours = 30 * 24;
 
 export const hourMs = 60 * 60 * 1_000;
 
@@ -34,12 +34,12 @@ export function asidePath(path: string, copy: string): string {
 }
 
 /** A set-aside directory. While its disk is not mounted, `unmounted` is the mount point. */
-export type KeptCopy = AsideSpec & { readonly unmounted?: string };
+export type SetAsideCopy = AsideSpec & { readonly unmounted?: string };
 
 /**
  * The records of this host's set-aside directories. They are cached in memory, because no other process writes them.
  */
-export class Records {
+export class SetAsideRecords {
   readonly #disk: SetAside;
   #known: Promise<Map<string, AsideSpec>> | undefined;
   #hours: number | undefined;
@@ -54,7 +54,7 @@ export class Records {
   }
 
   add(record: AsideSpec): Promise<void> {
-    return this.#inTurn(async (known) => {
+    return this.#withLock(async (known) => {
       await this.#disk.write(record);
       known.set(record.copy, record);
     });
@@ -65,7 +65,7 @@ export class Records {
    * only, because the deletion is the way to free space.
    */
   change(copy: string, change: Partial<AsideSpec>): Promise<void> {
-    return this.#inTurn(async (known) => {
+    return this.#withLock(async (known) => {
       const now = known.get(copy);
       if (now === undefined) return;
       await this.#disk.write({ ...now, ...change }).catch((error) => {
@@ -76,7 +76,7 @@ export class Records {
   }
 
   remove(copy: string): Promise<void> {
-    return this.#inTurn(async (known) => {
+    return this.#withLock(async (known) => {
       await this.#disk.remove(copy);
       known.delete(copy);
     });
@@ -95,7 +95,7 @@ export class Records {
 
   /** Measures new copies with du(1). Each copy is measured once, because set-aside data does not change. */
   async measure(
-    copies: readonly KeptCopy[],
+    copies: readonly SetAsideCopy[],
     processes: Processes,
     { timeoutMs, signal }: { readonly timeoutMs: number; readonly signal?: AbortSignal },
   ): Promise<void> {
@@ -116,20 +116,21 @@ export class Records {
 
   /** Writes the list of a host's copies to shared storage, if the list has changed. */
   async publish(
-    copies: readonly KeptCopy[],
+    copies: readonly SetAsideCopy[],
     document: SingleWriterDocument<HostDataSpec>,
     clock: Clock,
   ): Promise<void> {
     const hours = await this.hours();
     const newest = [...copies].sort((a, b) =>
       a.hours - b.hours || compareStrings(a.at, b.at) || compareStrings(a.copy, b.copy)
-    ).slice(-toldMax);
+    ).slice(-publishedMax);
     const aside: HostDataSpec["aside"] = newest.map(
       ({ hours: since, mount: _, inode: _inode, isAwaited, ...each }) => ({
         ...each,
         ...(!isAwaited && {
           ...(hours > since && { ageHours: Math.floor((hours - since) * 100) / 100 }),
-          until: timeText(clock.nowMs() + (keptHours - (hours - since)) * hourMs).split("T")[0],
+          until:
+            timeText(clock.nowMs() + (retentionHours - (hours - since)) * hourMs).split("T")[0],
         }),
       }),
     );
@@ -145,7 +146,7 @@ export class Records {
     return known;
   }
 
-  #inTurn(work: (known: Map<string, AsideSpec>) => Promise<void>): Promise<void> {
+  #withLock(work: (known: Map<string, AsideSpec>) => Promise<void>): Promise<void> {
     return this.#mutex.run(async () => work(await this.#load()));
   }
 }

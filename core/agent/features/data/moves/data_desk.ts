@@ -11,7 +11,7 @@ import { timeText } from "../../../runtime/context/agent_context.ts";
 import type { Asking } from "../../../runtime/context/progress.ts";
 import { findHost } from "../../../runtime/members/find_host.ts";
 import type { PeerUseCases } from "../../../runtime/members/peers.ts";
-import { copiesOf, type Copy } from "../../../services/data/earlier_data.ts";
+import { listSetAside, type SetAsideDirectory } from "../../../services/data/earlier_data.ts";
 import { emptyKey, restoreKey } from "../../../services/data/restore_keys.ts";
 import {
   isDirectory,
@@ -30,13 +30,13 @@ import {
   refuseNoDirectory,
   refuseUnused,
   restored,
-  tellChosen,
+  warnOfOtherCopies,
 } from "./restored_data.ts";
 
 type DataPeer = Pick<PeerUseCases, "purgeData" | "takeBackup">;
 
 /** Handles API requests to list, restore and purge the data of services. */
-export class DataDesk {
+export class DataHandler {
   readonly #context: DataContext;
   readonly #here: DataPeer;
 
@@ -51,7 +51,7 @@ export class DataDesk {
     states: readonly ServiceState[],
     filter: { readonly namespace?: string; readonly service?: string },
   ): Promise<DataView[]> {
-    return viewData(states, await copiesOf(this.#context.store, filter));
+    return viewData(states, await listSetAside(this.#context.store, filter));
   }
 
   async restore(ref: ServiceRef, options: RestoreDataOptions & Asking): Promise<DeployAnswer> {
@@ -67,9 +67,9 @@ export class DataDesk {
     }
     const { membership, store } = this.#context;
     const { instances } = await readServiceState(store, ref, membership);
-    const isThere = ({ item }: Copy) =>
+    const isThere = ({ item }: SetAsideDirectory) =>
       instances.some(({ id, want }) => id === item && want !== "absent");
-    const all = (await copiesOf(store, ref)).filter(({ purging }) => !purging);
+    const all = (await listSetAside(store, ref)).filter(({ purging }) => !purging);
     // For a whole service, only data whose directory still exists is restored.
     const usable = directory === undefined && copy === undefined && all.some(isThere)
       ? all.filter(isThere)
@@ -83,7 +83,7 @@ export class DataDesk {
       { by },
     );
     if (copy !== undefined || !answer.changed) return answer;
-    return { ...answer, problems: [...answer.problems, ...tellChosen(ref, chosen, usable)] };
+    return { ...answer, problems: [...answer.problems, ...warnOfOtherCopies(ref, chosen, usable)] };
   }
 
   /** Restarts a directory without data, on its current host or on the host `to`. */
@@ -164,7 +164,7 @@ export class DataDesk {
 
   async purge(filter: PurgeDataFilter): Promise<PurgeDataAnswer> {
     const { directory, copy, olderThanMs = 0 } = filter;
-    const chosen = (await copiesOf(this.#context.store, filter)).filter((each) =>
+    const chosen = (await listSetAside(this.#context.store, filter)).filter((each) =>
       !each.purging && (directory === undefined || each.item === directory) &&
       (copy === undefined || each.copy === copy) &&
       (each.ageHours ?? 0) * hourMs >= olderThanMs
@@ -191,7 +191,7 @@ export class DataDesk {
   }
 
   /** Fails if the copy's host is down or its disk is not mounted. No other host has the copy. */
-  #checkReach({ host, item, unmounted }: Copy): void {
+  #checkReach({ host, item, unmounted }: SetAsideDirectory): void {
     if (unmounted !== undefined) {
       fail("AGENT_DATA_RESTORE", {
         what: `Cannot restore the data of ${item}`,

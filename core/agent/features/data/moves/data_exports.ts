@@ -18,14 +18,14 @@ import {
   type ServiceState,
 } from "../../../services/state/service_state.ts";
 import { type DataContext, livePeer } from "../directories/data_context.ts";
-import { findShared, sharedId } from "../directories/moved_data.ts";
+import { copySourceId, findCopySource } from "../directories/moved_data.ts";
 import { usersOfData } from "../restore/restore_data.ts";
 import type { ExportOptions } from "./requests.ts";
 
 const idBytes = 6;
-const lookEveryMs = 250;
+const pollIntervalMs = 250;
 /** Instances that were stopped for an export restart if no data is read for this long. */
-const silenceMs = 15_000;
+const idleTimeoutMs = 15_000;
 const watchEveryMs = 5_000;
 
 /** The instances that are stopped while their data is read. */
@@ -54,7 +54,7 @@ export class DataExports {
     this.#context = context;
     this.#source = new CopySource(
       context.copying,
-      async (id) => await findShared(context, id) ?? await context.copies.find(id),
+      async (id) => await findCopySource(context, id) ?? await context.copies.find(id),
     );
     this.#queue = new WorkQueue(context.clock);
   }
@@ -77,7 +77,7 @@ export class DataExports {
     const peer = found.host === host
       ? this
       : await livePeer(this.#context, found.host) ?? refuseDown(found);
-    const id = sharedId(ref, directory);
+    const id = copySourceId(ref, directory);
     const ask = async (request: CopyRequest) =>
       receiveResponse(clock, await peer.copyData(id, request));
     const sizeBytes = await endOf<number>(await ask({ ask: "size" }));
@@ -109,7 +109,7 @@ export class DataExports {
   ): Promise<void> {
     const hold = await this.#stop(state, directories, by);
     if (hold === undefined) return await read();
-    const end = this.#noteRead(sharedId(state.ref, directories[0].id));
+    const end = this.#noteRead(copySourceId(state.ref, directories[0].id));
     try {
       await this.#untilStopped(hold, signal);
       await read();
@@ -144,7 +144,7 @@ export class DataExports {
   }
 
   /** Watches the holds on this host, so that their instances restart even if the exporting host fails. */
-  see(state: ServiceState): void {
+  onServiceChanged(state: ServiceState): void {
     for (const hold of holdsIn(state, this.#context.host)) {
       if (this.#watched.has(hold)) continue;
       this.#watched.set(hold, { ref: state.ref, activeMs: this.#context.clock.monotonicMs() });
@@ -176,10 +176,10 @@ export class DataExports {
     const isStopping = state.instances.some((each) =>
       each.host === host && each.stopped?.hold === hold && phaseOf(state, each) !== "stopped"
     );
-    const prefix = sharedId(watched.ref, "").replace(/[^.]*$/, "");
+    const prefix = copySourceId(watched.ref, "").replace(/[^.]*$/, "");
     const isRead = [...this.#reads].some(({ id }) => id.startsWith(prefix));
     if (isStopping || isRead) watched.activeMs = clock.monotonicMs();
-    if (clock.monotonicMs() - watched.activeMs < silenceMs) return false;
+    if (clock.monotonicMs() - watched.activeMs < idleTimeoutMs) return false;
     await this.#start(watched.ref, hold);
     return true;
   }
@@ -224,7 +224,7 @@ export class DataExports {
       if (isDone) return;
       const lost = held.find((each) => state.away.has(each.host));
       if (lost) refuseDown(lost);
-      await clock.sleep(lookEveryMs, signal);
+      await clock.sleep(pollIntervalMs, signal);
     }
   }
 

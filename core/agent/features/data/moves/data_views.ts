@@ -1,6 +1,6 @@
 import { compareStrings, formatServiceRef } from "../../../../base/mod.ts";
 import type { HeldDirectorySpec } from "../../../../store/mod.ts";
-import type { Copy } from "../../../services/data/earlier_data.ts";
+import type { SetAsideDirectory } from "../../../services/data/earlier_data.ts";
 import { usersOfData } from "../restore/restore_data.ts";
 import {
   isDirectory,
@@ -13,7 +13,10 @@ import type { DataView } from "./requests.ts";
 const order = { used: 0, rest: 1, left: 2, aside: 3, purging: 4 } as const;
 
 /** Returns the directories of services and the set-aside copies, sorted for `data list`. */
-export function viewData(states: readonly ServiceState[], copies: readonly Copy[]): DataView[] {
+export function viewData(
+  states: readonly ServiceState[],
+  copies: readonly SetAsideDirectory[],
+): DataView[] {
   return [...states.flatMap(directoriesOf), ...copies.map(viewCopy)].sort((a, b) =>
     compareStrings(formatServiceRef(a.ref), formatServiceRef(b.ref)) ||
     compareStrings(a.directory, b.directory) || order[a.state] - order[b.state] ||
@@ -21,7 +24,7 @@ export function viewData(states: readonly ServiceState[], copies: readonly Copy[
   );
 }
 
-export function viewCopy(copy: Copy): DataView {
+export function viewCopy(copy: SetAsideDirectory): DataView {
   const { namespace, service, item, host, path, aside, at, ageHours, until, sizeBytes, unmounted } =
     copy;
   return {

@@ -16,9 +16,9 @@ import type { PeerUseCases } from "../../../runtime/members/peers.ts";
 import { requireService, type ServiceState } from "../../../services/state/service_state.ts";
 import { copyOf, pathOf, serviceOf } from "../directories/copy_of.ts";
 import { type DataContext, livePeer } from "../directories/data_context.ts";
-import { movedKey, movedWith, sharedId } from "../directories/moved_data.ts";
+import { copySourceId, movedKey, movedWith } from "../directories/moved_data.ts";
 import type { MoveRef } from "../directories/outgoing_moves.ts";
-import type { MoveDesk } from "./move_desk.ts";
+import type { MoveHandler } from "./move_desk.ts";
 
 /** The maximum number of concurrent moves to one host. */
 const movesMax = 2;
@@ -29,7 +29,7 @@ const roundsMax = 3;
 const comparisonsMax = 3;
 const holdEveryMs = 10_000;
 const stopEveryMs = 200;
-const tellEveryMs = 30_000;
+const reportIntervalMs = 30_000;
 const backoff = new Backoff(5_000, 5 * 60_000);
 
 /** Errors that a retry cannot fix. The move is cancelled, and the user must request it again. */
@@ -66,21 +66,21 @@ interface Task {
  */
 export class IncomingMoves {
   readonly #context: DataContext;
-  readonly #desk: Pick<MoveDesk, "giveUp">;
+  readonly #handler: Pick<MoveHandler, "cancel">;
   /** By move id. */
   readonly #tasks = new Map<string, Task>();
   /** The removals in progress, by the name of the copy. */
   readonly #clearing = new Map<string, Promise<void>>();
   readonly #queue: WorkQueue<string>;
 
-  constructor(context: DataContext, desk: Pick<MoveDesk, "giveUp">) {
+  constructor(context: DataContext, desk: Pick<MoveHandler, "cancel">) {
     this.#context = context;
-    this.#desk = desk;
+    this.#handler = desk;
     this.#queue = new WorkQueue(context.clock);
   }
 
   /** Starts the moves to this host that the service's graph requests, and aborts moves that were cancelled. */
-  see(state: ServiceState): void {
+  onServiceChanged(state: ServiceState): void {
     const { host } = this.#context;
     const key = formatServiceRef(state.ref);
     const wanted = state.instances.filter((each) =>
@@ -145,7 +145,7 @@ export class IncomingMoves {
       if (finalCodes.has(found.code)) {
         await this.#discard(state, instance).catch(() => {});
         const why = [found.what, found.why, found.fix].filter(Boolean).join(". ");
-        await this.#desk.giveUp(state, instance, why).catch((failure) => {
+        await this.#handler.cancel(state, instance, why).catch((failure) => {
           const { what } = toProblem(failure, "cancel a move");
           this.#context.logger.log("warning", what, { ...state.ref });
         });
@@ -153,7 +153,10 @@ export class IncomingMoves {
       }
       const why = found.why ?? found.what;
       if (why !== task.why) {
-        await this.#tell(state, instance, { stage: "waiting", why: `${found.what}; ${why}` });
+        await this.#recordStage(state, instance, {
+          stage: "waiting",
+          why: `${found.what}; ${why}`,
+        });
       }
       task.why = why;
       return false;
@@ -177,15 +180,15 @@ export class IncomingMoves {
     const copies = directories.map(({ directory }) =>
       copyOf(this.#context, serviceOf(now), { move, directory: directory.id, peer })
     );
-    const onProgress = this.#teller(now, there, "copied");
-    const onCompared = this.#teller(now, there, "compared");
+    const onProgress = this.#progressReporter(now, there, "copied");
+    const onCompared = this.#progressReporter(now, there, "compared");
     const limits = {
       ...(bytesPerSecond !== undefined && { bytesPerSecondMax: bytesPerSecond }),
       onProgress,
     };
     for (const copy of copies) await copy.unplace();
     for (const copy of copies) await copy.check(signal);
-    await this.#tell(now, there, { stage: "copying" });
+    await this.#recordStage(now, there, { stage: "copying" });
     for (const copy of copies) {
       for (let round = 1; round <= roundsMax; round++) {
         if ((await copy.round(signal, limits)).durationMs < shortRoundMs) break;
@@ -197,7 +200,7 @@ export class IncomingMoves {
     try {
       const hold = await this.#stop(peer, step, both);
       void this.#keepStopped(peer, step, both);
-      await this.#tell(now, there, { stage: "stopped" });
+      await this.#recordStage(now, there, { stage: "stopped" });
       for (const copy of copies) {
         await copy.round(signal, { ...limits, isLast: true });
         for (let comparison = 1;; comparison++) {
@@ -261,7 +264,7 @@ export class IncomingMoves {
     for (const name of await this.#copies()) {
       const move = name.slice(0, name.indexOf("."));
       const directory = state.instances.find(({ id }) =>
-        name === `${move}.${sharedId(state.ref, id)}`
+        name === `${move}.${copySourceId(state.ref, id)}`
       );
       if (directory === undefined || wants(state, move)) continue;
       const clearing = this.#clearing.get(name) ??
@@ -311,14 +314,14 @@ export class IncomingMoves {
     }
   }
 
-  async #tell({ ref }: ServiceState, { id, moves }: Instance, at: MoveStage): Promise<void> {
+  async #recordStage({ ref }: ServiceState, { id, moves }: Instance, at: MoveStage): Promise<void> {
     const { options: { hostName: to }, recorder } = this.#context;
     const data = { move: moves!.id, to, ...at };
     await recorder.record({ ref, item: id, type: "moving", data });
   }
 
   /** Returns a progress callback that records at most one event per interval. */
-  #teller(
+  #progressReporter(
     state: ServiceState,
     instance: Instance,
     stage: "copied" | "compared",
@@ -326,9 +329,9 @@ export class IncomingMoves {
     const { clock } = this.#context;
     let toldMs = clock.monotonicMs();
     return ({ bytes, bytesDone, bytesPerSecond }) => {
-      if (clock.monotonicMs() - toldMs < tellEveryMs) return;
+      if (clock.monotonicMs() - toldMs < reportIntervalMs) return;
       toldMs = clock.monotonicMs();
-      void this.#tell(state, instance, { stage, bytes, bytesDone, bytesPerSecond });
+      void this.#recordStage(state, instance, { stage, bytes, bytesDone, bytesPerSecond });
     };
   }
 }

@@ -7,13 +7,13 @@ import {
   type ServiceRef,
 } from "../../../../base/mod.ts";
 import { followsOf, type Instance, mountedType } from "../../../../plan/mod.ts";
-import type { Redraft } from "../../../engine/deploy/draft.ts";
+import type { ServiceChange } from "../../../engine/deploy/draft.ts";
 import type { DeployAnswer } from "../../../engine/deploy/requests.ts";
 import type { GenerationCause } from "../../../runtime/context/happenings.ts";
 import type { Asking } from "../../../runtime/context/progress.ts";
 import { findHost } from "../../../runtime/members/find_host.ts";
 import type { MoveAnswer, MoveStep } from "../../../runtime/members/peers.ts";
-import { copiesOf, type Copy } from "../../../services/data/earlier_data.ts";
+import { listSetAside, type SetAsideDirectory } from "../../../services/data/earlier_data.ts";
 import {
   observedItem,
   requireService,
@@ -27,7 +27,7 @@ import type { MoveOptions } from "./requests.ts";
 const idBytes = 6;
 
 /** Handles move requests, and the source host's side of a move. `IncomingMoves` copies the data. */
-export class MoveDesk {
+export class MoveHandler {
   readonly #context: DataContext;
 
   constructor(context: DataContext) {
@@ -63,7 +63,7 @@ export class MoveDesk {
     const cause: GenerationCause = from === to
       ? { action: "cancel-move", instance }
       : { action: "move", instance, from, to };
-    const there = (await copiesOf(store, ref)).filter(({ host }) => host === to);
+    const there = (await listSetAside(store, ref)).filter(({ host }) => host === to);
     return await deployer.change(ref, cause, (state) => {
       const now = find(state, instance);
       if (now.host === to) return now.moves && { moves: new Map([[instance, undefined]]) };
@@ -118,7 +118,7 @@ export class MoveDesk {
   }
 
   /** Cancels a move that cannot succeed, and records the reason. */
-  async giveUp({ ref }: ServiceState, { id, moves }: Instance, why: string): Promise<void> {
+  async cancel({ ref }: ServiceState, { id, moves }: Instance, why: string): Promise<void> {
     const { deployer, recorder } = this.#context;
     await deployer.change(ref, { action: "cancel-move", instance: id }, ({ instances }) => {
       const isPending = instances.some((each) => each.id === id && each.moves?.id === moves?.id);
@@ -161,7 +161,7 @@ export class MoveDesk {
 function placement(
   { instances, directories }: MovedData,
   { id, to }: { id: string; to: string },
-): Redraft {
+): ServiceChange {
   const users = instances.map((each) => each.id);
   return {
     sentTo: new Map(users.map((user) => [user, to])),
@@ -219,7 +219,7 @@ function refuseUnmounted(state: ServiceState, instance: Instance): void {
 }
 
 /** Fails if the target host has earlier data of the service on an unmounted disk, which would later hide the copy. */
-function refuseHidden({ id }: Instance, there: readonly Copy[]): void {
+function refuseHidden({ id }: Instance, there: readonly SetAsideDirectory[]): void {
   const away = there.find(({ unmounted }) => unmounted !== undefined);
   if (away === undefined) return;
   const { host, item, unmounted, namespace, service } = away;

@@ -7,7 +7,7 @@ import {
   helloRequest,
 } from "../../../../../tests/support/simulation/simulated_service.ts";
 import type { ProblemError } from "../../../../base/mod.ts";
-import { sharedId } from "../directories/moved_data.ts";
+import { copySourceId } from "../directories/moved_data.ts";
 
 const names = ["alpha", "bravo", "charlie"];
 
@@ -259,7 +259,7 @@ Deno.test("leftover records of a move never cause data in use to be deleted", as
   await clock.advance(5_000);
   const { disk } = cluster.of(home).host.machine;
   const path = "/own/data/khutulun.hello.site-0";
-  const notes = `/own/copies/0123456789ab.${sharedId(helloRef, "site-0")}`;
+  const notes = `/own/copies/0123456789ab.${copySourceId(helloRef, "site-0")}`;
   const placed = disk.find(path)!.inode;
   const record = JSON.stringify({ root: `${path}.incoming-0123456789ab`, placed });
   disk.makeDirectory(notes, 0o700, true);

@@ -9,7 +9,7 @@ import {
 } from "../../../../base/mod.ts";
 import { type Instance, mayHoldData, type RestoredData } from "../../../../plan/mod.ts";
 import type { Store } from "../../../../store/mod.ts";
-import type { Copy } from "../../../services/data/earlier_data.ts";
+import type { SetAsideDirectory } from "../../../services/data/earlier_data.ts";
 import { isDirectory, type ServiceState } from "../../../services/state/service_state.ts";
 import { usersOfData } from "../restore/restore_data.ts";
 import type { RestoreDataOptions } from "./requests.ts";
@@ -17,9 +17,9 @@ import type { RestoreDataOptions } from "./requests.ts";
 /** Selects one copy for each directory: the copy that was in use last. Fails if the choice is ambiguous. */
 export function choose(
   ref: ServiceRef,
-  all: readonly Copy[],
+  all: readonly SetAsideDirectory[],
   { directory, copy }: RestoreDataOptions,
-): readonly Copy[] {
+): readonly SetAsideDirectory[] {
   const meant = all.filter((each) =>
     (directory === undefined || each.item === directory) &&
     (copy === undefined || each.copy === copy)
@@ -53,15 +53,15 @@ export function choose(
  * Whether a copy is certainly the last that was in use. After two deletions, two copies are flagged as newest. Only the
  * hosts' wall clocks could order those copies, and the clocks may differ.
  */
-function isLastUsed(copy: Copy, all: readonly Copy[]): boolean {
+function isLastUsed(copy: SetAsideDirectory, all: readonly SetAsideDirectory[]): boolean {
   return copy.wasNewest === true && all.every((each) => each === copy || !each.wasNewest);
 }
 
 /** Returns a warning for each directory whose copy was chosen from several copies. */
-export function tellChosen(
+export function warnOfOtherCopies(
   ref: ServiceRef,
-  chosen: readonly Copy[],
-  all: readonly Copy[],
+  chosen: readonly SetAsideDirectory[],
+  all: readonly SetAsideDirectory[],
 ): Problem[] {
   return chosen.flatMap((each) => {
     const { item, copy, host, at } = each;
@@ -78,13 +78,16 @@ export function tellChosen(
   });
 }
 
-function nameOf({ copy, host, at, sizeBytes }: Copy): string {
+function nameOf({ copy, host, at, sizeBytes }: SetAsideDirectory): string {
   const size = sizeBytes === undefined ? "" : ` (${formatBytes(sizeBytes)})`;
   return `${copy} on host "${host}" at ${at}${size}`;
 }
 
 /** Fails if the service has no instance for a chosen copy. */
-export function refuseUnused(ref: ServiceRef, [unused]: readonly Pick<Copy, "item">[]): void {
+export function refuseUnused(
+  ref: ServiceRef,
+  [unused]: readonly Pick<SetAsideDirectory, "item">[],
+): void {
   if (unused === undefined) return;
   const service = formatServiceRef(ref);
   fail("AGENT_DATA_RESTORE", {
@@ -98,7 +101,7 @@ export function refuseUnused(ref: ServiceRef, [unused]: readonly Pick<Copy, "ite
 /** Returns the planner's input for a restore, including the instances that use the directory. */
 export function restored(
   { ref, graph, instances }: ServiceState,
-  copy: Pick<Copy, "item" | "host"> & Partial<Copy>,
+  copy: Pick<SetAsideDirectory, "item" | "host"> & Partial<SetAsideDirectory>,
   key: string,
 ): RestoredData {
   const directory = instances.find(({ id, want }) => id === copy.item && want !== "absent");

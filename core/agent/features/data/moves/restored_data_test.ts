@@ -1,13 +1,13 @@
 import { deepEqual, throws } from "node:assert/strict";
 import type { ProblemError } from "../../../../base/mod.ts";
-import type { Copy } from "../../../services/data/earlier_data.ts";
-import { choose, tellChosen } from "./restored_data.ts";
+import type { SetAsideDirectory } from "../../../services/data/earlier_data.ts";
+import { choose, warnOfOtherCopies } from "./restored_data.ts";
 
 const ref = { namespace: "default", service: "shop" };
 
-function copy(name: string, minute: number, wasNewest?: true): Copy {
+function copy(name: string, minute: number, wasNewest?: true): SetAsideDirectory {
   const at = `2026-12-18T05:0${minute}:00.000Z`;
-  return { copy: name, host: `on-${name}`, item: "data-0", at, wasNewest } as Copy;
+  return { copy: name, host: `on-${name}`, item: "data-0", at, wasNewest } as SetAsideDirectory;
 }
 
 Deno.test("the copy that was in use last is chosen, and a warning names the other copies", () => {
@@ -15,13 +15,13 @@ Deno.test("the copy that was in use last is chosen, and a warning names the othe
   const all = [old, moved, last];
   deepEqual(choose(ref, all, {}), [last]);
   deepEqual(choose(ref, all, { copy: "b" }), [moved]);
-  const [{ what, why, fix }] = tellChosen(ref, [last], all);
+  const [{ what, why, fix }] = warnOfOtherCopies(ref, [last], all);
   deepEqual([what, why, fix], [
     `Restores data-0 from copy c on host "on-c", in use until ${last.at}`,
     `It was in use last. Also set aside: a on host "on-a" at ${old.at}, b on host "on-b" at ${moved.at}`,
     "To use another one: khutulun data restore shop data-0 --copy b",
   ]);
-  deepEqual(tellChosen(ref, [last], [last]), []);
+  deepEqual(warnOfOtherCopies(ref, [last], [last]), []);
 });
 
 Deno.test("choosing a copy fails if it is uncertain which copy was in use last", () => {

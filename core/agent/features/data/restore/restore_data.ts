@@ -15,10 +15,10 @@ import { executePlan } from "../../../engine/execute/execute_plan.ts";
 import type { EventValues } from "../../../runtime/context/happenings.ts";
 import { isEmptyKey, restoreKey } from "../../../services/data/restore_keys.ts";
 import type { BuiltItem, ServiceSnapshot } from "../../../services/items/built_item.ts";
-import { placeOf, wire } from "../../../services/state/wiring.ts";
+import { instanceKey, wire } from "../../../services/state/wiring.ts";
 import { copyOf, pathOf } from "../directories/copy_of.ts";
 import type { DataContext } from "../directories/data_context.ts";
-import type { DataMarks } from "../directories/data_marks.ts";
+import type { DirectoryTracker } from "../directories/data_marks.ts";
 import { LocalDirectories } from "../directories/local_directories.ts";
 import { movedKey, moveOf } from "../directories/moved_data.ts";
 
@@ -32,7 +32,7 @@ import { movedKey, moveOf } from "../directories/moved_data.ts";
 export async function restoreData(
   context: DataContext,
   snapshot: ServiceSnapshot,
-  marks: DataMarks,
+  marks: DirectoryTracker,
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, Problem>> {
   const problems = new Map<string, Problem>();
@@ -74,7 +74,7 @@ async function takeMoved(
   snapshot: ServiceSnapshot,
   instance: Instance,
   move: string,
-  marks: DataMarks,
+  marks: DirectoryTracker,
 ): Promise<void> {
   const { id } = instance;
   const copy = copyOf(context, snapshot, { move, directory: id });
@@ -142,7 +142,7 @@ export class Restore {
       await own.ledger.add(ref, [{ item: id, resources: [`directory:${path}`] }]);
       await copies.putBack(this.#copy, path);
     }
-    await copies.tell();
+    await copies.publish();
     await recorder.record({ ref, item: id, type: "restored", data: source });
     return path;
   }
@@ -185,7 +185,7 @@ export class Restore {
       });
     }
     await files.makeDirectory(parent, { parents: true });
-    await new LocalDirectories(this.#context).makeLast(parent);
+    await new LocalDirectories(this.#context).syncParents(parent);
   }
 
   /** Returns the step that clears the path. The current data is protected in the same way as in a deletion. */
@@ -213,7 +213,7 @@ export class Restore {
     });
     if (kept !== undefined) return kept;
     // An empty disk that is mounted at the path already is the requested empty directory.
-    const isEmpty = !(await new LocalDirectories(this.#context).lookAt(path)).hadFiles;
+    const isEmpty = !(await new LocalDirectories(this.#context).inspect(path)).hadFiles;
     if (isEmpty && this.#copy === undefined) return undefined;
     this.#fail({
       why: `"${path}" cannot be replaced: ${stays[0].why}`,
@@ -284,7 +284,7 @@ export function usersOfData(
     return node !== undefined && followsOf(node) === undefined;
   };
   if (isProgram(instance)) return [instance];
-  const links = wire(clout, instances).incoming.get(placeOf(instance)) ?? [];
+  const links = wire(clout, instances).incoming.get(instanceKey(instance)) ?? [];
   return links.map(({ source }) => source).filter((each) =>
     each.want !== "absent" && isProgram(each)
   );

@@ -27,7 +27,7 @@ const pollIntervalMs = 10_000;
 
 interface FailoverState {
   readonly context: EngineContext;
-  readonly deployer: Pick<Deployer, "takeOver" | "isUnderway">;
+  readonly deployer: Pick<Deployer, "failOver" | "isUnderway">;
   /** By host: the monotonic time at which this host first saw it dead or gone. */
   readonly goneSince: Map<string, number>;
   /** By service that could not be placed: the time of the next retry, and the last reported reason. */
@@ -37,7 +37,7 @@ interface FailoverState {
 /** Failover: places the instances of dead hosts on live hosts. The first host in a service's leader order acts at once. */
 export function failoverController(
   context: EngineContext,
-  deployer: Pick<Deployer, "takeOver" | "isUnderway">,
+  deployer: Pick<Deployer, "failOver" | "isUnderway">,
 ): Controller {
   const failover: FailoverState = { context, deployer, goneSince: new Map(), stranded: new Map() };
   let hasMembershipChanged = false;
@@ -124,7 +124,7 @@ async function failOverService(
   if (leftMs > 0) return leftMs;
   const hosts = [...new Set(duty.lost.map((each) => each.host))];
   try {
-    const { changed, problems } = await deployer.takeOver(ref, hosts);
+    const { changed, problems } = await deployer.failOver(ref, hosts);
     const found = problems.find(isPlacementFailure) ??
       problems.find(({ severity }) => severity === "error");
     if (changed && found === undefined) failover.stranded.delete(formatServiceRef(ref));

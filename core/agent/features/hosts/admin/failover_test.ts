@@ -49,7 +49,7 @@ Deno.test("failover continues after a service that cannot be placed, and reports
   const deployer = {
     isUnderway: () => false,
     // deno-lint-ignore require-await -- rejects where one cannot be placed
-    takeOver: async ({ service }: ServiceRef) => {
+    failOver: async ({ service }: ServiceRef) => {
       taken.push(service);
       if (service === "broken") {
         fail("STATE_PACKAGE_DAMAGED", { what: "Cannot use its template", why: "A disk failed" });
@@ -78,7 +78,7 @@ Deno.test("only one host records the event for a service that no host can place"
   const deployer = {
     isUnderway: () => false,
     // deno-lint-ignore require-await -- rejects
-    takeOver: async () => fail("STATE_PACKAGE_DAMAGED", { what: "Cannot use its template" }),
+    failOver: async () => fail("STATE_PACKAGE_DAMAGED", { what: "Cannot use its template" }),
   };
   const hosts = ["alpha", "charlie", "delta"];
   const members = [
@@ -104,7 +104,7 @@ Deno.test("failover handles the other services if one service's documents are un
     const taken: string[] = [];
     const deployer = {
       isUnderway: () => false,
-      takeOver: ({ service }: ServiceRef) => {
+      failOver: ({ service }: ServiceRef) => {
         taken.push(service);
         return Promise.resolve({ generation: 2, changed: true, problems: [] });
       },

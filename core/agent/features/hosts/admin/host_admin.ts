@@ -21,7 +21,7 @@ import { freeLostClaims } from "../../../services/claims/free_claims.ts";
 import { viewInstances } from "../../../services/state/make_views.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import type { InstanceView } from "../../../services/state/views.ts";
-import type { MoveDesk } from "../../data/moves/move_desk.ts";
+import type { MoveHandler } from "../../data/moves/move_desk.ts";
 import { checkDrainKeepsData, replanServices, servicesOn, servicesToDrain } from "./drain.ts";
 import { findHost, listHosts } from "./list_hosts.ts";
 import { heartbeatChanges } from "./own_machine.ts";
@@ -34,7 +34,7 @@ const heartbeatTimeoutMs = 7_000;
 const defaultDesiredState: HostWantedSpec = { labels: {}, cordoned: false, drained: false };
 
 interface HostHandlerParts {
-  readonly move: MoveDesk["move"];
+  readonly move: MoveHandler["move"];
 
   /** Revokes a host's access to the cluster. Returns a problem if manual work remains. */
   readonly evict: (host: string) => Promise<Problem | undefined>;
@@ -140,7 +140,7 @@ export class HostHandler {
     states: readonly ServiceState[],
   ): Promise<ServiceRef | undefined> {
     for (const { ref } of states) {
-      const refused = await this.kernel.deployer.refusals(ref);
+      const refused = await this.kernel.deployer.placementFailures(ref);
       if (refused.some(({ where }) => where?.host === host)) return ref;
     }
     return undefined;

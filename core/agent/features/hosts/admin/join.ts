@@ -14,7 +14,7 @@ import {
 import type { AgentOptions, AgentPorts } from "../../../runtime/context/agent_ports.ts";
 import { forget } from "../../../runtime/context/forget.ts";
 import { checkMachine, checkMode, heartbeatChanges } from "./own_machine.ts";
-import { type JoinPorts, openHostStores, type Seeded, seedingNote } from "./seed.ts";
+import { type JoinPorts, openHostStores, type Seeded, seedMarkerPath } from "./seed.ts";
 
 export interface JoinOptions {
   readonly address: string;
@@ -59,7 +59,7 @@ export async function checkJoin(
 ): Promise<JoinCheck> {
   const { files } = ports;
   const { host, own, storeOptions } = openHostStores(ports, options);
-  const note = seedingNote(options);
+  const note = seedMarkerPath(options);
   const isHalfSeeded = await files.stat(note) !== undefined;
   const before = isHalfSeeded ? undefined : await own.agent.read();
   if (before !== undefined) await checkMachine(files, options, before);

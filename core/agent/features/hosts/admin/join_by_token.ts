@@ -17,7 +17,7 @@ import { checkJoin, type JoinOptions } from "./join.ts";
 import type { JoinPorts, Seeded } from "./seed.ts";
 
 /** The HTTPS client with which a joining host contacts a host of the cluster. */
-export interface JoinDoor {
+export interface JoinClient {
   /** Fetches the CA certificate (DER) that a server presents, without verifying it. */
   authorityOf(at: Endpoint, serverName: string): Promise<Uint8Array>;
   /** Sends the join request over TLS, trusting only the given CA. Throws if the request is rejected. */
@@ -48,7 +48,7 @@ export async function joinByToken(
   ports: JoinPorts,
   options: AgentOptions,
   { token: word, address, isAddressGiven, mayBeMember = false, say }: TokenJoin,
-  client: JoinDoor,
+  client: JoinClient,
 ): Promise<TokenJoined> {
   const token = parseToken(word, ports.clock.nowMs());
   const peer = parseEndpoint(token.endpoints[0] ?? "")?.host;
@@ -135,7 +135,7 @@ async function withProof<T>(
 /** Tries the token's hosts until one responds. Fails at once if a host presents the wrong CA. */
 async function askAny(
   token: JoinToken,
-  client: JoinDoor,
+  client: JoinClient,
   say: TokenJoin["say"],
   request: JoinRequest,
 ): Promise<JoinAnswer> {

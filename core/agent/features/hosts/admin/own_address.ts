@@ -21,7 +21,9 @@ export type AddressChoice =
  * DHCP may have changed it. The agent waits instead if the user chose the address, or if the network is not up yet (at
  * boot, IPv6 is often up before IPv4).
  */
-export function chooseOwnAddress({ known, isGiven, local, usual }: AddressFacts): AddressChoice {
+export function chooseAdvertisedAddress(
+  { known, isGiven, local, usual }: AddressFacts,
+): AddressChoice {
   if (!isNumeric(known) || isLoopback(known) || local.includes(known)) return { address: known };
   if (isGiven) {
     return {

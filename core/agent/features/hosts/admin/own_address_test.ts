@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { type AddressFacts, chooseOwnAddress } from "./own_address.ts";
+import { type AddressFacts, chooseAdvertisedAddress } from "./own_address.ts";
 
 const facts: AddressFacts = {
   known: "10.0.0.5",
@@ -9,25 +9,25 @@ const facts: AddressFacts = {
 };
 
 function check(parts: Partial<AddressFacts>, expected: string): void {
-  const choice = chooseOwnAddress({ ...facts, ...parts });
+  const choice = chooseAdvertisedAddress({ ...facts, ...parts });
   const told = "waits" in choice
     ? `waits: ${choice.waits.why}`
     : `${choice.address}${choice.moved ? `, ${choice.moved.severity}: ${choice.moved.what}` : ""}`;
   assert.equal(told, expected);
 }
 
-Deno.test("chooseOwnAddress() keeps an existing address, a loopback address and a DNS name", () => {
+Deno.test("chooseAdvertisedAddress() keeps an existing address, a loopback address and a DNS name", () => {
   check({ known: "10.0.0.9" }, "10.0.0.9");
   check({ known: "10.0.0.9", isGiven: true, usual: "127.0.0.1" }, "10.0.0.9");
   check({ known: "127.0.0.1", local: [] }, "127.0.0.1");
   check({ known: "alpha.example.org", local: [] }, "alpha.example.org");
 });
 
-Deno.test("chooseOwnAddress() replaces a vanished address with the default route's address, and warns", () => {
+Deno.test("chooseAdvertisedAddress() replaces a vanished address with the default route's address, and warns", () => {
   check({}, "10.0.0.9, warning: This host changed its address from 10.0.0.5 to 10.0.0.9");
 });
 
-Deno.test("chooseOwnAddress() waits if a user-chosen address is missing or the network is down", () => {
+Deno.test("chooseAdvertisedAddress() waits if a user-chosen address is missing or the network is down", () => {
   check(
     { isGiven: true },
     "waits: It was chosen with --address. The current addresses are: 127.0.0.1, 10.0.0.9",

@@ -52,7 +52,7 @@ export function checkMode(cluster: ClusterSpec, options: Pick<AgentOptions, "mod
  * Keeps the name with which the host joined, because certificates, claims and placements use it. Warns if the machine
  * was renamed.
  */
-export function underOwnName(
+export function withClusterHostName(
   options: AgentOptions,
   host: string,
   logger: Pick<Logger, "log">,

@@ -10,8 +10,8 @@ import { type HostInventory, needsEachHostReplan } from "../../../../plan/mod.ts
 import { World } from "../../../../rehearse/mod.ts";
 import type { HostWantedSpec } from "../../../../store/mod.ts";
 import type { Deployer } from "../../../engine/deploy/deployer.ts";
-import type { Redraft } from "../../../engine/deploy/draft.ts";
-import { refuseStale, withProblems } from "../../../engine/deploy/plan_view.ts";
+import type { ServiceChange } from "../../../engine/deploy/draft.ts";
+import { checkSavedPlan, withProblems } from "../../../engine/deploy/plan_view.ts";
 import type { DeployAnswer, PlanView, SavedPlan } from "../../../engine/deploy/requests.ts";
 import type { Kernel } from "../../../engine/mod.ts";
 import { readServiceState, type ServiceState } from "../../../services/state/service_state.ts";
@@ -71,7 +71,7 @@ async function planAgain(
   const { ref } = state;
   const after = (each: HostInventory) =>
     each.id === host.id ? withDesiredState(each, host, desired) : each;
-  const suppose: Redraft["suppose"] = (hosts, countsRequests) =>
+  const suppose: ServiceChange["suppose"] = (hosts, countsRequests) =>
     world.hostsFor(ref, hosts.map(after), countsRequests);
   const plan = (moved: readonly string[]) =>
     deployer.change(ref, { action: "place-again" }, () => ({
@@ -160,7 +160,7 @@ export function refuseStalePlans(
 ): void {
   for (const each of saved) {
     const found = now.find(({ service }) => sameJson(service.ref, each.ref));
-    if (found) refuseStale(each, found);
+    if (found) checkSavedPlan(each, found);
     else refuseOther(host, each.ref, "is no longer affected by this change");
   }
   const added = now.find(({ service }) => !saved.some(({ ref }) => sameJson(ref, service.ref)));

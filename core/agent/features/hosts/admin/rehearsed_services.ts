@@ -1,9 +1,9 @@
 import { formatServiceRef, hasErrors, type Problem, ProblemError } from "../../../../base/mod.ts";
 import { type Instance, type ServiceHostUsage, usageByHost } from "../../../../plan/mod.ts";
 import { type RehearsedService, withMemory } from "../../../../rehearse/mod.ts";
-import { Drafter, type Prepared } from "../../../engine/deploy/draft.ts";
+import { Drafter, type PreparedDraft } from "../../../engine/deploy/draft.ts";
 import { takeInventory } from "../../../engine/deploy/inventory.ts";
-import { askPlacing } from "../../../engine/deploy/placing.ts";
+import { preparePlacement } from "../../../engine/deploy/placing.ts";
 import type { DeployRequest } from "../../../engine/deploy/requests.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { ServiceSummary } from "../../../services/state/kept_summaries.ts";
@@ -24,7 +24,7 @@ interface PreparerOptions {
 }
 
 export interface PreparedService {
-  readonly prepared: Prepared;
+  readonly prepared: PreparedDraft;
   readonly state: ServiceState;
   readonly rehearsed: RehearsedService;
 }
@@ -87,7 +87,7 @@ export class ServicePreparer {
       try {
         const state = await readServiceState(store, ref, membership);
         if (!state.graph || !state.asked || state.asked.spec.deleting) continue;
-        const service = await this.#prepare(await this.#drafter.prepareAgain(state));
+        const service = await this.#prepare(await this.#drafter.prepareChange(state));
         if (service) found.push(service);
       } catch (error) {
         if (!(error instanceof ProblemError) || error.problem.code === "STATE_UNREACHABLE") {
@@ -101,14 +101,14 @@ export class ServicePreparer {
   }
 
   async #prepare(
-    prepared: Prepared,
+    prepared: PreparedDraft,
     options: Pick<RehearsedService, "isDeployed"> = {},
   ): Promise<PreparedService | undefined> {
     if (prepared.graph === undefined) return undefined;
     const { state } = prepared.graph;
     const memory = this.options.memory?.of(state) ?? new Map();
     const graph = { ...prepared.graph, clout: withMemory(prepared.graph.clout, memory) };
-    const { placing, inventory } = await askPlacing(this.context, graph);
+    const { placing, inventory } = await preparePlacement(this.context, graph);
     const { requests, ...known } = inventory;
     const hosts = await takeInventory(this.context, known);
     const ids = state.instances.map(({ id }) => id);

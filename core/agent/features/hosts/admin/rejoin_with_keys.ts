@@ -15,7 +15,7 @@ export async function rejoinWithKeys(
   options: AgentOptions,
   place: Pick<JoinOptions, "address" | "isAddressGiven">,
 ): Promise<Seeded | undefined> {
-  const belonging = await HostTrust.belonging(ports.files, options);
+  const belonging = await HostTrust.readIdentity(ports.files, options);
   if (belonging === undefined) return undefined;
   const { cluster: id, host: hostName = hostIdOf(options) } = belonging;
   try {

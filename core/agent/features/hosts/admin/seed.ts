@@ -56,7 +56,7 @@ export async function seedCluster(
  * The marker file that exists during a seed. If it exists, the host's other cluster files are leftovers of a failed
  * seed.
  */
-export function seedingNote({ config }: Pick<AgentOptions, "config">): string {
+export function seedMarkerPath({ config }: Pick<AgentOptions, "config">): string {
   return `${config}/seeding.json`;
 }
 

@@ -152,14 +152,14 @@ async function recordOwnReturn(
 ): Promise<void> {
   const { host, options } = context;
   // A heartbeat starts with the boot id. The same boot id means that only the agent restarted.
-  if (heartbeat === undefined || heartbeat.startsWith(options.boot.slice(0, bootCharacters))) {
+  if (heartbeat === undefined || heartbeat.startsWith(options.boot.slice(0, bootIdPrefixLength))) {
     return await recordHostBack(context, host);
   }
   await recordReturn(context, host, heartbeat);
 }
 
 /** The length of the boot id prefix in the id of an agent process. */
-export const bootCharacters = 8;
+export const bootIdPrefixLength = 8;
 
 async function recordReturn(
   context: EngineContext,

@@ -2,14 +2,14 @@ import { formatServiceRef, livenessText } from "../../../../base/mod.ts";
 import { formatRequester } from "../../../../plan/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { CauseView } from "../../../services/overview/views.ts";
-import { hostsOfOtherVersions, otherVersionsText } from "../../../services/packages/built_in.ts";
+import { formatOtherVersions, hostsOfOtherVersions } from "../../../services/packages/built_in.ts";
 import type { ServiceView } from "../../../services/state/views.ts";
 import type { ClusterStatus, HostView } from "./views.ts";
 
 /** The maximum number of stopped instances that are listed per service. */
 const stoppedNamedMax = 5;
 
-export async function tellCluster(
+export async function buildClusterStatus(
   context: EngineContext,
   { hosts, services, causes }: {
     readonly hosts: readonly HostView[];
@@ -20,7 +20,7 @@ export async function tellCluster(
   const { id, name, mode, created } = await context.store.cluster();
   const { problem: unwritten } = context.heartbeat;
   const otherVersions = await hostsOfOtherVersions(context);
-  const versions = otherVersions.length > 0 ? [otherVersionsText(otherVersions)] : [];
+  const versions = otherVersions.length > 0 ? [formatOtherVersions(otherVersions)] : [];
   const away = hosts.filter(({ liveness, lost }) => liveness !== "alive" || lost);
   const closed = hosts.filter(({ drained, cordoned, lost }) => (drained || cordoned) && !lost)
     .map((host) => `Host "${host.name}" is ${host.drained ? "drained" : "cordoned"}`);

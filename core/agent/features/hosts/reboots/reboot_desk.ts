@@ -5,7 +5,7 @@ import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { HostControl } from "../../../runtime/context/host_control.ts";
 import type { Asking } from "../../../runtime/context/progress.ts";
 import { askToLook, askUpkeep } from "../../../runtime/members/ask_peer.ts";
-import { noteFailure } from "../../../services/overview/failures.ts";
+import { recordMaintenanceFailure } from "../../../services/overview/failures.ts";
 import { findHost, listHosts } from "../admin/list_hosts.ts";
 import type { RebootController } from "./reboot_keeper.ts";
 import { currentTurn, failureKey, findUnhealthy, hostsNearTurn, viewOf } from "./round.ts";
@@ -68,7 +68,7 @@ export class RebootHandler {
   }
 
   async #announce(round: RebootSpec): Promise<RebootView> {
-    await noteFailure(this.context, failureKey, undefined);
+    await recordMaintenanceFailure(this.context, failureKey, undefined);
     this.controller.wake();
     askToLook(this.context, hostsNearTurn(round));
     return viewOf(round);

@@ -5,7 +5,7 @@ import { Ages } from "../../../runtime/context/ages.ts";
 import type { Controller } from "../../../runtime/controllers/controller.ts";
 import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
 import { askToLook } from "../../../runtime/members/ask_peer.ts";
-import { noteFailure } from "../../../services/overview/failures.ts";
+import { recordMaintenanceFailure } from "../../../services/overview/failures.ts";
 import { LocalTurn, type TurnParts, type TurnUpdate } from "./own_turn.ts";
 import { currentTurn, failureKey, fixOf, hostsNearTurn } from "./round.ts";
 
@@ -100,7 +100,7 @@ export class RebootController {
     if (why === undefined) return;
     const title = `The round of reboots has stopped at ${turn.host}`;
     const fix = fixOf(written);
-    await noteFailure(this.context, failureKey, { kind: "reboot", title, why, fix });
+    await recordMaintenanceFailure(this.context, failureKey, { kind: "reboot", title, why, fix });
   }
 }
 

@@ -19,7 +19,7 @@ import {
 import { type AgentContext, timeText } from "../../../runtime/context/agent_context.ts";
 import type { Controller } from "../../../runtime/controllers/controller.ts";
 import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
-import { noteFailure } from "../../../services/overview/failures.ts";
+import { recordMaintenanceFailure } from "../../../services/overview/failures.ts";
 import {
   phaseOf,
   readServiceState,
@@ -85,7 +85,7 @@ export class CertificateController {
     const renewMs = renewalMs(known, nowMs);
     const isDue = renewMs <= nowMs;
     const infoMs = renewalInfoDueMs(known, nowMs);
-    if (!isDue) await noteFailure(this.#context, failureKey(subject), undefined);
+    if (!isDue) await recordMaintenanceFailure(this.#context, failureKey(subject), undefined);
     if (need.wish.acme && (isDue || infoMs <= nowMs) && !this.#tasks.has(subject.name)) {
       const task = () =>
         isDue ? this.#order(subject) : this.#checkRenewalInfo(subject, known.certificate!);
@@ -274,7 +274,7 @@ export class CertificateController {
       ? "is not issued"
       : `is not renewed, and ends at ${timeText(expiryMs(begun))}`;
     const retry = `To retry at once: khutulun certificate renew ${name} ${node}`;
-    await noteFailure(this.#context, failureKey(subject), {
+    await recordMaintenanceFailure(this.#context, failureKey(subject), {
       kind: "certificate",
       of: { ref, name: node },
       title: `The certificate of ${name} for ${wish.names[0]} ${outcome}`,

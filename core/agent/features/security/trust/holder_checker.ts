@@ -3,7 +3,7 @@ import { isOpenToServices } from "../../../../plan/mod.ts";
 import { isDamaged } from "../../../../store/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import { readServiceState, type ServiceState } from "../../../services/state/service_state.ts";
-import { holdingOf } from "../../../services/state/trusted_holders.ts";
+import { holderStateOf } from "../../../services/state/trusted_holders.ts";
 import type { CheckHolder } from "./end_certificate.ts";
 import type { TargetNode } from "./target_authorities.ts";
 
@@ -33,6 +33,6 @@ export function holderChecker(
     if (isOther && target.service === own.ref.service && !openTo.has(target.node)) return "gone";
     const state = await stateOf(issued.service);
     // If a service's documents are damaged, assume that the service still connects.
-    return state === "damaged" ? "there" : holdingOf(state, issued, target);
+    return state === "damaged" ? "there" : holderStateOf(state, issued, target);
   };
 }

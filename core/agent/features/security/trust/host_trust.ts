@@ -191,7 +191,7 @@ export class HostTrust {
   }
 
   /** Returns the cluster and host that the stored credentials belong to, or `undefined` if the CA is unreadable. */
-  static async belonging(
+  static async readIdentity(
     files: Files,
     owner: Pick<TrustOwner, "own">,
   ): Promise<{ readonly cluster: string; readonly host?: string } | undefined> {

@@ -3,7 +3,7 @@ import type { Clock } from "../../../../ports/mod.ts";
 import type { AlertsSpec, OutboxSpec, ReceiverSpec } from "../../../../store/mod.ts";
 import { timeText } from "../../../runtime/context/agent_context.ts";
 import { Ages } from "../../../runtime/context/ages.ts";
-import { type AlertCause, findNews } from "./find_news.ts";
+import { type AlertCause, diffCauses } from "./find_news.ts";
 import type { Notification } from "./message.ts";
 import { attempted, delivered, emptyOutbox, isDue, withNews } from "./outbox.ts";
 
@@ -11,7 +11,7 @@ export const noAlerts: AlertsSpec = { causes: {}, outboxes: {} };
 
 export type Content = Pick<Notification, "news" | "dropped" | "firing">;
 
-export interface BookParts {
+export interface DispatcherOptions {
   readonly clock: Clock;
   readonly host: string;
   /**
@@ -26,14 +26,14 @@ export interface BookParts {
  * Turns causes into notifications and delivers them. Each step is persisted before the next, so that another host can
  * take over.
  */
-export class AlertBook {
+export class AlertDispatcher {
   readonly #ages: Ages;
   /** The stored alerts at the time when this standby host last skipped a write to let the leader make it. */
   #leftAt: AlertsSpec | undefined;
   /** The reported causes that are not resolved, as of the last call of `record`. */
   #firing: readonly AlertCause[] = [];
 
-  constructor(private readonly parts: BookParts) {
+  constructor(private readonly parts: DispatcherOptions) {
     this.#ages = new Ages(parts.clock);
   }
 
@@ -41,14 +41,14 @@ export class AlertBook {
    * Updates the causes and queues notifications. A standby host writes only if no other host has written since the last
    * call.
    */
-  async note(
+  async record(
     causes: readonly AlertCause[],
     receivers: readonly ReceiverSpec[],
     isStandby = false,
   ): Promise<void> {
     const moment = { at: timeText(this.parts.clock.nowMs()), ageMs: this.#ages.ageMs };
     await this.parts.change((before) => {
-      const { known, news } = findNews(before.causes, causes, moment);
+      const { known, news } = diffCauses(before.causes, causes, moment);
       this.#firing = Object.entries(known).filter(([, { told }]) => told !== undefined)
         .map(([id, { title, nodes }]) =>
           causes.find((each) => each.id === id) ?? { id, title, nodes, lines: [] }

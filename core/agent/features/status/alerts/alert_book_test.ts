@@ -1,13 +1,13 @@
 import { deepEqual, equal } from "node:assert/strict";
 import type { Clock } from "../../../../ports/mod.ts";
 import type { ReceiverSpec } from "../../../../store/mod.ts";
-import { AlertBook, type Content, noAlerts } from "./alert_book.ts";
+import { AlertDispatcher, type Content, noAlerts } from "./alert_book.ts";
 
 /** Returns a function that advances the clock while one cause affects the given nodes, and returns the deliveries. */
 function bookFor(receiver: ReceiverSpec) {
   let [nowMs, alerts] = [0, noAlerts];
   const sent: Content[] = [];
-  const book = new AlertBook({
+  const book = new AlertDispatcher({
     clock: { nowMs: () => nowMs, monotonicMs: () => nowMs } as Clock,
     host: "alpha",
     change: (decide) => Promise.resolve(void (alerts = decide(alerts) ?? alerts)),
@@ -16,7 +16,7 @@ function bookFor(receiver: ReceiverSpec) {
   return async (minutes: number, ...nodes: string[]): Promise<Content[]> => {
     const causes = nodes.length > 0 ? [{ id: "a", title: "failed", lines: [], nodes }] : [];
     for (let step = 0; step < minutes * 6; step++, nowMs += 10_000) {
-      await book.note(causes, [receiver]);
+      await book.record(causes, [receiver]);
       await book.deliver([receiver], false);
     }
     return sent.splice(0);

@@ -2,14 +2,14 @@ import { defaultNamespace, didYouMean, fail } from "../../../../base/mod.ts";
 import { zoneNamed } from "../../../../plan/mod.ts";
 import { changeDocument, type OutboxSpec } from "../../../../store/mod.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
-import type { AlertKeeper } from "./alert_keeper.ts";
+import type { AlertController } from "./alert_keeper.ts";
 import type { Receiver, ReceiverView } from "./views.ts";
 
 const receiversMax = 32;
 
 /** API operations that list, add, remove and test alert receivers. */
-export class AlertDesk {
-  constructor(private readonly context: AgentContext, private readonly keeper: AlertKeeper) {}
+export class AlertHandler {
+  constructor(private readonly context: AgentContext, private readonly keeper: AlertController) {}
 
   async list(): Promise<ReceiverView[]> {
     const outboxes = (await this.context.store.maintenance.alerts().newest())?.spec.outboxes;

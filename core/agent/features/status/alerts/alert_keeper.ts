@@ -12,9 +12,9 @@ import { askToLook } from "../../../runtime/members/ask_peer.ts";
 import type { UpkeepAnswer } from "../../../runtime/members/upkeep_requests.ts";
 import { nodePaths } from "../../../services/overview/cause_text.ts";
 import type { CauseView } from "../../../services/overview/views.ts";
-import { AlertBook, type Content, noAlerts } from "./alert_book.ts";
+import { AlertDispatcher, type Content, noAlerts } from "./alert_book.ts";
 import type { AlertCause } from "./find_news.ts";
-import { tellLostState } from "./lost_state.ts";
+import { storageOutageAlert } from "./lost_state.ts";
 import type { Notification } from "./message.ts";
 import { isQuiet } from "./outbox.ts";
 import { type OpenReceiver, send } from "./send.ts";
@@ -46,12 +46,12 @@ const lineCharactersMax = 400;
  * Sends alerts. Their state is in shared storage, except for the alert about a storage outage, which one host tracks in
  * memory.
  */
-export class AlertKeeper {
+export class AlertController {
   readonly #queue: WorkQueue;
   /** The monotonic time before which no check starts. */
   #restUntilMs = 0;
-  readonly #shared: AlertBook;
-  readonly #own: AlertBook;
+  readonly #shared: AlertDispatcher;
+  readonly #own: AlertDispatcher;
   #ownAlerts = noAlerts;
   /** Cached with their secrets, which cannot be opened while shared storage is unreachable. */
   #receivers: readonly OpenReceiver[] = [];
@@ -69,7 +69,7 @@ export class AlertKeeper {
       host,
       send: (receiver: ReceiverSpec, content: Content) => this.#deliver(receiver, content),
     };
-    this.#shared = new AlertBook({
+    this.#shared = new AlertDispatcher({
       ...common,
       change: async (decide) =>
         void await changeDocument(
@@ -77,7 +77,7 @@ export class AlertKeeper {
           (before) => decide(before ?? noAlerts),
         ),
     });
-    this.#own = new AlertBook({
+    this.#own = new AlertDispatcher({
       ...common,
       change: (decide) => {
         this.#ownAlerts = decide(this.#ownAlerts) ?? this.#ownAlerts;
@@ -169,7 +169,7 @@ export class AlertKeeper {
     const senders = this.#senders();
     const rank = senders.indexOf(host);
     if (rank < 0 || rank > 0 && !isRare) return;
-    await this.#shared.note(await this.#causes(), this.#receivers, rank > 0);
+    await this.#shared.record(await this.#causes(), this.#receivers, rank > 0);
     const awake = this.#receivers.filter((each) => !isQuiet(each, clock.nowMs()));
     await this.#shared.deliver(awake, senders.length > 1);
   }
@@ -178,10 +178,10 @@ export class AlertKeeper {
   async #lookAtOwn(lost: Problem | undefined): Promise<void> {
     if (this.#receivers.length === 0) return;
     const known = this.#ownAlerts.causes.state;
-    const cause = lost && await tellLostState(this.context, lost);
+    const cause = lost && await storageOutageAlert(this.context, lost);
     // The host that reported the outage also reports the recovery.
     const own = lost && known?.told ? [{ id: "state", title: known.title, lines: [] }] : [];
-    await this.#own.note(cause ? [cause] : own, this.#receivers);
+    await this.#own.record(cause ? [cause] : own, this.#receivers);
     await this.#own.deliver(this.#receivers, false);
   }
 

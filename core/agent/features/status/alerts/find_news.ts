@@ -42,7 +42,7 @@ const causesMax = 200;
  * Compares the current causes with the tracked causes. Returns the updated tracked causes and the notifications to
  * send.
  */
-export function findNews(
+export function diffCauses(
   known: AlertsSpec["causes"],
   causes: readonly AlertCause[],
   moment: Moment,

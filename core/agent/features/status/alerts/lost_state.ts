@@ -12,7 +12,7 @@ const askedMax = 3;
  * Returns the alert for a storage outage on this host, or `undefined` if a host earlier in the leader order has the
  * same outage and can send the alert. Hosts query each other directly, because they cannot coordinate through storage.
  */
-export async function tellLostState(
+export async function storageOutageAlert(
   context: MembersContext,
   { what, why = what, fix }: Problem,
 ): Promise<AlertCause | undefined> {

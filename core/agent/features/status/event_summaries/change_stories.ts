@@ -2,11 +2,11 @@ import { formatServiceRef, type JsonObject, type ServiceRef } from "../../../../
 import type { StateEvent } from "../../../../store/mod.ts";
 import type { EventType } from "../../../runtime/context/happenings.ts";
 import { type ChangeTitles, continuing, titlesOf } from "./change_titles.ts";
-import { isSoonAfter, numberIn, refOf, StoryDraft, textIn, timesText } from "./story_draft.ts";
+import { isSoonAfter, numberIn, refOf, SummaryDraft, textIn, timesText } from "./story_draft.ts";
 
 /** A new generation of a service, and the progress of its instances. */
 interface Change {
-  readonly draft: StoryDraft;
+  readonly draft: SummaryDraft;
   readonly titles: ChangeTitles;
   readonly action: string | undefined;
   /** Instances that have not reached the desired state yet. */
@@ -18,12 +18,12 @@ interface Change {
 }
 
 /** Summarises requested changes. A deploy and the resulting instance events form one summary. */
-export class ChangeStories {
+export class ChangeSummariser {
   /** The newest change of each service. Instance events are never attributed to an older change. */
   readonly #newest = new Map<string, Change>();
   readonly #deleted = new Set<string>();
 
-  constructor(private readonly drafts: StoryDraft[]) {}
+  constructor(private readonly drafts: SummaryDraft[]) {}
 
   take(event: StateEvent): void {
     const ref = refOf(event);
@@ -78,7 +78,7 @@ export class ChangeStories {
     const isUndone = action === "roll-back" && numberIn(data, "to") === undefined;
     if (before && (isUndone || continuing.has(action ?? ""))) {
       before.draft.add(event);
-      if (action === "cancel-move") before.draft.say("cancelled", "The move was cancelled");
+      if (action === "cancel-move") before.draft.setLine("cancelled", "The move was cancelled");
       return;
     }
     if (before && action === "propose" && isRepeated(before, event, data)) {
@@ -90,7 +90,7 @@ export class ChangeStories {
     // A superseded change does not reflect the service's current state.
     if (before && before.draft.state !== "ready") before.draft.state = "stopped";
     const isNew = numberIn(data, "generation") === 1 || this.#deleted.delete(key);
-    const draft = new StoryDraft(event);
+    const draft = new SummaryDraft(event);
     this.drafts.push(draft);
     const change: Change = {
       draft,
@@ -108,7 +108,7 @@ export class ChangeStories {
     draft.title = change.titles.now;
     draft.item = textIn(data, "instance");
     if (!isNew && changes > 0 && action === "deploy") {
-      draft.say("count", `${changes} of ${instances} instances`);
+      draft.setLine("count", `${changes} of ${instances} instances`);
     }
   }
 
@@ -118,11 +118,11 @@ export class ChangeStories {
     const isFailure = type !== "moved";
     if (change) {
       change.draft.add(event);
-      if (!change.isMove || isFailure) change.draft.say(`${type} ${item}`, text);
+      if (!change.isMove || isFailure) change.draft.setLine(`${type} ${item}`, text);
       if (type === "move-failed") change.draft.state = "failed";
       return;
     }
-    const draft = new StoryDraft(event);
+    const draft = new SummaryDraft(event);
     this.drafts.push(draft);
     draft.item = event.item;
     draft.state = type === "moved" ? "moved" : type === "stranded" ? "waits" : "failed";
@@ -134,7 +134,7 @@ export class ChangeStories {
       : type === "stranded"
       ? `${subject} finds no host`
       : `${subject} could not be moved`;
-    if (isFailure) draft.say(type, text);
+    if (isFailure) draft.setLine(type, text);
   }
 }
 
@@ -154,7 +154,7 @@ function hear(change: Change, event: StateEvent, item: string): void {
     case "degraded":
       waiting.delete(item);
       failed.add(item);
-      draft.say(`failed ${item}`, `${item} has failed`);
+      draft.setLine(`failed ${item}`, `${item} has failed`);
       break;
     case "ready":
     case "stopped":
@@ -162,7 +162,7 @@ function hear(change: Change, event: StateEvent, item: string): void {
     case "absent":
       waiting.delete(item);
       failed.delete(item);
-      draft.unsay(`failed ${item}`);
+      draft.removeLine(`failed ${item}`);
       done.add(item);
       break;
     default:

@@ -2,11 +2,11 @@ import { formatServiceRef, type ServiceRef } from "../../../../base/mod.ts";
 import { partsOfInstanceId } from "../../../../plan/mod.ts";
 import type { StateEvent } from "../../../../store/mod.ts";
 import type { EventType } from "../../../runtime/context/happenings.ts";
-import { isSoonAfter, refOf, spanText, StoryDraft, textIn, timesText } from "./story_draft.ts";
+import { isSoonAfter, refOf, spanText, SummaryDraft, textIn, timesText } from "./story_draft.ts";
 
 /** The failures of one node's instances. */
 interface Failure {
-  readonly draft: StoryDraft;
+  readonly draft: SummaryDraft;
   readonly name: string;
   readonly items: Set<string>;
   /** The instances that are still unhealthy. */
@@ -19,11 +19,11 @@ interface Failure {
 }
 
 /** Summarises instance failures. Repeated failures of a node form one summary with a count. */
-export class FailureStories {
+export class FailureSummariser {
   /** The latest failure, by service and node. */
   readonly #failures = new Map<string, Map<string, Failure>>();
 
-  constructor(private readonly drafts: StoryDraft[]) {}
+  constructor(private readonly drafts: SummaryDraft[]) {}
 
   take(event: StateEvent): void {
     const ref = refOf(event);
@@ -62,13 +62,13 @@ export class FailureStories {
       failure.failing.add(item);
       failure.phase = phase;
       failure.draft.until = undefined;
-      failure.draft.say("why", textIn(event.data, "ended") ?? lastLineOf(event.message));
+      failure.draft.setLine("why", textIn(event.data, "ended") ?? lastLineOf(event.message));
     }
     tell(failure, event);
   }
 
   #begin(event: StateEvent, ref: ServiceRef, node: string): Failure {
-    const draft = new StoryDraft(event);
+    const draft = new SummaryDraft(event);
     this.drafts.push(draft);
     const failure: Failure = {
       draft,
@@ -116,10 +116,10 @@ function tell(failure: Failure, { at }: StateEvent): void {
   const where = draft.host === undefined ? "" : ` on ${draft.host}`;
   draft.state = "failed";
   draft.title = `${name} ${phase === "failed" ? "has failed" : "is degraded"}${where}`;
-  if (restarts > 0) draft.say("restarts", `restarted${timesText(restarts)}`);
+  if (restarts > 0) draft.setLine("restarts", `restarted${timesText(restarts)}`);
 }
 
-function end(failure: Failure, { at }: StateEvent, state: StoryDraft["state"]): void {
+function end(failure: Failure, { at }: StateEvent, state: SummaryDraft["state"]): void {
   const { draft, name, phase, since, times } = failure;
   if (draft.until !== undefined) return;
   const what = phase === "failed" ? "failed" : "was degraded";

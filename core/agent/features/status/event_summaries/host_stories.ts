@@ -1,14 +1,14 @@
 import { formatServiceRef, type JsonObject, type ServiceRef } from "../../../../base/mod.ts";
 import type { StateEvent } from "../../../../store/mod.ts";
 import type { EventType } from "../../../runtime/context/happenings.ts";
-import { isSoonAfter, refOf, spanText, StoryDraft, textIn, timesText } from "./story_draft.ts";
+import { isSoonAfter, refOf, spanText, SummaryDraft, textIn, timesText } from "./story_draft.ts";
 
 /** In ascending severity. A summary's title uses the most severe kind that occurred. */
 const kinds = ["cordoned", "away", "drained", "lost"] as const;
 
 /** A period in which a host is down, cordoned, drained or lost. */
 interface HostStory {
-  readonly draft: StoryDraft;
+  readonly draft: SummaryDraft;
   readonly name: string;
   kind: typeof kinds[number];
   /** The number of times that the host went down. */
@@ -20,13 +20,13 @@ interface HostStory {
 }
 
 /** Summarises host events. An outage and the instance moves that it caused form one summary. */
-export class HostStories {
+export class HostSummariser {
   /** The latest summary of each host. */
   readonly #stories = new Map<string, HostStory>();
   /** For each service, the generation that rescheduled its instances because of a host. */
   readonly #placements = new Map<string, unknown>();
 
-  constructor(private readonly drafts: StoryDraft[]) {}
+  constructor(private readonly drafts: SummaryDraft[]) {}
 
   /** Adds the event to a host summary if it belongs to one. Returns true if no other summariser needs the event. */
   take(event: StateEvent): boolean {
@@ -83,11 +83,11 @@ export class HostStories {
     story.draft.add(event);
     story.downSince = undefined;
     for (const [key, { item, ref }] of story.stranded) {
-      story.draft.say(key, `${item} waited for ${story.name}`, ref);
+      story.draft.setLine(key, `${item} waited for ${story.name}`, ref);
     }
     story.stranded.clear();
     if (story.kind === "away") end(story, event, span);
-    else story.draft.say("down", `it was away${span}`);
+    else story.draft.setLine("down", `it was away${span}`);
   }
 
   #change(event: StateEvent, host: string | undefined, data: JsonObject): void {
@@ -136,7 +136,7 @@ export class HostStories {
     story.draft.add(event);
     story.hasMoves = true;
     const { item = "" } = event;
-    story.draft.say(`${formatServiceRef(ref)} ${item}`, `${item} moved to ${data.to}`, ref);
+    story.draft.setLine(`${formatServiceRef(ref)} ${item}`, `${item} moved to ${data.to}`, ref);
     return true;
   }
 
@@ -150,7 +150,7 @@ export class HostStories {
     story.draft.add(event);
     const { item = "all of it" } = event;
     const key = `${formatServiceRef(ref)} ${item}`;
-    story.draft.say(key, `${item} waits for ${story.name}`, ref);
+    story.draft.setLine(key, `${item} waits for ${story.name}`, ref);
     story.stranded.set(key, { item, ref });
     return true;
   }
@@ -185,8 +185,8 @@ export class HostStories {
     return story;
   }
 
-  #begin(event: StateEvent, name: string): StoryDraft {
-    const draft = new StoryDraft(event, undefined);
+  #begin(event: StateEvent, name: string): SummaryDraft {
+    const draft = new SummaryDraft(event, undefined);
     draft.host = idOf(name);
     this.drafts.push(draft);
     return draft;
@@ -206,7 +206,7 @@ function isOpen({ draft }: HostStory): boolean {
 function tell({ draft, name, kind, downSince }: HostStory): void {
   draft.state = kind === "away" ? "failed" : "stopped";
   draft.title = `${name} is ${{ away: "down", lost: "marked as lost" }[kind as string] ?? kind}`;
-  if (kind !== "away" && downSince !== undefined) draft.say("down", "it is down");
+  if (kind !== "away" && downSince !== undefined) draft.setLine("down", "it is down");
 }
 
 function end(story: HostStory, { at }: StateEvent, span: string): void {

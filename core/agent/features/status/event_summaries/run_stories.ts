@@ -1,20 +1,20 @@
 import { formatServiceRef, type ServiceRef } from "../../../../base/mod.ts";
 import type { StateEvent } from "../../../../store/mod.ts";
 import type { EventType } from "../../../runtime/context/happenings.ts";
-import { refOf, StoryDraft, textIn, timesText } from "./story_draft.ts";
+import { refOf, SummaryDraft, textIn, timesText } from "./story_draft.ts";
 
 /** Runs of one operation or workflow. The successful runs of one day share a summary. */
 interface RunStory {
-  readonly draft: StoryDraft;
+  readonly draft: SummaryDraft;
 
   readonly runs: Set<string>;
 }
 
 /** Summarises runs of operations and workflows, and triggers that are held. */
-export class RunStories {
+export class RunSummariser {
   readonly #stories = new Map<string, RunStory>();
 
-  constructor(private readonly drafts: StoryDraft[]) {}
+  constructor(private readonly drafts: SummaryDraft[]) {}
 
   take(event: StateEvent): void {
     const ref = refOf(event);
@@ -25,12 +25,12 @@ export class RunStories {
       case "run-ended":
         return this.#run(event, ref);
       case "trigger-held": {
-        const draft = new StoryDraft(event);
+        const draft = new SummaryDraft(event);
         this.drafts.push(draft);
         draft.item = event.item;
         draft.state = "failed";
         draft.title = `Trigger "${textIn(data, "trigger")}" of ${formatServiceRef(ref)} is held`;
-        draft.say("why", event.message);
+        draft.setLine("why", event.message);
       }
     }
   }
@@ -42,7 +42,7 @@ export class RunStories {
     const known = this.#stories.get(name);
     const isSame = known && (known.runs.has(run) ||
       (known.draft.state === "ready" && dayOf(known.draft.first) === dayOf(event)));
-    const story = isSame ? known : { draft: new StoryDraft(event), runs: new Set<string>() };
+    const story = isSame ? known : { draft: new SummaryDraft(event), runs: new Set<string>() };
     const { draft, runs } = story;
     runs.add(run);
     if (isSame) draft.add(event);
@@ -63,7 +63,7 @@ export class RunStories {
       : state === "cancelled"
       ? `${name} was cancelled`
       : `${name} was carried out${timesText(runs.size)}`;
-    if (state === "failed") draft.say("why", event.message);
+    if (state === "failed") draft.setLine("why", event.message);
   }
 }
 

@@ -3,9 +3,9 @@ import type { StateEvent } from "../../../../store/mod.ts";
 import type { Kernel } from "../../../engine/mod.ts";
 import { requireService } from "../../../services/state/service_state.ts";
 import { RecentEvents } from "./recent_events.ts";
-import type { StoryDraft } from "./story_draft.ts";
-import { tellStories } from "./tell_stories.ts";
-import type { StoryFilter, StoryView } from "./views.ts";
+import type { SummaryDraft } from "./story_draft.ts";
+import { summariseEvents } from "./tell_stories.ts";
+import type { EventSummaryFilter, EventSummaryView } from "./views.ts";
 
 const storiesDefault = 50;
 /** Limits for reading one service's events, including host events. */
@@ -13,24 +13,24 @@ const ofServiceMax = 1_000;
 const ofServiceBytesMax = 32 * 1024 * 1024;
 
 /** Returns event summaries for the API, newest first. */
-export class StoryDesk {
+export class EventSummaryHandler {
   readonly #recent: RecentEvents;
 
   constructor(private readonly context: Kernel) {
     this.#recent = new RecentEvents(context.store, context.clock);
   }
 
-  async read(filter: StoryFilter): Promise<StoryView[]> {
+  async read(filter: EventSummaryFilter): Promise<EventSummaryView[]> {
     const { ref, limit = storiesDefault } = filter;
     const events = await this.#events(ref);
     // A deleted service still has events, so a name without events is probably mistyped.
     const isUnknown = ref && !events.some(({ service }) => service !== undefined);
     if (isUnknown) await requireService(this.context.store, ref);
-    let drafts = tellStories(events);
+    let drafts = summariseEvents(events);
     // A change that affects no running instance emits no completion event, so check the service's status.
     if (drafts.some(({ state }) => state === "waits")) {
       const ready = await this.#ready(ref?.namespace);
-      drafts = tellStories(events, (each) => ready.has(formatServiceRef(each)));
+      drafts = summariseEvents(events, (each) => ready.has(formatServiceRef(each)));
     }
     return drafts.filter(wantedBy(filter))
       .sort((a, b) => a.first.at < b.first.at ? 1 : -1)
@@ -58,7 +58,9 @@ export class StoryDesk {
   }
 }
 
-function wantedBy({ ref, namespace, host, after }: StoryFilter): (draft: StoryDraft) => boolean {
+function wantedBy(
+  { ref, namespace, host, after }: EventSummaryFilter,
+): (draft: SummaryDraft) => boolean {
   const since = after === undefined ? "" : new Date(after).toISOString();
   const isOurs = (of: ServiceRef) =>
     ref ? formatServiceRef(of) === formatServiceRef(ref) : of.namespace === namespace;

@@ -1,7 +1,7 @@
 import { formatServiceRef, type JsonObject, type ServiceRef } from "../../../../base/mod.ts";
 import type { StateEvent } from "../../../../store/mod.ts";
 import type { State } from "../../../services/state/views.ts";
-import type { StoryView } from "./views.ts";
+import type { EventSummaryView } from "./views.ts";
 
 /** The maximum number of detail lines in a summary. */
 const linesMax = 12;
@@ -14,7 +14,7 @@ interface Line {
 }
 
 /** An event summary under construction. */
-export class StoryDraft {
+export class SummaryDraft {
   readonly first: StateEvent;
   readonly ref: ServiceRef | undefined;
   /** The ids of the summarised events. */
@@ -45,11 +45,11 @@ export class StoryDraft {
   }
 
   /** Adds a detail line, or replaces the line with the same key. */
-  say(key: string, text: string, ref?: ServiceRef): void {
+  setLine(key: string, text: string, ref?: ServiceRef): void {
     this.#lines.set(key, { text: shortened(text), ...(ref && { ref }) });
   }
 
-  unsay(key: string): void {
+  removeLine(key: string): void {
     this.#lines.delete(key);
   }
 
@@ -59,7 +59,7 @@ export class StoryDraft {
   }
 
   /** Returns the API view. With `only`, detail lines about other services are omitted. */
-  view(only?: ServiceRef): StoryView {
+  view(only?: ServiceRef): EventSummaryView {
     const { first, until, state, title, ref, item, host, by } = this;
     const isTold = ({ ref }: Line) =>
       only === undefined || ref === undefined || formatServiceRef(ref) === formatServiceRef(only);

@@ -3,12 +3,12 @@
  */
 import type { ServiceRef } from "../../../../base/mod.ts";
 import type { StateEvent } from "../../../../store/mod.ts";
-import { ChangeStories } from "./change_stories.ts";
-import { FailureStories } from "./failure_stories.ts";
-import { HostStories } from "./host_stories.ts";
-import { RunStories } from "./run_stories.ts";
-import type { StoryDraft } from "./story_draft.ts";
-import { WordedStories } from "./worded_stories.ts";
+import { ChangeSummariser } from "./change_stories.ts";
+import { FailureSummariser } from "./failure_stories.ts";
+import { HostSummariser } from "./host_stories.ts";
+import { RunSummariser } from "./run_stories.ts";
+import type { SummaryDraft } from "./story_draft.ts";
+import { LegacySummariser } from "./worded_stories.ts";
 
 /**
  * Groups events (oldest first) into one summary per cause. Successful automatic actions are omitted, but failures never
@@ -17,15 +17,15 @@ import { WordedStories } from "./worded_stories.ts";
  * @param isReady Whether a service is in its desired state. Decides the result of a change that has no completion
  * event.
  */
-export function tellStories(
+export function summariseEvents(
   events: readonly StateEvent[],
   isReady: (ref: ServiceRef) => boolean = () => false,
-): StoryDraft[] {
-  const drafts: StoryDraft[] = [];
-  const worded = new WordedStories(drafts);
-  const hosts = new HostStories(drafts);
-  const changes = new ChangeStories(drafts);
-  const others = [new FailureStories(drafts), new RunStories(drafts)];
+): SummaryDraft[] {
+  const drafts: SummaryDraft[] = [];
+  const worded = new LegacySummariser(drafts);
+  const hosts = new HostSummariser(drafts);
+  const changes = new ChangeSummariser(drafts);
+  const others = [new FailureSummariser(drafts), new RunSummariser(drafts)];
   for (const event of events) {
     if (worded.take(event) || hosts.take(event)) continue;
     changes.take(event);

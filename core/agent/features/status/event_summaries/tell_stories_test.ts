@@ -3,7 +3,7 @@ import type { JsonObject } from "../../../../base/mod.ts";
 import { SeededRandom } from "../../../../sim/mod.ts";
 import type { StateEvent } from "../../../../store/mod.ts";
 import { eventTypes } from "../../../runtime/context/event_text.ts";
-import { tellStories } from "./tell_stories.ts";
+import { summariseEvents } from "./tell_stories.ts";
 
 const begin = Date.parse("2026-01-02T03:00:00.000Z");
 
@@ -27,7 +27,7 @@ function events(...lines: readonly (readonly [string, JsonObject?])[]): StateEve
 
 /** Returns the summaries, oldest first, as `STATE TITLE: MORE`. */
 function told(found: readonly StateEvent[]): string[] {
-  return tellStories(found).map((draft) => {
+  return summariseEvents(found).map((draft) => {
     const { state, title, more } = draft.view();
     return [`${state} ${title}`, ...more].join("; ");
   });
@@ -59,7 +59,7 @@ Deno.test("a host outage and the instance moves that it caused form one summary"
   assert.deepEqual(told([...found, ...back]), [
     "moved charlie was away for 26 min; shop/web-0 moved to alpha; wiki/db-0 waited for charlie",
   ]);
-  const [draft] = tellStories([...found, ...back]);
+  const [draft] = summariseEvents([...found, ...back]);
   const of = (service: string) => draft.view({ namespace: "default", service }).more;
   assert.deepEqual(of("shop"), ["web-0 moved to alpha"]);
 });
@@ -96,7 +96,7 @@ Deno.test("a deploy and its instances becoming ready form one summary, which exc
     "ready shop was deployed",
     "waits shop was changed; 2 of 4 instances",
   ]);
-  const ready = (later: readonly StateEvent[]) => tellStories(later, () => true).at(-1)!.state;
+  const ready = (later: readonly StateEvent[]) => summariseEvents(later, () => true).at(-1)!.state;
   assert.equal(ready(found), "ready", "its service says so");
 });
 
@@ -161,7 +161,7 @@ Deno.test("events from the first release are summarised with their original mess
     'stopped Host "bravo" is given up',
     'moved Generation 2 of "shop" is placed anew by host "alpha"; shop/web-0 moves to host "alpha"',
   ]);
-  assert.deepEqual(tellStories(found).map(({ host }) => host).slice(1, 3), ["bravo", "bravo"]);
+  assert.deepEqual(summariseEvents(found).map(({ host }) => host).slice(1, 3), ["bravo", "bravo"]);
 });
 
 /** Event types that must always appear in a summary. */
@@ -205,7 +205,7 @@ Deno.test("for random event sequences, every failure appears in a summary, and i
         ...pick<JsonObject>([{}, { cordoned: true }, { cordoned: false }, { drained: true }]),
       }];
     }));
-    const drafts = tellStories(found);
+    const drafts = summariseEvents(found);
     const covered = new Set(drafts.flatMap((draft) => draft.events));
     const missed = found.filter(({ type, id, data }) =>
       (failures.has(type) || (type === "run-ended" && data!.state === "failed")) && !covered.has(id)

@@ -16,9 +16,9 @@ export const story = z.strictObject({
   host: z.string().optional(),
   by: z.string().optional(),
 }).meta({ id: "Story", description: "Events of one cause in a few sentences" });
-export type StoryView = Infer<typeof story>;
+export type EventSummaryView = Infer<typeof story>;
 
-export interface StoryFilter {
+export interface EventSummaryFilter {
   readonly namespace?: string;
   /** Also matches host summaries that affected this service. */
   readonly ref?: ServiceRef;

@@ -1,19 +1,19 @@
 import { formatServiceRef } from "../../../../base/mod.ts";
 import type { StateEvent } from "../../../../store/mod.ts";
 import type { EventType } from "../../../runtime/context/happenings.ts";
-import { refOf, StoryDraft, textIn } from "./story_draft.ts";
+import { refOf, SummaryDraft, textIn } from "./story_draft.ts";
 
 /**
  * Summarises events from the first release, which have a message but no structured data. Such events stay in the logs
  * after an upgrade.
  */
-export class WordedStories {
+export class LegacySummariser {
   readonly #changes = new Map<
     string,
-    { readonly draft: StoryDraft; readonly generation: unknown }
+    { readonly draft: SummaryDraft; readonly generation: unknown }
   >();
 
-  constructor(private readonly drafts: StoryDraft[]) {}
+  constructor(private readonly drafts: SummaryDraft[]) {}
 
   /** Adds the event if it has the legacy format, and returns whether it has. */
   take(event: StateEvent): boolean {
@@ -39,8 +39,8 @@ export class WordedStories {
     }
   }
 
-  #begin(event: StateEvent, state: StoryDraft["state"]): StoryDraft {
-    const draft = new StoryDraft(event);
+  #begin(event: StateEvent, state: SummaryDraft["state"]): SummaryDraft {
+    const draft = new SummaryDraft(event);
     draft.title = event.message;
     draft.state = state;
     this.drafts.push(draft);
@@ -62,6 +62,6 @@ export class WordedStories {
       return;
     }
     change.draft.add(event);
-    change.draft.say(event.item ?? "", event.message, ref);
+    change.draft.setLine(event.item ?? "", event.message, ref);
   }
 }

@@ -1,13 +1,13 @@
 import { type Instance, stoppedBy } from "../../../../plan/mod.ts";
 import {
   isAsWanted,
-  isOut,
+  isUnavailable,
   phaseOf,
   type ServiceState,
 } from "../../../services/state/service_state.ts";
 import { whyUnreached } from "../../../services/state/open_ports.ts";
-import { awaitedLinks, placeOf, type Wiring } from "../../../services/state/wiring.ts";
-import { seenThere, tell } from "./tell_instance.ts";
+import { awaitedLinks, instanceKey, type Wiring } from "../../../services/state/wiring.ts";
+import { describeInstance, seenThere } from "./tell_instance.ts";
 
 /** The maximum length of a dependency chain. A longer chain is reported as a cycle. */
 const depthMax = 16;
@@ -30,7 +30,7 @@ export function causes(state: ServiceState, wiring: Wiring, instance: Instance):
   let at: Instance | undefined = instance;
   for (let depth = 0; at !== undefined && depth < depthMax; depth++) {
     const phase = phaseOf(state, at);
-    const { line, fix } = tell(state, at, phase, seenThere(state, at));
+    const { line, fix } = describeInstance(state, at, phase, seenThere(state, at));
     lines.push(line);
     isLost ||= at.want !== "absent" && phase === "lost";
     if (isAsWanted(state, at)) return { lines, waitsFor, isLost, ...(stoppedBy(at) && { fix }) };
@@ -58,14 +58,20 @@ export function causes(state: ServiceState, wiring: Wiring, instance: Instance):
 
 /** Returns the first dependency of an instance that is not available yet. */
 function awaitedBy(state: ServiceState, wiring: Wiring, at: Instance): Instance | undefined {
-  const links = awaitedLinks(wiring.outgoing.get(placeOf(at)) ?? [], (each) => isOut(state, each));
+  const links = awaitedLinks(
+    wiring.outgoing.get(instanceKey(at)) ?? [],
+    (each) => isUnavailable(state, each),
+  );
   return links.find(({ target }) => !isAsWanted(state, target) || stoppedBy(target))?.target;
 }
 
 /** Describes the ports that a pending instance needs and that its host cannot reach yet. */
 function closedPorts(state: ServiceState, wiring: Wiring, at: Instance): string[] {
   if (phaseOf(state, at) !== "pending") return [];
-  const links = awaitedLinks(wiring.outgoing.get(placeOf(at)) ?? [], (each) => isOut(state, each));
+  const links = awaitedLinks(
+    wiring.outgoing.get(instanceKey(at)) ?? [],
+    (each) => isUnavailable(state, each),
+  );
   return [...new Set(links.flatMap((link) => whyUnreached(state, wiring, link) ?? []))];
 }
 

@@ -2,8 +2,8 @@ import { formatServiceRef, type Problem } from "../../../../base/mod.ts";
 import { type Edge, edgeKey } from "../../../../clout/mod.ts";
 import { externalTargets, type Replica } from "../../../../mesh/mod.ts";
 import { type ExternalNode, externalNodesIn, targetsAllReplicas } from "../../../../plan/mod.ts";
-import type { FoundElsewhere } from "../../../services/items/built_item.ts";
-import type { SnapshotMaker } from "../../../services/items/snapshots.ts";
+import type { ExternalNodes } from "../../../services/items/built_item.ts";
+import type { SnapshotBuilder } from "../../../services/items/snapshots.ts";
 import { shortType } from "../../../services/state/make_views.ts";
 import { isRemoved, type ServiceState } from "../../../services/state/service_state.ts";
 import { viewConnections } from "../../../services/state/view_connections.ts";
@@ -14,7 +14,7 @@ import type { Explanation } from "./views.ts";
 
 /** Returns all connections of a service's instances. Connections to other services come last. */
 export async function readConnections(
-  { snapshots }: { readonly snapshots: Pick<SnapshotMaker, "elsewhere"> },
+  { snapshots }: { readonly snapshots: Pick<SnapshotBuilder, "elsewhere"> },
   state: ServiceState,
 ): Promise<ConnectionView[]> {
   const { ref, graph } = state;
@@ -24,7 +24,7 @@ export async function readConnections(
 }
 
 /** Returns the connections from a service's instances to nodes of other services. */
-export function viewElsewhere(state: ServiceState, found: FoundElsewhere): ConnectionView[] {
+export function viewElsewhere(state: ServiceState, found: ExternalNodes): ConnectionView[] {
   return rowsOf(state, found).map(({ view }) => view);
 }
 
@@ -34,7 +34,7 @@ interface Row {
   readonly fix?: string;
 }
 
-function rowsOf(state: ServiceState, found: FoundElsewhere): Row[] {
+function rowsOf(state: ServiceState, found: ExternalNodes): Row[] {
   const { ref, graph, instances } = state;
   if (graph === undefined) return [];
   const { clout } = graph.spec;
@@ -61,7 +61,7 @@ function rowsOf(state: ServiceState, found: FoundElsewhere): Row[] {
 export function explainElsewhere(
   name: string,
   state: ServiceState,
-  found: FoundElsewhere,
+  found: ExternalNodes,
 ): Explanation | undefined {
   const row = rowsOf(state, found).find(({ view: { id } }) => isNamedSo(name, state.ref, id));
   if (row === undefined) return undefined;
@@ -85,7 +85,7 @@ export function explainElsewhere(
 function endsOf(
   edge: Edge,
   { service, node }: ExternalNode,
-  { copies, problems }: FoundElsewhere,
+  { copies, problems }: ExternalNodes,
 ): (Pick<ConnectionView, "target" | "phase" | "why"> & Pick<Row, "fix"> & { copy?: Replica })[] {
   const known = copies.get(edge.target);
   const all = known ? externalTargets(edge, known).all : [];

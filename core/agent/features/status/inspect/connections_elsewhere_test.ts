@@ -3,7 +3,7 @@ import { problem } from "../../../../base/mod.ts";
 import { jsonToClout } from "../../../../clout/mod.ts";
 import type { Replica } from "../../../../mesh/mod.ts";
 import type { Instance } from "../../../../plan/mod.ts";
-import type { FoundElsewhere } from "../../../services/items/built_item.ts";
+import type { ExternalNodes } from "../../../services/items/built_item.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import { explainElsewhere, viewElsewhere } from "./connections_elsewhere.ts";
 
@@ -30,7 +30,7 @@ const state = {
   away: new Set(),
 } as unknown as ServiceState & { instances: Instance[] };
 
-function found(phase: Replica["phase"]): FoundElsewhere {
+function found(phase: Replica["phase"]): ExternalNodes {
   const place = { host: "b", address: "10.0.0.2", port: 5432, ports: { sql: 5432 } };
   const copy = { instance: "db-0", index: 0, ...place, phase, attributes: {} };
   const copies = new Map([["stock", { to: [], all: [copy] }]]);
@@ -38,7 +38,7 @@ function found(phase: Replica["phase"]): FoundElsewhere {
 }
 
 Deno.test("a connection to another service is listed, with the reason if it is not ready", () => {
-  const row = (found: FoundElsewhere) => {
+  const row = (found: ExternalNodes) => {
     const [{ id, source, target, phase, why }, ...others] = viewElsewhere(state, found);
     assert.deepEqual([id, source, others], ["report-0.connection.0", "report-0", []]);
     return [target, phase, why];

@@ -4,7 +4,7 @@ import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { Kernel } from "../../../engine/mod.ts";
 import { refusedLog } from "../../../runtime/context/refused_log.ts";
 import type { DoctorFinding } from "../../../services/overview/views.ts";
-import { hostsOfOtherVersions, otherVersionsText } from "../../../services/packages/built_in.ts";
+import { formatOtherVersions, hostsOfOtherVersions } from "../../../services/packages/built_in.ts";
 import { HostCheckPlugins } from "../../../services/packages/host_check_plugins.ts";
 import { readServiceState } from "../../../services/state/service_state.ts";
 import type { DataContext } from "../../data/directories/data_context.ts";
@@ -85,7 +85,7 @@ async function examineVersions(context: EngineContext): Promise<DoctorFinding[]>
   if (others.length === 0) return [ok("versions", "All hosts run the same version")];
   const fix = "Run khutulun install on each host with an older version; " +
     "if a host will not return: khutulun host lost HOST --confirm";
-  return [warning("versions", otherVersionsText(others), fix)];
+  return [warning("versions", formatOtherVersions(others), fix)];
 }
 
 /** Checks for commands that built-in plugins use. Planning rejects a service that needs a missing command. */

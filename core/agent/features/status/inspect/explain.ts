@@ -24,7 +24,7 @@ import { causes, type Chain } from "./causes.ts";
 import type { DataNotes } from "./data_notes.ts";
 import { lacksOf } from "./explain_connection.ts";
 import type { Subject } from "./find_subject.ts";
-import { isLeftBehind, startFix, tell, tellStopped } from "./tell_instance.ts";
+import { describeInstance, describeStopped, isLeftBehind, startFix } from "./tell_instance.ts";
 import type { Explanation } from "./views.ts";
 
 const emptyWiring: Wiring = { byId: new Map(), outgoing: new Map(), incoming: new Map() };
@@ -50,21 +50,21 @@ export function explain(
   const lines = [
     ...rest.lines,
     ...failures.map(sentenceOf),
-    ...tellParent(subject),
+    ...describeParent(subject),
     ...data.lines,
-    ...tellRivals(subject),
+    ...describeCompetingWriters(subject),
   ];
   return { ...rest, lines, ...(fix && { fix }) };
 }
 
-function tellParent({ kind, state }: Subject): string[] {
+function describeParent({ kind, state }: Subject): string[] {
   const parent = kind === "service" ? state.asked?.spec.asked.parent : undefined;
   if (parent === undefined) return [];
   return [`It is a child service of "${parent.service}": ${parent.by} has deployed it`];
 }
 
 /** Reports instances and users that keep reverting each other's changes to an input. */
-function tellRivals({ kind, state }: Subject): string[] {
+function describeCompetingWriters({ kind, state }: Subject): string[] {
   if (kind !== "service") return [];
   return Object.entries(state.asked?.spec.asked.inputs ?? {}).flatMap(([input, changes]) => {
     const rivals = competingWriters(changes);
@@ -179,12 +179,12 @@ function explainService(
     return { subject, phase, lines: [what, why!, "The previous version is ready"], fix, events };
   }
   const stopped = state.instances.filter((each) => stoppedBy(each) !== undefined)
-    .map((each) => tellStopped(state, each));
+    .map((each) => describeStopped(state, each));
   if (wrong.length === 0) {
     const line = state.asked && !state.graph
       ? `The deploy of service "${subject}" was interrupted before anything started`
       : phase === "working"
-      ? `All instances of "${subject}" are as wanted, but ${tellBusy(state)}`
+      ? `All instances of "${subject}" are as wanted, but ${describeBusyHosts(state)}`
       : data.isMissed
       ? `Service "${subject}" is ready, but does not use all of its data`
       : `Service "${subject}" is up to date: ${
@@ -194,7 +194,7 @@ function explainService(
       // `dataNotes` already lists directories on hosts that are down.
       isLeftBehind(state, each) && !isDirectory(state, each)
     )
-      .map((each) => tell(state, each, "absent", undefined));
+      .map((each) => describeInstance(state, each, "absent", undefined));
     const losses = [...state.observed.values()].flatMap(({ items }) =>
       items.flatMap(({ id, attributes }) => lossesOf(`"${partsOfInstanceId(id).node}"`, attributes))
     );
@@ -236,7 +236,7 @@ function explainService(
  * Names the hosts that have not finished applying the latest generation, although all instances are in their desired
  * state.
  */
-function tellBusy(state: ServiceState): string {
+function describeBusyHosts(state: ServiceState): string {
   const { instances, observed, away, graph } = state;
   const hosts = new Set(instances.map(({ host }) => host)).difference(away);
   const busy = [...hosts].filter((host) =>

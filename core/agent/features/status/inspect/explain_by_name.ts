@@ -4,7 +4,7 @@ import { isAbout } from "../../../../plan/mod.ts";
 import type { StatusSource } from "../../../engine/feature.ts";
 import { HookChain } from "../../../engine/hook_chain.ts";
 import type { MembersContext } from "../../../runtime/members/members_context.ts";
-import type { FoundElsewhere } from "../../../services/items/built_item.ts";
+import type { ExternalNodes } from "../../../services/items/built_item.ts";
 import { explainOutdatedSecrets } from "../../../services/state/outdated_secrets.ts";
 import { readServices } from "../../../services/state/read_services.ts";
 import {
@@ -18,7 +18,7 @@ import { dataNotes } from "./data_notes.ts";
 import { explain, explainRefusal, sentenceOf } from "./explain.ts";
 import { explainConnection, findConnection } from "./explain_connection.ts";
 import { findSubject, type Subject } from "./find_subject.ts";
-import { tellEvents } from "./tell_events.ts";
+import { mergeDuplicateEvents } from "./tell_events.ts";
 import type { Explanation } from "./views.ts";
 
 const eventsShown = 10;
@@ -30,7 +30,7 @@ interface Sources {
   readonly refusals: (ref: ServiceRef) => Promise<readonly Problem[]>;
   readonly data: (state: ServiceState) => Promise<DataView[]>;
   /** Resolves the nodes of other services that a service refers to. */
-  readonly elsewhere: (state: ServiceState) => Promise<FoundElsewhere>;
+  readonly elsewhere: (state: ServiceState) => Promise<ExternalNodes>;
   readonly features: readonly StatusSource[];
 }
 
@@ -88,7 +88,7 @@ export async function explainByName(
 /** Returns the instances of other services that an unready instance depends on and that are not ready either. */
 function awaitedElsewhere(
   subject: Subject,
-  found: FoundElsewhere,
+  found: ExternalNodes,
 ): NonNullable<Explanation["waitsFor"]> {
   const { state } = subject;
   if (subject.kind === "service" || isAsWanted(state, subject.instance)) return [];
@@ -117,7 +117,7 @@ async function eventsOf(
   item: string | undefined,
 ): Promise<Explanation["events"]> {
   const read = await store.events.read({ ref, item, limit: eventsRead });
-  return tellEvents(read, graph?.spec.serviceGeneration, eventsShown);
+  return mergeDuplicateEvents(read, graph?.spec.serviceGeneration, eventsShown);
 }
 
 /**

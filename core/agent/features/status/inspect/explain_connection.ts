@@ -8,7 +8,7 @@ import type { Instance } from "../../../../plan/mod.ts";
 import { isAsWanted, phaseOf, type ServiceState } from "../../../services/state/service_state.ts";
 import { templateFix, viewConnection } from "../../../services/state/view_connections.ts";
 import type { ConnectionView } from "../../../services/state/views.ts";
-import { type Link, placeOf, wire, type Wiring } from "../../../services/state/wiring.ts";
+import { instanceKey, type Link, wire, type Wiring } from "../../../services/state/wiring.ts";
 import { causes, type Chain } from "./causes.ts";
 import type { Explanation } from "./views.ts";
 
@@ -67,7 +67,7 @@ export function lacksOf(
   instance: Instance,
 ): Pick<Chain, "lines" | "fix"> {
   if (instance.want !== "running") return { lines: [] };
-  const links = wiring.outgoing.get(placeOf(instance)) ?? [];
+  const links = wiring.outgoing.get(instanceKey(instance)) ?? [];
   if (!isAsWanted(state, instance)) return failingOf(state, wiring, links);
   const link = links.find(({ target }) => phaseOf(state, target) !== "ready");
   if (link === undefined) return { lines: [] };

@@ -6,18 +6,18 @@ import type { Progress } from "../../../runtime/context/progress.ts";
 import { notRestarted, rollingBackProblem } from "../../../services/state/rolled_back.ts";
 import {
   haveActed,
-  isLacking,
+  isDegradedButUsable,
   isOnTrial,
   isStranded,
   observedHere,
   phaseOf,
   readServiceState,
+  serviceProgress,
   type ServiceState,
-  settlementOf,
   whyOutdated,
 } from "../../../services/state/service_state.ts";
-import { unkeptVolumes } from "../../../services/state/unkept_volumes.ts";
-import { waitingForOthers } from "../../../services/state/waiting.ts";
+import { ephemeralVolumeWarnings } from "../../../services/state/unkept_volumes.ts";
+import { blockedInstances } from "../../../services/state/waiting.ts";
 import { whyNotReady } from "../../../services/state/why_not_ready.ts";
 import { newsElsewhere, seenElsewhere } from "./news_elsewhere.ts";
 
@@ -43,7 +43,7 @@ export async function* follow(
       // Warn of image volumes that are not persisted. An image's volumes are known only after the pull.
       const state = await readServiceState(context.store, ref, context.membership);
       const wanted = state.instances.filter(({ want }) => want === "running");
-      const found = unkeptVolumes(
+      const found = ephemeralVolumeWarnings(
         wanted.map((each) => [each.id, observedHere(state, each)?.attributes]),
       );
       for (const each of found) {
@@ -81,7 +81,7 @@ async function* untilSettled(
     for (;;) {
       const state = await readServiceState(context.store, ref, context.membership);
       const at = timeText(context.clock.nowMs());
-      const { done, total } = settlementOf(state);
+      const { done, total } = serviceProgress(state);
       for (const news of seen ? newsElsewhere(seen, state, context.host) : []) {
         quietTicks = 0;
         yield { at, kind: "phase", ...news, done, total };
@@ -134,7 +134,7 @@ function endOf(
   if (state.graph === undefined) {
     return { at, kind: "settled", message: "Everything is deleted", done: 0, total: 0 };
   }
-  const { phase, done, total } = settlementOf(state);
+  const { phase, done, total } = serviceProgress(state);
   const settled = (message: string): Progress => ({ at, kind: "settled", message, done, total });
   const { rolledBack } = state.asked?.spec ?? {};
   const failed = rolledBack !== undefined && rolledBack.from >= generation
@@ -143,9 +143,11 @@ function endOf(
   if (failed) return { at, kind: "failed", message: failed.what, problem: failed, done, total };
   if (!haveActed(state, generation)) return undefined;
   if (phase === "ready") return settled("Everything is ready");
-  const waiting = waitingForOthers(state);
+  const waiting = blockedInstances(state);
   if (waiting.length === 0) return undefined;
-  const lacking = state.instances.find((each) => isLacking(state, each, phaseOf(state, each)));
+  const lacking = state.instances.find((each) =>
+    isDegradedButUsable(state, each, phaseOf(state, each))
+  );
   if (lacking) {
     const job = scheduleOf(state.graph!.spec.clout.vertexes.get(lacking.vertex));
     const why = whyNotReady(state, lacking);

@@ -1,18 +1,18 @@
 import type { StateEvent } from "../../../../store/mod.ts";
 import { withoutCounts } from "../../../runtime/context/fold_lines.ts";
 import type { EventType } from "../../../runtime/context/happenings.ts";
-import type { ToldEvent } from "./views.ts";
+import type { MergedEvent } from "./views.ts";
 
 /**
  * Merges duplicate events into their last occurrence, with a count and the time of the first. Omits instance events of
  * other requests than `request`, because they do not describe the current instances.
  */
-export function tellEvents(
+export function mergeDuplicateEvents(
   events: readonly StateEvent[],
   request: number | undefined,
   eventsMax: number,
-): readonly ToldEvent[] {
-  const merged = new Map<string, ToldEvent>();
+): readonly MergedEvent[] {
+  const merged = new Map<string, MergedEvent>();
   for (const event of events) {
     if ((event.type as EventType) === "deleted") merged.clear(); // later events belong to a new service with the same name
     const of = event.data?.request;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { StateEvent } from "../../../../store/mod.ts";
-import { tellEvents } from "./tell_events.ts";
+import { mergeDuplicateEvents } from "./tell_events.ts";
 
 /** Parses `TIME TYPE MESSAGE`, such as `3 failed no database`. The event belongs to request 1 by default. */
 function event(text: string, data: StateEvent["data"] = { request: 1 }): StateEvent {
@@ -9,9 +9,9 @@ function event(text: string, data: StateEvent["data"] = { request: 1 }): StateEv
 }
 
 function told(events: readonly StateEvent[], request = 1, eventsMax = 10): string[] {
-  return tellEvents(events, request, eventsMax).map(({ at, type, message, times, firstAt }) =>
-    [at, type, message, ...(times ? [`${times} since ${firstAt}`] : [])].join(" ")
-  );
+  return mergeDuplicateEvents(events, request, eventsMax).map((
+    { at, type, message, times, firstAt },
+  ) => [at, type, message, ...(times ? [`${times} since ${firstAt}`] : [])].join(" "));
 }
 
 Deno.test("duplicate events are merged, with a count and the time of the first occurrence", () => {

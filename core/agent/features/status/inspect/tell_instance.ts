@@ -17,7 +17,7 @@ import {
   whyOutdated,
 } from "../../../services/state/service_state.ts";
 import { hasData } from "../../../services/state/why_not_ready.ts";
-import { placeOf, wire } from "../../../services/state/wiring.ts";
+import { instanceKey, wire } from "../../../services/state/wiring.ts";
 
 /** Returns the status that the instance's own host reported, ignoring instances with the same id on other hosts. */
 export function seenThere({ observed }: ServiceState, { id, host, epoch }: Instance) {
@@ -27,7 +27,7 @@ export function seenThere({ observed }: ServiceState, { id, host, epoch }: Insta
 type Seen = Pick<ObservedItem, "why" | "code" | "fix">;
 
 /** Describes an instance's status in one line, and suggests a fix. */
-export function tell(
+export function describeInstance(
   state: ServiceState,
   instance: Instance,
   phase: string,
@@ -54,7 +54,7 @@ export function tell(
     if (owner) {
       return {
         line: `${id} is lost: host "${host}", which has the data of ${owner.id}, is down`,
-        fix: tell(state, owner, phase).fix,
+        fix: describeInstance(state, owner, phase).fix,
       };
     }
     if (hasData(state, instance)) {
@@ -71,7 +71,7 @@ export function tell(
         : `Start host "${host}", or add a host that can run it`,
     };
   }
-  if (phase === "stopped" && stoppedBy(instance)) return tellStopped(state, instance);
+  if (phase === "stopped" && stoppedBy(instance)) return describeStopped(state, instance);
   return {
     line: lineOf(state, instance, phase, seen.why),
     fix: fixOf(state, instance, phase, seen),
@@ -84,7 +84,8 @@ function userWithData(state: ServiceState, instance: Instance): Instance | undef
   const vertex = clout?.vertexes.get(instance.vertex);
   if (!clout || !vertex || followsOf(vertex) === undefined) return undefined;
   return wire(clout, state.instances).byId.values().find(({ source, target }) =>
-    placeOf(target) === placeOf(instance) && source.host === instance.host && hasData(state, source)
+    instanceKey(target) === instanceKey(instance) && source.host === instance.host &&
+    hasData(state, source)
   )?.source;
 }
 
@@ -95,7 +96,7 @@ function isOfHost({ graph, instances }: ServiceState, host: string): boolean {
 }
 
 /** Describes who stopped an instance, and how to start it again. */
-export function tellStopped(
+export function describeStopped(
   state: ServiceState,
   instance: Instance,
 ): { readonly line: string; readonly fix: string } {

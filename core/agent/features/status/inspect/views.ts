@@ -122,7 +122,7 @@ export const namespaceView = z.strictObject({
 export type NamespaceView = Infer<typeof namespaceView>;
 
 export type ServiceInput = ServiceOptions["inputs"][number];
-export type ToldEvent = Explanation["events"][number];
+export type MergedEvent = Explanation["events"][number];
 
 export interface EventFilter {
   readonly ref?: ServiceRef;

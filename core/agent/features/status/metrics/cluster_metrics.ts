@@ -5,10 +5,10 @@ import {
   type MetricFamily,
   servicesMax,
 } from "../../../runtime/context/metric_family.ts";
-import type { BoardService, BoardView } from "../../../services/overview/views.ts";
+import type { ClusterOverview, OverviewService } from "../../../services/overview/views.ts";
 import type { State } from "../../../services/state/views.ts";
 
-export type Board = Pick<BoardView, "hosts" | "services" | "causes">;
+export type Board = Pick<ClusterOverview, "hosts" | "services" | "causes">;
 
 const states: readonly State[] = ["ready", "waits", "failed", "stopped", "moved"];
 const phases = ["ready", "working", "degraded", "failed", "stopped", "deleting"];
@@ -92,7 +92,7 @@ export function serviceMetrics({ services }: Pick<Board, "services">): MetricFam
 }
 
 /** Returns one host index (into the overview's hosts) for each of the service's instances in this state. */
-function placesOf(service: BoardService, state: State): readonly number[] {
+function placesOf(service: OverviewService, state: State): readonly number[] {
   return Object.values(service[state] ?? {}).flat();
 }
 

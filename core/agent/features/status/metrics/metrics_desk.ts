@@ -4,7 +4,7 @@ import type { StatusSource } from "../../../engine/feature.ts";
 import type { Kernel } from "../../../engine/mod.ts";
 import type { MetricFamily } from "../../../runtime/context/metric_family.ts";
 import { type Board, clusterMetrics, serviceMetrics } from "./cluster_metrics.ts";
-import { ownMetrics } from "./own_metrics.ts";
+import { localMetrics } from "./own_metrics.ts";
 
 /** Prometheus times out after 10 s by default, so omit slow cluster metrics instead of failing the whole scrape. */
 const clusterMsMax = 5_000;
@@ -15,7 +15,7 @@ export interface MetricsOptions {
 }
 
 /** Collects this agent's metrics for a scrape. */
-export class MetricsDesk {
+export class MetricsHandler {
   constructor(
     private readonly context: Kernel,
     private readonly readOverview: () => Promise<Board>,
@@ -33,7 +33,7 @@ export class MetricsDesk {
     ]);
     const isIsolated = isolation.problem !== undefined;
     return [
-      ...ownMetrics({ version, isIsolated, tallies, load, gauges }),
+      ...localMetrics({ version, isIsolated, tallies, load, gauges }),
       ...(board ? clusterMetrics(board, host) : []),
       ...(board && services ? serviceMetrics(board) : []),
       ...others.flatMap((families) => families ?? []),

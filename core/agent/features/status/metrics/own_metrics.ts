@@ -22,7 +22,7 @@ export interface OwnFacts {
 const jobResults = ["succeeded", "failed", "canceled", "interrupted"];
 
 /** Returns the metrics of this agent alone. Summing a counter over all agents gives the cluster total. */
-export function ownMetrics(facts: OwnFacts): MetricFamily[] {
+export function localMetrics(facts: OwnFacts): MetricFamily[] {
   const { isIsolated, tallies, version } = facts;
   const { events, jobRuns } = tallies;
   return [

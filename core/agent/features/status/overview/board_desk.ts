@@ -12,17 +12,17 @@ import { writtenAt } from "../../../runtime/members/heartbeat_words.ts";
 import type { HostFacts } from "../../../services/overview/cause.ts";
 import { failuresAsCauses } from "../../../services/overview/failures.ts";
 import { findCauses } from "../../../services/overview/find_causes.ts";
-import type { BoardHost, BoardView, CauseView } from "../../../services/overview/views.ts";
+import type { CauseView, ClusterOverview, OverviewHost } from "../../../services/overview/views.ts";
 import type { ServiceSummary } from "../../../services/state/kept_summaries.ts";
 import type { ServiceSummaries } from "../../../services/state/summaries.ts";
-import { makeBoard } from "./make_board.ts";
-import { Refusals, type RefusalsOf } from "./refusals.ts";
+import { buildOverview } from "./make_board.ts";
+import { PlacementFailureCache, type RefusalsOf } from "./refusals.ts";
 
 interface BoardContext extends AgentContext {
   readonly summaries: Pick<ServiceSummaries, "all">;
 }
 
-export interface BoardParts {
+export interface OverviewOptions {
   /** Runs work that needs shared storage, and rejects if storage is unreachable. */
   readonly guard: <T>(work: () => Promise<T>) => Promise<T>;
   /** Returns the problem if shared storage is unreachable. */
@@ -33,10 +33,10 @@ export interface BoardParts {
 }
 
 /** The part of the overview that is cached until a host or service changes. */
-type Made = Pick<BoardView, "ready" | "wanted" | "hosts" | "services" | "causes">;
+type Made = Pick<ClusterOverview, "ready" | "wanted" | "hosts" | "services" | "causes">;
 
 interface Facts {
-  readonly hosts: readonly BoardHost[];
+  readonly hosts: readonly OverviewHost[];
   readonly services: readonly ServiceSummary[];
   readonly unwritten: Problem | undefined;
 }
@@ -48,16 +48,16 @@ const readsMax = 32;
  * Builds the cluster overview from the agent's service summaries. Returns the cached overview if nothing has changed,
  * or if shared storage is unreachable.
  */
-export class BoardDesk {
-  readonly #refusals: Refusals;
+export class OverviewHandler {
+  readonly #refusals: PlacementFailureCache;
   #last: { readonly facts: Facts; readonly made: Made; readonly whole: Made } | undefined;
   #making: Promise<Made> | undefined;
 
-  constructor(private readonly context: BoardContext, private readonly parts: BoardParts) {
-    this.#refusals = new Refusals(parts.refusals, context.clock);
+  constructor(private readonly context: BoardContext, private readonly parts: OverviewOptions) {
+    this.#refusals = new PlacementFailureCache(parts.refusals, context.clock);
   }
 
-  async board(): Promise<Omit<BoardView, "role">> {
+  async board(): Promise<Omit<ClusterOverview, "role">> {
     const { clock, cluster, host, options } = this.context;
     const made = await this.#now().catch((error) => {
       if (this.#last && this.parts.isolated()) return this.#last.whole;
@@ -90,7 +90,7 @@ export class BoardDesk {
     const last = this.#last;
     const made = last && isSame(last.facts, facts)
       ? { ...last.made, hosts }
-      : { ...makeBoard(services, hosts), causes: await this.#causesOf(facts) };
+      : { ...buildOverview(services, hosts), causes: await this.#causesOf(facts) };
     const failures = await failuresAsCauses(this.context.store);
     const whole = failures.length > 0 ? { ...made, causes: [...made.causes, ...failures] } : made;
     this.#last = { facts, made, whole };
@@ -133,7 +133,7 @@ export class BoardDesk {
     return new Set(found.flat());
   }
 
-  async #hosts(): Promise<BoardHost[]> {
+  async #hosts(): Promise<OverviewHost[]> {
     const { loads, membership, store } = this.context;
     const ids = await store.hosts();
     const loadByHost = await loads.of(ids);
@@ -154,7 +154,7 @@ export class BoardDesk {
         ...(lost && { lost }),
         ...(Object.keys(labels).length > 0 && { labels }),
         ...(load && { load: { cpu: load.cpu, memory: load.memory, disk: load.disk } }),
-      } satisfies BoardHost;
+      } satisfies OverviewHost;
     });
     return found.filter((each) => each !== undefined);
   }
@@ -171,6 +171,6 @@ function isSame(before: Facts, now: Facts): boolean {
     sameJson(before.hosts.map(withoutLoad), now.hosts.map(withoutLoad));
 }
 
-function withoutLoad({ load: _, ...host }: BoardHost) {
+function withoutLoad({ load: _, ...host }: OverviewHost) {
   return { ...host };
 }

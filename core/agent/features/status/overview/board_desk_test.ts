@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { fail, problem } from "../../../../base/mod.ts";
 import type { ServiceSummary } from "../../../services/state/kept_summaries.ts";
-import { BoardDesk, type BoardParts } from "./board_desk.ts";
+import { OverviewHandler, type OverviewOptions } from "./board_desk.ts";
 
 const summary = (service: string) =>
   ({
@@ -10,7 +10,7 @@ const summary = (service: string) =>
   }) as unknown as ServiceSummary;
 
 /** Returns an overview handler over in-memory services and hosts that the test can modify. */
-function open(parts: Partial<BoardParts> = {}) {
+function open(parts: Partial<OverviewOptions> = {}) {
   const cluster = {
     services: [summary("shop")],
     liveness: "alive",
@@ -32,13 +32,16 @@ function open(parts: Partial<BoardParts> = {}) {
     loads: { of: () => Promise.resolve(new Map()) },
     summaries: { all: () => Promise.resolve((cluster.lists++, [...cluster.services])) },
   };
-  const desk = new BoardDesk(context as unknown as ConstructorParameters<typeof BoardDesk>[0], {
-    guard: (work) => work(),
-    isolated: () => undefined,
-    unwritten: () => undefined,
-    refusals: () => Promise.resolve([]),
-    ...parts,
-  });
+  const desk = new OverviewHandler(
+    context as unknown as ConstructorParameters<typeof OverviewHandler>[0],
+    {
+      guard: (work) => work(),
+      isolated: () => undefined,
+      unwritten: () => undefined,
+      refusals: () => Promise.resolve([]),
+      ...parts,
+    },
+  );
   return { cluster, desk };
 }
 

@@ -1,18 +1,18 @@
 import { defaultNamespace } from "../../../../base/mod.ts";
 import type {
-  BoardCopies,
-  BoardHost,
-  BoardService,
-  BoardView,
+  ClusterOverview,
+  OverviewHost,
+  OverviewReplicas,
+  OverviewService,
 } from "../../../services/overview/views.ts";
 import type { ServiceSummary } from "../../../services/state/kept_summaries.ts";
 import type { State } from "../../../services/state/views.ts";
 
 /** Builds the overview's rows: failed services first, then waiting services, each ordered by most recent change. */
-export function makeBoard(
+export function buildOverview(
   summaries: readonly ServiceSummary[],
-  hosts: readonly BoardHost[],
-): Pick<BoardView, "ready" | "wanted" | "hosts" | "services"> {
+  hosts: readonly OverviewHost[],
+): Pick<ClusterOverview, "ready" | "wanted" | "hosts" | "services"> {
   const places = new Map(hosts.map(({ name, id = name }, place) => [id, place]));
   const ordered = summaries.map((each) => ({ each, trouble: troubleOf(each) }))
     .sort((a, b) =>
@@ -37,8 +37,8 @@ function troubleOf({ view: { phase }, standing: { copies } }: ServiceSummary): n
 function rowOf(
   { view: { ref, phase }, standing: { copies } }: ServiceSummary,
   places: ReadonlyMap<string, number>,
-): BoardService {
-  const placed = Object.entries(copies).map(([state, nodes]): [string, BoardCopies] => [
+): OverviewService {
+  const placed = Object.entries(copies).map(([state, nodes]): [string, OverviewReplicas] => [
     state,
     Object.fromEntries(
       Object.entries(nodes).map(([node, on]) => [node, on.map((each) => places.get(each) ?? -1)]),

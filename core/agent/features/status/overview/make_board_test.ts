@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { largeCluster } from "../../../../../tests/support/fixtures/large_cluster.ts";
 import { findCauses } from "../../../services/overview/find_causes.ts";
 import type { ServiceSummary } from "../../../services/state/kept_summaries.ts";
-import { makeBoard } from "./make_board.ts";
+import { buildOverview } from "./make_board.ts";
 
 function summary(
   service: string,
@@ -19,7 +19,7 @@ function summary(
 
 Deno.test("the overview lists unhealthy services first, then the most recently changed", () => {
   const hosts = [{ name: "alpha", address: "10.0.0.1" }, { name: "b.lan", id: "b", address: "" }];
-  const board = makeBoard([
+  const board = buildOverview([
     summary("old", { ready: { web: ["alpha", "b", "b"] } }, { changed: "2026-01-01" }),
     summary("new", { ready: { web: ["b"] } }, { changed: "2026-01-02", namespace: "team" }),
     summary("wait", { waits: { web: ["gone"] } }, { phase: "working" }),
@@ -44,7 +44,7 @@ Deno.test("an overview of 300 hosts, 1,000 services and 7,000 processes is at mo
     services: summaries.map(({ view: { ref }, standing }) => ({ ref, ...standing })),
     hosts: hosts.map(({ name, liveness = "alive" as const }) => ({ id: name, name, liveness })),
   });
-  const board = { ...makeBoard(summaries, hosts), causes };
+  const board = { ...buildOverview(summaries, hosts), causes };
   assert.equal(board.wanted, 7_000);
   assert.deepEqual(causes.map(({ kind, count }) => [kind, count]), [["host", 2], ["instances", 5]]);
   const { length } = JSON.stringify(board);

@@ -1,7 +1,7 @@
 import { formatServiceRef, type Problem, type ServiceRef } from "../../../../base/mod.ts";
 import type { Clock } from "../../../../ports/mod.ts";
-import type { Refusal } from "../../../services/overview/find_causes.ts";
-import type { BoardHost } from "../../../services/overview/views.ts";
+import type { PlacementFailure } from "../../../services/overview/find_causes.ts";
+import type { OverviewHost } from "../../../services/overview/views.ts";
 import type { ServiceSummary } from "../../../services/state/kept_summaries.ts";
 
 /** Plans a service again to find out why its instances cannot be placed on another host. */
@@ -20,7 +20,7 @@ interface Known {
 }
 
 /** Caches placement failures of instances that must leave a host that is down or drained. */
-export class Refusals {
+export class PlacementFailureCache {
   #known: ReadonlyMap<string, Known> = new Map();
 
   constructor(
@@ -30,8 +30,8 @@ export class Refusals {
 
   async of(
     services: readonly ServiceSummary[],
-    hosts: readonly BoardHost[],
-  ): Promise<readonly Refusal[]> {
+    hosts: readonly OverviewHost[],
+  ): Promise<readonly PlacementFailure[]> {
     const left = new Set(
       hosts.filter(({ drained, lost }) => drained && !lost).map(({ name, id = name }) => id),
     );
@@ -39,7 +39,7 @@ export class Refusals {
     const room = JSON.stringify(hosts.map(({ load: _, ...each }) => each));
     const known = new Map<string, Known>();
     const nowMs = this.clock.monotonicMs();
-    const found: Refusal[] = [];
+    const found: PlacementFailure[] = [];
     for (const { view: { ref, generation } } of open) {
       const name = formatServiceRef(ref);
       const key = `${generation} ${room}`;
@@ -63,7 +63,10 @@ function isStuck({ standing: { copies, troubles } }: ServiceSummary, left: Reado
 }
 
 /** Ignores `PLAN_DATA_STAYS`, because the user who drained the host chose to leave the data there. */
-function refusalOf(ref: ServiceRef, { code, what, why, fix, where }: Problem): Refusal | undefined {
+function refusalOf(
+  ref: ServiceRef,
+  { code, what, why, fix, where }: Problem,
+): PlacementFailure | undefined {
   const { host, subject, subjects = subject === undefined ? [] : [subject] } = where ?? {};
   if (code === "PLAN_DATA_STAYS") return undefined;
   return { ref, host, instances: subjects, why: why ?? what, fix };

@@ -5,7 +5,7 @@ import type { ServiceSnapshot } from "../../../services/items/built_item.ts";
 import type { Language } from "../../../services/packages/language.ts";
 import type { EvaluationPlace } from "../../../services/state/evaluation.ts";
 import { jsonToValue } from "../../../services/state/values.ts";
-import { isOrdering, placeOf, wire } from "../../../services/state/wiring.ts";
+import { instanceKey, isOrdering, wire } from "../../../services/state/wiring.ts";
 import { prefixOf, type Scope, scriptOf, StepBuilder, withoutNulls } from "./step_builder.ts";
 import type { RunRequest } from "./requests.ts";
 
@@ -115,7 +115,9 @@ function inLevels(
   const { outgoing } = wire(clout, instances);
   const byId = new Map(instances.map((each) => [each.id, each]));
   const needsOf = (id: string) =>
-    (outgoing.get(placeOf(byId.get(id)!)) ?? []).filter(isOrdering).map(({ target }) => target.id);
+    (outgoing.get(instanceKey(byId.get(id)!)) ?? []).filter(isOrdering).map(({ target }) =>
+      target.id
+    );
   const depths = new Map<string, number>();
   const wanted = new Set(chosen.map(({ id }) => id));
   for (const id of topologicalOrder([...byId.keys()], needsOf).order) {

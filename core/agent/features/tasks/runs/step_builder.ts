@@ -19,7 +19,7 @@ import {
 } from "../../../../plan/mod.ts";
 import type { ServiceSnapshot } from "../../../services/items/built_item.ts";
 import type { Language } from "../../../services/packages/language.ts";
-import { placeOf, type Wiring } from "../../../services/state/wiring.ts";
+import { instanceKey, type Wiring } from "../../../services/state/wiring.ts";
 
 /** The maximum nesting depth of workflows. */
 const depthMax = 16;
@@ -127,7 +127,7 @@ export class StepBuilder {
         ...more,
       });
       if (requirement === undefined) return scriptOf(vertex, name) ? [task({})] : [];
-      const links = this.#wiring.outgoing.get(placeOf(instance)) ?? [];
+      const links = this.#wiring.outgoing.get(instanceKey(instance)) ?? [];
       return links.filter(({ edge }) => edge.name === requirement).flatMap((link) => {
         const found = scriptOf(link.edge, name);
         const { host } = found && operationSide(...found) === "target" ? link.target : link.source;

@@ -15,7 +15,7 @@ import { runStep } from "../../../engine/execute/effects.ts";
 import type { ServiceSnapshot } from "../../../services/items/built_item.ts";
 import { currentSnapshot } from "../../../services/items/current_snapshot.ts";
 import { ItemValues } from "../../../services/items/item_values.ts";
-import { leftOf, readLeft, withLeft } from "../../../services/items/left_values.ts";
+import { readRunState, runStateOf, withRunOutputs } from "../../../services/items/left_values.ts";
 import { endsAsInputs } from "../../../services/state/edge_scripts.ts";
 import { readServiceState, type ServiceState } from "../../../services/state/service_state.ts";
 import { wire } from "../../../services/state/wiring.ts";
@@ -189,12 +189,15 @@ export async function snapshotWithRunState(
 ): Promise<ServiceSnapshot> {
   const snapshot = await currentSnapshot(context, state);
   const hosts = [...new Set(state.instances.map(({ host }) => host))];
-  const left = await readLeft(context.store, state, hosts);
+  const left = await readRunState(context.store, state, hosts);
   const attributes = new Map(snapshot.attributes);
   for (const each of left.size > 0 ? state.instances : []) {
     if (each.want === "absent") continue;
     const vertex = snapshot.clout.vertexes.get(each.vertex);
-    attributes.set(each.id, withLeft(attributes.get(each.id) ?? {}, vertex, leftOf(left, each)));
+    attributes.set(
+      each.id,
+      withRunOutputs(attributes.get(each.id) ?? {}, vertex, runStateOf(left, each)),
+    );
   }
   return { ...snapshot, attributes };
 }
