@@ -13,9 +13,9 @@ import {
   checkMachine,
   checkMode,
   withClusterHostName,
-} from "./features/hosts/admin/own_machine.ts";
-import { hostIdOf } from "./features/hosts/admin/seed.ts";
-import { bootIdPrefixLength } from "./features/hosts/admin/tell_absence.ts";
+} from "./features/hosts/enrollment/host_identity.ts";
+import { hostIdOf } from "./features/hosts/enrollment/seed.ts";
+import { bootIdPrefixLength } from "./features/hosts/admin/absences.ts";
 import type { HostTrust } from "./features/security/trust/host_trust.ts";
 import type { AgentContext } from "./runtime/context/agent_context.ts";
 import type { AgentOptions, AgentPorts } from "./runtime/context/agent_ports.ts";

@@ -20,17 +20,17 @@ export { copyParts } from "./features/data/directories/copy_parts.ts";
 export { toscaLanguage } from "./services/packages/tosca_language.ts";
 export { builtInDigest } from "./services/packages/built_in.ts";
 export { beatMeanwhile } from "./runtime/fencing/beat_meanwhile.ts";
-export { bootIdPrefixLength } from "./features/hosts/admin/tell_absence.ts";
-export { joinCluster, type JoinOptions } from "./features/hosts/admin/join.ts";
-export { lockHost } from "./features/hosts/admin/lock_host.ts";
-export { chooseAdvertisedAddress } from "./features/hosts/admin/own_address.ts";
-export { checkMachine } from "./features/hosts/admin/own_machine.ts";
+export { bootIdPrefixLength } from "./features/hosts/admin/absences.ts";
+export { joinCluster, type JoinOptions } from "./features/hosts/enrollment/join.ts";
+export { lockHost } from "./features/hosts/enrollment/lock_host.ts";
+export { chooseAdvertisedAddress } from "./features/hosts/enrollment/advertised_address.ts";
+export { checkMachine } from "./features/hosts/enrollment/host_identity.ts";
 export {
   checkSeed,
   seedCluster,
   type Seeded,
   seedMarkerPath,
-} from "./features/hosts/admin/seed.ts";
+} from "./features/hosts/enrollment/seed.ts";
 export type { Agent } from "./agent.ts";
 export type {
   AgentOptions,
@@ -59,13 +59,13 @@ export type {
   PluginSource,
 } from "./services/plugins/mod.ts";
 export { HostTrust, openTrust } from "./features/security/trust/host_trust.ts";
-export type { TrustOwner } from "./features/security/trust/trust_files.ts";
+export type { TrustOwner } from "./features/security/trust/credential_files.ts";
 export {
   joinByToken,
   type JoinClient,
   type TokenJoin,
-} from "./features/hosts/admin/join_by_token.ts";
-export { rejoinWithKeys } from "./features/hosts/admin/rejoin_with_keys.ts";
+} from "./features/hosts/enrollment/join_by_token.ts";
+export { rejoinWithKeys } from "./features/hosts/enrollment/rejoin_with_keys.ts";
 export type * from "./features/security/trust/views.ts";
 export type { TypeDetail, TypeKind, TypeSummary, ValueDefinition } from "../tosca/mod.ts";
 export type * from "./features/tasks/jobs/views.ts";
@@ -77,12 +77,12 @@ export type * from "./engine/deploy/requests.ts";
 export type { FolderChange, FolderView } from "./engine/deploy/folders.ts";
 export type * from "./features/status/alerts/views.ts";
 export type * from "./features/data/backups/views.ts";
-export type { CertificateView } from "./features/security/certificates/tell_certificates.ts";
+export type { CertificateView } from "./features/security/certificates/certificate_status.ts";
 export type * from "./services/overview/views.ts";
 export { type RestoredState, restoreState } from "./features/recovery/restore_state.ts";
 export type * from "./features/recovery/views.ts";
 export type * from "./features/hosts/admin/views.ts";
-export type * from "./features/hosts/admin/rehearsal_views.ts";
+export type * from "./features/hosts/rehearsal/views.ts";
 export type * from "./features/status/inspect/views.ts";
 export type * from "./runtime/members/attach.ts";
 export type {
@@ -100,7 +100,7 @@ export type * from "./services/packages/views.ts";
 export type * from "./features/tasks/runs/requests.ts";
 export type * from "./services/state/views.ts";
 export type * from "./features/status/event_summaries/views.ts";
-export { checkShare } from "./features/hosts/admin/check_share.ts";
+export { checkShare } from "./features/hosts/enrollment/check_share.ts";
 export { declarations, type UseCases } from "./operations.ts";
 export type { AnyOperation, CallContext, RequestOf } from "./runtime/api/operation.ts";
 export { refOf } from "./runtime/api/operation.ts";

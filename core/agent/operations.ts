@@ -1,7 +1,7 @@
 /** Collects the API operations and handlers of the kernel and of all features. */
 
 import { jsonToClout } from "../clout/mod.ts";
-import { planLocalHost } from "./engine/deploy/plan_here.ts";
+import { planLocalHost } from "./engine/deploy/local_plan.ts";
 import type { Feature } from "./engine/feature.ts";
 import { HookChain } from "./engine/hook_chain.ts";
 import type { Kernel } from "./engine/mod.ts";

@@ -1,7 +1,7 @@
 /** Tests the DNS server over real loopback sockets, with Deno's resolver as an independent client. */
 import assert from "node:assert/strict";
-import { DnsHandler } from "../../core/agent/features/mesh/name_desk.ts";
-import { serveDns } from "../../core/agent/features/mesh/serve_names.ts";
+import { DnsHandler } from "../../core/agent/features/mesh/dns_handler.ts";
+import { serveDns } from "../../core/agent/features/mesh/dns_server.ts";
 import { copy } from "../../core/mesh/_examples.ts";
 import type { Clock } from "../../core/ports/mod.ts";
 import { networkTransports, systemClock, systemRandom } from "../../core/platform/mod.ts";

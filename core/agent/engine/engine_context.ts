@@ -1,9 +1,9 @@
 import type { ServicesContext } from "../services/services_context.ts";
-import type { BackgroundCommandTracker } from "./execute/lasting_commands.ts";
+import type { BackgroundCommandTracker } from "./execute/background_commands.ts";
 import type { HookChain } from "./hook_chain.ts";
 import type { ReconcileHooks } from "./hooks.ts";
 import type { HostPlanner } from "./host_plan/host_planner.ts";
-import type { PluginResponseCache } from "./host_plan/recent_answers.ts";
+import type { PluginResponseCache } from "./host_plan/response_cache.ts";
 
 /** The context of the services layer, with the planners and the hooks of the features. */
 export interface EngineContext extends ServicesContext {

@@ -15,13 +15,13 @@ import type { ServicesContext } from "../services/services_context.ts";
 import { Deployer } from "./deploy/deployer.ts";
 import type { EngineContext } from "./engine_context.ts";
 import { emptyFiles, idleProcesses } from "./execute/empty_host.ts";
-import { BackgroundCommandTracker } from "./execute/lasting_commands.ts";
+import { BackgroundCommandTracker } from "./execute/background_commands.ts";
 import type { Feature } from "./feature.ts";
 import { HookChain } from "./hook_chain.ts";
 import type { ReconcileHooks } from "./hooks.ts";
 import { HostPlanner } from "./host_plan/host_planner.ts";
 import { lookupService } from "./host_plan/lookup_service.ts";
-import { PluginResponseCache } from "./host_plan/recent_answers.ts";
+import { PluginResponseCache } from "./host_plan/response_cache.ts";
 import { RenderedFiles } from "./host_plan/rendered_files.ts";
 
 /** The context that a feature's factory receives. */

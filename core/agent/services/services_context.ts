@@ -6,7 +6,7 @@ import { PluginCatalog } from "./packages/plugin_catalog.ts";
 import { PluginServers } from "./packages/plugin_servers.ts";
 import { ProfileCatalog } from "./packages/profiles.ts";
 import { SubstituteCatalog } from "./packages/substitutes.ts";
-import { SummaryCache } from "./state/kept_summaries.ts";
+import { SummaryCache } from "./state/summary_cache.ts";
 import { ServiceSummaries } from "./state/summaries.ts";
 
 /** The runtime's context, with the registered packages and the read models of services. */

@@ -1,6 +1,6 @@
 /**
  * Compares a rehearsal's prediction with the real outcome in a simulated cluster. Used by
- * `core/agent/features/hosts/admin/rehearse_test.ts` and `deno task sim --rehearse`.
+ * `core/agent/features/hosts/rehearsal/rehearse_test.ts` and `deno task sim --rehearse`.
  */
 import type { DeployRequest, RehearsalView } from "../../../core/agent/mod.ts";
 import { formatServiceRef, type Json, type JsonObject } from "../../../core/base/mod.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { MetricFamily } from "../../../core/agent/mod.ts";
 import { Tallies } from "../../../core/agent/runtime/context/tallies.ts";
-import { localMetrics } from "../../../core/agent/features/status/metrics/own_metrics.ts";
+import { localMetrics } from "../../../core/agent/features/status/metrics/local_metrics.ts";
 import { writeMetrics } from "../../../core/api/server/metrics_text.ts";
 import { systemGauges } from "../../../core/platform/gauges.ts";
 import { testWith } from "../../support/needs.ts";

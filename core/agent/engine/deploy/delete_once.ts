@@ -15,7 +15,7 @@ import type { EngineContext } from "../engine_context.ts";
 import { ancestorsOf, formatServiceList } from "./child_services.ts";
 import type { Drafter } from "./draft.ts";
 import { takeInventory } from "./inventory.ts";
-import { removals } from "./placing.ts";
+import { removals } from "./placement.ts";
 import { checkSavedPlan, toPlanView, unchangedAnswer } from "./plan_view.ts";
 import type { DeleteOptions, DeployAnswer } from "./requests.ts";
 import { announceGeneration, askedNow, type RequestOrigin, writeRequest } from "./write_draft.ts";

@@ -20,9 +20,9 @@ import {
 import { packageDigest, type PackageRef, type ServiceSpec } from "../../../store/mod.ts";
 import { askPeer } from "../../runtime/members/ask_peer.ts";
 import type { HostPlanRequest } from "../../runtime/members/peers.ts";
-import { earlierDataWarnings } from "../../services/data/earlier_data.ts";
+import { earlierDataWarnings } from "../../services/data/set_aside.ts";
 import type { ArtifactIndex } from "../../services/items/snapshots.ts";
-import type { PluginResolver } from "../../services/packages/realisers.ts";
+import type { PluginResolver } from "../../services/packages/plugin_resolver.ts";
 import { entryOf, type PackageFiles, readUpload } from "../../services/packages/upload.ts";
 import { missingSecrets } from "../../services/state/secrets_read.ts";
 import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
@@ -39,8 +39,8 @@ import {
 } from "./find_template.ts";
 import { takeInventory } from "./inventory.ts";
 import { compileWithProposedInputs } from "./proposed_inputs.ts";
-import { type PlacementChange, type PlacementRequest, preparePlacement } from "./placing.ts";
-import { planLocalHost } from "./plan_here.ts";
+import { type PlacementChange, type PlacementRequest, preparePlacement } from "./placement.ts";
+import { planLocalHost } from "./local_plan.ts";
 import type { DeployRequest } from "./requests.ts";
 
 /** A planned deploy that has not been written yet. */

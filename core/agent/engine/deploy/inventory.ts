@@ -8,7 +8,7 @@ import {
 } from "../../../plan/mod.ts";
 import type { HostSpec } from "../../../store/mod.ts";
 import { supportsContract } from "../../services/packages/built_in.ts";
-import type { PinnedPlugin } from "../../services/packages/realisers.ts";
+import type { PinnedPlugin } from "../../services/packages/plugin_resolver.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { findMissing } from "./missing_commands.ts";
 

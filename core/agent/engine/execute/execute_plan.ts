@@ -6,7 +6,7 @@ import type { EngineContext } from "../engine_context.ts";
 import { type EffectPorts, runStep } from "./effects.ts";
 import { execute } from "./execute.ts";
 import type { ExecutionResult, Executor } from "./executor.ts";
-import type { CommandRequester } from "./lasting_commands.ts";
+import type { CommandRequester } from "./background_commands.ts";
 
 export interface StepHooks extends Pick<Executor, "gate" | "report"> {
   /** The service's local items. Needed to grant workloads access to their files. */

@@ -8,7 +8,7 @@ import {
   placedServiceOf,
   qualifiedName,
   stopsProgram,
-} from "../../services/items/copy_users.ts";
+} from "../../services/items/replica_clients.ts";
 
 /** Extends the description of each step that stops or restarts a replica with the clients that the step waits for. */
 export async function describeDrainWaits(

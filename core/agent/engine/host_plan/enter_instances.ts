@@ -2,8 +2,8 @@ import { type JsonObject, ProblemError } from "../../../base/mod.ts";
 import type { Verb } from "../../../plugin/mod.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
 import type { CheckPorts } from "../../services/items/health.ts";
-import type { PluginResolver } from "../../services/packages/realisers.ts";
-import type { PluginResponses } from "./recent_answers.ts";
+import type { PluginResolver } from "../../services/packages/plugin_resolver.ts";
+import type { PluginResponses } from "./response_cache.ts";
 
 interface Planner {
   ask(

@@ -22,14 +22,14 @@ import {
 } from "../../../plan/mod.ts";
 import type { HostFacts, Item, ItemResponse, Verb } from "../../../plugin/mod.ts";
 import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
-import { remoteDependencies } from "../../services/items/far_ends.ts";
+import { remoteDependencies } from "../../services/items/remote_dependencies.ts";
 import { buildItems } from "../../services/items/items.ts";
 import type { Invoker } from "../../services/packages/invoker.ts";
-import type { PinnedPlugin, PluginResolver } from "../../services/packages/realisers.ts";
+import type { PinnedPlugin, PluginResolver } from "../../services/packages/plugin_resolver.ts";
 import { HookChain } from "../hook_chain.ts";
 import type { PlanHooks, PlannedRemovals } from "../hooks.ts";
 import { enterInstances } from "./enter_instances.ts";
-import type { PluginResponseCache, PluginResponses } from "./recent_answers.ts";
+import type { PluginResponseCache, PluginResponses } from "./response_cache.ts";
 import {
   inUse,
   notReplaceable,

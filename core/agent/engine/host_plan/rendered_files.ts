@@ -13,7 +13,7 @@ import type { Files, Renderer } from "../../../ports/mod.ts";
 import { sha256 } from "../../../store/mod.ts";
 import { isRendered } from "../../services/items/artifact_names.ts";
 import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
-import { rereadsFiles } from "../../services/items/copy_users.ts";
+import { rereadsFiles } from "../../services/items/replica_clients.ts";
 import { knownService } from "../../services/items/known_service.ts";
 import type { ShownPaths } from "../../services/state/trusted_ends.ts";
 

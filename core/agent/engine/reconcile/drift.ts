@@ -3,7 +3,7 @@ import { type ServiceRef, stableJson, toProblem } from "../../../base/mod.ts";
 import { readMap, readTexts } from "../../../plugin/mod.ts";
 import { type Controller, onHeartbeat } from "../../runtime/controllers/controller.ts";
 import type { HostCheckPlugins } from "../../services/packages/host_check_plugins.ts";
-import type { PinnedPlugin } from "../../services/packages/realisers.ts";
+import type { PinnedPlugin } from "../../services/packages/plugin_resolver.ts";
 import type { EngineContext } from "../engine_context.ts";
 
 type Parts = Pick<EngineContext, "bus" | "catalog" | "logger" | "own" | "processes">;

@@ -4,7 +4,7 @@ import { type FoldedLine, foldLines } from "../../runtime/context/fold_lines.ts"
 import { pollUntilFound } from "../../runtime/context/poll_until_found.ts";
 import { refusedLog } from "../../runtime/context/refused_log.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
-import type { PluginResolver } from "../../services/packages/realisers.ts";
+import type { PluginResolver } from "../../services/packages/plugin_resolver.ts";
 import type { EngineContext } from "../engine_context.ts";
 
 /** The number of distinct log lines shown for a failed item, and the number of lines read to find them. */

@@ -16,11 +16,11 @@ import {
   type RunStateByHost,
   runStateOf,
   withRunOutputs,
-} from "../../services/items/left_values.ts";
-import type { PluginResolver } from "../../services/packages/realisers.ts";
+} from "../../services/items/run_outputs.ts";
+import type { PluginResolver } from "../../services/packages/plugin_resolver.ts";
 import { hostOfScripts, isOfScripts } from "../../services/state/edge_scripts.ts";
 import { isOpenToConnections, whyClosed } from "../../services/state/open_ports.ts";
-import { checkExternalPort } from "../../services/state/ports_elsewhere.ts";
+import { checkExternalPort } from "../../services/state/external_ports.ts";
 import {
   isDegradedButUsable,
   observedItem,

@@ -2,7 +2,7 @@ import { type JsonObject, type Problem, sameJson, toProblem } from "../../../bas
 import type { PlacementsSpec } from "../../../store/mod.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
 import type { EngineContext } from "../engine_context.ts";
-import { type AppliedItem, appliedItems } from "../host_plan/former_items.ts";
+import { type AppliedItem, appliedItems } from "../host_plan/applied_items.ts";
 
 type Placements = ReturnType<EngineContext["own"]["placements"]>;
 

@@ -15,7 +15,7 @@ import {
   appliedItems,
   planRemoval,
   replacedItems,
-} from "../host_plan/former_items.ts";
+} from "../host_plan/applied_items.ts";
 import { downloadSteps } from "../host_plan/replacing_steps.ts";
 import { isPartOf } from "./item_records.ts";
 import type { LastAppliedRecord } from "./last_applied_record.ts";

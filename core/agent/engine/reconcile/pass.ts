@@ -1,13 +1,13 @@
 import { type Problem, problem, ProblemError, sameJson } from "../../../base/mod.ts";
 import { type HostPlan, type Instance, type Step, stepText } from "../../../plan/mod.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
-import { waitingForStopped } from "../../services/items/needing_stopped.ts";
+import { waitingForStopped } from "../../services/items/waiting_for_stopped.ts";
 import { hasPodmanHealth, podmanHealthPollMs } from "../../services/state/podman_health.ts";
-import type { PluginResponses } from "../host_plan/recent_answers.ts";
+import type { PluginResponses } from "../host_plan/response_cache.ts";
 import { itemsRendered } from "../host_plan/rendered_files.ts";
 import { isPartOf, type ItemRecord, reasonOf } from "./item_records.ts";
 import { isServing } from "./observations.ts";
-import { InterimStatus } from "./pass_notes.ts";
+import { InterimStatus } from "./interim_status.ts";
 import { planRollingUpdate, planRound, startedBy } from "./pass_planner.ts";
 import { reportPass } from "./pass_report.ts";
 import type { PassState } from "./pass_state.ts";

@@ -1,7 +1,7 @@
 /** Plans the steps of a pass. Each function holds the items that must not change yet for one reason, and plans the rest. */
 import type { HostPlan } from "../../../plan/mod.ts";
 import type { ServiceSnapshot } from "../../services/items/built_item.ts";
-import { waitingForStopped } from "../../services/items/needing_stopped.ts";
+import { waitingForStopped } from "../../services/items/waiting_for_stopped.ts";
 import { itemsChanged } from "../host_plan/rendered_files.ts";
 import { reasonOf } from "./item_records.ts";
 import type { PassState } from "./pass_state.ts";

@@ -5,7 +5,7 @@ import type { Signal } from "../../runtime/context/bus.ts";
 import type { Happening } from "../../runtime/context/happenings.ts";
 import { hasRendered } from "../../services/items/artifact_names.ts";
 import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
-import { remoteReplicas } from "../../services/items/find_elsewhere.ts";
+import { remoteReplicas } from "../../services/items/external_nodes.ts";
 import {
   isDraining,
   isUnavailable,

@@ -10,7 +10,7 @@ import type { ExecutionResult } from "../execute/executor.ts";
 import { writesRendered } from "../host_plan/rendered_files.ts";
 import { reasonOf } from "./item_records.ts";
 import { isServing } from "./observations.ts";
-import type { InterimStatus } from "./pass_notes.ts";
+import type { InterimStatus } from "./interim_status.ts";
 import type { PassState } from "./pass_state.ts";
 import { delayRestart, recordFailure, recordStart } from "./restarts/restarts.ts";
 import { busyEveryMs } from "./rolling_update/rolling_update.ts";

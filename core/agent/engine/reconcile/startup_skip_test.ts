@@ -5,7 +5,7 @@ import { helloRequest } from "../../../../tests/support/simulation/simulated_ser
 import type { Files } from "../../../ports/mod.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { HookChain } from "../hook_chain.ts";
-import { servicesElsewhere } from "./loop.ts";
+import { servicesElsewhere } from "./reconcile_queue.ts";
 
 const services = ["s0", "s1", "s2", "s3", "s4", "s5"];
 

@@ -1,8 +1,8 @@
 import type { PassHooks, ReconcileHooks } from "../../engine/hooks.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import type { DataContext } from "./directories/data_context.ts";
-import { DirectoryTracker } from "./directories/data_marks.ts";
-import { DisposalPlanner } from "./directories/directory_ends.ts";
+import { DirectoryTracker } from "./directories/directory_tracker.ts";
+import { DisposalPlanner } from "./directories/disposal_planner.ts";
 import type { StaleScriptFolders } from "./directories/stale_script_folders.ts";
 import { plannedRenames, relocateData } from "./restore/relocate_data.ts";
 import { restoreData } from "./restore/restore_data.ts";

@@ -19,13 +19,13 @@ import {
   moveStep,
 } from "../../runtime/members/peers.ts";
 import { readServices, viewEachService } from "../../services/state/read_services.ts";
-import type { BackupHandler } from "./backups/backup_desk.ts";
-import { viewBackups } from "./backups/tell_backups.ts";
+import type { BackupHandler } from "./backups/backup_handler.ts";
+import { viewBackups } from "./backups/backup_status.ts";
 import { backupOptions, backupOutcome, backupView } from "./backups/views.ts";
 import type { DataContext } from "./directories/data_context.ts";
-import type { DataHandler } from "./moves/data_desk.ts";
+import type { DataHandler } from "./moves/data_handler.ts";
 import type { DataExports } from "./moves/data_exports.ts";
-import type { MoveHandler } from "./moves/move_desk.ts";
+import type { MoveHandler } from "./moves/move_handler.ts";
 import {
   dataView,
   moveOptions,

@@ -8,19 +8,19 @@ import type { Feature } from "../../engine/feature.ts";
 import type { PlanHooks, ReconcileHooks } from "../../engine/hooks.ts";
 import type { Kernel } from "../../engine/mod.ts";
 import type { DataContext } from "../data/directories/data_context.ts";
-import { requiredMount } from "../data/directories/data_marks.ts";
+import { requiredMount } from "../data/directories/directory_tracker.ts";
 import type { DataFeature } from "../data/mod.ts";
 import type { SecurityFeature } from "../security/mod.ts";
 import { failoverController } from "./admin/failover.ts";
-import { HostHandler } from "./admin/host_admin.ts";
-import { localMemoryUse } from "./admin/memory_used.ts";
-import { desiredStateController } from "./admin/own_copies.ts";
-import { absenceController } from "./admin/tell_absence.ts";
+import { HostHandler } from "./admin/host_handler.ts";
+import { localMemoryUse } from "./rehearsal/memory_used.ts";
+import { desiredStateController } from "./admin/desired_state.ts";
+import { absenceController } from "./admin/absences.ts";
 import { HostEncryption } from "./boot/host_encryption.ts";
 import { StartFiles } from "./boot/start_files.ts";
 import { hostHandlers } from "./operations.ts";
-import { RebootHandler } from "./reboots/reboot_desk.ts";
-import { RebootController } from "./reboots/reboot_keeper.ts";
+import { RebootHandler } from "./reboots/reboot_handler.ts";
+import { RebootController } from "./reboots/reboot_controller.ts";
 import { SystemdControl } from "./reboots/systemd_control.ts";
 
 interface HostsParts {

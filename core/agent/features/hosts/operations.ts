@@ -5,12 +5,12 @@ import type { Kernel } from "../../engine/mod.ts";
 import { bindMethods, operationFactory } from "../../runtime/api/operation.ts";
 import { dnsLabel } from "../../runtime/api/schemas.ts";
 import { usedMemory } from "../../runtime/members/peers.ts";
-import type { HostHandler } from "./admin/host_admin.ts";
+import type { HostHandler } from "./admin/host_handler.ts";
 import { listHosts } from "./admin/list_hosts.ts";
-import { type RehearsalRequest, rehearsalRequest, rehearsalView } from "./admin/rehearsal_views.ts";
-import { rehearse } from "./admin/rehearse.ts";
+import { type RehearsalRequest, rehearsalRequest, rehearsalView } from "./rehearsal/views.ts";
+import { rehearse } from "./rehearsal/rehearse.ts";
 import { hostAnswer, hostChange, hostDetail, hostView } from "./admin/views.ts";
-import type { RebootHandler } from "./reboots/reboot_desk.ts";
+import type { RebootHandler } from "./reboots/reboot_handler.ts";
 import { rebootRequest, rebootView } from "./reboots/views.ts";
 
 export function hostHandlers(kernel: Kernel, admin: HostHandler, reboots: RebootHandler) {

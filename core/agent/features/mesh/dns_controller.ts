@@ -6,8 +6,8 @@ import { type Controller, onStart } from "../../runtime/controllers/controller.t
 import { findHost } from "../../runtime/members/find_host.ts";
 import type { ServicesContext } from "../../services/services_context.ts";
 import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
-import { DnsHandler, type NameSources } from "./name_desk.ts";
-import { serveDns } from "./serve_names.ts";
+import { DnsHandler, type NameSources } from "./dns_handler.ts";
+import { serveDns } from "./dns_server.ts";
 
 /** The retry interval while another program uses the port. */
 const retryMs = 60_000;

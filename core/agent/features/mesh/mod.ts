@@ -3,7 +3,7 @@
 import type { Feature } from "../../engine/feature.ts";
 import type { Kernel } from "../../engine/mod.ts";
 import { dnsController, whyUnnamed } from "./dns_controller.ts";
-import { type Audit, createMeshHandler } from "./mesh_desk.ts";
+import { type Audit, createMeshHandler } from "./mesh_handler.ts";
 import { type CreateSocketServer, MeshSockets } from "./mesh_sockets.ts";
 
 import { Reports } from "./reports.ts";

@@ -7,7 +7,7 @@
 import { fail } from "../../../base/mod.ts";
 import { openStore } from "../../../store/mod.ts";
 import { checkMounted, RepositoryCommands, whyFailed } from "../../../backup/mod.ts";
-import type { SharePorts } from "../hosts/admin/check_share.ts";
+import type { SharePorts } from "../hosts/enrollment/check_share.ts";
 
 const stagingName = ".restore";
 

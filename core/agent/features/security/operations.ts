@@ -15,10 +15,10 @@ import { viewEachService } from "../../services/state/read_services.ts";
 import {
   type CertificateController,
   renewCertificates,
-} from "./certificates/certificate_keeper.ts";
+} from "./certificates/certificate_controller.ts";
 import type { SealedKeys } from "./certificates/sealed_keys.ts";
-import { certificateView, viewCertificates } from "./certificates/tell_certificates.ts";
-import type { TrustHandler } from "./trust/trust_desk.ts";
+import { certificateView, viewCertificates } from "./certificates/certificate_status.ts";
+import type { TrustHandler } from "./trust/trust_handler.ts";
 import {
   auditEntry,
   authorityView,

@@ -6,9 +6,9 @@
 import type { Feature } from "../../engine/feature.ts";
 import type { Kernel } from "../../engine/mod.ts";
 import { withoutRebooting } from "../hosts/reboots/round.ts";
-import { AlertController } from "./alerts/alert_keeper.ts";
+import { AlertController } from "./alerts/alert_controller.ts";
 import { type StatusDependencies, statusHandlers } from "./operations.ts";
-import { OverviewHandler } from "./overview/board_desk.ts";
+import { OverviewHandler } from "./overview/overview_handler.ts";
 
 export function statusFeature(kernel: Kernel, dependencies: StatusDependencies) {
   const { deployer, heartbeat, isolation } = kernel;

@@ -6,7 +6,7 @@ import type { PackageRef, StateEvent, Store } from "../../../store/mod.ts";
 import type { StatusSource } from "../../engine/feature.ts";
 import { HookChain } from "../../engine/hook_chain.ts";
 import type { Kernel } from "../../engine/mod.ts";
-import type { ReconcileQueue } from "../../engine/reconcile/loop.ts";
+import type { ReconcileQueue } from "../../engine/reconcile/reconcile_queue.ts";
 import { bindMethods, operationFactory, refOf } from "../../runtime/api/operation.ts";
 import {
   dnsLabel,
@@ -21,19 +21,19 @@ import { type Progress, progress } from "../../runtime/context/progress.ts";
 import type { ExecOptions, LogOptions } from "../../runtime/members/attach.ts";
 import type { ExternalNodes } from "../../services/items/built_item.ts";
 import { clusterOverview, doctorFinding } from "../../services/overview/views.ts";
-import { closedExternalPorts } from "../../services/state/ports_elsewhere.ts";
+import { closedExternalPorts } from "../../services/state/external_ports.ts";
 import { readNamedServices } from "../../services/state/read_services.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import { connectionView, instanceView } from "../../services/state/views.ts";
 import type { DataFeature } from "../data/mod.ts";
 import { listHosts } from "../hosts/admin/list_hosts.ts";
-import { buildClusterStatus } from "../hosts/admin/tell_cluster.ts";
+import { buildClusterStatus } from "../hosts/admin/cluster_status.ts";
 import { clusterStatus } from "../hosts/admin/views.ts";
 import type { SecurityFeature } from "../security/mod.ts";
-import { AlertHandler } from "./alerts/alert_desk.ts";
-import type { AlertController } from "./alerts/alert_keeper.ts";
+import { AlertHandler } from "./alerts/alert_handler.ts";
+import type { AlertController } from "./alerts/alert_controller.ts";
 import { receiver, receiverView } from "./alerts/views.ts";
-import { EventSummaryHandler } from "./event_summaries/story_desk.ts";
+import { EventSummaryHandler } from "./event_summaries/event_summary_handler.ts";
 import { type EventSummaryFilter, story } from "./event_summaries/views.ts";
 import { findExec } from "./inspect/attach_commands.ts";
 import { readConnections } from "./inspect/connections_elsewhere.ts";
@@ -58,9 +58,9 @@ import {
   stateEvent,
 } from "./inspect/views.ts";
 import { isWanted, readEvents, watchEvents } from "./inspect/watch_events.ts";
-import { MetricsHandler, type MetricsOptions } from "./metrics/metrics_desk.ts";
+import { MetricsHandler, type MetricsOptions } from "./metrics/metrics_handler.ts";
 import { findTargets, metricsTargets, type TargetKind } from "./metrics/targets.ts";
-import type { OverviewHandler } from "./overview/board_desk.ts";
+import type { OverviewHandler } from "./overview/overview_handler.ts";
 
 export interface StatusDependencies {
   readonly data: DataFeature;

@@ -3,13 +3,13 @@
 import type { Feature } from "../../engine/feature.ts";
 import type { ServiceHooks } from "../../engine/hooks.ts";
 import type { Kernel } from "../../engine/mod.ts";
-import { JobHandler } from "./jobs/job_desk.ts";
-import { JobController } from "./jobs/job_keeper.ts";
+import { JobHandler } from "./jobs/job_handler.ts";
+import { JobController } from "./jobs/job_controller.ts";
 import { plannedJobs } from "./jobs/job_version.ts";
 import { taskHandlers } from "./operations.ts";
 import { PersistedRunState } from "./runs/persisted_run_state.ts";
 import { RunHandler } from "./runs/run_handler.ts";
-import { RunController } from "./runs/runner.ts";
+import { RunController } from "./runs/run_controller.ts";
 import { TaskRunner } from "./runs/task_runner.ts";
 import { TriggerController } from "./runs/trigger_controller.ts";
 

@@ -12,7 +12,7 @@ import {
 } from "../../runtime/api/schemas.ts";
 import { type Progress, progress } from "../../runtime/context/progress.ts";
 import { readNamedServices } from "../../services/state/read_services.ts";
-import type { JobHandler } from "./jobs/job_desk.ts";
+import type { JobHandler } from "./jobs/job_handler.ts";
 import { jobAnswer, jobRunView, jobView } from "./jobs/views.ts";
 import { runChange, runRequest, runView } from "./runs/requests.ts";
 import type { RunHandler } from "./runs/run_handler.ts";

@@ -3,7 +3,7 @@ import type { Clout, Edge, Value } from "../../../clout/mod.ts";
 import type { ExternalReplicas, FlapDamper, ObservedService, Zone } from "../../../mesh/mod.ts";
 import type { Instance } from "../../../plan/mod.ts";
 import type { Item, SeenInstance } from "../../../plugin/mod.ts";
-import type { PinnedPlugin, PluginResolver } from "../packages/realisers.ts";
+import type { PinnedPlugin, PluginResolver } from "../packages/plugin_resolver.ts";
 import type { Evaluate } from "../state/evaluation.ts";
 import type { Callers, ExternalCaller } from "../state/open_ports.ts";
 import type { ServiceState } from "../state/service_state.ts";

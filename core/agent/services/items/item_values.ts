@@ -16,7 +16,7 @@ import {
   targetsAllReplicas,
 } from "../../../plan/mod.ts";
 import type { HostFacts, Item, ItemArtifact, Relation, SeenInstance } from "../../../plugin/mod.ts";
-import type { PinnedPlugin } from "../packages/realisers.ts";
+import type { PinnedPlugin } from "../packages/plugin_resolver.ts";
 import { edgeItemId, type EvaluationPlace } from "../state/evaluation.ts";
 import { type TrustedPlace, trustedPlaceOf } from "../state/trusted_ends.ts";
 import { evaluateAll, type KnownValues } from "../state/values.ts";

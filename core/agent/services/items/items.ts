@@ -14,7 +14,7 @@ import { valuesFile } from "../state/secret_values.ts";
 import { secretPath, secretsOf } from "../state/secrets_read.ts";
 import type { BuiltItem, ServiceSnapshot } from "./built_item.ts";
 import { edgeItems } from "./edge_items.ts";
-import { tlsMountProperties, tlsNeedsOf, tlsObstacle } from "./find_trusted.ts";
+import { tlsMountProperties, tlsNeedsOf, tlsObstacle } from "./tls_needs.ts";
 import {
   ItemValues,
   obstacleOf,

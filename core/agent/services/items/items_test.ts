@@ -3,7 +3,7 @@ import { modelLanguage } from "../../../../tests/support/simulation/simulated_ho
 import { jsonToClout } from "../../../clout/mod.ts";
 import type { Instance } from "../../../plan/mod.ts";
 import type { HostFacts } from "../../../plugin/mod.ts";
-import { type PinnedPlugin, PluginResolver } from "../packages/realisers.ts";
+import { type PinnedPlugin, PluginResolver } from "../packages/plugin_resolver.ts";
 import type { ServiceSnapshot } from "./built_item.ts";
 import { buildItems } from "./items.ts";
 

@@ -4,7 +4,7 @@ import { jsonToClout } from "../../../clout/mod.ts";
 import { viewFrom } from "../../../mesh/mod.ts";
 import type { Instance } from "../../../plan/mod.ts";
 import type { HostFacts } from "../../../plugin/mod.ts";
-import { PluginResolver } from "../packages/realisers.ts";
+import { PluginResolver } from "../packages/plugin_resolver.ts";
 import type { ServiceState } from "../state/service_state.ts";
 import type { ServiceSnapshot } from "./built_item.ts";
 import { knownService } from "./known_service.ts";

@@ -11,7 +11,7 @@ import type { PackageFiles } from "../packages/upload.ts";
 import type { ServiceState } from "../state/service_state.ts";
 import type { ExternalNodes, RemoteServices, ServiceSnapshot } from "./built_item.ts";
 import { findCallers, readConsumerServices } from "./find_callers.ts";
-import { findExternalNodes, serviceReplicas } from "./find_elsewhere.ts";
+import { findExternalNodes, serviceReplicas } from "./external_nodes.ts";
 
 export type ArtifactIndex = ReadonlyMap<string, { readonly path: string; readonly digest: string }>;
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { modelLanguage } from "../../../../tests/support/simulation/simulated_host.ts";
 import type { Endpoint } from "../../../ports/mod.ts";
 import type { Store } from "../../../store/mod.ts";
-import { PluginResolver } from "../packages/realisers.ts";
+import { PluginResolver } from "../packages/plugin_resolver.ts";
 import { SnapshotBuilder, type SnapshotParts } from "./snapshots.ts";
 
 Deno.test("make() caches a host's address until the host's endpoint changes", async () => {

@@ -1,5 +1,5 @@
 import type { ServiceRef } from "../../../base/mod.ts";
-import type { InstanceIssue } from "../state/standing.ts";
+import type { InstanceIssue } from "../state/service_health.ts";
 import type { CauseView } from "./views.ts";
 
 /** A root cause that an operator must fix, with the instances that it affects. */

@@ -1,7 +1,7 @@
 import { formatServiceRef, type Problem, type ServiceRef } from "../../../base/mod.ts";
 import { partsOfInstanceId } from "../../../plan/mod.ts";
-import type { ServiceHealth } from "../state/standing.ts";
-import { withoutNumbers } from "../state/telling_lines.ts";
+import type { ServiceHealth } from "../state/service_health.ts";
+import { withoutNumbers } from "../state/log_excerpt.ts";
 import type { Cause, HostFacts, ServiceIssue } from "./cause.ts";
 import { viewCause } from "./view_cause.ts";
 import type { CauseView } from "./views.ts";

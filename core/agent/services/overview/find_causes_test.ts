@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { InstanceIssue } from "../state/standing.ts";
+import type { InstanceIssue } from "../state/service_health.ts";
 import type { HostFacts } from "./cause.ts";
 import { findCauses, type Symptoms } from "./find_causes.ts";
 

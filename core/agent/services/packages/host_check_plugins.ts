@@ -10,7 +10,7 @@ import { type LoadedPlugin, PluginInvoker } from "../plugins/mod.ts";
 import type { ServicesContext } from "../services_context.ts";
 import { packageOf } from "./built_in.ts";
 import { manifestOf, moduleFile } from "./plugin_catalog.ts";
-import type { PinnedPlugin } from "./realisers.ts";
+import type { PinnedPlugin } from "./plugin_resolver.ts";
 
 /** The only item of a host check's request. */
 const hostItem: Item = {

@@ -7,7 +7,7 @@ import { defaultNamespace } from "../../../base/mod.ts";
 import type { FilePart } from "../../../store/mod.ts";
 import { bindMethods, operationFactory } from "../../runtime/api/operation.ts";
 import { dnsLabel, namespaceQuery, packageKind } from "../../runtime/api/schemas.ts";
-import { PackageHandler } from "./package_desk.ts";
+import { PackageHandler } from "./package_handler.ts";
 import { asRegistered } from "./profiles.ts";
 import { listTypes, showType } from "./types.ts";
 import {

@@ -4,7 +4,7 @@ import { type CurrentPackage, type PackageRef, sha256, type Store } from "../../
 import { parseData } from "../../../yaml/mod.ts";
 import type { LoadedPlugin, PluginSource } from "../plugins/mod.ts";
 import type { PluginServers } from "./plugin_servers.ts";
-import { type PinnedPlugin, PluginResolver } from "./realisers.ts";
+import { type PinnedPlugin, PluginResolver } from "./plugin_resolver.ts";
 import type { PackageFiles } from "./upload.ts";
 
 export const manifestFile = "plugin.yaml";

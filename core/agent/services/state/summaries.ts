@@ -2,7 +2,7 @@ import { formatServiceRef, mapConcurrently } from "../../../base/mod.ts";
 import { certificatesIn, usageByHost } from "../../../plan/mod.ts";
 import { isSettled, type Store } from "../../../store/mod.ts";
 import type { Controller } from "../../runtime/controllers/controller.ts";
-import type { CachedSummary, ServiceSummary, SummaryCache } from "./kept_summaries.ts";
+import type { CachedSummary, ServiceSummary, SummaryCache } from "./summary_cache.ts";
 import { viewService } from "./make_views.ts";
 import { metricsPorts } from "./metrics_ports.ts";
 import {
@@ -12,7 +12,7 @@ import {
   readServiceStates,
   type ServiceState,
 } from "./service_state.ts";
-import { serviceHealthOf } from "./standing.ts";
+import { serviceHealthOf } from "./service_health.ts";
 
 /** Much higher than the reconcile concurrency, so that the first service list after a restart is fast. */
 const readsMax = 128;

@@ -7,7 +7,7 @@ import { MemoryDisk, MemoryFiles } from "../../../sim/mod.ts";
 import { openStore, type Store } from "../../../store/mod.ts";
 import { viewService } from "./make_views.ts";
 import { readServiceStates } from "./service_state.ts";
-import { type CachedSummary, SummaryCache } from "./kept_summaries.ts";
+import { type CachedSummary, SummaryCache } from "./summary_cache.ts";
 import { ServiceSummaries } from "./summaries.ts";
 
 const clout = jsonToClout({ format: 1, policies: [], outputs: {}, vertexes: [] });

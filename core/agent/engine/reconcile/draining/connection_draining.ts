@@ -17,7 +17,7 @@ import {
   qualifiedName,
   rereadsFiles,
   stopsProgram,
-} from "../../../services/items/copy_users.ts";
+} from "../../../services/items/replica_clients.ts";
 import { isDraining, phaseOf, type ServiceState } from "../../../services/state/service_state.ts";
 import type { EngineContext } from "../../engine_context.ts";
 import { abortedProblem } from "../../execute/execution.ts";

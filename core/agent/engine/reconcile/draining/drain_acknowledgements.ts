@@ -4,7 +4,7 @@ import {
   clientsOfReplica,
   placedServiceOf,
   qualifiedName,
-} from "../../../services/items/copy_users.ts";
+} from "../../../services/items/replica_clients.ts";
 import { instanceOfDrainEntry, type ServiceState } from "../../../services/state/service_state.ts";
 
 /** The state of the clients on this host at the end of a pass. */

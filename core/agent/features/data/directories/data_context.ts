@@ -2,7 +2,7 @@ import { parseEndpoint } from "../../../../base/mod.ts";
 import type { CopyParts } from "../../../../copy/mod.ts";
 import type { Kernel } from "../../../engine/mod.ts";
 import type { PeerUseCases } from "../../../runtime/members/peers.ts";
-import type { SetAsideStore } from "./copies.ts";
+import type { SetAsideStore } from "./set_aside_store.ts";
 import type { DataDisks } from "./data_disks.ts";
 import type { OutgoingMoves } from "./outgoing_moves.ts";
 

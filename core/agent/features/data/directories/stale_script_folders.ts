@@ -17,7 +17,7 @@ import type { Controller } from "../../../runtime/controllers/controller.ts";
 import { Mutex } from "../../../runtime/controllers/mutex.ts";
 import type { DataContext } from "./data_context.ts";
 import { isDiskMissing, readMounts } from "./read_mounts.ts";
-import { asidePath, copyName } from "./tell_copies.ts";
+import { asidePath, copyName } from "./set_aside_records.ts";
 
 const idBytes = 6;
 const recordSuffix = ".done";

@@ -1,6 +1,6 @@
 import { compareStrings, formatServiceRef } from "../../../../base/mod.ts";
 import type { HeldDirectorySpec } from "../../../../store/mod.ts";
-import type { SetAsideDirectory } from "../../../services/data/earlier_data.ts";
+import type { SetAsideDirectory } from "../../../services/data/set_aside.ts";
 import { usersOfData } from "../restore/restore_data.ts";
 import {
   isDirectory,

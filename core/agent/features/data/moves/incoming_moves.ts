@@ -18,7 +18,7 @@ import { copyOf, pathOf, serviceOf } from "../directories/copy_of.ts";
 import { type DataContext, livePeer } from "../directories/data_context.ts";
 import { copySourceId, movedKey, movedWith } from "../directories/moved_data.ts";
 import type { MoveRef } from "../directories/outgoing_moves.ts";
-import type { MoveHandler } from "./move_desk.ts";
+import type { MoveHandler } from "./move_handler.ts";
 
 /** The maximum number of concurrent moves to one host. */
 const movesMax = 2;

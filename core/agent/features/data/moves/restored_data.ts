@@ -9,7 +9,7 @@ import {
 } from "../../../../base/mod.ts";
 import { type Instance, mayHoldData, type RestoredData } from "../../../../plan/mod.ts";
 import type { Store } from "../../../../store/mod.ts";
-import type { SetAsideDirectory } from "../../../services/data/earlier_data.ts";
+import type { SetAsideDirectory } from "../../../services/data/set_aside.ts";
 import { isDirectory, type ServiceState } from "../../../services/state/service_state.ts";
 import { usersOfData } from "../restore/restore_data.ts";
 import type { RestoreDataOptions } from "./requests.ts";

@@ -1,6 +1,6 @@
 import { deepEqual, throws } from "node:assert/strict";
 import type { ProblemError } from "../../../../base/mod.ts";
-import type { SetAsideDirectory } from "../../../services/data/earlier_data.ts";
+import type { SetAsideDirectory } from "../../../services/data/set_aside.ts";
 import { choose, warnOfOtherCopies } from "./restored_data.ts";
 
 const ref = { namespace: "default", service: "shop" };

@@ -3,7 +3,7 @@ import { contentKind, type Instance, mountedType, type Step } from "../../../../
 import { FileError } from "../../../../ports/mod.ts";
 import type { ServiceSnapshot } from "../../../services/items/built_item.ts";
 import type { DataContext } from "../directories/data_context.ts";
-import type { DirectoryTracker } from "../directories/data_marks.ts";
+import type { DirectoryTracker } from "../directories/directory_tracker.ts";
 import { Restore, usersOfData } from "./restore_data.ts";
 
 /**

@@ -18,7 +18,7 @@ import type { BuiltItem, ServiceSnapshot } from "../../../services/items/built_i
 import { instanceKey, wire } from "../../../services/state/wiring.ts";
 import { copyOf, pathOf } from "../directories/copy_of.ts";
 import type { DataContext } from "../directories/data_context.ts";
-import type { DirectoryTracker } from "../directories/data_marks.ts";
+import type { DirectoryTracker } from "../directories/directory_tracker.ts";
 import { LocalDirectories } from "../directories/local_directories.ts";
 import { movedKey, moveOf } from "../directories/moved_data.ts";
 

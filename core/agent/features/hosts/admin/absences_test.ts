@@ -5,7 +5,7 @@ import { takeoverOrder } from "../../../../plan/mod.ts";
 import { VirtualClock } from "../../../../sim/mod.ts";
 import { openStore } from "../../../../store/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
-import { absenceController } from "./tell_absence.ts";
+import { absenceController } from "./absences.ts";
 
 const downMs = 60_000;
 

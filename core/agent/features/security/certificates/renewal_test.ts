@@ -11,7 +11,7 @@ import {
   renewalMs,
   retryMs,
 } from "./renewal.ts";
-import { certificateMetrics } from "./tell_certificates.ts";
+import { certificateMetrics } from "./certificate_status.ts";
 
 const startMs = Date.UTC(2030, 0, 1);
 const hourMs = dayMs / 24;

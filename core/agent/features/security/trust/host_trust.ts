@@ -40,7 +40,7 @@ import {
   type TrustOwner,
   withFacts,
   writeAuthorities,
-} from "./trust_files.ts";
+} from "./credential_files.ts";
 
 export interface TrustPorts {
   readonly clock: Clock;

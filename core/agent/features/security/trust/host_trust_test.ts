@@ -12,7 +12,7 @@ import {
 } from "../../../../trust/mod.ts";
 import { examineAuthority, examineCertificate } from "../../status/inspect/examine_trust.ts";
 import { HostTrust, openTrust, type TrustPorts } from "./host_trust.ts";
-import { followRing } from "./trust_desk.ts";
+import { followRing } from "./trust_handler.ts";
 
 const dayMs = 86_400_000;
 const cluster = "0123456789abcdef0123456789abcdef";

@@ -1,6 +1,6 @@
 import { visibleLine } from "../../../../base/mod.ts";
 import type { NotificationSpec, OutboxSpec } from "../../../../store/mod.ts";
-import type { AlertCause } from "./find_news.ts";
+import type { AlertCause } from "./diff_causes.ts";
 
 /** The content of one delivery, before it is formatted for a receiver. */
 export interface Notification extends Pick<OutboxSpec, "news" | "dropped"> {

@@ -1,6 +1,6 @@
 import { formatServiceRef, type JsonObject, type ServiceRef } from "../../../../base/mod.ts";
 import type { GenerationCause } from "../../../runtime/context/happenings.ts";
-import { numberIn, textIn } from "./story_draft.ts";
+import { numberIn, textIn } from "./summary_draft.ts";
 
 type Action = GenerationCause["action"];
 

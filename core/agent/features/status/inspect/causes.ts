@@ -7,7 +7,7 @@ import {
 } from "../../../services/state/service_state.ts";
 import { whyUnreached } from "../../../services/state/open_ports.ts";
 import { awaitedLinks, instanceKey, type Wiring } from "../../../services/state/wiring.ts";
-import { describeInstance, seenThere } from "./tell_instance.ts";
+import { describeInstance, seenThere } from "./describe_instance.ts";
 
 /** The maximum length of a dependency chain. A longer chain is reported as a cycle. */
 const depthMax = 16;

@@ -4,7 +4,7 @@ import { optional, readList, readMap, readOneOf, readText } from "../../../../pl
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { DoctorFinding } from "../../../services/overview/views.ts";
 import type { HostCheckPlugins } from "../../../services/packages/host_check_plugins.ts";
-import type { PinnedPlugin } from "../../../services/packages/realisers.ts";
+import type { PinnedPlugin } from "../../../services/packages/plugin_resolver.ts";
 import { instancesOf } from "../../../services/state/service_state.ts";
 import { messageOf, warning } from "./finding.ts";
 

@@ -24,7 +24,7 @@ import { causes, type Chain } from "./causes.ts";
 import type { DataNotes } from "./data_notes.ts";
 import { lacksOf } from "./explain_connection.ts";
 import type { Subject } from "./find_subject.ts";
-import { describeInstance, describeStopped, isLeftBehind, startFix } from "./tell_instance.ts";
+import { describeInstance, describeStopped, isLeftBehind, startFix } from "./describe_instance.ts";
 import type { Explanation } from "./views.ts";
 
 const emptyWiring: Wiring = { byId: new Map(), outgoing: new Map(), incoming: new Map() };

@@ -18,7 +18,7 @@ import { dataNotes } from "./data_notes.ts";
 import { explain, explainRefusal, sentenceOf } from "./explain.ts";
 import { explainConnection, findConnection } from "./explain_connection.ts";
 import { findSubject, type Subject } from "./find_subject.ts";
-import { mergeDuplicateEvents } from "./tell_events.ts";
+import { mergeDuplicateEvents } from "./merge_events.ts";
 import type { Explanation } from "./views.ts";
 
 const eventsShown = 10;

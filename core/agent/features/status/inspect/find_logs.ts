@@ -8,7 +8,7 @@ import {
   type LogPlaces,
 } from "../../../runtime/members/attach.ts";
 import { requireService } from "../../../services/state/service_state.ts";
-import { findJob } from "../../tasks/jobs/job_desk.ts";
+import { findJob } from "../../tasks/jobs/job_handler.ts";
 import { findRunSpan } from "../../tasks/jobs/run_span.ts";
 import { findHere } from "./attach_commands.ts";
 import { findElsewhere, hasSomethingHere, placeIn } from "./elsewhere.ts";

@@ -16,8 +16,8 @@ import {
   type ServiceState,
   whyOutdated,
 } from "../../../services/state/service_state.ts";
-import { ephemeralVolumeWarnings } from "../../../services/state/unkept_volumes.ts";
-import { blockedInstances } from "../../../services/state/waiting.ts";
+import { ephemeralVolumeWarnings } from "../../../services/state/ephemeral_volumes.ts";
+import { blockedInstances } from "../../../services/state/blocked_instances.ts";
 import { whyNotReady } from "../../../services/state/why_not_ready.ts";
 import { newsElsewhere, seenElsewhere } from "./news_elsewhere.ts";
 

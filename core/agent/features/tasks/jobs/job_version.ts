@@ -4,7 +4,7 @@ import { type Instance, scheduleOf } from "../../../../plan/mod.ts";
 import { sha256, type Store } from "../../../../store/mod.ts";
 import type { ServiceSnapshot } from "../../../services/items/built_item.ts";
 import { firstRun } from "./next_run.ts";
-import { readJobs, runsOf } from "./note_runs.ts";
+import { readJobs, runsOf } from "./run_records.ts";
 
 /** Properties that control how a job runs, and are therefore not part of its version. */
 const unversionedProperties = new Set([

@@ -2,7 +2,7 @@ import { formatServiceRef, type ServiceRef } from "../../../../base/mod.ts";
 import { hasTimes, nextTime, parseCalendar } from "../../../../plan/mod.ts";
 import type { Phase } from "../../../../plugin/mod.ts";
 import type { BeginningRun, JobRequestSpec, JobRunSpec, JobSpec } from "../../../../store/mod.ts";
-import { dueAt, starters } from "./note_runs.ts";
+import { dueAt, starters } from "./run_records.ts";
 
 export interface RunFacts {
   readonly nowMs: number;

@@ -1,7 +1,7 @@
 import { fail, formatServiceRef, type ServiceRef } from "../../../../base/mod.ts";
 import type { JobRunSpec } from "../../../../store/mod.ts";
 import type { AgentContext } from "../../../runtime/context/agent_context.ts";
-import { readJobs, runsOf } from "./note_runs.ts";
+import { readJobs, runsOf } from "./run_records.ts";
 
 /** How long before its recorded start a run's first lines can appear in the journal. */
 const earlyMsMax = 1_000;

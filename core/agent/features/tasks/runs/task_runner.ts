@@ -15,7 +15,7 @@ import { runStep } from "../../../engine/execute/effects.ts";
 import type { ServiceSnapshot } from "../../../services/items/built_item.ts";
 import { currentSnapshot } from "../../../services/items/current_snapshot.ts";
 import { ItemValues } from "../../../services/items/item_values.ts";
-import { readRunState, runStateOf, withRunOutputs } from "../../../services/items/left_values.ts";
+import { readRunState, runStateOf, withRunOutputs } from "../../../services/items/run_outputs.ts";
 import { endsAsInputs } from "../../../services/state/edge_scripts.ts";
 import { readServiceState, type ServiceState } from "../../../services/state/service_state.ts";
 import { wire } from "../../../services/state/wiring.ts";

@@ -1,0 +1,115 @@
+import { type JsonObject, sameJson, type ServiceRef } from "../../../base/mod.ts";
+import type { Clout } from "../../../clout/mod.ts";
+import type { HostPlan, Instance } from "../../../plan/mod.ts";
+import type { HostPlanRequest } from "../../runtime/members/peers.ts";
+import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
+import { observedAttributes } from "../../services/items/observed_attributes.ts";
+import { profileFile } from "../../services/packages/profile_files.ts";
+import { substituteFile } from "../../services/packages/substitutes.ts";
+import { noticeWarnings } from "../../services/state/notices.ts";
+import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
+import { ephemeralVolumeWarnings } from "../../services/state/ephemeral_volumes.ts";
+import type { EngineContext } from "../engine_context.ts";
+import { planRemoval, replacedItems } from "../host_plan/applied_items.ts";
+import { replacingSteps } from "../host_plan/replacing_steps.ts";
+import { currentFiles } from "./current_files.ts";
+import { unmetStartNeeds } from "./start_needs.ts";
+
+/** Returns the steps that the request would run on the local host. */
+export async function planLocalHost(
+  context: EngineContext,
+  request: Omit<HostPlanRequest, "clout">,
+  clout: Clout,
+): Promise<HostPlan> {
+  const planner = request.isFresh ? context.freshPlanner : context.planner;
+  const snapshot = await snapshotOf(context, request, clout);
+  const { snapshot: foreseen } = await planner.predictAttributes(snapshot);
+  const { plan: made, items, answers } = await planner.plan(foreseen, undefined, { keeps: true });
+  const told = [...answers.responses].map(([id, each]) => [id, each.attributes] as const);
+  const notices = request.isFresh ? [] : noticeWarnings(told, context.options.hostName);
+  const plan = {
+    ...made,
+    problems: [...made.problems, ...ephemeralVolumeWarnings(told), ...notices],
+  };
+  if (request.isFresh) return plan;
+  const unmet = await unmetStartNeeds(context, items.map(({ item }) => item), made.steps);
+  const previewed = (await context.hooks.run("previewSteps", foreseen)).flat();
+  const replaced = await plannedReplacements(context, request.ref, items);
+  const steps = replacingSteps(plan.steps, [...replaced.steps, ...previewed], replaced.ids);
+  const files = await currentFiles(context, steps, await context.own.ledger.of(request.ref));
+  return {
+    ...plan,
+    problems: [...plan.problems, ...unmet],
+    steps,
+    later: [...plan.later, ...replaced.later],
+    ...(Object.keys(files).length > 0 && { files }),
+  };
+}
+
+/** Returns the local instances whose node type has changed, and the steps that remove them. */
+async function plannedReplacements(
+  context: EngineContext,
+  ref: ServiceRef,
+  built: readonly BuiltItem[],
+): Promise<Pick<HostPlan, "steps" | "later"> & { readonly ids: readonly string[] }> {
+  const { own } = context;
+  const made = await own.placements(ref).read();
+  const ids = replacedItems(made, built, await own.ledger.of(ref));
+  if (made === undefined || ids.length === 0) return { ids: [], steps: [], later: [] };
+  const staying = built.map(({ item }) => item).filter(({ id }) => !ids.includes(id));
+  const { plan } = await planRemoval(context, ref, ids, { made, instances: [], staying });
+  const why =
+    "its new plugin plans the next steps after the instance of the previous node type is removed";
+  return { ids, steps: plan.steps, later: ids.map((item) => ({ item, code: "WAIT_PLUGIN", why })) };
+}
+
+async function snapshotOf(
+  context: EngineContext,
+  request: Omit<HostPlanRequest, "clout">,
+  clout: Clout,
+): Promise<ServiceSnapshot> {
+  const { ref, instances, plugins, template, artifacts, jinja = {}, isFresh } = request;
+  const { catalog, own, snapshots, store } = context;
+  const state = await readServiceState(store, ref, context.membership);
+  const snapshot = await snapshots.make({
+    ref,
+    clout,
+    instances,
+    state,
+    unstored: new Map(
+      Object.entries(jinja).map(([file, text]) => [store.packages.path(template, file), text]),
+    ),
+    attributes: isFresh ? new Map() : stillObserved(state, instances, context.host),
+    owned: isFresh ? new Map() : await own.ledger.of(ref),
+    realisers: await catalog.pinned(ref.namespace, plugins),
+    // Each host may mount shared storage at a different path.
+    artifacts: new Map(
+      Object.entries(artifacts).map(([file, digest]) => {
+        const { ref, path } = substituteFile(file) ?? profileFile(file) ??
+          { ref: template, path: file };
+        return [file, { path: store.packages.path(ref, path), digest }];
+      }),
+    ),
+  });
+  return { ...snapshot, jobs: await context.hooks.first("previewJobOrders", snapshot) };
+}
+
+/**
+ * Returns the observed attributes, except for remote instances whose claims change. Their attributes are predicted from
+ * the new claims.
+ */
+function stillObserved(
+  state: ServiceState,
+  planned: readonly Instance[],
+  here: string,
+): ReadonlyMap<string, JsonObject> {
+  const attributes = observedAttributes(state);
+  const claimed = new Map(
+    state.instances.map(({ id, epoch, claims }) => [`${id} ${epoch}`, claims]),
+  );
+  for (const { id, epoch, host, claims } of planned) {
+    const before = claimed.get(`${id} ${epoch}`);
+    if (host !== here && before && !sameJson(before, claims)) attributes.delete(id);
+  }
+  return attributes;
+}

@@ -1,0 +1,153 @@
+import type { Problem } from "../../../base/mod.ts";
+import type { Clout } from "../../../clout/mod.ts";
+import {
+  type HostInventory,
+  type Instance,
+  instanceId,
+  type PlacementNeeds,
+  requestsOf,
+  type ServicePlanInput,
+} from "../../../plan/mod.ts";
+import { heldData } from "../../services/data/held_data.ts";
+import { buildItems } from "../../services/items/items.ts";
+import type { ArtifactIndex } from "../../services/items/snapshots.ts";
+import type { PluginResolver } from "../../services/packages/plugin_resolver.ts";
+import { isRemoved, type ServiceState } from "../../services/state/service_state.ts";
+import type { EngineContext } from "../engine_context.ts";
+
+import type { InventoryOptions } from "./inventory.ts";
+
+/** The input of placement, except for the hosts. */
+type PlacementInput = Omit<ServicePlanInput, "hosts">;
+
+/** The parts of a request that affect placement, other than the graph. */
+export type PlacementChange = Pick<
+  ServicePlanInput,
+  | "restart"
+  | "revisions"
+  | "restores"
+  | "sentTo"
+  | "moves"
+  | "unbound"
+  | "stops"
+  | "forget"
+  | "scale"
+  | "isAsBefore"
+>;
+
+export interface PlacementRequest {
+  readonly state: ServiceState;
+  readonly realisers: PluginResolver;
+  readonly comparable: Clout | undefined;
+  readonly clout: Clout;
+  readonly artifacts: ArtifactIndex;
+  readonly change: PlacementChange;
+  /** For what-if plans: returns a hypothetical inventory to use instead of the real hosts. */
+  readonly suppose?: (
+    hosts: readonly HostInventory[],
+    countsRequests: boolean,
+  ) => readonly HostInventory[];
+}
+
+/** Asks plugins for each node's claims. Returns the placement input, and the options for taking the host inventory. */
+export async function preparePlacement(
+  context: EngineContext,
+  request: PlacementRequest,
+): Promise<{ placing: PlacementInput; inventory: InventoryOptions; problems: readonly Problem[] }> {
+  const { state, realisers, comparable, clout, change } = request;
+  const { ref, graph } = state;
+  const { needs, unitCommands, problems } = await collectPlacementNeeds(context, request);
+  const placing: PlacementInput = {
+    ref,
+    baseGeneration: graph?.generation ?? 0,
+    clout,
+    comparable,
+    ...(graph && { before: { clout: graph.spec.clout, instances: state.instances } }),
+    resolvePlugin: (vertex, delegate) => {
+      const found = delegate === undefined
+        ? realisers.forNode(vertex.types)
+        : realisers.named(delegate);
+      return found && { plugin: found.manifest.name, digest: found.digest };
+    },
+    needs,
+    held: heldData(state),
+    removed: removals(state),
+    ...change,
+  };
+  const inventory: InventoryOptions = {
+    commands: [...needs.values()].flatMap((each) => each.commands),
+    unitCommands,
+    plugins: realisers.all,
+    listeners: [...needs.values()].some(({ claims }) => claims.length > 0),
+    ...(asksForResources(clout) && { requests: { except: ref } }),
+  };
+  return { placing, inventory, problems };
+}
+
+/** Returns the removals that hosts have acknowledged. */
+export function removals(state: ServiceState): { id: string; epoch: number; host: string }[] {
+  return state.instances.filter((each) => each.want === "absent" && isRemoved(state, each))
+    .map(({ id, epoch, host }) => ({ id, epoch, host }));
+}
+
+function asksForResources({ vertexes }: Clout): boolean {
+  return [...vertexes.values()].some((vertex) => {
+    const { cpus, memoryBytes } = requestsOf(vertex);
+    return cpus > 0 || memoryBytes > 0;
+  });
+}
+
+/**
+ * Asks plugins for each node's claims and required commands. Placement has not happened yet, so each node gets a local
+ * placeholder instance.
+ */
+async function collectPlacementNeeds(
+  { snapshots, planner, host }: EngineContext,
+  { state: { ref }, clout, realisers, artifacts }: PlacementRequest,
+): Promise<{ needs: Map<string, PlacementNeeds>; unitCommands: Set<string>; problems: Problem[] }> {
+  const standIns = placeholderInstances(clout, realisers, host);
+  const snapshot = await snapshots.make({
+    ref,
+    clout,
+    instances: standIns,
+    attributes: new Map(),
+    owned: new Map(),
+    realisers,
+    artifacts,
+  });
+  const items = buildItems(snapshot, planner.host).filter(({ item }) => item.kind === "instance");
+  const { responses, problems } = await planner.ask("place", realisers, items);
+  const needs = new Map<string, PlacementNeeds>();
+  const unitCommands = new Set<string>();
+  for (const { id, vertex, plugin } of standIns) {
+    const response = responses.get(id);
+    if (response === undefined) continue;
+    needs.set(vertex, { claims: response.claims ?? [], commands: response.needsCommands ?? [] });
+    const usesSystemd = realisers.named(plugin)?.manifest.calls.includes("systemd");
+    if (planner.host.systemd === "none" || !usesSystemd) continue;
+    for (const command of response.needsCommands ?? []) unitCommands.add(command);
+  }
+  // Ignore the problems of items with unresolved values. The host plan reports them once the values are known.
+  const isWhole = new Map(items.map(({ item, waitsFor }) => [item.id, waitsFor === undefined]));
+  const found = [...problems].filter(([id]) => isWhole.get(id)).map(([, each]) => each);
+  return { needs, unitCommands, problems: [...new Set(found)] };
+}
+
+function placeholderInstances(clout: Clout, realisers: PluginResolver, host: string): Instance[] {
+  return [...clout.vertexes.values()].flatMap((vertex) => {
+    const plugin = realisers.forNode(vertex.types);
+    if (plugin === undefined || vertex.substitution) return [];
+    return [{
+      id: instanceId(vertex.name, vertex.index),
+      vertex: vertex.id,
+      index: vertex.index,
+      host,
+      epoch: 1,
+      want: "running",
+      revision: 1,
+      plugin: plugin.manifest.name,
+      pluginDigest: plugin.digest,
+      claims: [],
+    }];
+  });
+}

@@ -1,0 +1,317 @@
+import {
+  formatDurationMs,
+  formatServiceRef,
+  type Problem,
+  problem,
+  ProblemError,
+  sameJson,
+  type ServiceRef,
+  visibleLine,
+} from "../../../base/mod.ts";
+import type { Step } from "../../../plan/mod.ts";
+import type {
+  BackgroundCommand,
+  BackgroundCommands,
+  Clock,
+  Command,
+  CommandResult,
+} from "../../../ports/mod.ts";
+import { timeText } from "../../runtime/context/agent_context.ts";
+import type { Bus } from "../../runtime/context/bus.ts";
+import type { Recorder } from "../../runtime/context/recorder.ts";
+import type { PluginResponseCache } from "../host_plan/response_cache.ts";
+
+/** How long after a command's start a reconcile pass waits for it, before the pass continues without the result. */
+const foregroundWaitMs = 3_000;
+
+/** The time between SIGTERM and SIGKILL, in which a command can save its progress. */
+const graceMs = 60_000;
+
+/** The minimum interval between progress reports with a command's output. */
+const progressIntervalMs = 5_000;
+
+/** An event is recorded when a command has run for each of the durations in `eventsAfterMs`. */
+const minuteMs = 60_000;
+const eventsAfterMs = [1, 5, 15, 30, 60].map((minutes) => minutes * minuteMs);
+
+/** Throttles changes of a command's status text, because each change causes a status write that wakes other hosts. */
+const describeEveryMs = 10_000;
+
+const lineLengthMax = 200;
+
+export interface CommandRequester {
+  readonly ref: ServiceRef;
+  /** The command removes the step's items, so their removal must not cancel it. */
+  readonly isRemoval: boolean;
+  /** Progress of the deploy that waits for the command; absent if none does. */
+  readonly progress?: {
+    readonly generation: number;
+    readonly done: number;
+    readonly total: number;
+  };
+}
+
+interface Services {
+  readonly clock: Clock;
+  readonly background: BackgroundCommands;
+  readonly bus: Bus;
+  readonly recorder: Pick<Recorder, "record">;
+  readonly recent: Pick<PluginResponseCache, "forget">;
+}
+
+interface Run {
+  readonly step: Step;
+  readonly startedMs: number;
+  readonly stop: AbortController;
+  /** Resolves when the command has ended, or the agent has detached from it. */
+  readonly over: Promise<void>;
+  /** The requesters by service. A requester is removed when it has received the result. */
+  readonly requesters: Map<string, Requester>;
+  ending?: { readonly result: CommandResult; readonly atMs: number };
+  said?: string;
+  reportedMs: number;
+  events: number;
+  described?: { readonly text: string; readonly atMs: number };
+}
+
+/** Stored with a command as JSON. Other versions of the agent read it after an upgrade. */
+interface CommandNote extends Pick<CommandRequester, "ref" | "isRemoval"> {
+  readonly step: Step;
+}
+
+interface Requester extends CommandRequester {
+  readonly items: Set<string>;
+  /** A reconcile pass is currently waiting for the command. */
+  isWaiting: boolean;
+}
+
+/**
+ * Tracks long commands, such as image pulls. A reconcile pass does not wait for them; a later pass collects the result.
+ * The commands therefore survive a new generation, and block no other work.
+ *
+ * The commands outlive the agent. A restarted agent reattaches to them before it starts or stops any command.
+ */
+export class BackgroundCommandTracker {
+  readonly #clock: Clock;
+  readonly #services: Services;
+  readonly #runs = new Set<Run>();
+  readonly #detach = new AbortController();
+  #reattached?: Promise<void>;
+
+  constructor(services: Services) {
+    this.#clock = services.clock;
+    this.#services = services;
+  }
+
+  /**
+   * Starts a step's command, or joins a running command with the same key, and returns the result. Throws
+   * `AGENT_STEP_LASTS` if the command takes longer than `foregroundWaitMs`. The caller then calls again after the
+   * `ended` event.
+   */
+  async run(
+    step: Step,
+    command: Command,
+    asker: CommandRequester,
+    signal: AbortSignal,
+  ): Promise<CommandResult> {
+    await this.#reattach();
+    const key = formatServiceRef(asker.ref);
+    const run = this.#find(step, key) ?? this.#start(step, command, asker);
+    if (!sameJson(run.step.do, step.do)) throw new ProblemError(this.#describe(run));
+    const items = new Set([...run.requesters.get(key)?.items ?? [], ...itemsOf(step)]);
+    const self: Requester = { ...asker, items, isWaiting: true };
+    run.requesters.set(key, self);
+    await this.#waitFor(run, run.startedMs + foregroundWaitMs - this.#clock.monotonicMs(), signal);
+    self.isWaiting = false;
+    if (run.ending !== undefined && !signal.aborted) {
+      this.#leave(run, key);
+      const { result } = run.ending;
+      // The command was already being cancelled when this requester joined, so start it again.
+      if (result.failure !== "aborted") return result;
+      return await this.run(step, command, asker, signal);
+    }
+    await this.#recordEvent(run, self);
+    throw new ProblemError(this.#describe(run));
+  }
+
+  /**
+   * Stops the commands of items that are being removed, unless other services need them too. Returns when the commands have ended.
+   * Clients that follow `generation` are notified of the wait.
+   */
+  async end(
+    ref: ServiceRef,
+    isGoing: (item: string) => boolean,
+    generation?: number,
+  ): Promise<void> {
+    await this.#reattach();
+    const key = formatServiceRef(ref);
+    const ended: Promise<void>[] = [];
+    for (const run of this.#runs) {
+      const asker = run.requesters.get(key);
+      if (asker === undefined || asker.isRemoval) continue;
+      for (const item of asker.items) if (isGoing(item)) asker.items.delete(item);
+      if (asker.items.size > 0) continue;
+      this.#leave(run, key);
+      if (run.requesters.size > 0) continue;
+      run.stop.abort();
+      ended.push(this.#awaitStop(run, ref, generation));
+    }
+    await Promise.all(ended);
+  }
+
+  /** Discards results that a reconcile pass did not collect, although the pass began after the command ended. */
+  forget(ref: ServiceRef, begunMs: number): void {
+    const key = formatServiceRef(ref);
+    for (const run of this.#runs) {
+      if (run.ending !== undefined && run.ending.atMs <= begunMs) this.#leave(run, key);
+    }
+  }
+
+  /** Stops following the commands, and leaves them running for the next agent. */
+  async detach(): Promise<void> {
+    this.#detach.abort();
+    await Promise.all([...this.#runs].map(({ over }) => over));
+  }
+
+  /** Follows the commands that an earlier agent has started, each on behalf of the service that asked first. */
+  #reattach(): Promise<void> {
+    return this.#reattached ??= this.#services.background.list().then((commands) => {
+      for (const command of commands) {
+        const { step, ref, isRemoval }: CommandNote = JSON.parse(command.note);
+        const asker = { ref, isRemoval, items: new Set(itemsOf(step)), isWaiting: false };
+        this.#follow(step, Promise.resolve(command), command.ageMs).requesters
+          .set(formatServiceRef(ref), asker);
+      }
+    }, (error) => {
+      this.#reattached = undefined;
+      throw error;
+    });
+  }
+
+  /**
+   * Returns the step's run, or a different run with the same key that must end first. Only its requesters can find a
+   * finished run.
+   */
+  #find(step: Step, asker: string): Run | undefined {
+    const runs = [...this.#runs].filter((run) =>
+      run.step.key === step.key && (run.ending === undefined || run.requesters.has(asker))
+    );
+    return runs.find((run) => sameJson(run.step.do, step.do)) ??
+      runs.find((run) => run.ending === undefined && run.requesters.has(asker));
+  }
+
+  #start(step: Step, command: Command, { ref, isRemoval }: CommandRequester): Run {
+    const note = JSON.stringify({ step, ref, isRemoval } satisfies CommandNote);
+    const description = `${step.why} (${formatServiceRef(ref)})`;
+    const started = this.#services.background.start({ ...command, description, note, graceMs });
+    return this.#follow(step, started, 0);
+  }
+
+  #follow(step: Step, started: Promise<BackgroundCommand>, ageMs: number): Run {
+    const stop = new AbortController();
+    const over = Promise.withResolvers<void>();
+    const run: Run = {
+      step,
+      startedMs: this.#clock.monotonicMs() - ageMs,
+      stop,
+      over: over.promise,
+      requesters: new Map(),
+      reportedMs: -Infinity,
+      events: eventsAfterMs.filter((each) => each <= ageMs).length,
+    };
+    this.#runs.add(run);
+    const onLine = (line: string) => this.#onOutput(run, line);
+    started
+      .then((command) => command.wait({ onLine, stop: stop.signal, detach: this.#detach.signal }))
+      .catch((error) => ({ exit: -1, stdout: "", stderr: String(error), truncated: false }))
+      .then((result) => {
+        if (result === undefined) return over.resolve();
+        run.ending = { result, atMs: this.#clock.monotonicMs() };
+        if (run.requesters.size === 0) this.#runs.delete(run);
+        over.resolve();
+        for (const { isWaiting, ref } of run.requesters.values()) {
+          if (isWaiting) continue;
+          this.#services.recent.forget(ref);
+          this.#services.bus.publish({ kind: "ended", ref });
+        }
+      });
+    return run;
+  }
+
+  #leave(run: Run, asker: string): void {
+    run.requesters.delete(asker);
+    if (run.requesters.size === 0 && run.ending !== undefined) this.#runs.delete(run);
+  }
+
+  async #waitFor(run: Run, durationMs: number, signal: AbortSignal): Promise<void> {
+    if (run.ending !== undefined || durationMs <= 0) return;
+    const early = new AbortController();
+    const sleep = this.#clock.sleep(durationMs, AbortSignal.any([signal, early.signal]));
+    await Promise.race([run.over, sleep.catch(() => {})]);
+    early.abort();
+  }
+
+  /** Reports the wait repeatedly, because a client may begin to follow at any time. */
+  async #awaitStop(run: Run, ref: ServiceRef, generation: number | undefined): Promise<void> {
+    const { item, why } = run.step;
+    const message = `wait up to ${formatDurationMs(graceMs)} for this step to end: ${why}`;
+    const { signal } = this.#detach;
+    for (;;) {
+      await this.#waitFor(run, foregroundWaitMs, signal);
+      if (run.ending !== undefined || signal.aborted) return;
+      if (generation === undefined) continue;
+      const at = timeText(this.#clock.nowMs());
+      const progress = { at, kind: "step", item, message, done: 0, total: 1 } as const;
+      this.#services.bus.publish({ kind: "progress", ref, generation, progress });
+    }
+  }
+
+  #onOutput(run: Run, line: string): void {
+    const said = visibleLine(line.trim()).slice(0, lineLengthMax);
+    if (said === "" || said === run.said) return;
+    run.said = said;
+    const nowMs = this.#clock.monotonicMs();
+    if (nowMs - run.reportedMs < progressIntervalMs) return;
+    run.reportedMs = nowMs;
+    for (const { progress, ref } of run.requesters.values()) {
+      if (progress === undefined) continue;
+      const { generation, ...far } = progress;
+      const { item, why } = run.step;
+      const at = timeText(this.#clock.nowMs());
+      const told = { at, kind: "step", item, message: `${why}: ${said}`, ...far } as const;
+      this.#services.bus.publish({ kind: "progress", ref, generation, progress: told });
+    }
+  }
+
+  /** Records an event if the command has reached the next duration in `eventsAfterMs`. */
+  async #recordEvent(run: Run, { ref }: Requester): Promise<void> {
+    const forMs = this.#clock.monotonicMs() - run.startedMs;
+    const due = eventsAfterMs.filter((each) => each <= forMs).length;
+    if (due <= run.events) return;
+    run.events = due;
+    const { step: { item, why }, said } = run;
+    const data = { step: why, minutes: Math.floor(forMs / minuteMs), ...(said && { said }) };
+    await this.#services.recorder.record({ ref, item, type: "underway", data });
+  }
+
+  #describe(run: Run): Problem {
+    const { item, why } = run.step;
+    const nowMs = this.#clock.monotonicMs();
+    if (run.described === undefined || nowMs - run.described.atMs >= describeEveryMs) {
+      const seconds = Math.max(1, Math.floor((nowMs - run.startedMs) / 1_000));
+      const said = run.said === undefined ? "" : ` (${run.said})`;
+      const text = `Under way for ${formatDurationMs(seconds * 1_000)}: ${why}${said}`;
+      run.described = { text, atMs: nowMs };
+    }
+    return problem("AGENT_STEP_LASTS", {
+      severity: "warning",
+      what: run.described.text,
+      where: { subject: item },
+      fix: "Wait: the agent continues when the command has ended",
+    });
+  }
+}
+
+function itemsOf({ item, besides = [] }: Step): string[] {
+  return [item, ...besides];
+}

@@ -1,0 +1,71 @@
+import { deepEqual, equal, rejects } from "node:assert/strict";
+import { ProblemError } from "../../../base/mod.ts";
+import type { Step } from "../../../plan/mod.ts";
+import type { CommandResult } from "../../../ports/mod.ts";
+import { VirtualClock } from "../../../sim/mod.ts";
+import { Bus } from "../../runtime/context/bus.ts";
+import { BackgroundCommandTracker } from "./background_commands.ts";
+
+const done: CommandResult = { exit: 0, stdout: "", stderr: "", truncated: false };
+const argv = ["pull", "web"];
+const step: Step = {
+  key: "pull web",
+  item: "web-0",
+  why: "pull the image web",
+  needs: [],
+  owns: [],
+  timeoutMs: 3_600_000,
+  do: { exec: { argv, lasting: true } },
+};
+
+Deno.test("run() restarts a background command that was being cancelled for another service", async () => {
+  const clock = new VirtualClock();
+  const bus = new Bus();
+  let begun = 0;
+  const commands = new BackgroundCommandTracker({
+    clock,
+    bus,
+    background: {
+      list: () => Promise.resolve([]),
+      start: ({ note }) =>
+        Promise.resolve({
+          note,
+          ageMs: 0,
+          // The command takes ten seconds to stop.
+          wait: async ({ stop }) => {
+            begun++;
+            const isAborted = await clock.sleep(60_000, stop).then(() => false, () => true);
+            if (!isAborted) return done;
+            await clock.sleep(10_000);
+            return { ...done, exit: undefined, failure: "aborted" };
+          },
+        }),
+    },
+    recorder: { record: () => Promise.resolve() },
+    recent: { forget: () => {} },
+  });
+  const [one, other] = ["one", "other"].map((service) => ({ namespace: "default", service }));
+  const run = (ref: typeof one) =>
+    commands.run(
+      step,
+      { argv, timeoutMs: step.timeoutMs },
+      { ref, isRemoval: false },
+      new AbortController().signal,
+    );
+  const isLasting = (error: unknown) =>
+    error instanceof ProblemError && error.problem.code === "AGENT_STEP_LASTS";
+  const ended: string[] = [];
+  bus.listen((each) => {
+    if (each.kind === "ended") ended.push(each.ref.service);
+  });
+  await clock.run(rejects(run(one), isLasting));
+  const over = commands.end(one, () => true);
+  await clock.run(rejects(run(other), isLasting));
+  await clock.run(over);
+  deepEqual(ended, ["other"]);
+  await clock.run(rejects(run(other), isLasting));
+  equal(begun, 2);
+  await clock.advance(60_000);
+  deepEqual(await clock.run(run(other)), done);
+  equal(begun, 2);
+});

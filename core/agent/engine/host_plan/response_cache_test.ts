@@ -1,0 +1,77 @@
+import assert from "node:assert/strict";
+import { models } from "../../../../tests/support/plugins/model_plugins.ts";
+import { SimulatedHost } from "../../../../tests/support/simulation/simulated_host.ts";
+import { deployHello } from "../../../../tests/support/simulation/simulated_service.ts";
+import { VirtualClock } from "../../../sim/mod.ts";
+import { PluginResponseCache, type PluginResponses } from "./response_cache.ts";
+
+const shop = { namespace: "default", service: "shop" };
+const cafe = { namespace: "default", service: "cafe" };
+const answers: PluginResponses = { responses: new Map(), steps: [], problems: new Map() };
+
+Deno.test("find() returns cached responses only for the same question and service", () => {
+  const recent = new PluginResponseCache(new VirtualClock());
+  recent.keep(shop, ["place", { a: 1, b: 2 }], answers, { isOnce: false });
+  assert.equal(recent.find(shop, ["place", { b: 2, a: 1 }]), answers);
+  assert.equal(recent.find(shop, ["place", { b: 2, a: 1 }]), answers);
+  assert.equal(recent.find(shop, ["place", { b: 2, a: 2 }]), undefined);
+  assert.equal(recent.find(cafe, ["place", { b: 2, a: 1 }]), undefined);
+});
+
+Deno.test("find() returns a single-use entry only once", () => {
+  const recent = new PluginResponseCache(new VirtualClock());
+  recent.keep(shop, "reconcile", answers, { isOnce: true });
+  assert.equal(recent.find(shop, "reconcile"), answers);
+  assert.equal(recent.find(shop, "reconcile"), undefined);
+});
+
+Deno.test("find() ignores expired and invalidated entries", async () => {
+  const clock = new VirtualClock();
+  const recent = new PluginResponseCache(clock);
+  recent.keep(shop, "place", answers, { isOnce: false });
+  await clock.advance(2_001);
+  assert.equal(recent.find(shop, "place"), undefined);
+  for (const forgotten of [shop, undefined]) {
+    recent.keep(shop, "place", answers, { isOnce: false });
+    recent.keep(cafe, "place", answers, { isOnce: false });
+    recent.forget(forgotten);
+    assert.equal(recent.find(shop, "place"), undefined);
+    assert.equal(recent.find(cafe, "place") === answers, forgotten !== undefined);
+  }
+});
+
+Deno.test("keep() evicts the oldest service if the cache is full", () => {
+  const recent = new PluginResponseCache(new VirtualClock());
+  const of = (index: number) => ({ namespace: "default", service: `s${index}` });
+  for (let index = 0; index < 20; index++) {
+    recent.keep(of(index), "place", answers, { isOnce: false });
+  }
+  assert.equal(recent.find(of(0), "place"), undefined);
+  assert.equal(recent.find(of(19), "place"), answers);
+});
+
+Deno.test("the reconcile pass after a deploy reuses the draft's plugin responses", async () => {
+  const asked: string[] = [];
+  const host = await SimulatedHost.seeded({}, {
+    directory: (request, functions) => {
+      asked.push(request.verb);
+      return models.directory(request, functions);
+    },
+  });
+  const life = await host.start();
+  const { end } = await deployHello(host, life);
+  assert.equal(end?.kind, "settled");
+  const before = asked.slice(0, asked.indexOf("observe"));
+  assert.equal(before.filter((verb) => verb === "reconcile").length, 1, asked.join());
+  await life.stop();
+});
+
+Deno.test("keep() drops expired entries that were never looked up", async () => {
+  const clock = new VirtualClock();
+  const recent = new PluginResponseCache(clock);
+  for (let minute = 0; minute < 100; minute++) {
+    recent.keep(shop, ["place", { uptime: minute }], answers, { isOnce: false });
+    await clock.advance(60_000);
+  }
+  assert.equal(recent.size, 1);
+});

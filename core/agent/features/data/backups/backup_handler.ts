@@ -1,0 +1,135 @@
+import {
+  didYouMean,
+  fail,
+  formatServiceRef,
+  hasErrors,
+  type ServiceRef,
+} from "../../../../base/mod.ts";
+import { changeDocument } from "../../../../store/mod.ts";
+import { timeText } from "../../../runtime/context/agent_context.ts";
+import type { Asking } from "../../../runtime/context/progress.ts";
+import { askUpkeep } from "../../../runtime/members/ask_peer.ts";
+import { findHost } from "../../../runtime/members/find_host.ts";
+import type { BackupResult, BackupTask } from "../../../runtime/members/upkeep_requests.ts";
+import { emptyKey, restoreKey } from "../../../services/data/restore_keys.ts";
+import { requireService } from "../../../services/state/service_state.ts";
+import type { DataContext } from "../directories/data_context.ts";
+import { restored } from "../moves/restored_data.ts";
+import type { BackupController } from "./backup_controller.ts";
+import { describeWait, readClaims } from "./backup_queue.ts";
+import { type Series, seriesOf } from "./series.ts";
+import type { BackupOptions, BackupOutcome } from "./views.ts";
+
+const purposes = { make: "backup", trial: "trial", fetch: "restore" } as const;
+
+/** A series, and the host that runs the task for the series. */
+interface Placed extends Series {
+  readonly host: string;
+}
+
+/** Handles API requests to make, test and restore backups, by sending tasks to the hosts. */
+export class BackupHandler {
+  readonly #context: DataContext;
+  readonly #controller: Pick<BackupController, "runTask">;
+
+  constructor(context: DataContext, keeper: Pick<BackupController, "runTask">) {
+    this.#context = context;
+    this.#controller = keeper;
+  }
+
+  async make(ref: ServiceRef, options: BackupOptions & Asking): Promise<BackupOutcome> {
+    const all = await this.#choose(ref, { ...options, to: undefined });
+    return await this.#ask("make", all, options);
+  }
+
+  async trial(ref: ServiceRef, options: BackupOptions): Promise<BackupOutcome> {
+    return await this.#ask("trial", firstOfEach(await this.#choose(ref, options)), options);
+  }
+
+  async restore(ref: ServiceRef, options: BackupOptions & Asking): Promise<BackupOutcome> {
+    const all = firstOfEach(await this.#choose(ref, options));
+    const { deployer } = this.#context;
+    const change = (keyOf: (directory: string) => string, dryRun: boolean) =>
+      deployer.change(ref, { action: "restore-data", from: all[0].rule.policy }, (state) => ({
+        restores: all.map(({ directory: { id }, host }) =>
+          restored(state, { item: id, host }, keyOf(id))
+        ),
+      }), { dryRun, by: options.by });
+    // A dry run checks the placement before any backup is read.
+    const planned = await change(() => emptyKey("trial"), true);
+    if (hasErrors(planned.problems)) return { results: [], change: planned };
+    const fetched = await this.#ask("fetch", all, options);
+    if (fetched.underway) return fetched;
+    const { results } = fetched;
+    const copyOf = (id: string) => results.find(({ directory }) => directory === id)!.copy!;
+    const { plan: _, ...changed } = await change((id) => restoreKey(copyOf(id)), false);
+    if (changed.changed) await this.#noteRestored(ref, results);
+    return { results, change: changed };
+  }
+
+  async #noteRestored(ref: ServiceRef, results: readonly BackupResult[]): Promise<void> {
+    const { clock, store } = this.#context;
+    const at = timeText(clock.nowMs());
+    const news = results.map(({ directory, backup }) => [directory, { backup, at }]);
+    await changeDocument(store.maintenance.backups(ref), (before) => ({
+      series: before?.series ?? {},
+      restored: { ...before?.restored, ...Object.fromEntries(news) },
+    }));
+  }
+
+  /** The outcome is `underway` until all hosts have finished. */
+  async #ask(
+    verb: BackupTask["do"],
+    all: readonly Placed[],
+    { id, backup, by, newRepository }: BackupOptions & Asking,
+  ): Promise<BackupOutcome> {
+    const request = { id, do: verb, backup, by, newRepository };
+    const groups = [...Map.groupBy(all, ({ host, rule }) => `${host} ${rule.policy}`).values()];
+    const answers = await Promise.all(groups.map(async (group) => {
+      const [{ host, ref, rule: { policy } }] = group;
+      const directories = group.map(({ directory }) => directory.id);
+      const task = { ...request, id: `${id} ${policy}`, ref, policy, directories };
+      if (host === this.#context.host) return await this.#controller.runTask(task);
+      const doing = verb === "make" ? "make a backup" : "read a backup";
+      return (await askUpkeep(this.#context, host, { ask: "backup", task }, doing)).backups;
+    }));
+    if (answers.every((each) => each !== undefined)) return { results: answers.flat() };
+    const claims = await readClaims(this.#context.store);
+    const waits = groups.filter((_, index) => answers[index] === undefined)
+      .flatMap(([{ host, ref, rule: { policy } }]) => {
+        const waitsFor = describeWait(claims, { host, ref, policy, purpose: purposes[verb] }, true);
+        return waitsFor === undefined ? [] : [{ host, waitsFor }];
+      });
+    return { underway: true, results: [], ...(waits.length > 0 && { waits }) };
+  }
+
+  async #choose(ref: ServiceRef, { directory, policy, to }: BackupOptions): Promise<Placed[]> {
+    const { membership, store } = this.#context;
+    const all = seriesOf(await requireService(store, ref, membership, "newest"));
+    const ofPolicy = all.filter(({ rule }) => (policy ?? rule.policy) === rule.policy);
+    const chosen = ofPolicy.filter(({ directory: { id } }) => (directory ?? id) === id);
+    const service = `Service "${formatServiceRef(ref)}"`;
+    if (all.length === 0) {
+      fail("AGENT_BACKUP_UNKNOWN", {
+        what: `${service} has no policy for backups`,
+        fix: "Add one to its template: khutulun type show Backup",
+      });
+    }
+    if (chosen.length === 0) {
+      const [kind, wanted, names] = ofPolicy.length === 0
+        ? ["policy", policy!, all.map(({ rule }) => rule.policy)]
+        : ["backups of", directory!, ofPolicy.map((each) => each.directory.id)];
+      fail("AGENT_BACKUP_UNKNOWN", {
+        what: `${service} has no ${kind} "${wanted}"`,
+        fix: didYouMean(wanted, names) ?? `It has: ${[...new Set(names)].join(", ")}`,
+      });
+    }
+    const host = to === undefined ? undefined : await findHost(store, to);
+    return chosen.map((each) => ({ ...each, host: host ?? each.directory.host }));
+  }
+}
+
+/** If several policies back up a directory, restores read from the first policy's repository. */
+function firstOfEach(all: readonly Placed[]): Placed[] {
+  return all.filter((each) => all.find((one) => one.directory.id === each.directory.id) === each);
+}

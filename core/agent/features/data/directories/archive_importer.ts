@@ -1,0 +1,113 @@
+import { fail, formatServiceRef, toProblem } from "../../../../base/mod.ts";
+import { StreamWithResult } from "../../../../copy/mod.ts";
+import { LongTasks } from "../../../runtime/context/long_tasks.ts";
+import type { BackupAnswer, BackupRequest } from "../../../runtime/members/peers.ts";
+import { requireService } from "../../../services/state/service_state.ts";
+import type { CreatedCopy } from "./set_aside_store.ts";
+import { pathOf, serviceOf } from "./copy_of.ts";
+import type { DataContext } from "./data_context.ts";
+
+/**
+ * Imports a folder or tar file on this host as a set-aside directory, which the normal restore then puts in place. An
+ * incomplete import is marked for deletion.
+ */
+export class ArchiveImporter {
+  readonly #context: DataContext;
+  readonly #tasks: LongTasks<CreatedCopy>;
+
+  constructor(context: DataContext) {
+    this.#context = context;
+    this.#tasks = new LongTasks(context.clock);
+  }
+
+  /** Starts an import or returns its result. The caller polls with the same `id`. */
+  async take(request: BackupRequest): Promise<BackupAnswer> {
+    return await this.#tasks.ask(request.id, {
+      run: (signal) => this.#bring(request, signal),
+      drop: ({ copy }) => this.#context.copies.purge([copy]),
+    }) ?? {};
+  }
+
+  async #bring(
+    { ref, directory, from }: BackupRequest,
+    signal: AbortSignal,
+  ): Promise<CreatedCopy> {
+    const { copies, copying, files, membership, options, store } = this.#context;
+    const refuse = (why: string, fix: string): never =>
+      fail("AGENT_DATA_BACKUP", {
+        what: `Cannot restore ${directory} from "${from}"`,
+        where: { host: options.hostName, subject: directory },
+        why,
+        fix,
+      });
+    const info = await files.stat(from).catch(() => undefined);
+    if (info === undefined) {
+      refuse(
+        `There is no such file or folder on host "${options.hostName}"`,
+        `Copy it to that host, as with: scp -r ${from} ${options.hostName}:${from}; or name the host ` +
+          "that has it: --to HOST",
+      );
+    }
+    const state = await requireService(store, ref, membership);
+    const path = pathOf(serviceOf(state), directory, options.paths.data);
+    if ((await copying.mountsAt(path)).isMount) {
+      refuse(
+        `A file system is mounted at "${path}": it cannot be replaced`,
+        "Stop the service, put the files there by hand, and start it: " +
+          `khutulun service stop ${formatServiceRef(ref)}`,
+      );
+    }
+    const real = await files.realPath(from);
+    if (real === path || path.startsWith(`${real}/`)) {
+      refuse(
+        `That path contains the current data of ${directory}`,
+        "Name a folder or a tar file outside the data",
+      );
+    }
+    return await copies.create(ref, directory, { path, from }, async (aside) => {
+      await this.#fill(aside, real, info!.kind === "directory", refuse, signal);
+      await this.#checkNames(path, aside, refuse);
+    });
+  }
+
+  async #fill(
+    aside: string,
+    from: string,
+    isFolder: boolean,
+    refuse: Refuse,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const trees = this.#context.copying.openTrees(signal);
+    await trees.check();
+    const archive = new StreamWithResult<readonly string[]>(
+      isFolder ? trees.archive(from) : trees.readArchive(from),
+    );
+    const fix = isFolder ? "Check the folder" : `Check the file: tar --list --file ${from}`;
+    const complaints = await trees.unpack(aside, archive).catch((error) => {
+      signal.throwIfAborted();
+      const { what, why } = toProblem(error, "unpack the backup");
+      return refuse(why === undefined ? what : `${what}: ${why}`, fix);
+    });
+    const [first] = [...archive.end ?? [], ...complaints];
+    if (first !== undefined) refuse(first, fix);
+    await trees.flush(aside);
+  }
+
+  /** Refuses an empty backup, and a backup with an extra top folder, in which the program would not find its files. */
+  async #checkNames(path: string, aside: string, refuse: Refuse): Promise<void> {
+    const { files } = this.#context;
+    const names = (await files.list(aside)).filter((name) => name !== "lost+found");
+    const name = names.at(0) ?? refuse("The backup is empty", "Name another backup");
+    const isFolder = names.length === 1 &&
+      (await files.stat(`${aside}/${name}`))?.kind === "directory";
+    if (!isFolder) return;
+    const now = await files.list(path).catch((): string[] => []);
+    if (now.length === 0 || now.includes(name)) return;
+    refuse(
+      `It contains only the folder "${name}", but the data now has ${now.slice(0, 3).join(", ")}`,
+      "Unpack it, and name the folder that contains the files",
+    );
+  }
+}
+
+type Refuse = (why: string, fix: string) => never;

@@ -1,0 +1,302 @@
+import { formatServiceRef, type Problem, problem, type ServiceRef } from "../../../../base/mod.ts";
+import { type Instance, isMountedByService } from "../../../../plan/mod.ts";
+import type { DataDirectorySpec } from "../../../../store/mod.ts";
+import type { PathOf } from "../../../engine/hooks.ts";
+import { supersedeRelocation } from "../../../services/data/relocation_guard.ts";
+import { isEmptyKey, needsDisk } from "../../../services/data/restore_keys.ts";
+import type { ServiceState } from "../../../services/state/service_state.ts";
+import type { DataContext } from "./data_context.ts";
+import type { DataDisk } from "./data_disks.ts";
+import { DirectoryUsers } from "./directory_users.ts";
+import { LocalDirectories } from "./local_directories.ts";
+import { DirectoryRecords, withRecord } from "./directory_records.ts";
+
+/**
+ * Tracks the data directories of one service on this host, during one reconcile pass.
+ *
+ * 1. Before an instance first starts, its directories are recorded locally and published to shared storage. The
+ *    instance is then pinned to this host, even while the host is down.
+ * 2. Before each later start, each directory is compared with its record. Otherwise a program whose disk is not mounted
+ *    would silently start with an empty directory.
+ */
+export class DirectoryTracker {
+  readonly #parts: DataContext;
+  readonly #state: ServiceState;
+  readonly #directories: LocalDirectories;
+  readonly #users: DirectoryUsers;
+  readonly records: DirectoryRecords;
+
+  private constructor(
+    parts: DataContext,
+    state: ServiceState,
+    marks: readonly DataDirectorySpec[],
+  ) {
+    this.#parts = parts;
+    this.#state = state;
+    this.#directories = new LocalDirectories(parts);
+    this.#users = new DirectoryUsers(state, parts.host);
+    this.records = new DirectoryRecords(parts, state, this.#directories, this.#users, marks);
+  }
+
+  static async of(parts: DataContext, state: ServiceState): Promise<DirectoryTracker> {
+    await parts.copies.setAsidePending();
+    const marks = (await parts.own.marks(state.ref).read())?.marks ?? [];
+    const all = new DirectoryTracker(parts, state, marks);
+    await all.#findRenamed();
+    await all.records.dropStale();
+    return all;
+  }
+
+  /**
+   * Runs `work`, which renames a directory. Both paths are recorded first, so that a restarted agent finds the data.
+   */
+  async rename(directory: string, to: string, work: () => Promise<unknown>): Promise<void> {
+    const isIt = (mark: DataDirectorySpec) => mark.directory.id === directory;
+    await this.records.write(
+      this.records.all.map((each) => isIt(each) ? { ...each, next: to } : each),
+    );
+    try {
+      await work();
+    } finally {
+      await this.#findRenamed();
+    }
+  }
+
+  /**
+   * Returns the recorded path of a directory if files remain there, after the node has received another path or a file
+   * system to mount. Files on that file system do not count.
+   */
+  async leftAt(directory: string): Promise<string | undefined> {
+    const mark = this.records.of(directory);
+    if (mark === undefined) return undefined;
+    const { path, inode } = mark;
+    const isMountPoint = this.#users.isMountPoint(mark);
+    const isMounted = async () => isMountPoint && await this.#directories.isMounted(path);
+    // A disk can be mounted or unmounted at any moment, so check both before and after listing the files.
+    if (await isMounted()) return undefined;
+    const now = await this.#directories.inspect(path);
+    // Files below a mount point may be older than the service.
+    const isIt = now.inode === inode || inode === undefined && !isMountPoint;
+    if (!now.hadFiles || !isIt) return undefined;
+    return await isMounted() ? undefined : path;
+  }
+
+  async #findRenamed(): Promise<void> {
+    const marks = this.records.all.map(async (mark): Promise<DataDirectorySpec> => {
+      const { next, mount, ...others } = mark;
+      if (next === undefined) return mark;
+      const before = await this.#directories.inspect(mark.path);
+      const after = await this.#directories.inspect(next);
+      const isThere = after.inode !== undefined &&
+        (mark.inode === undefined ? before.inode === undefined : after.inode === mark.inode);
+      const at = (await this.#directories.mountOf(next))?.at;
+      return isThere
+        ? { ...others, path: next, ...(at !== undefined && { mount: at }) }
+        : { ...others, ...(mount !== undefined && { mount }) };
+    });
+    await this.records.write(await Promise.all(marks));
+  }
+
+  /**
+   * Records and publishes the directories of running and starting instances. No instance may start before this returns.
+   */
+  async bind(users: ReadonlySet<string>, pathOf: PathOf): Promise<void> {
+    let marks = this.records.all;
+    for (const directory of this.#users.usedBy(users)) {
+      const path = pathOf(directory.id);
+      if (path === undefined) continue;
+      if (!this.#isMountedByService(directory, path)) await this.#parts.disks.remember(path);
+      if (!await this.#directories.isPersistent(path)) continue;
+      const known = marks.find((each) => each.directory.id === directory.id);
+      const isSame = known?.path === path;
+      const disk = isSame ? undefined : await this.#diskToRecord(directory, path);
+      if (disk?.isShared) continue;
+      // The rename failed. Keep the old record, or the instance would start with an empty directory.
+      if (!isSame && await this.leftAt(directory.id) !== undefined) continue;
+      marks = withRecord(marks, {
+        ...await this.#markOf(directory, path, known?.restored),
+        ...(disk && { mount: disk.at }),
+        ...(isSame && known.mount !== undefined && { mount: known.mount }),
+        ...(isSame && known.inode !== undefined && { inode: known.inode }),
+        ...(isSame && known.hadFiles && { hadFiles: known.hadFiles }),
+        ...(isSame && known.isMade && { isMade: known.isMade }),
+      });
+    }
+    await this.records.write(marks);
+    await this.records.publish();
+  }
+
+  /**
+   * Whether the service has a newer graph, which may place instances with data on another host. That happens after this
+   * host was suspended, or with a stale directory listing. Call after `bind()`, so that other hosts can see where the
+   * data is.
+   */
+  async isOutdated(users: ReadonlySet<string>): Promise<boolean> {
+    if (this.#users.usedBy(users).length === 0) return false;
+    const { ref, graph } = this.#state;
+    const { bus, membership, store } = this.#parts;
+    if (await supersedeRelocation(store, this.#state)) {
+      bus.publish({ kind: "graph", ref });
+      membership.hint({ ref, generation: graph!.generation + 1 });
+      return true;
+    }
+    const newest = await store.graph(ref).newest();
+    return newest?.generation !== graph?.generation;
+  }
+
+  /** Accepts a directory's current content as its data, after a restore or a move. */
+  async accept(directory: Instance, path: string, restored: string): Promise<void> {
+    if (!await this.#directories.isPersistent(path)) return;
+    const before = this.records.of(directory.id);
+    // A directory that is still waiting for its disk has never been created, so there is nothing to set aside.
+    const isUnused = before?.inode === undefined && needsDisk(before?.restored ?? "");
+    if (before && !isUnused) await this.records.awaitDisk(before);
+    const disk = isEmptyKey(restored) ? await this.#diskOf(directory, path) : undefined;
+    const mark = await this.#markOf(directory, path, restored);
+    const keepsDisk = disk !== undefined && (disk.isMounted || needsDisk(restored));
+    if (disk !== undefined && !keepsDisk) await this.#parts.disks.forget(disk.at);
+    const accepted = keepsDisk ? { ...mark, mount: disk.at } : mark;
+    await this.records.write(withRecord(this.records.all, accepted));
+    await this.records.publish();
+  }
+
+  /** Returns a problem for each item whose data is missing. With `pathOf`, also checks directories without a record. */
+  async missing(
+    items: ReadonlySet<string>,
+    pathOf?: PathOf,
+  ): Promise<ReadonlyMap<string, Problem>> {
+    const problems = new Map<string, Problem>();
+    for (const directory of pathOf && items.size > 0 ? this.#users.all() : []) {
+      const users = this.#users.of(directory).filter((id) => this.#users.isWantedRunning(id));
+      const concerned = [directory.id, ...users];
+      const path = pathOf!(directory.id);
+      if (path === undefined || this.records.of(directory.id)?.path === path) continue;
+      if (!concerned.some((each) => items.has(each))) continue;
+      const found = await this.#unmountedProblem(directory, path);
+      if (found) { for (const each of concerned) problems.set(each, found); }
+    }
+    for (const mark of this.records.all) {
+      const { directory: { id }, users } = mark;
+      const concerned = [id, ...users];
+      // Skip directories that are being removed and scratch directories, because no instance needs their data.
+      const isGoing = this.#users.instanceOf(mark)?.want === "absent";
+      if (isGoing || !this.#users.mayRest(mark) || !concerned.some((each) => items.has(each))) {
+        continue;
+      }
+      // Only an agent that uses the system's systemd can mount the directory.
+      const isMounting = this.#parts.options.systemd === "system" && this.#users.isMountPoint(mark);
+      if (isMounting && !await this.#directories.isMounted(mark.path)) continue;
+      const why = await this.#whyMissing(mark);
+      if (why === undefined) {
+        await this.#noteReplaced(mark);
+        continue;
+      }
+      const found = this.#missingData(id, why);
+      for (const each of concerned) problems.set(each, found);
+    }
+    return problems;
+  }
+
+  /** Returns a problem if the disk of a directory that an item uses is not mounted. */
+  async unmounted(item: string, pathOf: PathOf): Promise<Problem | undefined> {
+    for (const directory of this.#users.usedBy(new Set([item]))) {
+      const path = pathOf(directory.id);
+      const found = path === undefined ? undefined : await this.#unmountedProblem(directory, path);
+      if (found) return found;
+    }
+  }
+
+  async #unmountedProblem(directory: Instance, path: string): Promise<Problem | undefined> {
+    if (this.#isMountedByService(directory, path)) return undefined;
+    const mark = this.records.of(directory.id);
+    const mount = mark?.path === path
+      ? (await this.#directories.isDiskMissing(mark) ? mark.mount : undefined)
+      : (await this.#parts.disks.missing(path))?.at;
+    return mount === undefined ? undefined : this.#missingData(directory.id, notMounted(mount));
+  }
+
+  #missingData(id: string, why: string): Problem {
+    const restore = `khutulun data restore ${formatServiceRef(this.#state.ref)} ${id}`;
+    return problem("AGENT_DATA_MISSING", {
+      what: `The data of ${id} is missing`,
+      where: { host: this.#parts.options.hostName, subject: id },
+      why,
+      fix: "Mount its disk, or put its files back. The agent then starts the service\n" +
+        `To start with an empty directory: ${restore} --empty --confirm`,
+    });
+  }
+
+  async #diskOf(directory: Instance, path: string): Promise<DataDisk | undefined> {
+    return this.#isMountedByService(directory, path) ? undefined : await this.#parts.disks.of(path);
+  }
+
+  /**
+   * Returns the disk for a new record. If an instance has already written below the mount point, its data stays there.
+   */
+  async #diskToRecord(directory: Instance, path: string): Promise<DataDisk | undefined> {
+    const disk = await this.#diskOf(directory, path);
+    if (disk === undefined || disk.isMounted) return disk;
+    return (await this.#directories.inspect(path)).hadFiles ? undefined : disk;
+  }
+
+  #isMountedByService({ vertex }: Instance, path: string): boolean {
+    return isMountedByService(this.#state.graph!.spec.clout, vertex, path);
+  }
+
+  async #markOf(directory: Instance, path: string, restored?: string): Promise<DataDirectorySpec> {
+    const { id, vertex, index, epoch, plugin, pluginDigest } = directory;
+    const mount = await this.#directories.mountOf(path);
+    return {
+      directory: { id, vertex, index, epoch, plugin, pluginDigest },
+      users: this.#users.of(directory),
+      path,
+      ...(mount && { mount: mount.at }),
+      ...(restored !== undefined && { restored }),
+    };
+  }
+
+  async #whyMissing(mark: DataDirectorySpec): Promise<string | undefined> {
+    const { path, mount, inode, hadFiles } = mark;
+    if (await this.#directories.isDiskMissing(mark)) return notMounted(mount!);
+    if (inode === undefined) return undefined;
+    const now = await this.#directories.inspect(path);
+    if (now.inode === undefined) {
+      const above = (await this.#directories.mountOf(path))?.at;
+      return above === mount || mount === undefined
+        ? `"${path}" no longer exists`
+        : `"${path}" is hidden: another file system is mounted on "${above}" now`;
+    }
+    if (now.hadFiles || (now.inode === inode && !hadFiles)) return undefined;
+    return now.inode === inode
+      ? `"${path}" is empty, but had files when it was last used`
+      : `"${path}" was replaced by an empty directory`;
+  }
+
+  /** Accepts a directory that an administrator has put in place of the recorded directory, and records an event. */
+  async #noteReplaced(mark: DataDirectorySpec): Promise<void> {
+    const now = await this.#directories.inspect(mark.path);
+    if (mark.inode === undefined || now.inode === mark.inode) return;
+    const { mount: _, ...others } = mark;
+    const at = (await this.#directories.mountOf(mark.path))?.at;
+    const found = { ...others, ...(at !== undefined && { mount: at }), ...now };
+    await this.records.write(this.records.all.map((each) => each === mark ? found : each));
+    const { ref } = this.#state;
+    const item = mark.directory.id;
+    await this.#parts.recorder.record({ ref, item, type: "replaced", data: { path: mark.path } });
+  }
+}
+
+function notMounted(mount: string): string {
+  return `It is on the file system of "${mount}", which is not mounted or cannot be read`;
+}
+
+/** Returns the mount point that must be mounted before a program uses a directory, or `undefined` if there is none. */
+export async function requiredMount(
+  { disks, own }: Pick<DataContext, "disks" | "own">,
+  ref: ServiceRef,
+  path: string,
+): Promise<string | undefined> {
+  const mark = (await own.marks(ref).read())?.marks.find((each) => each.path === path);
+  const mount = mark === undefined ? (await disks.of(path))?.at : mark.mount;
+  return mount === "/" ? undefined : mount;
+}

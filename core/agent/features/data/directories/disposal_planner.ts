@@ -1,0 +1,168 @@
+import { formatServiceRef, type JsonObject, type ServiceRef } from "../../../../base/mod.ts";
+import {
+  contentKind,
+  type DirectoryDisposal,
+  keepData,
+  removedDirectories,
+  type Step,
+} from "../../../../plan/mod.ts";
+import type { Item } from "../../../../plugin/mod.ts";
+import { isInMemory, isShared, type Mount, mountOf, skipDamaged } from "../../../../store/mod.ts";
+import type { PlannedRemovals } from "../../../engine/hooks.ts";
+import type { AgentContext } from "../../../runtime/context/agent_context.ts";
+import { isUnreadable, readMounts } from "./read_mounts.ts";
+import { asidePath, copyName } from "./set_aside_records.ts";
+
+interface DisposalPlannerParts extends Pick<AgentContext, "files" | "host" | "own"> {
+  /** The parent of directories without a `path` property. */
+  readonly dataDirectory: string;
+}
+
+/**
+ * The ledger prefix of directories with `keep: true`. The `directory` plugin also keeps such a directory after a move,
+ * so an instance that moved back would continue with outdated data.
+ */
+const keptPrefix = "other:kept-directory:";
+
+/** Returns steps that remove the `keep: true` directories of instances that have moved to another host. */
+export function removalsOfKept({ items, moved }: PlannedRemovals): Step[] {
+  return items.filter(({ id }) => moved.has(id)).flatMap(({ id, owned }) =>
+    owned.filter((each) => each.startsWith(keptPrefix)).map((each): Step => {
+      const path = each.slice(keptPrefix.length);
+      return {
+        key: `remove directory ${path}`,
+        item: id,
+        why: `remove the directory "${path}"`,
+        needs: [],
+        owns: [],
+        gate: "stop",
+        timeoutMs: 60_000,
+        do: { remove: { path, recursive: true } },
+      };
+    })
+  );
+}
+
+/**
+ * Decides whether a directory that a plugin would delete is set aside, left in place or really deleted. The agent
+ * enforces this, because a service keeps the plugin version that it was deployed with.
+ *
+ * Every directory that the ledger lists for an item is data, unless its node has `content: scratch`.
+ */
+export class DisposalPlanner {
+  readonly #parts: DisposalPlannerParts;
+
+  constructor(parts: DisposalPlannerParts) {
+    this.#parts = parts;
+  }
+
+  /** Rewrites the plugins' steps, so that no step deletes data. */
+  async protect(planned: PlannedRemovals): Promise<ReturnType<typeof keepData>> {
+    const steps = [...planned.steps, ...removalsOfKept(planned)];
+    return keepData(steps, await this.of({ ...planned, steps }));
+  }
+
+  /** Returns the disposal of each removed directory, by path. Omits directories that the ledger does not list. */
+  async of(planned: PlannedRemovals): Promise<ReadonlyMap<string, DirectoryDisposal>> {
+    const ends = new Map<string, DirectoryDisposal>();
+    let mounts: readonly Mount[] | undefined;
+    for (const step of planned.steps) {
+      const item = planned.items.find(({ id }) => id === step.item);
+      for (const path of item ? removedDirectories(step) : []) {
+        if (!isOwnDirectory(item!, path)) continue;
+        mounts ??= await readMounts(this.#parts.files);
+        ends.set(path, await this.#disposalOf(path, item!, mounts, planned));
+      }
+    }
+    return ends;
+  }
+
+  async #disposalOf(
+    path: string,
+    item: Item,
+    mounts: readonly Mount[],
+    { ref, items, purged, resting }: PlannedRemovals,
+  ): Promise<DirectoryDisposal> {
+    const { files, dataDirectory, host } = this.#parts;
+    const [user] = usersOf(items, path, item);
+    const isUsed = user === undefined
+      ? await this.#isUsedElsewhere(ref, path, item)
+      : `${user} uses it`;
+    if (isUsed !== undefined) return { stays: isUsed };
+    if (purged.has(item.id)) return "removed";
+    if (resting?.has(item.id)) return { stays: "its instances may be needed again" };
+    const content = contentKind(await this.#contentOf(ref, item));
+    const real = await files.realPath(path).catch(() => path);
+    const mount = mountOf(mounts, real);
+    if (content === "shared") return { stays: "it has the same content on all hosts" };
+    if (mount && isShared(mount)) return { stays: `it is on a share (${mount.type})` };
+    const below = mounts.find(({ at }) => at === real || at.startsWith(`${real}/`));
+    if (below) return { stays: `a file system is mounted on "${below.at}"` };
+    const isOnDisk = !mount || !isInMemory(mount) ||
+      isInMemory(mountOf(mounts, await files.realPath(dataDirectory).catch(() => dataDirectory))!);
+    if (content === "scratch" || !isOnDisk) return "removed";
+    const found = await isUnreadable(files, path) ? undefined : await files.stat(path);
+    const copy = copyName(host, path, found?.inode ?? 0);
+    return { aside: asidePath(path, copy), brought: writtenFiles(item, path) };
+  }
+
+  /** Returns the node's `content` property. If the node has left the template, returns the last applied value. */
+  async #contentOf(ref: ServiceRef, { id, properties, own }: Item): Promise<unknown> {
+    if (own?.includes("content")) return undefined;
+    if (properties.content !== undefined || Object.keys(properties).length > 0) {
+      return properties.content;
+    }
+    const made = await this.#parts.own.placements(ref).read().catch(skipDamaged);
+    return itemsIn(made?.items ?? []).find((each) => each.id === id)?.properties.content;
+  }
+
+  /** Returns a reason to keep the path if another service on this host uses, or may use, the path or a subdirectory. */
+  async #isUsedElsewhere(ref: ServiceRef, path: string, item: Item): Promise<string | undefined> {
+    const { own, dataDirectory } = this.#parts;
+    // A default path is unique to its item.
+    if (path === `${dataDirectory}/${item.name}`) return undefined;
+    for (const other of await own.ledger.services()) {
+      if (formatServiceRef(other) === formatServiceRef(ref)) continue;
+      const service = `service "${formatServiceRef(other)}"`;
+      const made = await own.placements(other).read().catch((error) => {
+        skipDamaged(error);
+        return "damaged" as const;
+      });
+      if (made === "damaged") {
+        return `${service} may use it: its records on this host cannot be read`;
+      }
+      const [user] = usersOf(itemsIn(made?.items ?? []), path);
+      if (user !== undefined) return `${user} of ${service} uses it`;
+    }
+    return undefined;
+  }
+}
+
+type MadeItem = Pick<Item, "id" | "want" | "properties" | "attributes">;
+
+/** Returns the items of a placements document, which the store keeps opaque. */
+function itemsIn(made: readonly JsonObject[]): readonly MadeItem[] {
+  return made.map(({ item }) => item as unknown as MadeItem);
+}
+
+/** Whether the ledger lists the directory, or a path below the directory, for the item. */
+function isOwnDirectory({ owned }: Item, path: string): boolean {
+  return owned.some((each) =>
+    each === `directory:${path}` || each === `${keptPrefix}${path}` ||
+    each.startsWith(`directory:${path}/`) || each.startsWith(`file:${path}/`)
+  );
+}
+
+/** Returns the ids of the remaining items that use the path or a subdirectory. */
+function usersOf(items: readonly MadeItem[], path: string, except?: MadeItem): string[] {
+  return items.filter((each) => {
+    if (each === except || each.want === "absent") return false;
+    const its = each.properties.path ?? each.attributes.path;
+    return its === path || (typeof its === "string" && its.startsWith(`${path}/`));
+  }).map(({ id }) => id);
+}
+
+function writtenFiles({ owned }: Item, path: string): string[] {
+  return owned.filter((each) => each.startsWith(`file:${path}/`))
+    .map((each) => each.slice("file:".length));
+}

@@ -1,0 +1,211 @@
+import {
+  fail,
+  formatServiceRef,
+  hasErrors,
+  type Problem,
+  ProblemError,
+  type ServiceRef,
+} from "../../../../base/mod.ts";
+import type { DeployAnswer } from "../../../engine/deploy/requests.ts";
+import { timeText } from "../../../runtime/context/agent_context.ts";
+import type { Asking } from "../../../runtime/context/progress.ts";
+import { findHost } from "../../../runtime/members/find_host.ts";
+import type { PeerUseCases } from "../../../runtime/members/peers.ts";
+import { listSetAside, type SetAsideDirectory } from "../../../services/data/set_aside.ts";
+import { emptyKey, restoreKey } from "../../../services/data/restore_keys.ts";
+import {
+  isDirectory,
+  readServiceState,
+  requireService,
+  type ServiceState,
+} from "../../../services/state/service_state.ts";
+import { type DataContext, isHostDown, livePeer } from "../directories/data_context.ts";
+import { hourMs } from "../directories/set_aside_records.ts";
+import { viewCopy, viewData } from "./data_views.ts";
+import type { DataView, PurgeDataAnswer, PurgeDataFilter, RestoreDataOptions } from "./requests.ts";
+import {
+  choose,
+  hostsReportingMissing,
+  refuseDown,
+  refuseNoDirectory,
+  refuseUnused,
+  restored,
+  warnOfOtherCopies,
+} from "./restored_data.ts";
+
+type DataPeer = Pick<PeerUseCases, "purgeData" | "takeBackup">;
+
+/** Handles API requests to list, restore and purge the data of services. */
+export class DataHandler {
+  readonly #context: DataContext;
+  readonly #here: DataPeer;
+
+  /** `here` handles the peer requests that are addressed to this host. */
+  constructor(context: DataContext, here: DataPeer) {
+    this.#here = here;
+    this.#context = context;
+  }
+
+  /** Returns the directories of the given services, and all set-aside data that matches the filter. */
+  async list(
+    states: readonly ServiceState[],
+    filter: { readonly namespace?: string; readonly service?: string },
+  ): Promise<DataView[]> {
+    return viewData(states, await listSetAside(this.#context.store, filter));
+  }
+
+  async restore(ref: ServiceRef, options: RestoreDataOptions & Asking): Promise<DeployAnswer> {
+    const { directory, copy, empty, to, by } = options;
+    if (options.from) return await this.#fromBackup(ref, options);
+    if (empty) return await this.#empty(ref, options);
+    if (to !== undefined) {
+      fail("AGENT_DATA_RESTORE", {
+        what: `Cannot restore data on host "${to}"`,
+        why: "Data that was set aside is restored on the host that has it",
+        fix: "Leave out --to; or start with an empty directory there: --empty --to HOST",
+      });
+    }
+    const { membership, store } = this.#context;
+    const { instances } = await readServiceState(store, ref, membership);
+    const isThere = ({ item }: SetAsideDirectory) =>
+      instances.some(({ id, want }) => id === item && want !== "absent");
+    const all = (await listSetAside(store, ref)).filter(({ purging }) => !purging);
+    // For a whole service, only data whose directory still exists is restored.
+    const usable = directory === undefined && copy === undefined && all.some(isThere)
+      ? all.filter(isThere)
+      : all;
+    const chosen = choose(ref, usable, { directory, copy });
+    refuseUnused(ref, chosen.filter((each) => !isThere(each)));
+    for (const each of chosen) this.#checkReach(each);
+    const answer = await this.#context.deployer.restoreData(
+      ref,
+      (state) => chosen.map((each) => restored(state, each, restoreKey(each))),
+      { by },
+    );
+    if (copy !== undefined || !answer.changed) return answer;
+    return { ...answer, problems: [...answer.problems, ...warnOfOtherCopies(ref, chosen, usable)] };
+  }
+
+  /** Restarts a directory without data, on its current host or on the host `to`. */
+  async #empty(
+    ref: ServiceRef,
+    { directory, to, copy, by }: RestoreDataOptions & Asking,
+  ): Promise<DeployAnswer> {
+    if (directory === undefined || copy !== undefined) {
+      fail("AGENT_DATA_RESTORE", {
+        what: "Cannot tell which directory should start empty",
+        fix: `Name it: khutulun data restore ${formatServiceRef(ref)} DIRECTORY --empty`,
+      });
+    }
+    const { clock, store } = this.#context;
+    // The user can only give up a disk that was already reported as missing. So read the reports first, and only once: the change
+    // may be slow or be retried, and a disk can go missing meanwhile.
+    const reporting = await hostsReportingMissing(store, ref, directory);
+    const chosen = to === undefined ? undefined : await findHost(store, to);
+    const at = timeText(clock.nowMs());
+    return await this.#context.deployer.restoreData(ref, (state) => {
+      const now = state.instances.find(({ id, want }) => id === directory && want !== "absent");
+      if (now === undefined) refuseUnused(ref, [{ item: directory }]);
+      const host = chosen ?? now!.host;
+      if (isHostDown(this.#context, host)) refuseDown(host, directory);
+      const key = emptyKey(at, { needsDisk: !reporting.includes(host) });
+      return [restored(state, { item: directory, host }, key)];
+    }, { by });
+  }
+
+  /** Restores from a folder or tar file. The backup is unpacked next to the directory first, in case it is broken. */
+  async #fromBackup(
+    ref: ServiceRef,
+    { directory, from, to, copy, empty, by }: RestoreDataOptions & Asking,
+  ): Promise<DeployAnswer> {
+    const service = formatServiceRef(ref);
+    if (directory === undefined || copy !== undefined || empty) {
+      fail("AGENT_DATA_RESTORE", {
+        what: "Cannot tell which directory is to be restored from the backup",
+        fix:
+          `Name it, without --copy and --empty: khutulun data restore ${service} DIRECTORY --from BACKUP`,
+      });
+    }
+    const { membership, store } = this.#context;
+    const state = await requireService(store, ref, membership);
+    const now = state.instances.find(({ id, want }) => id === directory && want !== "absent");
+    if (now === undefined || !isDirectory(state, now)) refuseNoDirectory(state, directory);
+    const host = to === undefined ? now!.host : await findHost(store, to);
+    const peer = await this.#peerOf(host) ?? refuseDown(host, directory);
+    const restore = (key: string, dryRun: boolean) =>
+      this.#context.deployer.change(ref, { action: "restore-data", from: from!.path }, (state) => ({
+        restores: [restored(state, { item: directory, host }, key)],
+      }), { dryRun, by });
+    // A dry run checks the placement before the backup is unpacked.
+    const trial = await restore(emptyKey("trial"), true);
+    if (hasErrors(trial.problems)) return trial;
+    const request = { id: from!.id, ref, directory, from: from!.path };
+    const brought = await peer.takeBackup(request).catch((error) => {
+      if (!(error instanceof ProblemError && error.problem.code === "API_NOT_FOUND")) throw error;
+      fail("AGENT_HOST_OLDER", {
+        what: `Cannot restore ${directory} from a backup on that host`,
+        why: "Its agent is of an older version",
+        fix: "Upgrade it first: run khutulun install on that host. Services keep running",
+      });
+    });
+    if (brought.copy === undefined || brought.at === undefined) {
+      return { generation: trial.generation, changed: false, underway: true, problems: [] };
+    }
+    const drop = () => peer.purgeData([brought.copy!]);
+    try {
+      const answer = await restore(restoreKey({ copy: brought.copy, at: brought.at }), false);
+      if (hasErrors(answer.problems)) await drop();
+      return answer;
+    } catch (error) {
+      await drop().catch(() => {});
+      throw error;
+    }
+  }
+
+  async purge(filter: PurgeDataFilter): Promise<PurgeDataAnswer> {
+    const { directory, copy, olderThanMs = 0 } = filter;
+    const chosen = (await listSetAside(this.#context.store, filter)).filter((each) =>
+      !each.purging && (directory === undefined || each.item === directory) &&
+      (copy === undefined || each.copy === copy) &&
+      (each.ageHours ?? 0) * hourMs >= olderThanMs
+    );
+    const purged: DataView[] = [];
+    const problems: Problem[] = [];
+    for (const [host, copies] of Map.groupBy(chosen, (each) => each.host)) {
+      const names = copies.map((each) => each.copy);
+      try {
+        const peer = await this.#peerOf(host) ?? fail("AGENT_PEER_UNREACHABLE", {
+          what: `Cannot delete the data that is set aside on host "${host}"`,
+          where: { host },
+          why: "The host is down",
+          fix: `Start host "${host}", then try again`,
+        });
+        const gone = await peer.purgeData(names);
+        purged.push(...copies.filter((each) => gone.includes(each.copy)).map(viewCopy));
+      } catch (error) {
+        if (!(error instanceof ProblemError)) throw error;
+        problems.push(error.problem);
+      }
+    }
+    return { purged, problems };
+  }
+
+  /** Fails if the copy's host is down or its disk is not mounted. No other host has the copy. */
+  #checkReach({ host, item, unmounted }: SetAsideDirectory): void {
+    if (unmounted !== undefined) {
+      fail("AGENT_DATA_RESTORE", {
+        what: `Cannot restore the data of ${item}`,
+        where: { host, subject: item },
+        why: `It is on the disk of "${unmounted}", which is not mounted on host "${host}"`,
+        fix: "Mount it, then try again",
+      });
+    }
+    const liveness = this.#context.membership.liveness(host);
+    if (host === this.#context.host || liveness === "alive" || liveness === "suspect") return;
+    refuseDown(host, item);
+  }
+
+  async #peerOf(host: string): Promise<DataPeer | undefined> {
+    return host === this.#context.host ? this.#here : await livePeer(this.#context, host);
+  }
+}

@@ -1,0 +1,255 @@
+import {
+  didYouMean,
+  fail,
+  formatServiceRef,
+  hasErrors,
+  ProblemError,
+  type ServiceRef,
+} from "../../../../base/mod.ts";
+import { followsOf, type Instance, mountedType } from "../../../../plan/mod.ts";
+import type { ServiceChange } from "../../../engine/deploy/draft.ts";
+import type { DeployAnswer } from "../../../engine/deploy/requests.ts";
+import type { GenerationCause } from "../../../runtime/context/happenings.ts";
+import type { Asking } from "../../../runtime/context/progress.ts";
+import { findHost } from "../../../runtime/members/find_host.ts";
+import type { MoveAnswer, MoveStep } from "../../../runtime/members/peers.ts";
+import { listSetAside, type SetAsideDirectory } from "../../../services/data/set_aside.ts";
+import {
+  observedItem,
+  requireService,
+  type ServiceState,
+} from "../../../services/state/service_state.ts";
+import { type DataContext, isHostDown } from "../directories/data_context.ts";
+import { type MovedData, movedKey, movedWith } from "../directories/moved_data.ts";
+import type { MoveRef } from "../directories/outgoing_moves.ts";
+import type { MoveOptions } from "./requests.ts";
+
+const idBytes = 6;
+
+/** Handles move requests, and the source host's side of a move. `IncomingMoves` copies the data. */
+export class MoveHandler {
+  readonly #context: DataContext;
+
+  constructor(context: DataContext) {
+    this.#context = context;
+  }
+
+  /**
+   * Moves an instance and its data to another host. An instance without data moves immediately. A move to the
+   * instance's current host cancels a pending move.
+   */
+  async move(ref: ServiceRef, options: MoveOptions & Asking): Promise<DeployAnswer> {
+    const { deployer, random, store } = this.#context;
+    const { instance, by, bytesPerSecond, isThorough } = options;
+    const to = options.to === undefined
+      ? await this.#choose(ref, instance)
+      : await findHost(store, options.to);
+    const id = random.bytes(idBytes).toHex();
+    const move = {
+      id,
+      to,
+      ...(bytesPerSecond !== undefined && { bytesPerSecond }),
+      ...(isThorough && { isThorough }),
+    };
+    const placed = (state: ServiceState) =>
+      placement(movedWith(state, find(state, instance)), move);
+    let from = to;
+    // A dry run finds placement failures before any data is copied.
+    const trial = await deployer.change(ref, { action: "move", instance, to }, (state) => {
+      from = find(state, instance).host;
+      return from === to ? undefined : placed(state);
+    }, { dryRun: true });
+    if (hasErrors(trial.problems)) return trial;
+    const cause: GenerationCause = from === to
+      ? { action: "cancel-move", instance }
+      : { action: "move", instance, from, to };
+    const there = (await listSetAside(store, ref)).filter(({ host }) => host === to);
+    return await deployer.change(ref, cause, (state) => {
+      const now = find(state, instance);
+      if (now.host === to) return now.moves && { moves: new Map([[instance, undefined]]) };
+      if (movedWith(state, now).directories.length === 0) return placed(state);
+      refuseDown(this.#context, now);
+      refuseMounted(state, now);
+      refuseUnmounted(state, now);
+      refuseHidden(now, there);
+      return { moves: new Map([[instance, move]]) };
+    }, { by });
+  }
+
+  /** Handles a request from the target host. */
+  async step({ step, hold = "", ...ref }: MoveStep): Promise<MoveAnswer> {
+    const { membership, outgoing, store } = this.#context;
+    if (step === "finish") {
+      const { generation } = await outgoing.finish(ref, hold, () => this.#finish(ref));
+      return { isStopped: true, generation };
+    }
+    if (step === "release") {
+      outgoing.release(ref);
+      return { isStopped: false };
+    }
+    const isSeen = outgoing.isSeen(ref); // Check this before reading the service's state.
+    const state = await requireService(store, ref.ref, membership);
+    const now = find(state, ref.instance);
+    if (now.moves?.id !== ref.move) refuseOther(ref.instance);
+    const ids = movedWith(state, now).instances.map(({ id }) => id);
+    const isStopped = isSeen && ids.every((id) => observedItem(state, id)?.phase === "stopped");
+    return { isStopped, hold: outgoing.hold(ref, ids) };
+  }
+
+  /** Writes the graph that places the instance on the target host, which has the complete data. */
+  async #finish({ ref, instance, move }: MoveRef): Promise<DeployAnswer> {
+    let to = "";
+    const cause = { action: "finish-move", instance } as const;
+    const answer = await this.#context.deployer.change(ref, cause, (state) => {
+      const now = find(state, instance);
+      if (now.moves?.id !== move) refuseOther(instance);
+      to = now.moves.to;
+      return placement(movedWith(state, now), now.moves);
+    });
+    const refused = answer.problems.find(({ severity }) => severity === "error");
+    if (refused === undefined) return answer;
+    if (this.#context.membership.liveness(to) === "alive") throw new ProblemError(refused);
+    return fail("AGENT_MOVE", {
+      what: `Cannot move ${instance} yet`,
+      where: { host: to, subject: instance },
+      why: `Host "${to}" does not answer`,
+      fix: "Nothing to do: the agent tries again automatically",
+    });
+  }
+
+  /** Cancels a move that cannot succeed, and records the reason. */
+  async cancel({ ref }: ServiceState, { id, moves }: Instance, why: string): Promise<void> {
+    const { deployer, recorder } = this.#context;
+    await deployer.change(ref, { action: "cancel-move", instance: id }, ({ instances }) => {
+      const isPending = instances.some((each) => each.id === id && each.moves?.id === moves?.id);
+      return isPending ? { moves: new Map([[id, undefined]]) } : undefined;
+    });
+    await recorder.record({ ref, item: id, type: "move-failed", data: { move: moves!.id, why } });
+  }
+
+  /** Chooses another host on which the instance and its whole group fit. */
+  async #choose(ref: ServiceRef, instance: string): Promise<string> {
+    let moved: readonly Instance[] = [];
+    const { plan, problems } = await this.#context.deployer.change(
+      ref,
+      { action: "place-again" },
+      (state) => {
+        moved = movedWith(state, find(state, instance)).instances;
+        return { unbound: new Set(moved.map(({ id }) => id)) };
+      },
+      { dryRun: true },
+    );
+    const found = plan?.service.instances.find(({ id, want }) =>
+      id === instance && want !== "absent"
+    );
+    const from = moved.find(({ id }) => id === instance)?.host;
+    if (found && found.host !== from) return found.host;
+    const cause = problems.find(({ where }) => where?.subject === instance);
+    fail("AGENT_MOVE", {
+      what: `Cannot move ${instance}: no other host takes it`,
+      where: { subject: instance },
+      why: cause?.why ?? "The instance fits on its current host, and no other host is better",
+      // An error would also occur with a named host, so suggest the error's own fix.
+      fix: cause?.severity === "error" && cause.fix !== undefined
+        ? cause.fix
+        : `Name a host: khutulun service move ${formatServiceRef(ref)} ${instance} --to HOST`,
+    });
+  }
+}
+
+/** Returns the change that pins a group to the target host of a move. */
+function placement(
+  { instances, directories }: MovedData,
+  { id, to }: { id: string; to: string },
+): ServiceChange {
+  const users = instances.map((each) => each.id);
+  return {
+    sentTo: new Map(users.map((user) => [user, to])),
+    restores: directories.map(({ directory }) => ({
+      item: directory.id,
+      host: to,
+      copy: movedKey(id),
+      users,
+    })),
+  };
+}
+
+function refuseDown(context: DataContext, { id, host }: Instance): void {
+  if (!isHostDown(context, host)) return;
+  fail("AGENT_MOVE", {
+    what: `Cannot move ${id}`,
+    where: { host, subject: id },
+    why: `Host "${host}", which has its data, is down`,
+    fix: `Start host "${host}", then try again`,
+  });
+}
+
+/** Fails if the data is on a disk that the template mounts, because the target host would mount over the copy. */
+function refuseMounted(state: ServiceState, instance: Instance): void {
+  const { vertexes } = state.graph!.spec.clout;
+  for (const { directory: { id, vertex } } of movedWith(state, instance).directories) {
+    const node = vertexes.get(vertex);
+    if (node === undefined || mountedType(node) === undefined) continue;
+    fail("AGENT_MOVE", {
+      what: `Cannot move ${instance.id}: its data is on a disk that is mounted for it`,
+      where: { host: instance.host, subject: instance.id },
+      why: `The template has "${node.properties.get("source")}" mounted for ${id}`,
+      fix: "If instances must be able to move, keep their data on a network file system",
+    });
+  }
+}
+
+/** Fails if the source host's data disk is not mounted. */
+function refuseUnmounted(state: ServiceState, instance: Instance): void {
+  const { id, host } = instance;
+  const { holds = [] } = state.observed.get(host) ?? {};
+  for (const { directory } of movedWith(state, instance).directories) {
+    const kept = holds.find((each) => each.directory.id === directory.id);
+    if (kept?.unmounted === undefined) continue;
+    const restore = `khutulun data restore ${formatServiceRef(state.ref)} ${directory.id}`;
+    fail("AGENT_MOVE", {
+      what: `Cannot move ${id}: the disk with its data is missing`,
+      where: { host, subject: id },
+      why: `"${kept.path}" is on the file system of "${kept.unmounted}", which is not mounted`,
+      fix:
+        "Mount it, then try again. If the disk will not return, start with an empty directory: " +
+        `${restore} --empty --to HOST --confirm`,
+    });
+  }
+}
+
+/** Fails if the target host has earlier data of the service on an unmounted disk, which would later hide the copy. */
+function refuseHidden({ id }: Instance, there: readonly SetAsideDirectory[]): void {
+  const away = there.find(({ unmounted }) => unmounted !== undefined);
+  if (away === undefined) return;
+  const { host, item, unmounted, namespace, service } = away;
+  const purge = `khutulun data purge ${formatServiceRef({ namespace, service })} ${item} --confirm`;
+  fail("AGENT_MOVE", {
+    what: `Cannot move ${id}: a disk of its new host is missing`,
+    where: { host, subject: id },
+    why: `Earlier data of ${item} is on the disk of "${unmounted}", which is not mounted`,
+    fix: `Mount it, then try again. If the disk will not return, delete that data: ${purge}`,
+  });
+}
+
+function refuseOther(instance: string): never {
+  fail("AGENT_MOVE_LOST", {
+    what: `Cannot move ${instance}`,
+    where: { subject: instance },
+    why: "The move was cancelled",
+  });
+}
+
+function find({ ref, graph, instances }: ServiceState, wanted: string): Instance {
+  const there = instances.filter(({ want, vertex }) => {
+    const node = graph?.spec.clout.vertexes.get(vertex);
+    return want !== "absent" && node !== undefined && followsOf(node) === undefined;
+  });
+  const found = there.find(({ id }) => id === wanted);
+  if (found) return found;
+  const ids = there.map(({ id }) => id);
+  fail("AGENT_INSTANCE_UNKNOWN", {
+    what: `Service "${formatServiceRef(ref)}" has no instance "${wanted}" that could move`,
+    fix: didYouMean(wanted, ids) ?? `It has: ${ids.join(", ")}`,
+  });
+}

@@ -1,0 +1,254 @@
+/**
+ * Host administration. `HostHandler` changes a host's desired state; this folder's controllers apply that state, fail
+ * over from dead hosts, and record absences.
+ */
+
+import {
+  fail,
+  formatDurationMs,
+  formatServiceRef,
+  type Problem,
+  sameJson,
+  type ServiceRef,
+  toProblem,
+} from "../../../../base/mod.ts";
+import { changeDocument, type HostWantedSpec } from "../../../../store/mod.ts";
+import type { Kernel } from "../../../engine/mod.ts";
+import type { EventValues } from "../../../runtime/context/happenings.ts";
+import type { Asking } from "../../../runtime/context/progress.ts";
+import { askOwned } from "../../../runtime/members/owned_there.ts";
+import { freeLostClaims } from "../../../services/claims/free_claims.ts";
+import { viewInstances } from "../../../services/state/make_views.ts";
+import type { ServiceState } from "../../../services/state/service_state.ts";
+import type { InstanceView } from "../../../services/state/views.ts";
+import type { MoveHandler } from "../../data/moves/move_handler.ts";
+import { checkDrainKeepsData, replanServices, servicesOn, servicesToDrain } from "./drain.ts";
+import { findHost, listHosts } from "./list_hosts.ts";
+import { heartbeatChanges } from "../enrollment/host_identity.ts";
+import { planHostChange, refuseStalePlans } from "./plan_host_change.ts";
+import type { HostAnswer, HostChange, HostDetail, HostView } from "./views.ts";
+
+/** A host counts as dead if its heartbeat, which is written every two seconds, does not change for this long. */
+const heartbeatTimeoutMs = 7_000;
+
+const defaultDesiredState: HostWantedSpec = { labels: {}, cordoned: false, drained: false };
+
+interface HostHandlerParts {
+  readonly move: MoveHandler["move"];
+
+  /** Revokes a host's access to the cluster. Returns a problem if manual work remains. */
+  readonly evict: (host: string) => Promise<Problem | undefined>;
+}
+
+/** Handles the `host` commands: show, label, cordon, drain, mark as lost, and remove. */
+export class HostHandler {
+  constructor(private readonly kernel: Kernel, private readonly parts: HostHandlerParts) {}
+
+  async show(name: string): Promise<HostDetail> {
+    const host = await this.#find(name);
+    return { ...host, placed: await this.#placed(host.id) };
+  }
+
+  /** Updates a host's desired state, and replans the affected services. */
+  async change(name: string, { by, ...change }: HostChange & Asking): Promise<HostAnswer> {
+    const host = await this.#find(name);
+    const { id, name: hostName } = host;
+    if (change.drained) await checkDrainKeepsData(this.kernel, host);
+    const planned = change.dryRun || change.plans ? await this.#plan(host, change) : undefined;
+    if (change.plans) refuseStalePlans(host, change.plans, planned!.plans);
+    if (change.dryRun) return { changed: false, host, ...planned! };
+    const { before, now } = await this.#write(id, (spec) => applyChange(spec, change));
+    const changed = before !== now;
+    if (changed) {
+      const data = { host: hostName, ...changesOf(before, now) };
+      await this.kernel.recorder.record({ type: "host", by, data });
+    }
+    const isDraining = now.drained && change.drained;
+    const affected = planned?.services ??
+      (isDraining ? await servicesToDrain(this.kernel, id) : []);
+    const refs = affected.map(({ ref }) => ref);
+    const placed = await replanServices(this.kernel.deployer, refs, { host: id });
+    const services = await Promise.all(
+      placed.map((each) => this.#handlePinnedData(each, change.data)),
+    );
+    return { changed, host: await this.#find(id), services };
+  }
+
+  async #plan(host: HostView, change: HostChange) {
+    const before = (await this.kernel.store.wanted(host.id).newest())?.spec ?? defaultDesiredState;
+    const desired = applyChange(before, change);
+    return await planHostChange(this.kernel, { host, desired, data: change.data });
+  }
+
+  /**
+   * Handles instances that data pins to the host: `move` moves the data, and `leave` downgrades the error to a warning.
+   */
+  async #handlePinnedData(
+    placed: HostAnswer["services"][number],
+    data: HostChange["data"],
+  ): Promise<HostAnswer["services"][number]> {
+    if (data === undefined) return placed;
+    const problems: Problem[] = [];
+    for (const each of placed.problems) {
+      const instance = each.code === "PLAN_DATA_STAYS" ? each.where?.subject : undefined;
+      if (instance === undefined) problems.push(each);
+      else if (data === "leave") problems.push({ ...each, severity: "warning" });
+      else {
+        const moved = await this.parts.move(placed.ref, { instance }).catch((error) => ({
+          problems: [toProblem(error, `move ${instance}`)],
+        }));
+        problems.push(...moved.problems.filter(({ severity }) => severity === "error"));
+      }
+    }
+    return { ...placed, problems };
+  }
+
+  /** Marks a host as permanently lost. Fails while the host's heartbeat changes, even if gossip reports it dead. */
+  async lose(name: string, { by }: Asking = {}): Promise<HostAnswer> {
+    const { id, name: hostName } = await this.#find(name);
+    await this.#checkHostIsDead(id, hostName, `mark host "${hostName}" as lost`);
+    const { before, now } = await this.#write(
+      id,
+      (spec) => ({ ...spec, cordoned: true, lost: true }),
+    );
+    if (before !== now) {
+      await this.kernel.recorder.record({ type: "host-lost", by, data: { host: hostName } });
+    }
+    const states = await servicesOn(this.kernel, id);
+    const refs = states.map(({ ref }) => ref);
+    const services = await replanServices(this.kernel.deployer, refs, { host: id, isLost: true });
+    await freeLostClaims(this.kernel, id, await servicesOn(this.kernel, id));
+    return { changed: before !== now, host: await this.#find(id), services };
+  }
+
+  /** Deletes a host's directory from shared storage. */
+  async remove(name: string, { by }: Asking = {}): Promise<void> {
+    const host = await this.#find(name);
+    const { id, name: hostName } = host;
+    const states = await servicesOn(this.kernel, id);
+    if (states.length > 0) refuseUsed(host, states, await this.#findStuckService(id, states));
+    await this.#checkHostIsDead(id, hostName, `remove host "${hostName}"`);
+    const unfinished = await this.parts.evict(id);
+    await this.kernel.store.removeHost(id);
+    const why = unfinished && `${unfinished.what}. ${unfinished.fix}`;
+    await this.kernel.recorder.record({ type: "host-removed", by, data: { host: hostName, why } });
+  }
+
+  /** Returns the first service with an instance on `host` that cannot be placed on another host. */
+  async #findStuckService(
+    host: string,
+    states: readonly ServiceState[],
+  ): Promise<ServiceRef | undefined> {
+    for (const { ref } of states) {
+      const refused = await this.kernel.deployer.placementFailures(ref);
+      if (refused.some(({ where }) => where?.host === host)) return ref;
+    }
+    return undefined;
+  }
+
+  async #find(wanted: string): Promise<HostView> {
+    return findHost(wanted, await this.kernel.isolation.guard(() => listHosts(this.kernel)));
+  }
+
+  async #placed(host: string): Promise<InstanceView[]> {
+    const owned = await askOwned(this.kernel, [host], {});
+    const views: InstanceView[] = [];
+    for (const state of await servicesOn(this.kernel, host)) {
+      const service = formatServiceRef(state.ref);
+      const all = viewInstances(state, (on, id) => on === host ? owned(host, service, id) : []);
+      views.push(...all.filter((each) => each.host === host));
+    }
+    return views;
+  }
+
+  /** Updates a host's desired state by compare-and-swap. If nothing changed, `before` and `now` are the same object. */
+  async #write(
+    host: string,
+    change: (spec: HostWantedSpec) => HostWantedSpec,
+  ): Promise<{ readonly before: HostWantedSpec; readonly now: HostWantedSpec }> {
+    let before = defaultDesiredState;
+    let now = before;
+    await changeDocument(this.kernel.store.wanted(host), (wanted) => {
+      before = wanted ?? before;
+      const changed = change(before);
+      now = sameDesiredState(before, changed) ? before : changed;
+      return now === before ? undefined : now;
+    });
+    return { before, now };
+  }
+
+  async #checkHostIsDead(id: string, name: string, doing: string): Promise<void> {
+    const { store, clock, host } = this.kernel;
+    if (id !== host && !await heartbeatChanges(store, clock, id, heartbeatTimeoutMs)) return;
+    fail("AGENT_HOST_ALIVE", {
+      what: `Cannot ${doing}`,
+      why: id === host
+        ? "It is the host whose agent runs this command"
+        : `Its agent is alive: its heartbeat changed within the last ${
+          formatDurationMs(heartbeatTimeoutMs)
+        }`,
+      fix: `Drain it: khutulun host drain ${name}; then stop its agent`,
+    });
+  }
+}
+
+/** Rejects the removal of a host that still has instances. The suggested fix depends on the host's state. */
+function refuseUsed(
+  host: HostView,
+  states: readonly ServiceState[],
+  stuck: ServiceRef | undefined,
+): never {
+  const { name } = host;
+  const refs = states.map(({ ref }) => `"${formatServiceRef(ref)}"`).join(", ");
+  fail("AGENT_HOST_USED", {
+    what: `Cannot remove host "${name}"`,
+    why: `It has instances of ${refs}${stuck ? ", and some cannot be placed on another host" : ""}`,
+    fix: stuck ? fixForStuckService(host, formatServiceRef(stuck)) : fixForUsedHost(host),
+  });
+}
+
+function fixForStuckService({ id, liveness, lost }: HostView, service: string): string {
+  const forget = liveness === "alive" || lost ? "" : ` --forget ${id}`;
+  return `Add a host that can run them, or deploy a template that asks for less: khutulun why ` +
+    `${service}; or delete the service: khutulun service delete ${service}${forget}`;
+}
+
+function fixForUsedHost({ name, drained, lost }: HostView): string {
+  if (lost) return `Wait until they have moved: khutulun host show ${name}`;
+  const giveUp = `if the host will not return: khutulun host lost ${name} --confirm`;
+  return drained
+    ? `Wait until they have moved: khutulun host show ${name}; or ${giveUp}`
+    : `Move them first: khutulun host drain ${name}; or ${giveUp}`;
+}
+
+/** Uncordoning a host also clears its `drained` and `lost` flags. */
+function applyChange(spec: HostWantedSpec, change: HostChange): HostWantedSpec {
+  const labels = { ...spec.labels };
+  for (const [label, value] of Object.entries(change.labels ?? {})) {
+    if (value === null) delete labels[label];
+    else labels[label] = value;
+  }
+  const isOpened = change.cordoned === false;
+  const drained = isOpened ? false : change.drained ?? spec.drained;
+  const cordoned = change.cordoned ?? (drained || spec.cordoned);
+  return { labels, cordoned, drained, ...(spec.lost && !isOpened && { lost: true }) };
+}
+
+function sameDesiredState(a: HostWantedSpec, b: HostWantedSpec): boolean {
+  return sameJson(a.labels, b.labels) && a.cordoned === b.cordoned && a.drained === b.drained &&
+    !a.lost === !b.lost;
+}
+
+function changesOf(
+  before: HostWantedSpec,
+  now: HostWantedSpec,
+): Omit<EventValues["host"], "host"> {
+  const labels = Object.keys({ ...before.labels, ...now.labels })
+    .filter((label) => before.labels[label] !== now.labels[label])
+    .map((label) => [label, now.labels[label] ?? null]);
+  return {
+    ...(now.drained && !before.drained && { drained: true }),
+    ...(now.cordoned !== before.cordoned && { cordoned: now.cordoned }),
+    labels: Object.fromEntries(labels),
+  };
+}

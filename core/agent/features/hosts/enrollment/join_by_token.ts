@@ -1,0 +1,180 @@
+import { fail, formatEndpoint, parseEndpoint, ProblemError } from "../../../../base/mod.ts";
+import type { Endpoint } from "../../../../ports/mod.ts";
+import {
+  clusterServerName,
+  fingerprintOf,
+  type JoinToken,
+  parseRing,
+  parseToken,
+} from "../../../../trust/mod.ts";
+import type { AgentOptions } from "../../../runtime/context/agent_ports.ts";
+import { forget } from "../../../runtime/context/forget.ts";
+import { HostTrust } from "../../security/trust/host_trust.ts";
+import { proofPath, proofText } from "../../security/trust/proof.ts";
+import type { TrustOwner } from "../../security/trust/credential_files.ts";
+import type { JoinAnswer, JoinRequest } from "../../security/trust/views.ts";
+import { checkJoin, type JoinOptions } from "./join.ts";
+import type { JoinPorts, Seeded } from "./seed.ts";
+
+/** The HTTPS client with which a joining host contacts a host of the cluster. */
+export interface JoinClient {
+  /** Fetches the CA certificate (DER) that a server presents, without verifying it. */
+  authorityOf(at: Endpoint, serverName: string): Promise<Uint8Array>;
+  /** Sends the join request over TLS, trusting only the given CA. Throws if the request is rejected. */
+  ask(
+    at: Endpoint,
+    serverName: string,
+    authority: Uint8Array,
+    request: JoinRequest,
+  ): Promise<JoinAnswer>;
+}
+
+export interface TokenJoin extends Pick<JoinOptions, "address" | "isAddressGiven" | "say"> {
+  readonly token: string;
+  /** Succeed if the host has already joined. */
+  readonly mayBeMember?: boolean;
+}
+
+export interface TokenJoined extends Seeded {
+  /** The host that accepted the join. Absent if this host was already a member. */
+  readonly by?: string;
+}
+
+/**
+ * Joins a cluster with a token: checks shared storage, authenticates a host of the cluster, and stores the keys that
+ * the host returns. A rejected join leaves no files, and an interrupted join can be repeated.
+ */
+export async function joinByToken(
+  ports: JoinPorts,
+  options: AgentOptions,
+  { token: word, address, isAddressGiven, mayBeMember = false, say }: TokenJoin,
+  client: JoinClient,
+): Promise<TokenJoined> {
+  const token = parseToken(word, ports.clock.nowMs());
+  const peer = parseEndpoint(token.endpoints[0] ?? "")?.host;
+  const join = { address, isAddressGiven, cluster: token.cluster, peer, say };
+  const { commit, host, cluster, isHalfSeeded } = await checkJoin(ports, options, join);
+  const owner = { own: options.own, cluster: cluster.id, host, address };
+  const before = isHalfSeeded ? undefined : await openTrustIfIntact(ports, owner);
+  const isMember = before?.authority.facts.name === cluster.id;
+  if (isMember && mayBeMember) return { host, cluster };
+  if (before) refuseMember(before, options, owner);
+  const answer = await withProof(
+    ports,
+    options.state,
+    (proof) =>
+      askAny(token, client, say, {
+        token: token.id,
+        secret: token.secret,
+        host,
+        cluster: cluster.id,
+        proof,
+        nowMs: ports.clock.nowMs(),
+      }),
+  );
+  if (isHalfSeeded) await HostTrust.remove(ports.files, options);
+  await commit();
+  // The keys are written last, because their presence marks the host as a member.
+  await HostTrust.accept(ports, owner, {
+    authorityCertificate: answer.authorityCertificate,
+    authorityKey: answer.authorityKey,
+    ring: parseRing(answer.ring),
+  });
+  return { host, cluster, by: answer.by };
+}
+
+/** Returns `undefined` if the CA certificate is lost or damaged. The keys are useless then, so the host may rejoin. */
+async function openTrustIfIntact(
+  ports: JoinPorts,
+  owner: TrustOwner,
+): Promise<HostTrust | undefined> {
+  try {
+    return await HostTrust.open(ports, owner);
+  } catch (error) {
+    const { code } = error instanceof ProblemError ? error.problem : {};
+    if (code !== "TRUST_CERTIFICATE_INVALID") throw error;
+  }
+}
+
+function refuseMember(
+  { authority }: HostTrust,
+  { own, config }: AgentOptions,
+  { host, cluster }: TrustOwner,
+): never {
+  const theirs = authority.facts.name;
+  if (theirs === cluster) {
+    fail("TRUST_HOST_BELONGS", {
+      what: `Cannot join: host "${host}" belongs to this cluster already`,
+      why: "It has joined before",
+      fix: "Run its agent: khutulun seed",
+    });
+  }
+  fail("TRUST_HOST_BELONGS", {
+    what: `Cannot join: host "${host}" has the keys of another cluster`,
+    why: `The keys in "${own}/trust" belong to cluster ${theirs}; the token belongs to ${cluster}`,
+    fix: `To remove this host's membership of that cluster: ${forget({ own, config })}`,
+  });
+}
+
+/** Runs `action` while a temporary file proves that this host can write to the cluster's shared storage. */
+async function withProof<T>(
+  { random, stateFiles }: Pick<JoinPorts, "random" | "stateFiles">,
+  state: string,
+  action: (proof: string) => Promise<T>,
+): Promise<T> {
+  const nonce = random.bytes(16).toHex();
+  const path = proofPath(state, nonce)!;
+  await stateFiles.writeNew(path, proofText, { mode: 0o644 });
+  try {
+    return await action(nonce);
+  } finally {
+    await stateFiles.remove(path).catch(() => {}); // a later cleanup removes a leftover file
+  }
+}
+
+/** Tries the token's hosts until one responds. Fails at once if a host presents the wrong CA. */
+async function askAny(
+  token: JoinToken,
+  client: JoinClient,
+  say: TokenJoin["say"],
+  request: JoinRequest,
+): Promise<JoinAnswer> {
+  const serverName = clusterServerName(token.cluster);
+  const silent: string[] = [];
+  for (const text of token.endpoints) {
+    const at = parseEndpoint(text);
+    if (!at) continue;
+    say?.(`ask ${formatEndpoint(at)} to let this host in`);
+    let authority: Uint8Array;
+    try {
+      authority = await client.authorityOf(at, serverName);
+    } catch (error) {
+      silent.push(`${text}: ${(error as Error).message}`);
+      continue;
+    }
+    if (await fingerprintOf(authority) !== token.authority) refuseAuthority(text);
+    try {
+      return await client.ask(at, serverName, authority, request);
+    } catch (error) {
+      const isGone = error instanceof ProblemError && error.problem.code === "API_UNREACHABLE";
+      if (!isGone) throw error;
+      silent.push(`${text}: ${error.problem.why ?? error.problem.what}`);
+    }
+  }
+  return fail("API_UNREACHABLE", {
+    what: "Cannot join: no host of the cluster answers",
+    why: silent.join("; ") || "The token lists no hosts",
+    fix:
+      "Check that its agents run and that no firewall blocks the connection (TCP, by default port 7947); " +
+      "if the hosts have new addresses, create a new token",
+  });
+}
+
+function refuseAuthority(endpoint: string): never {
+  fail("TRUST_WRONG_AUTHORITY", {
+    what: `Cannot join: the host at ${endpoint} does not belong to the token's cluster`,
+    why: "The fingerprint of its certificate authority differs from the one in the token",
+    fix:
+      "Check that no other machine uses that address; create a new token on a host of the cluster",
+  });
+}

@@ -1,0 +1,130 @@
+import { compareStrings, fail, mapConcurrently } from "../../../../base/mod.ts";
+import { changeDocument, type RebootSpec, type RebootTurnSpec } from "../../../../store/mod.ts";
+import { askedNow } from "../../../engine/deploy/write_draft.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
+import type { HostControl } from "../../../runtime/context/host_control.ts";
+import type { Asking } from "../../../runtime/context/progress.ts";
+import { askToLook, askUpkeep } from "../../../runtime/members/ask_peer.ts";
+import { recordMaintenanceFailure } from "../../../services/overview/failures.ts";
+import { findHost, listHosts } from "../admin/list_hosts.ts";
+import type { RebootController } from "./reboot_controller.ts";
+import { currentTurn, failureKey, findUnhealthy, hostsNearTurn, viewOf } from "./round.ts";
+import type { RebootRequest, RebootView } from "./views.ts";
+
+const defaultStageTimeoutMs = 20 * 60_000;
+const probeConcurrency = 16;
+
+/** Handles the requests that start, show and cancel a rolling reboot. */
+export class RebootHandler {
+  constructor(
+    private readonly context: EngineContext,
+    private readonly controller: RebootController,
+    private readonly control: HostControl,
+  ) {}
+
+  async begin(request: RebootRequest & Asking): Promise<RebootView> {
+    const { run, ifNeeded, withData, waitMs = defaultStageTimeoutMs, dryRun, by } = request;
+    const document = this.context.store.maintenance.reboot();
+    refuseRunning((await document.newest())?.spec);
+    const hosts = await this.#planTurns(request);
+    const round: RebootSpec = {
+      id: this.context.random.bytes(4).toHex(),
+      ...askedNow(this.context, by),
+      ...(run !== undefined && { run }),
+      ...(ifNeeded && { ifNeeded }),
+      ...(withData && { withData }),
+      waitMs,
+      unwell: await findUnhealthy(this.context),
+      hosts,
+      state: "running",
+    };
+    if (dryRun) return viewOf(settled(round));
+    const written = await changeDocument(document, (before) => {
+      refuseRunning(before);
+      return settled(before ? carryOverDrain(round, before) : round);
+    });
+    return await this.#announce(written!.spec);
+  }
+
+  async get(): Promise<RebootView> {
+    const { membership, store } = this.context;
+    const round = (await store.maintenance.reboot().newest())?.spec ?? refuseNone();
+    const turn = round.state === "running" ? currentTurn(round) : undefined;
+    // A host that is down cannot record the cause of the wait itself.
+    if (!turn || turn.stage === "rebooting" || membership.liveness(turn.host) === "alive") {
+      return viewOf(round);
+    }
+    const silent = { ...turn, note: "waits for its agent, which does not answer" };
+    return viewOf({ ...round, hosts: round.hosts.map((each) => each === turn ? silent : each) });
+  }
+
+  async cancel({ by }: Asking): Promise<RebootView> {
+    const written = await changeDocument(this.context.store.maintenance.reboot(), (before) => {
+      const isOpen = before?.state === "running" || before?.state === "stopped";
+      return isOpen ? { ...before, state: "canceled" as const } : refuseNone();
+    });
+    await this.context.recorder.record({ type: "reboots-ended", by, data: { state: "canceled" } });
+    return await this.#announce(written!.spec);
+  }
+
+  async #announce(round: RebootSpec): Promise<RebootView> {
+    await recordMaintenanceFailure(this.context, failureKey, undefined);
+    this.controller.wake();
+    askToLook(this.context, hostsNearTurn(round));
+    return viewOf(round);
+  }
+
+  /**
+   * Probes each host, so that a host that is down or cannot reboot rejects the round. This host goes last by default.
+   */
+  async #planTurns(
+    { hosts: named, ifNeeded, run, withData }: RebootRequest,
+  ): Promise<RebootTurnSpec[]> {
+    const { host: self } = this.context;
+    const all = await listHosts(this.context);
+    const ids = named?.map((each) => findHost(each, all).id) ??
+      all.filter(({ lost, liveness }) => !lost && liveness !== "left").map(({ id }) => id)
+        .sort((a, b) => Number(a === self) - Number(b === self) || compareStrings(a, b));
+    const probe = { ask: "reboot", ...(withData && { withData }) } as const;
+    return await mapConcurrently([...new Set(ids)], probeConcurrency, async (host) => {
+      const needsReboot = host === self
+        ? await this.control.needsReboot()
+        : (await askUpkeep(this.context, host, probe, "begin a reboot")).needsReboot;
+      const isSpared = ifNeeded && run === undefined && !needsReboot;
+      return isSpared
+        ? { host, stage: "done", note: "needs no reboot" }
+        : { host, stage: "waiting" };
+    });
+  }
+}
+
+/** Carries over the original desired state of a host that the previous round left drained. */
+function carryOverDrain(round: RebootSpec, before: RebootSpec): RebootSpec {
+  const left = currentTurn(before);
+  const hosts = round.hosts.map((each): RebootTurnSpec =>
+    each.host === left?.host && left.before
+      ? { host: each.host, stage: "waiting", before: left.before }
+      : each
+  );
+  return { ...round, hosts };
+}
+
+function settled(round: RebootSpec): RebootSpec {
+  return currentTurn(round) ? round : { ...round, state: "done" };
+}
+
+function refuseRunning(round: RebootSpec | undefined): void {
+  if (round?.state !== "running") return;
+  fail("AGENT_REBOOT_CONFLICT", {
+    what: "Cannot begin a round of reboots: one is under way",
+    why: `${round.by} began it at ${round.at}, and it is at host "${currentTurn(round)?.host}"`,
+    fix: "Follow it: khutulun host reboot --status; or end it: khutulun host reboot --cancel",
+  });
+}
+
+function refuseNone(): never {
+  fail("AGENT_REBOOT_UNKNOWN", {
+    what: "No round of reboots is under way",
+    fix: "Begin one: khutulun host reboot --needed",
+  });
+}

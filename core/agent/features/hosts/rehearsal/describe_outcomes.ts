@@ -1,0 +1,189 @@
+import { formatDurationMs, formatServiceRef, mapConcurrently } from "../../../../base/mod.ts";
+import type { Clout } from "../../../../clout/mod.ts";
+import {
+  type HostInventory,
+  type Instance,
+  isDownOrLeft,
+  outermost,
+} from "../../../../plan/mod.ts";
+import {
+  type DowntimeEstimate,
+  estimateDowntime,
+  type HostChanges,
+  hostsAfter,
+  type Outcome,
+} from "../../../../rehearse/mod.ts";
+import type { StateEvent } from "../../../../store/mod.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
+import { lossKnownMs } from "../../../runtime/members/loss_known.ts";
+import { phaseOf, type ServiceState } from "../../../services/state/service_state.ts";
+import { hostNameLookup } from "./hosts.ts";
+import type { RehearsedInstance } from "./views.ts";
+import type { PreparedService } from "./service_preparer.ts";
+
+/** Event types that precede the start of an instance: events of the instance, and events of its whole service. */
+const instanceStartEvents = ["starting", "restarted", "moved", "changed"];
+const serviceStartEvents = ["deployed", "changed", "failed-over", "rolled-back"];
+interface RehearsalScope {
+  readonly hosts: readonly HostInventory[];
+  readonly changes: HostChanges;
+  readonly services: readonly PreparedService[];
+  /** The hosts that reboot after their drain. */
+  readonly rebooted?: readonly string[];
+}
+
+/** Limits for reading the event history, from which start times are estimated. */
+const servicesReadMax = 100;
+const readsAtOnceMax = 4;
+const eventsMax = 500;
+
+/** Describes each instance's destination, its expected downtime, and the reason. */
+export async function describeOutcomes(
+  context: EngineContext,
+  outcomes: readonly Outcome[],
+  scope: RehearsalScope,
+): Promise<readonly RehearsedInstance[]> {
+  const describer = new OutcomeDescriber(scope);
+  const starting = outcomes.filter((each) => describer.hasToStart(each));
+  const services = new Map(starting.map(({ ref }) => [formatServiceRef(ref), ref]));
+  const read = await mapConcurrently(
+    [...services].slice(0, servicesReadMax),
+    readsAtOnceMax,
+    async ([name, ref]) =>
+      [name, await context.store.events.read({ ref, limit: eventsMax })] as const,
+  );
+  const events = new Map(read);
+  return outcomes.map((each) => {
+    const known = events.get(formatServiceRef(each.ref)) ?? [];
+    return describer.describe(each, lastStartMs(known, each.instance.id));
+  });
+}
+
+class OutcomeDescriber {
+  readonly #services: ReadonlyMap<string, PreparedService>;
+  /** Hosts that are down or being drained. */
+  readonly #left: ReadonlySet<string>;
+  readonly #away: ReadonlySet<string>;
+  readonly #nameOf: (host: string) => string;
+
+  constructor(private readonly scope: RehearsalScope) {
+    const { hosts, changes, services } = scope;
+
+    this.#services = new Map(
+      services.map((each) => [formatServiceRef(each.rehearsed.placing.ref), each]),
+    );
+    const after = hostsAfter(hosts, changes);
+    this.#left = new Set(
+      after.filter((each) => isDownOrLeft(each) || each.isDraining).map(({ id }) => id),
+    );
+    this.#away = new Set(after.filter(isDownOrLeft).map(({ id }) => id));
+    this.#nameOf = hostNameLookup(hosts, changes);
+  }
+
+  hasToStart(outcome: Outcome): boolean {
+    const { reason } = this.#downtime(outcome);
+    return reason === "lost" || reason === "exclusive" || reason === "data";
+  }
+
+  describe(outcome: Outcome, startMs: number | undefined): RehearsedInstance {
+    const { ref, instance, from, to, left, problem } = outcome;
+    const downtime = this.#downtime(outcome, startMs);
+    return {
+      ref,
+      instance: instance.id,
+      ...(from !== undefined && { from: this.#nameOf(from) }),
+      to: to.map(this.#nameOf),
+      fate: left ?? "moves",
+      ...(downtime.awayMs !== undefined && { awayMs: downtime.awayMs }),
+      why: problem?.code === "PLAN_DATA_STAYS" && this.scope.rebooted
+        ? "its data is on this host"
+        : explainOutcome(outcome, downtime),
+      ...(problem?.code === "PLAN_DATA_STAYS" && { isHeldByData: true }),
+    };
+  }
+
+  #downtime(outcome: Outcome, startMs?: number): DowntimeEstimate {
+    const { hosts } = this.scope;
+    const { state, rehearsed } = this.#services.get(formatServiceRef(outcome.ref))!;
+    const { placing } = rehearsed;
+    const { clout } = placing;
+    return estimateDowntime({
+      outcome,
+      clout: clout!,
+      isLost: outcome.from !== undefined && this.#away.has(outcome.from),
+      isRebooted: this.scope.rebooted?.includes(outcome.from ?? ""),
+      movesData: placing.unbound !== undefined &&
+        (placing.held ?? []).some(({ users }) => users.includes(outcome.instance.id)),
+      others: this.#countOtherReplicas(outcome, clout!, state),
+      startMs,
+      knownMs: lossKnownMs(hosts.length),
+    });
+  }
+
+  /** Counts the other ready replicas of the instance's node that stay on their hosts. */
+  #countOtherReplicas({ instance }: Outcome, clout: Clout, state: ServiceState): number {
+    const nodeOf = ({ vertex: id }: Instance) => {
+      const vertex = clout.vertexes.get(id);
+      return vertex && outermost(clout, vertex).name;
+    };
+    return state.instances.filter((each) =>
+      each.id !== instance.id && each.want === "running" && !this.#left.has(each.host) &&
+      nodeOf(each) === nodeOf(instance) && phaseOf(state, each) === "ready"
+    ).length;
+  }
+}
+
+function explainOutcome({ to, left, problem }: Outcome, downtime: DowntimeEstimate): string {
+  const refusal = problem?.why ?? "it cannot be placed on another host";
+  if (left === "spare") {
+    return problem
+      ? `the service can run with one replica fewer: ${refusal}`
+      : "its node has one instance on each host";
+  }
+  if (left === "waits") {
+    if (to.length > 0) return `it may not fit on any host: ${refusal}`;
+    return downtime.reason === "runs-on" ? `it keeps running there: ${refusal}` : refusal;
+  }
+  const start = downtime.startMs === undefined
+    ? "plus an unknown start time"
+    : `${formatDurationMs(downtime.startMs)} to start, as last time`;
+  switch (downtime.reason) {
+    case "others":
+      return downtime.others === 1
+        ? "1 other replica serves"
+        : `${downtime.others} other replicas serve`;
+    case "runs-on":
+      return "it serves until its replacement is ready";
+    case "stopped":
+      return "it is stopped";
+    case "job":
+      return "it is a job: future runs use the new host, and an interrupted run is repeated";
+    case "new":
+      return "it is new";
+    case "data":
+      return `its data moves with it: it stops while the last changes are copied, ${start}`;
+    case "exclusive":
+      return downtime.waitMs === undefined
+        ? `it may not run twice: it stops first; ${start}`
+        : `it may not run twice: ${
+          formatDurationMs(downtime.waitMs)
+        } until it has stopped, ${start}`;
+    default:
+      return `${formatDurationMs(downtime.waitMs ?? 0)} until the loss is known, ${start}`;
+  }
+}
+
+/** Returns the duration of an instance's last start, or `undefined` if the events do not show it. */
+function lastStartMs(events: readonly StateEvent[], instance: string): number | undefined {
+  const known = events.filter(({ item, type }) =>
+    item === instance || item === undefined && serviceStartEvents.includes(type)
+  );
+  for (let at = known.length - 1; at > 0; at--) {
+    if (known[at].item !== instance || known[at].type !== "ready") continue;
+    const begin = known[at - 1];
+    if (begin.item === undefined || instanceStartEvents.includes(begin.type)) {
+      return Math.max(0, Date.parse(known[at].at) - Date.parse(begin.at));
+    }
+  }
+  return undefined;
+}

@@ -1,0 +1,135 @@
+import { formatServiceRef, hasErrors, type Problem, ProblemError } from "../../../../base/mod.ts";
+import { type Instance, type ServiceHostUsage, usageByHost } from "../../../../plan/mod.ts";
+import { type RehearsedService, withMemory } from "../../../../rehearse/mod.ts";
+import { Drafter, type PreparedDraft } from "../../../engine/deploy/draft.ts";
+import { takeInventory } from "../../../engine/deploy/inventory.ts";
+import { preparePlacement } from "../../../engine/deploy/placement.ts";
+import type { DeployRequest } from "../../../engine/deploy/requests.ts";
+import type { EngineContext } from "../../../engine/engine_context.ts";
+import type { ServiceSummary } from "../../../services/state/summary_cache.ts";
+import {
+  isRemoved,
+  readServiceState,
+  readServiceStates,
+  type ServiceState,
+} from "../../../services/state/service_state.ts";
+import type { MeasuredMemory } from "./memory_used.ts";
+
+interface PreparerOptions {
+  /** Measured memory use, which applies if a template declares none. */
+  readonly memory?: MeasuredMemory;
+  readonly withData?: boolean;
+  /** Throws after the timeout. */
+  readonly checkTime: () => void;
+}
+
+export interface PreparedService {
+  readonly prepared: PreparedDraft;
+  readonly state: ServiceState;
+  readonly rehearsed: RehearsedService;
+}
+
+/** Prepares services for a rehearsal as for their next plan. An unreadable service is reported and skipped. */
+export class ServicePreparer {
+  readonly problems: Problem[] = [];
+  readonly #drafter: Drafter;
+
+  constructor(private readonly context: EngineContext, private readonly options: PreparerOptions) {
+    this.#drafter = new Drafter(context);
+    this.problems.push(...options.memory?.problems ?? []);
+  }
+
+  /** Returns the resource use on each host, by service name. */
+  async shares(
+    summaries: readonly ServiceSummary[],
+  ): Promise<ReadonlyMap<string, readonly ServiceHostUsage[]>> {
+    const { membership, store } = this.context;
+    const memory = this.options.memory;
+    const shares = new Map(
+      summaries.map(({ view, hosts }) => [formatServiceRef(view.ref), hosts] as const),
+    );
+    if (memory === undefined) return shares;
+    const refs = summaries.map(({ view }) => view.ref);
+    for (const state of await readServiceStates(store, refs, membership)) {
+      if (!state.graph) continue;
+      const clout = withMemory(state.graph.spec.clout, memory.of(state));
+      const hosts = usageByHost(clout, state.instances, (each) => isRemoved(state, each));
+      shares.set(formatServiceRef(state.ref), hosts);
+    }
+    return shares;
+  }
+
+  /** Requests plans from `hosts`, and adds the missing prerequisites to `problems`. */
+  async ask(
+    { prepared }: PreparedService,
+    instances: readonly Instance[],
+    hosts: readonly string[],
+  ): Promise<void> {
+    if (prepared.graph === undefined) return;
+    const plans = await this.#drafter.askHosts(prepared.parts, prepared.graph, instances, hosts);
+    this.problems.push(...plans.flatMap(({ problems }) => problems));
+  }
+
+  /** Prepares a service that the rehearsal deploys first. Returns `undefined` if its template has errors. */
+  async deployed(request: DeployRequest): Promise<PreparedService | undefined> {
+    const prepared = await this.#drafter.prepare(request);
+    this.problems.push(...prepared.problems);
+    if (hasErrors(prepared.problems)) return undefined;
+    return await this.#prepare(prepared, { isDeployed: true });
+  }
+
+  /** Prepares the deployed services, except those being deleted. */
+  async existing(summaries: readonly ServiceSummary[]): Promise<readonly PreparedService[]> {
+    const { membership, store } = this.context;
+    const found: PreparedService[] = [];
+    for (const { view: { ref } } of summaries) {
+      this.options.checkTime();
+      try {
+        const state = await readServiceState(store, ref, membership);
+        if (!state.graph || !state.asked || state.asked.spec.deleting) continue;
+        const service = await this.#prepare(await this.#drafter.prepareChange(state));
+        if (service) found.push(service);
+      } catch (error) {
+        if (!(error instanceof ProblemError) || error.problem.code === "STATE_UNREACHABLE") {
+          throw error;
+        }
+        const what = `Cannot rehearse service "${formatServiceRef(ref)}"`;
+        this.problems.push({ ...error.problem, what, why: error.problem.what });
+      }
+    }
+    return found;
+  }
+
+  async #prepare(
+    prepared: PreparedDraft,
+    options: Pick<RehearsedService, "isDeployed"> = {},
+  ): Promise<PreparedService | undefined> {
+    if (prepared.graph === undefined) return undefined;
+    const { state } = prepared.graph;
+    const memory = this.options.memory?.of(state) ?? new Map();
+    const graph = { ...prepared.graph, clout: withMemory(prepared.graph.clout, memory) };
+    const { placing, inventory } = await preparePlacement(this.context, graph);
+    const { requests, ...known } = inventory;
+    const hosts = await takeInventory(this.context, known);
+    const ids = state.instances.map(({ id }) => id);
+    const rehearsed = {
+      placing: { ...placing, ...(this.options.withData && { unbound: new Set(ids) }) },
+      hosts,
+      countsRequests: requests !== undefined,
+      ...options,
+    };
+    return { prepared, state, rehearsed };
+  }
+}
+
+/** Returns the services with instances on `hosts`, plus the `each_host` services if a host is added. */
+export function affectedSummaries(
+  summaries: readonly ServiceSummary[],
+  hosts: ReadonlySet<string>,
+  isHostAdded: boolean,
+): readonly ServiceSummary[] {
+  const isThere = ({ host, wanted }: ServiceHostUsage) => wanted > 0 && hosts.has(host);
+  return summaries.filter(({ hosts, view }) =>
+    hosts.some(isThere) || isHostAdded && view.eachHost !== undefined
+  );
+}

@@ -1,0 +1,107 @@
+import { sameJson } from "../../../../base/mod.ts";
+import type { Clock } from "../../../../ports/mod.ts";
+import type { AlertsSpec, OutboxSpec, ReceiverSpec } from "../../../../store/mod.ts";
+import { timeText } from "../../../runtime/context/agent_context.ts";
+import { Ages } from "../../../runtime/context/ages.ts";
+import { type AlertCause, diffCauses } from "./diff_causes.ts";
+import type { Notification } from "./message.ts";
+import { attempted, delivered, emptyOutbox, isDue, withNews } from "./outbox.ts";
+
+export const noAlerts: AlertsSpec = { causes: {}, outboxes: {} };
+
+export type Content = Pick<Notification, "news" | "dropped" | "firing">;
+
+export interface DispatcherOptions {
+  readonly clock: Clock;
+  readonly host: string;
+  /**
+   * Updates the stored alerts, unless `decide` returns `undefined`. `decide` is called again after a write conflict.
+   */
+  readonly change: (decide: (before: AlertsSpec) => AlertsSpec | undefined) => Promise<void>;
+  /** Returns the reason if the delivery fails. */
+  readonly send: (receiver: ReceiverSpec, content: Content) => Promise<string | undefined>;
+}
+
+/**
+ * Turns causes into notifications and delivers them. Each step is persisted before the next, so that another host can
+ * take over.
+ */
+export class AlertDispatcher {
+  readonly #ages: Ages;
+  /** The stored alerts at the time when this standby host last skipped a write to let the leader make it. */
+  #leftAt: AlertsSpec | undefined;
+  /** The reported causes that are not resolved, as of the last call of `record`. */
+  #firing: readonly AlertCause[] = [];
+
+  constructor(private readonly parts: DispatcherOptions) {
+    this.#ages = new Ages(parts.clock);
+  }
+
+  /**
+   * Updates the causes and queues notifications. A standby host writes only if no other host has written since the last
+   * call.
+   */
+  async record(
+    causes: readonly AlertCause[],
+    receivers: readonly ReceiverSpec[],
+    isStandby = false,
+  ): Promise<void> {
+    const moment = { at: timeText(this.parts.clock.nowMs()), ageMs: this.#ages.ageMs };
+    await this.parts.change((before) => {
+      const { known, news } = diffCauses(before.causes, causes, moment);
+      this.#firing = Object.entries(known).filter(([, { told }]) => told !== undefined)
+        .map(([id, { title, nodes }]) =>
+          causes.find((each) => each.id === id) ?? { id, title, nodes, lines: [] }
+        );
+      const outboxes = receivers.map(({ name }) => {
+        const outbox = before.outboxes[name] ?? emptyOutbox;
+        return [name, withNews(outbox, news, this.#ageMs(name, outbox))];
+      });
+      const next = { causes: known, outboxes: Object.fromEntries(outboxes) };
+      const isNew = !sameJson(next, before);
+      const isDeferred = isNew && isStandby && !sameJson(this.#leftAt, before);
+      this.#leftAt = isDeferred ? before : undefined;
+      return isNew && !isDeferred ? next : undefined;
+    });
+    this.#ages.sweep();
+  }
+
+  /** Sends the due notifications. `hasOthers` is true if other hosts share these outboxes. */
+  async deliver(receivers: readonly ReceiverSpec[], hasOthers: boolean): Promise<void> {
+    const { clock, host, send } = this.parts;
+    await Promise.all(receivers.map(async (receiver) => {
+      const { name, form } = receiver;
+      const firing = this.#firing;
+      const repeats = form === "alertmanager" && firing.length > 0;
+      const taken = await this.#change(name, (outbox) => {
+        const ageMs = this.#ageMs(name, outbox);
+        return isDue(outbox, { ageMs, host, hasOthers, repeats })
+          ? attempted(outbox, host)
+          : undefined;
+      });
+      if (taken === undefined) return;
+      const why = await send(receiver, { news: taken.news, dropped: taken.dropped, firing });
+      await this.#change(name, (now) => {
+        if (why === undefined) return delivered(now, taken, timeText(clock.nowMs()));
+        return now.attempts && { ...now, attempts: { ...now.attempts, why } };
+      });
+    }));
+  }
+
+  async #change(
+    name: string,
+    decide: (outbox: OutboxSpec) => OutboxSpec | undefined,
+  ): Promise<OutboxSpec | undefined> {
+    let next: OutboxSpec | undefined;
+    await this.parts.change((before) => {
+      next = before.outboxes[name] && decide(before.outboxes[name]);
+      return next && { ...before, outboxes: { ...before.outboxes, [name]: next } };
+    });
+    if (next) this.#ageMs(name, next);
+    return next;
+  }
+
+  #ageMs(name: string, { serial }: OutboxSpec): number {
+    return this.#ages.ageMs(`outbox ${name} ${serial}`);
+  }
+}

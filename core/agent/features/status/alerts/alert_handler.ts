@@ -1,0 +1,129 @@
+import { defaultNamespace, didYouMean, fail } from "../../../../base/mod.ts";
+import { zoneNamed } from "../../../../plan/mod.ts";
+import { changeDocument, type OutboxSpec } from "../../../../store/mod.ts";
+import type { AgentContext } from "../../../runtime/context/agent_context.ts";
+import type { AlertController } from "./alert_controller.ts";
+import type { Receiver, ReceiverView } from "./views.ts";
+
+const receiversMax = 32;
+
+/** API operations that list, add, remove and test alert receivers. */
+export class AlertHandler {
+  constructor(private readonly context: AgentContext, private readonly keeper: AlertController) {}
+
+  async list(): Promise<ReceiverView[]> {
+    const outboxes = (await this.context.store.maintenance.alerts().newest())?.spec.outboxes;
+    return (await this.#receivers()).map((each) => viewOf(each, outboxes?.[each.name]));
+  }
+
+  async add(receiver: Receiver): Promise<ReceiverView> {
+    const { store } = this.context;
+    const secrets = (await store.secrets(defaultNamespace)).map(({ name }) => name);
+    checkReceiver(receiver, secrets);
+    await changeDocument(store.maintenance.receivers(), (before) => {
+      const others = before?.receivers.filter(({ name }) => name !== receiver.name) ?? [];
+      if (others.length >= receiversMax) {
+        refuse(
+          receiver,
+          `There are ${receiversMax} receivers`,
+          "Remove one: khutulun alert remove",
+        );
+      }
+      return { receivers: [...others, receiver] };
+    });
+    this.keeper.changed();
+    return viewOf(receiver, undefined);
+  }
+
+  async remove(name: string): Promise<void> {
+    await changeDocument(this.context.store.maintenance.receivers(), (before) => {
+      const found = find(before?.receivers ?? [], name);
+      return { receivers: before!.receivers.filter((each) => each !== found) };
+    });
+    this.keeper.changed();
+  }
+
+  async test(name: string): Promise<void> {
+    const { host } = this.context;
+    const receiver = find(await this.#receivers(), name);
+    const why = await this.keeper.send(receiver, { news: [], firing: [], testOf: name });
+    if (why === undefined) return;
+    fail("AGENT_ALERT", {
+      what: `Cannot send a message to "${name}"`,
+      where: { host },
+      why,
+      fix: "Fix that on each host, as any may have to send; or replace the receiver: " +
+        `khutulun alert add ${name}`,
+    });
+  }
+
+  async #receivers(): Promise<readonly Receiver[]> {
+    return (await this.context.store.maintenance.receivers().newest())?.spec.receivers ?? [];
+  }
+}
+
+function viewOf(receiver: Receiver, outbox: OutboxSpec | undefined): ReceiverView {
+  const { news = [], sent, attempts } = outbox ?? {};
+  return {
+    ...receiver,
+    waiting: news.length,
+    ...(sent && { sent }),
+    ...(attempts?.why && { why: attempts.why }),
+  };
+}
+
+function find(receivers: readonly Receiver[], name: string): Receiver {
+  return receivers.find((each) => each.name === name) ?? fail("AGENT_RECEIVER_UNKNOWN", {
+    what: `There is no receiver "${name}"`,
+    fix: didYouMean(name, receivers.map((each) => each.name)) ?? "See: khutulun alert list",
+  });
+}
+
+function checkReceiver(receiver: Receiver, secrets: readonly string[]): void {
+  const { command, mail, from, webhook, webhookSecret, form, quiet } = receiver;
+  const { tokenSecret, tokenHeader } = receiver;
+  if ([command, mail, webhook, webhookSecret].filter((each) => each !== undefined).length !== 1) {
+    const fix = "Give one of --command, --mail, --webhook and --webhook-secret";
+    refuse(receiver, "It needs exactly one way to be reached", fix);
+  }
+  if (from !== undefined && !mail) refuse(receiver, "Only mail has a sender", "Leave out --from");
+  if (form !== undefined && (command ?? mail) !== undefined) {
+    refuse(receiver, "Only a webhook has a form", "Leave out --form");
+  }
+  if (tokenSecret !== undefined && (command ?? mail) !== undefined) {
+    refuse(receiver, "Only a webhook has a token", "Leave out --token-secret");
+  }
+  if (tokenHeader !== undefined && tokenSecret === undefined) {
+    refuse(receiver, "It has no token for the header", "Add --token-secret SECRET");
+  }
+  if (tokenHeader !== undefined && !/^[\w-]+$/.test(tokenHeader)) {
+    refuse(receiver, "The header's name is invalid", "Give only a name, such as X-Api-Key");
+  }
+  if (quiet && form === "alertmanager") {
+    const fix = "Leave out --quiet, and use mute_time_intervals in Alertmanager";
+    refuse(receiver, "Alertmanager would resolve all alerts during quiet hours", fix);
+  }
+  const wrong = [...mail ?? [], ...from === undefined ? [] : [from]]
+    .find((each) => !/^[^\s,<>-][^\s,<>]*$/.test(each));
+  if (wrong !== undefined) {
+    refuse(receiver, `"${wrong}" is not a mail address`, "Use one such as ops@example.org");
+  }
+  if (webhook !== undefined && !/^https?:$/.test(URL.parse(webhook)?.protocol ?? "")) {
+    refuse(receiver, "The webhook is not an address", "Use one such as https://ntfy.sh/TOPIC");
+  }
+  for (const secret of [webhookSecret, tokenSecret]) {
+    if (secret === undefined || secrets.includes(secret)) continue;
+    const fix = didYouMean(secret, secrets) ?? `Set it: khutulun secret set ${secret}`;
+    refuse(receiver, `There is no secret "${secret}" in namespace "default"`, fix);
+  }
+  if (quiet && zoneNamed(quiet.zone) === undefined) {
+    refuse(receiver, `"${quiet.zone}" is not a time zone`, "Use one such as Europe/Berlin");
+  }
+  if (quiet && quiet.from === quiet.to) {
+    refuse(receiver, "Its quiet hours never end", "Give two different times");
+  }
+}
+
+function refuse({ name }: Receiver, why: string, fix: string): never {
+  fail("AGENT_RECEIVER_INVALID", { what: `Cannot add receiver "${name}"`, why, fix });
+}

@@ -1,0 +1,44 @@
+import type { Problem } from "../../../../base/mod.ts";
+import { leaderOrder } from "../../../runtime/controllers/leader_order.ts";
+import { askUpkeep } from "../../../runtime/members/ask_peer.ts";
+import type { MembersContext } from "../../../runtime/members/members_context.ts";
+import { listOf } from "../../../services/overview/cause_text.ts";
+import type { AlertCause } from "./diff_causes.ts";
+
+/** Peers are queried in batches of this size, because the first batch usually decides who sends the alert. */
+const askedMax = 3;
+
+/**
+ * Returns the alert for a storage outage on this host, or `undefined` if a host earlier in the leader order has the
+ * same outage and can send the alert. Hosts query each other directly, because they cannot coordinate through storage.
+ */
+export async function storageOutageAlert(
+  context: MembersContext,
+  { what, why = what, fix }: Problem,
+): Promise<AlertCause | undefined> {
+  const { host, membership } = context;
+  const others = membership.list().filter(({ id, gossip }) => id !== host && gossip !== "left");
+  const heard = others.filter(({ gossip }) => gossip === "alive").map(({ id }) => id);
+  const order = leaderOrder("alerts", [host, ...heard]);
+  const without = [host];
+  let answers = 0;
+  for (let at = 0; at < order.length; at += askedMax) {
+    const asked = order.slice(at, at + askedMax).filter((id) => id !== host);
+    const found = await Promise.all(asked.map(async (id) => ({
+      id,
+      ...await askUpkeep(context, id, { ask: "state" }, "ask").catch(() => undefined),
+    })));
+    for (const { id, hasLostState, cannotSend } of found) {
+      if (hasLostState !== undefined) answers++;
+      if (!hasLostState) continue;
+      if (!cannotSend && order.indexOf(id) < order.indexOf(host)) return undefined;
+      without.push(id);
+    }
+  }
+  const title = others.length > 0 && answers === 0
+    ? `${host} reaches neither the shared state nor any other host`
+    : without.length > answers
+    ? "The cluster has lost its shared state"
+    : `${listOf(without.sort())} cannot write the shared state`;
+  return { id: "state", title, lines: [why, ...fix ? [`Fix: ${fix}`] : []] };
+}

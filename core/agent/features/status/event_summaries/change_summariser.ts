@@ -1,0 +1,198 @@
+import { formatServiceRef, type JsonObject, type ServiceRef } from "../../../../base/mod.ts";
+import type { StateEvent } from "../../../../store/mod.ts";
+import type { EventType } from "../../../runtime/context/happenings.ts";
+import { type ChangeTitles, continuing, titlesOf } from "./change_titles.ts";
+import { isSoonAfter, numberIn, refOf, SummaryDraft, textIn, timesText } from "./summary_draft.ts";
+
+/** A new generation of a service, and the progress of its instances. */
+interface Change {
+  readonly draft: SummaryDraft;
+  readonly titles: ChangeTitles;
+  readonly action: string | undefined;
+  /** Instances that have not reached the desired state yet. */
+  readonly waiting: Set<string>;
+  readonly done: Set<string>;
+  readonly failed: Set<string>;
+  isMove: boolean;
+  times: number;
+}
+
+/** Summarises requested changes. A deploy and the resulting instance events form one summary. */
+export class ChangeSummariser {
+  /** The newest change of each service. Instance events are never attributed to an older change. */
+  readonly #newest = new Map<string, Change>();
+  readonly #deleted = new Set<string>();
+
+  constructor(private readonly drafts: SummaryDraft[]) {}
+
+  take(event: StateEvent): void {
+    const ref = refOf(event);
+    if (ref === undefined) return;
+    const change = this.#newest.get(formatServiceRef(ref));
+    const { type, item, data = {} } = event;
+    switch (type as EventType) {
+      case "deployed":
+      case "deleting":
+        return this.#begin(event, ref, data);
+      case "changed":
+        if (item === undefined) this.#begin(event, ref, data);
+        else change?.draft.add(event);
+        return;
+      case "rolled-back":
+        return this.#add(event, ref, change, "It was rolled back, as it had failed");
+      case "moved":
+        return this.#add(event, ref, change, `${item ?? "An instance"} moved to ${data.to}`);
+      case "move-failed":
+      case "stranded":
+        return this.#add(event, ref, change, event.message);
+      case "deleted":
+        this.#deleted.add(formatServiceRef(ref));
+        if (change?.action === "delete") {
+          change.waiting.clear();
+          change.done.add("");
+          change.draft.add(event);
+          settle(change, event);
+          change.draft.state = "stopped";
+        }
+        return;
+      default:
+        if (change && item !== undefined) hear(change, event, item);
+    }
+  }
+
+  /**
+   * Marks changes that are still waiting as ready if their service is ready, because some changes emit no completion
+   * event.
+   */
+  finish(isReady: (ref: ServiceRef) => boolean): void {
+    for (const { draft } of this.#newest.values()) {
+      if (draft.state === "waits" && isReady(draft.ref!)) draft.state = "ready";
+    }
+  }
+
+  #begin(event: StateEvent, ref: ServiceRef, data: JsonObject): void {
+    const key = formatServiceRef(ref);
+    const before = this.#newest.get(key);
+    // Events from the first release have no `action` field.
+    const action = textIn(data, "action") ?? (event.type === "deployed" ? "deploy" : "delete");
+    const isUndone = action === "roll-back" && numberIn(data, "to") === undefined;
+    if (before && (isUndone || continuing.has(action ?? ""))) {
+      before.draft.add(event);
+      if (action === "cancel-move") before.draft.setLine("cancelled", "The move was cancelled");
+      return;
+    }
+    if (before && action === "propose" && isRepeated(before, event, data)) {
+      before.draft.add(event);
+      before.times++;
+      before.draft.title = `${before.titles.then}${timesText(before.times)}`;
+      return;
+    }
+    // A superseded change does not reflect the service's current state.
+    if (before && before.draft.state !== "ready") before.draft.state = "stopped";
+    const isNew = numberIn(data, "generation") === 1 || this.#deleted.delete(key);
+    const draft = new SummaryDraft(event);
+    this.drafts.push(draft);
+    const change: Change = {
+      draft,
+      titles: titlesOf(ref, { ...data, action }, isNew),
+      action,
+      waiting: new Set(),
+      done: new Set(),
+      failed: new Set(),
+      isMove: action === "move",
+      times: 1,
+    };
+    this.#newest.set(key, change);
+    const [changes, instances] = [numberIn(data, "changes") ?? 0, numberIn(data, "instances") ?? 0];
+    draft.state = changes > 0 ? "waits" : "ready";
+    draft.title = change.titles.now;
+    draft.item = textIn(data, "instance");
+    if (!isNew && changes > 0 && action === "deploy") {
+      draft.setLine("count", `${changes} of ${instances} instances`);
+    }
+  }
+
+  /** Adds the event to the service's newest change, or creates a separate summary if no change is known. */
+  #add(event: StateEvent, ref: ServiceRef, change: Change | undefined, text: string): void {
+    const { type, item = "" } = event;
+    const isFailure = type !== "moved";
+    if (change) {
+      change.draft.add(event);
+      if (!change.isMove || isFailure) change.draft.setLine(`${type} ${item}`, text);
+      if (type === "move-failed") change.draft.state = "failed";
+      return;
+    }
+    const draft = new SummaryDraft(event);
+    this.drafts.push(draft);
+    draft.item = event.item;
+    draft.state = type === "moved" ? "moved" : type === "stranded" ? "waits" : "failed";
+    const subject = item === "" ? formatServiceRef(ref) : `${item} of ${formatServiceRef(ref)}`;
+    draft.title = type === "moved"
+      ? `${subject} moved to ${event.data?.to}`
+      : type === "rolled-back"
+      ? `${formatServiceRef(ref)} was rolled back`
+      : type === "stranded"
+      ? `${subject} finds no host`
+      : `${subject} could not be moved`;
+    if (isFailure) draft.setLine(type, text);
+  }
+}
+
+/**
+ * Applies an instance event to a change. Events after the instance has reached the desired state have another cause and
+ * are ignored.
+ */
+function hear(change: Change, event: StateEvent, item: string): void {
+  const { waiting, done, failed, draft } = change;
+  if (done.has(item)) return;
+  switch (event.type as EventType) {
+    case "pending":
+    case "starting":
+      waiting.add(item);
+      break;
+    case "failed":
+    case "degraded":
+      waiting.delete(item);
+      failed.add(item);
+      draft.setLine(`failed ${item}`, `${item} has failed`);
+      break;
+    case "ready":
+    case "stopped":
+    case "removed":
+    case "absent":
+      waiting.delete(item);
+      failed.delete(item);
+      draft.removeLine(`failed ${item}`);
+      done.add(item);
+      break;
+    default:
+      return;
+  }
+  draft.add(event);
+  settle(change, event);
+}
+
+function settle(
+  { draft, titles, waiting, failed, done, isMove, action }: Change,
+  { at }: StateEvent,
+): void {
+  const isOver = waiting.size === 0 && failed.size === 0 && done.size > 0;
+  draft.state = failed.size > 0
+    ? "failed"
+    : !isOver
+    ? "waits"
+    : isMove
+    ? "moved"
+    : action === "stop"
+    ? "stopped"
+    : "ready";
+  draft.title = isOver ? titles.then : titles.now;
+  draft.until = isOver ? at : undefined;
+}
+
+/** Whether the same program changes the same inputs again, as an autoscaler does all day. */
+function isRepeated({ draft, action }: Change, { at }: StateEvent, data: JsonObject): boolean {
+  const { first, lastAt } = draft;
+  return action === "propose" && isSoonAfter(lastAt, at) && first.data?.by === data.by &&
+    JSON.stringify(first.data?.inputs) === JSON.stringify(data.inputs);
+}

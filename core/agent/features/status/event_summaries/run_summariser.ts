@@ -1,0 +1,72 @@
+import { formatServiceRef, type ServiceRef } from "../../../../base/mod.ts";
+import type { StateEvent } from "../../../../store/mod.ts";
+import type { EventType } from "../../../runtime/context/happenings.ts";
+import { refOf, SummaryDraft, textIn, timesText } from "./summary_draft.ts";
+
+/** Runs of one operation or workflow. The successful runs of one day share a summary. */
+interface RunStory {
+  readonly draft: SummaryDraft;
+
+  readonly runs: Set<string>;
+}
+
+/** Summarises runs of operations and workflows, and triggers that are held. */
+export class RunSummariser {
+  readonly #stories = new Map<string, RunStory>();
+
+  constructor(private readonly drafts: SummaryDraft[]) {}
+
+  take(event: StateEvent): void {
+    const ref = refOf(event);
+    const { type, data = {} } = event;
+    if (ref === undefined) return;
+    switch (type as EventType) {
+      case "run-begun":
+      case "run-ended":
+        return this.#run(event, ref);
+      case "trigger-held": {
+        const draft = new SummaryDraft(event);
+        this.drafts.push(draft);
+        draft.item = event.item;
+        draft.state = "failed";
+        draft.title = `Trigger "${textIn(data, "trigger")}" of ${formatServiceRef(ref)} is held`;
+        draft.setLine("why", event.message);
+      }
+    }
+  }
+
+  #run(event: StateEvent, ref: ServiceRef): void {
+    const { data = {}, type } = event;
+    const name = `"${textIn(data, "name")}" of ${formatServiceRef(ref)}`;
+    const run = textIn(data, "run") ?? event.id;
+    const known = this.#stories.get(name);
+    const isSame = known && (known.runs.has(run) ||
+      (known.draft.state === "ready" && dayOf(known.draft.first) === dayOf(event)));
+    const story = isSame ? known : { draft: new SummaryDraft(event), runs: new Set<string>() };
+    const { draft, runs } = story;
+    runs.add(run);
+    if (isSame) draft.add(event);
+    else {
+      this.drafts.push(draft);
+      this.#stories.set(name, story);
+    }
+    if (type === "run-begun") {
+      draft.state = "waits";
+      draft.title = `${name} is under way`;
+      return;
+    }
+    const state = textIn(data, "state");
+    draft.until = event.at;
+    draft.state = state === "failed" ? "failed" : state === "cancelled" ? "stopped" : "ready";
+    draft.title = state === "failed"
+      ? `${name} has failed`
+      : state === "cancelled"
+      ? `${name} was cancelled`
+      : `${name} was carried out${timesText(runs.size)}`;
+    if (state === "failed") draft.setLine("why", event.message);
+  }
+}
+
+function dayOf({ at }: StateEvent): string {
+  return at.slice(0, 10);
+}

@@ -1,0 +1,53 @@
+/** Prometheus metrics: local metrics, cluster metrics from the overview, and the metrics of other features. */
+import { toProblem, waitAtMost } from "../../../../base/mod.ts";
+import type { StatusSource } from "../../../engine/feature.ts";
+import type { Kernel } from "../../../engine/mod.ts";
+import type { MetricFamily } from "../../../runtime/context/metric_family.ts";
+import { type Board, clusterMetrics, serviceMetrics } from "./cluster_metrics.ts";
+import { localMetrics } from "./local_metrics.ts";
+
+/** Prometheus times out after 10 s by default, so omit slow cluster metrics instead of failing the whole scrape. */
+const clusterMsMax = 5_000;
+
+export interface MetricsOptions {
+  /** Whether to include per-service metrics. */
+  readonly services?: boolean;
+}
+
+/** Collects this agent's metrics for a scrape. */
+export class MetricsHandler {
+  constructor(
+    private readonly context: Kernel,
+    private readonly readOverview: () => Promise<Board>,
+    private readonly sources: readonly StatusSource[],
+  ) {}
+
+  async metrics({ services = false }: MetricsOptions): Promise<MetricFamily[]> {
+    const { heartbeat: { load }, host, isolation, options: { version }, tallies } = this.context;
+    const { gauges } = this.context.ports;
+    const [board, ...others] = await Promise.all([
+      this.#fromState(this.readOverview),
+      ...this.sources.flatMap(({ metrics }) =>
+        metrics ? [this.#fromState(() => metrics(services))] : []
+      ),
+    ]);
+    const isIsolated = isolation.problem !== undefined;
+    return [
+      ...localMetrics({ version, isIsolated, tallies, load, gauges }),
+      ...(board ? clusterMetrics(board, host) : []),
+      ...(board && services ? serviceMetrics(board) : []),
+      ...others.flatMap((families) => families ?? []),
+    ];
+  }
+
+  /** Reads from shared storage. Returns `undefined` if the read fails or times out. */
+  async #fromState<T>(read: () => Promise<T>): Promise<T | undefined> {
+    const { clock, isolation, logger } = this.context;
+    let result: T | undefined;
+    const work = isolation.guard(read).then((value) => result = value, (error) => {
+      const { what, why } = toProblem(error, "read the services for metrics");
+      if (!isolation.problem) logger.log("warning", what, { why });
+    });
+    return await waitAtMost(clock, clusterMsMax, work) ? result : undefined;
+  }
+}

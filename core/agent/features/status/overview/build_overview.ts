@@ -1,0 +1,53 @@
+import { defaultNamespace } from "../../../../base/mod.ts";
+import type {
+  ClusterOverview,
+  OverviewHost,
+  OverviewReplicas,
+  OverviewService,
+} from "../../../services/overview/views.ts";
+import type { ServiceSummary } from "../../../services/state/summary_cache.ts";
+import type { State } from "../../../services/state/views.ts";
+
+/** Builds the overview's rows: failed services first, then waiting services, each ordered by most recent change. */
+export function buildOverview(
+  summaries: readonly ServiceSummary[],
+  hosts: readonly OverviewHost[],
+): Pick<ClusterOverview, "ready" | "wanted" | "hosts" | "services"> {
+  const places = new Map(hosts.map(({ name, id = name }, place) => [id, place]));
+  const ordered = summaries.map((each) => ({ each, trouble: troubleOf(each) }))
+    .sort((a, b) =>
+      b.trouble - a.trouble || b.each.view.changed.localeCompare(a.each.view.changed)
+    );
+  const services = ordered.map(({ each }) => rowOf(each, places));
+  const count = (state: State) =>
+    services.reduce(
+      (sum, each) =>
+        Object.values(each[state] ?? {}).reduce((all, { length }) => all + length, sum),
+      0,
+    );
+  const ready = count("ready");
+  return { ready, wanted: ready + count("waits") + count("failed"), hosts, services };
+}
+
+function troubleOf({ view: { phase }, standing: { copies } }: ServiceSummary): number {
+  if (copies.failed || phase === "failed") return 2;
+  return copies.waits || phase !== "ready" && phase !== "stopped" ? 1 : 0;
+}
+
+function rowOf(
+  { view: { ref, phase }, standing: { copies } }: ServiceSummary,
+  places: ReadonlyMap<string, number>,
+): OverviewService {
+  const placed = Object.entries(copies).map(([state, nodes]): [string, OverviewReplicas] => [
+    state,
+    Object.fromEntries(
+      Object.entries(nodes).map(([node, on]) => [node, on.map((each) => places.get(each) ?? -1)]),
+    ),
+  ]);
+  return {
+    name: ref.service,
+    ...(ref.namespace !== defaultNamespace && { namespace: ref.namespace }),
+    ...(phase !== "ready" && { phase }),
+    ...Object.fromEntries(placed),
+  };
+}

@@ -1,0 +1,176 @@
+/** The cluster overview: all hosts, services and root causes. The dashboard, metrics and alerts read it. */
+import {
+  formatServiceRef,
+  mapConcurrently,
+  type Problem,
+  ProblemError,
+  sameJson,
+} from "../../../../base/mod.ts";
+import { skipDamaged } from "../../../../store/mod.ts";
+import { type AgentContext, timeText } from "../../../runtime/context/agent_context.ts";
+import { writtenAt } from "../../../runtime/members/heartbeat_words.ts";
+import type { HostFacts } from "../../../services/overview/cause.ts";
+import { failuresAsCauses } from "../../../services/overview/failures.ts";
+import { findCauses } from "../../../services/overview/find_causes.ts";
+import type { CauseView, ClusterOverview, OverviewHost } from "../../../services/overview/views.ts";
+import type { ServiceSummary } from "../../../services/state/summary_cache.ts";
+import type { ServiceSummaries } from "../../../services/state/summaries.ts";
+import { buildOverview } from "./build_overview.ts";
+import { PlacementFailureCache, type RefusalsOf } from "./placement_failures.ts";
+
+interface BoardContext extends AgentContext {
+  readonly summaries: Pick<ServiceSummaries, "all">;
+}
+
+export interface OverviewOptions {
+  /** Runs work that needs shared storage, and rejects if storage is unreachable. */
+  readonly guard: <T>(work: () => Promise<T>) => Promise<T>;
+  /** Returns the problem if shared storage is unreachable. */
+  readonly isolated: () => Problem | undefined;
+  /** Returns the problem if writes to shared storage fail. */
+  readonly unwritten: () => Problem | undefined;
+  readonly refusals: RefusalsOf;
+}
+
+/** The part of the overview that is cached until a host or service changes. */
+type Made = Pick<ClusterOverview, "ready" | "wanted" | "hosts" | "services" | "causes">;
+
+interface Facts {
+  readonly hosts: readonly OverviewHost[];
+  readonly services: readonly ServiceSummary[];
+  readonly unwritten: Problem | undefined;
+}
+
+/** The maximum number of concurrent reads from shared storage. */
+const readsMax = 32;
+
+/**
+ * Builds the cluster overview from the agent's service summaries. Returns the cached overview if nothing has changed,
+ * or if shared storage is unreachable.
+ */
+export class OverviewHandler {
+  readonly #refusals: PlacementFailureCache;
+  #last: { readonly facts: Facts; readonly made: Made; readonly whole: Made } | undefined;
+  #making: Promise<Made> | undefined;
+
+  constructor(private readonly context: BoardContext, private readonly parts: OverviewOptions) {
+    this.#refusals = new PlacementFailureCache(parts.refusals, context.clock);
+  }
+
+  async board(): Promise<Omit<ClusterOverview, "role">> {
+    const { clock, cluster, host, options } = this.context;
+    const made = await this.#now().catch((error) => {
+      if (this.#last && this.parts.isolated()) return this.#last.whole;
+      throw error;
+    });
+    const isolated = this.parts.isolated();
+    return {
+      cluster: { id: cluster.id, name: cluster.name, mode: cluster.mode },
+      agent: { host, version: options.version },
+      at: timeText(clock.nowMs()),
+      ...(isolated && { isolated }),
+      ...made,
+    };
+  }
+
+  async causes(): Promise<readonly CauseView[]> {
+    return (await this.#now()).causes;
+  }
+
+  /** Concurrent callers share one computation. */
+  #now(): Promise<Made> {
+    this.#making ??= this.parts.guard(() => this.#make())
+      .finally(() => this.#making = undefined);
+    return this.#making;
+  }
+
+  async #make(): Promise<Made> {
+    const [hosts, services] = await Promise.all([this.#hosts(), this.context.summaries.all()]);
+    const facts = { hosts, services, unwritten: this.parts.unwritten() };
+    const last = this.#last;
+    const made = last && isSame(last.facts, facts)
+      ? { ...last.made, hosts }
+      : { ...buildOverview(services, hosts), causes: await this.#causesOf(facts) };
+    const failures = await failuresAsCauses(this.context.store);
+    const whole = failures.length > 0 ? { ...made, causes: [...made.causes, ...failures] } : made;
+    this.#last = { facts, made, whole };
+    return whole;
+  }
+
+  async #causesOf({ hosts, services, unwritten }: Facts): Promise<CauseView[]> {
+    const refusals = await this.#refusals.of(services, hosts).catch((error) => {
+      if (error instanceof ProblemError) return [];
+      throw error;
+    });
+    const facts = hosts.map(async (host): Promise<HostFacts> => {
+      const { name, id = name, liveness = "alive" as const, lost: isLost } = host;
+      const since = liveness === "dead"
+        ? writtenAt(await this.context.store.heartbeat(id))
+        : undefined;
+      return { id, name, liveness, isLost, since };
+    });
+    return findCauses({
+      services: services.map(({ view: { ref }, standing }) => ({ ref, ...standing })),
+      hosts: await Promise.all(facts),
+      refusals,
+      backedUp: await this.#backedUp(services),
+      unwritten,
+    });
+  }
+
+  /** Returns the directories that have a backup, for the services whose data is on a host that is down. */
+  async #backedUp(services: readonly ServiceSummary[]): Promise<ReadonlySet<string>> {
+    const stranded = services.filter(({ standing }) =>
+      standing.troubles.some((each) => each.hasData)
+    );
+    const found = await mapConcurrently(stranded, readsMax, async ({ view: { ref } }) => {
+      const backups = await this.context.store.maintenance.backups(ref).newest().catch(
+        skipDamaged,
+      );
+      return Object.entries(backups?.spec.series ?? {}).filter(([, { last }]) => last)
+        .map(([key]) => `${formatServiceRef(ref)} ${key.slice(key.lastIndexOf("/") + 1)}`);
+    });
+    return new Set(found.flat());
+  }
+
+  async #hosts(): Promise<OverviewHost[]> {
+    const { loads, membership, store } = this.context;
+    const ids = await store.hosts();
+    const loadByHost = await loads.of(ids);
+    const found = await mapConcurrently(ids, readsMax, async (id) => {
+      const [spec, wanted] = await Promise.all([store.host(id).read(), store.wanted(id).listed()]);
+      if (spec === undefined) return undefined;
+      const liveness = membership.liveness(id);
+      const { labels = {}, cordoned, drained, lost } = wanted?.spec ?? {};
+      const load = loadByHost.get(id);
+      return {
+        name: spec.name,
+        ...(spec.name !== id && { id }),
+        address: spec.address,
+        ...(liveness !== "alive" && { liveness }),
+        ...(membership.isRestarting(id) && { restarting: true }),
+        ...(cordoned && { cordoned }),
+        ...(drained && { drained }),
+        ...(lost && { lost }),
+        ...(Object.keys(labels).length > 0 && { labels }),
+        ...(load && { load: { cpu: load.cpu, memory: load.memory, disk: load.disk } }),
+      } satisfies OverviewHost;
+    });
+    return found.filter((each) => each !== undefined);
+  }
+}
+
+/**
+ * Whether only host load has changed. Summaries are compared by identity, because an unchanged service keeps its
+ * summary object.
+ */
+function isSame(before: Facts, now: Facts): boolean {
+  return before.services.length === now.services.length &&
+    before.services.every((each, at) => each === now.services[at]) &&
+    before.unwritten?.what === now.unwritten?.what &&
+    sameJson(before.hosts.map(withoutLoad), now.hosts.map(withoutLoad));
+}
+
+function withoutLoad({ load: _, ...host }: OverviewHost) {
+  return { ...host };
+}
