@@ -5,25 +5,22 @@ import type { PeerUseCases } from "./runtime/members/peers.ts";
 import type { MeshOperations } from "./features/mesh/mesh_api.ts";
 import type { UseCases } from "./operations.ts";
 
-/** An agent of one host. */
+/** The agent of one host. */
 export interface Agent {
   readonly useCases: UseCases;
-  /** Answers what agents of other hosts ask. */
+  /** Handles requests from the agents of other hosts. */
   readonly peer: PeerUseCases;
-  /** Answers instances that run on this host. */
+  /** Handles requests from instances on this host. */
   readonly mesh: MeshOperations;
   readonly membership: Membership;
-  /** Starts a command that the use cases have answered with, here or on the host where its instance is. */
+  /** Starts a command that a handler returned, on the host of the command's instance. */
   attach(command: AttachCommand, terminal?: TerminalOptions): AttachedProcess;
-  /** Where the API listened in the agent's last life: tokens and contexts name it. */
+  /** The API endpoint of the previous agent process. Tokens and contexts contain this endpoint. */
   readonly apiBefore?: Endpoint;
-  /** Publishes where the API listens. */
+  /** Publishes the API endpoint to other hosts. */
   announce(places: { readonly api: Endpoint }): Promise<void>;
-  /**
-   * Reconciles until the signal is given; nothing that runs is touched by its end. Fails at once where the agent may not
-   * run here: another one does, the state is missing, of another cluster or of a newer format.
-   */
+  /** Reconciles until the signal is aborted. Instances keep running after the agent stops. */
   run(signal: AbortSignal): Promise<void>;
-  /** Frees what the agent holds (plugin workers, watches, its lock). */
+  /** Releases the plugin workers, the watches and the host lock. */
   close(): Promise<void>;
 }

@@ -32,8 +32,8 @@ import { GossipMembership } from "./runtime/members/gossip_membership.ts";
 import { HostLoads } from "./runtime/members/host_loads.ts";
 
 /**
- * Opens the host's own files and the state, starts the gossip, and writes the host's document: what an agent does before it has parts.
- * `apiBefore` and `heartbeatBefore` come from the previous agent process.
+ * Startup: opens local and shared storage, starts gossip, and writes the host document. `apiBefore` and
+ * `heartbeatBefore` come from the previous agent process.
  */
 export async function enterCluster(
   ports: AgentPorts,
@@ -140,7 +140,7 @@ export async function enterCluster(
   };
 }
 
-/** Says of a state that is not there what a host can do that is of a cluster already: seeding another is none of it. */
+/** Replaces the fix of a missing-state problem, because a cluster member must not seed a new cluster. */
 function refuseState(error: unknown, options: AgentOptions): never {
   const { problem } = error instanceof ProblemError ? error : {};
   if (!problem || !absences.includes(problem.code)) throw error;
@@ -160,7 +160,7 @@ const absences: readonly ProblemCode[] = [
   "STATE_OTHER_CLUSTER",
 ];
 
-/** Tells this life of the agent from all others: events and documents name their writer by it. */
+/** Returns a unique id for this agent process. Events and documents use the id to name their writer. */
 function lifeOf({ random }: AgentPorts, { boot }: AgentOptions): string {
   const bytes = random.bytes(4);
   const life = Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");

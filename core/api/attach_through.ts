@@ -6,8 +6,8 @@ import { Output } from "./output.ts";
 import { ProblemsError, toProblems } from "./problems_error.ts";
 
 /**
- * Attaches what runs on another host, through the API of its agent: it looks like a process of this one. A command that
- * cannot be run fails its `exit`; of logs, each line has its time in front, and why there are none is said on standard error.
+ * Presents a remote command or log as a local process. A command that cannot start rejects `exit`. Log lines get a
+ * timestamp prefix, and log errors go to stderr.
  */
 export function attachThrough(
   client: Client,
@@ -119,7 +119,7 @@ function runCommand(
     stdout.close();
     stderr.close();
   });
-  exit.catch(() => {}); // whoever waits for it is told
+  exit.catch(() => {}); // callers that await `exit` still receive the error
   return {
     stdin: stdin.writable,
     stdout: stdout.stream,

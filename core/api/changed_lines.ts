@@ -1,8 +1,8 @@
 import { structuredPatch } from "diff";
 
-/** How many lines that stay are told before and after a change. */
+/** The number of context lines around a change. */
 const context = 1;
-/** What differs in more lines is another text: it takes too long to find out how to make one of the other. */
+/** The maximum edit distance. Larger diffs take too long to compute. */
 const editsMax = 500;
 
 /** A line of a file that is written: it goes, it comes, or it stays beside one that does. */

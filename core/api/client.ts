@@ -9,7 +9,7 @@ import type { AnswerOf, InputOf } from "./operation_types.ts";
 /** A connection to one agent. Transport failures are `ProblemError`s. */
 export interface Connection {
   fetch(address: string, init: RequestInit): Promise<Response>;
-  /** The handlers are there before anything can come. */
+  /** Handlers are installed before the first message can arrive. */
   openSocket(address: string, handlers: SocketHandlers): Promise<WebSocket>;
   close(): void;
 }
@@ -166,7 +166,7 @@ export class Client {
   }
 }
 
-/** Takes one message of the server's. */
+/** Handles one frame from the server. */
 function take(
   data: unknown,
   streams: ExecStreams,
@@ -229,7 +229,7 @@ async function problemsOf(response: Response): Promise<readonly Problem[]> {
   });
 }
 
-/** Says what a part of an answer that cannot be read means: it was cut off, as by an agent that was killed. */
+/** Reports a truncated response as a lost connection, unless the caller aborted. */
 function refuseCut(error: unknown, signal: AbortSignal | undefined): never {
   if (signal?.aborted) throw error;
   failLost();

@@ -5,8 +5,8 @@ import { Output } from "./output.ts";
 import { ProblemsError } from "./problems_error.ts";
 
 /**
- * Returns what another host's agent answers whoever copies a directory, as fast as it is read: it goes over a WebSocket that says
- * how much was taken, since a plain answer by TLS is read into memory whether anybody wants it or not.
+ * Streams a directory copy from another agent. Uses a WebSocket with flow control, because a plain TLS response is
+ * buffered without backpressure.
  */
 export function copyThrough(
   client: Client,

@@ -21,7 +21,7 @@ export class FlowWindow {
     this.#sent += bytes;
   }
 
-  /** Takes note of what the other side says that it has taken since it said so last; it begins with 0. */
+  /** Records the peer's acknowledgement of further bytes. The first acknowledgement is 0. */
   taken(bytes: number): void {
     if (!Number.isSafeInteger(bytes) || bytes < 0) return;
     this.#taken = Math.min((this.#taken ?? 0) + bytes, this.#sent);

@@ -24,7 +24,7 @@ export class LogMemory {
     this.#timelessMax = lines;
   }
 
-  /** From when on lines are to be asked for; nothing where none told its time. */
+  /** The timestamp to resume from, or `undefined` if no line had a timestamp. */
   get since(): string | undefined {
     if (this.#newest === "") return undefined;
     return new Date(Date.parse(this.#newest) - disorderMs).toISOString();
@@ -42,7 +42,7 @@ export class LogMemory {
     }
   }
 
-  /** Takes a line that is to be given out; says whether it was not. */
+  /** Records a line. Returns false if the line is a duplicate. */
   pass({ instance, at, text }: LogLine): boolean {
     const line = `${instance} ${at ?? ""} ${text}`;
     const count = this.#again.get(line) ?? 0;

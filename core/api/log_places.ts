@@ -2,7 +2,9 @@ import type { LogPlace, LogPlaces } from "../agent/mod.ts";
 import { LogMemory } from "./log_memory.ts";
 import type { LogLine } from "./views.ts";
 
-/** Of so many instances, those that have spoken last, a reader is told the places; of the others it has read all until then. */
+/**
+ * The maximum number of log positions in an event id. Less recently active logs count as read up to the newest line.
+ */
 const placesMax = 64;
 
 /**
@@ -72,7 +74,7 @@ export function readLogPlace(text: string): LogPlace | undefined {
 export class LogReading {
   /** Lines without places: where their logs are read again, they come again. */
   readonly #placeless: LogMemory;
-  /** Those that have spoken last at the end. */
+  /** Ordered by activity, most recent last. */
   readonly #of: Map<string, LogPlace>;
   #newestUs: number;
   /** When logs were looked for last. */
@@ -140,7 +142,7 @@ export class LogSieve {
   take(atUs: number): LogPlace | undefined {
     this.#lines = atUs === this.#atUs ? this.#lines + 1 : 1;
     this.#atUs = atUs;
-    // Once one is new, all are: a clock may be set back.
+    // After the first new line, all lines are new, because the clock may be set back.
     this.#isPast ||= atUs > this.#after!.atUs ||
       (atUs === this.#after!.atUs && this.#lines > this.#after!.lines);
     return this.#isPast ? { atUs, lines: this.#lines } : undefined;

@@ -34,7 +34,7 @@ export const operations = {
   why: get("/v1/why/{namespace}/{name}", "Explain the phase of a service, instance or connection"),
   found: getInPrivate(
     "/v1/found/{name}",
-    "Look at a unit or container of the host that belongs to no service",
+    "Inspect an unmanaged unit or container on the host",
   ),
 
   services: get("/v1/service", "List services"),
@@ -50,7 +50,7 @@ export const operations = {
     kind: "answer",
     method: "POST",
     path: `${service}/eject`,
-    summary: "Take a service out of the state, and leave it on its hosts as it runs",
+    summary: "Stop managing a service, and leave it running on its hosts",
   },
   plan: {
     kind: "answer",
@@ -124,7 +124,7 @@ export const operations = {
     kind: "answer",
     method: "POST",
     path: `${service}/run/{id}`,
-    summary: "Cancel a run, or skip what lost hosts were to do in it",
+    summary: "Cancel a run, or skip its steps on lost hosts",
   },
   followRun: events(`${service}/run/{id}/progress`, "Follow the progress of a run until it ends"),
   outputs: get(`${service}/outputs`, "Show the outputs of a service"),
@@ -232,13 +232,13 @@ export const operations = {
     summary: "Show where instances would go if hosts were lost, drained or added",
   },
   cluster: get("/v1/cluster", "Show hosts, services and problems of the cluster"),
-  board: get("/v1/board", "Show all services on all hosts, and what needs a person"),
+  board: get("/v1/board", "Show all services on all hosts, and problems that need attention"),
   metrics: {
     kind: "text",
     method: "GET",
     path: "/metrics",
     access: "readers",
-    summary: "Tell the metrics of this agent and its cluster, for Prometheus",
+    summary: "Show the metrics of this agent and its cluster, for Prometheus",
   },
   metricsTargets: get(
     "/v1/metrics/targets",
@@ -247,7 +247,7 @@ export const operations = {
   namespaces: get("/v1/namespace", "List namespaces"),
   events: get("/v1/event", "List events"),
   watchEvents: events("/v1/event/watch", "Watch events"),
-  stories: get("/v1/story", "Tell what has happened in a few sentences, newest first"),
+  stories: get("/v1/story", "List event summaries, newest first"),
 
   certificates: get("/v1/certificate", "List the certificates of services"),
   renewCertificates: {
@@ -328,7 +328,7 @@ export const operations = {
 
   profiles: get("/v1/profile", "List the profiles that templates can import, with their files"),
   types: get("/v1/type", "List the types that templates can use"),
-  type: get("/v1/type/{name}", "Show a type: what it takes and gives, with an example"),
+  type: get("/v1/type/{name}", "Show the definition of a type, with an example"),
 
   join: {
     kind: "answer",
@@ -438,21 +438,21 @@ export const operations = {
     kind: "answer",
     method: "GET",
     path: "/v1/peer/memory",
-    summary: "Tell how much memory programs on this host have used, for another host's agent",
+    summary: "Report the peak memory use of instances on this host, for another host's agent",
     access: "hosts",
   },
   owned: {
     kind: "answer",
     method: "GET",
     path: "/v1/peer/owned",
-    summary: "Tell what instances have made on this host, for another host's agent",
+    summary: "List the resources that instances own on this host, for another host's agent",
     access: "hosts",
   },
   upkeep: {
     kind: "answer",
     method: "POST",
     path: "/v1/peer/upkeep",
-    summary: "Do this host's part in the upkeep of the cluster, for another host's agent",
+    summary: "Run a maintenance request on this host, for another host's agent",
     access: "hosts",
     isReading: true,
   },

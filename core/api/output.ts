@@ -1,4 +1,4 @@
-/** How much may wait here for who reads it slowly before those who write wait too. */
+/** The buffer size above which writers wait. */
 const waitingBytesMax = 1024 * 1024;
 
 /** A buffered byte stream with backpressure. */

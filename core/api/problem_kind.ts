@@ -4,7 +4,7 @@ import type { Problem, ProblemCode } from "../base/mod.ts";
 export type ProblemKind =
   /** The command line or request is not of a form that we take. */
   | "usage"
-  /** What was given is wrong: mend it and ask again. */
+  /** Invalid input: correct it and retry. */
   | "input"
   | "not-found"
   /** A concurrent change or a lock: reload and retry. */
@@ -24,7 +24,7 @@ export type ProblemKind =
   | "too-large"
   /** It was tried and did not work. */
   | "failed"
-  /** A defect of ours. */
+  /** A bug in Khutulun. */
   | "internal";
 
 const kinds: Readonly<Record<ProblemKind, { readonly status: number; readonly exit: number }>> = {

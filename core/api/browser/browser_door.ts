@@ -7,7 +7,7 @@ import { keepOpen } from "./keep_open.ts";
 import { isForPerson, passingPage, problemAnswer } from "./problem_page.ts";
 import type { Site } from "./site.ts";
 
-/** How much a page sends at most: a plan of a large cluster, which it gives back to have it executed. */
+/** The maximum request body size, enough for a saved plan of a large cluster. */
 const bodyBytesMax = 32 * 1024 * 1024;
 
 /** The request headers that are forwarded to the agent. Cookies are never forwarded. */
@@ -24,7 +24,7 @@ export interface BrowserDoorOptions {
   readonly site: Site;
   /** Returns a random alphanumeric token. */
   readonly newWord: () => string;
-  /** Called when a browser has used its word. */
+  /** Called after a browser has used its sign-in token. */
   readonly onEntered?: () => void;
 }
 
@@ -32,7 +32,7 @@ export interface BrowserDoorOptions {
 export class BrowserDoor {
   readonly #options: BrowserDoorOptions;
   readonly #cookie: { readonly name: string; readonly value: string; readonly rest: string };
-  /** The word that is good now. */
+  /** The currently valid sign-in token. */
   #word: string | undefined;
 
   constructor(options: BrowserDoorOptions) {
@@ -40,7 +40,7 @@ export class BrowserDoor {
     const { newWord, site } = options;
     const isSecure = site.url.startsWith("https:");
     this.#cookie = {
-      // Browsers give a cookie to all ports of an address: two dashboards there must not take each other's.
+      // Cookies are shared across ports, so each dashboard needs its own cookie name.
       name: isSecure ? "__Host-khutulun" : `khutulun-${newWord().slice(0, 8)}`,
       value: newWord(),
       rest: `Path=/; HttpOnly; SameSite=Strict${isSecure ? "; Secure" : ""}`,
@@ -102,8 +102,8 @@ export class BrowserDoor {
   }
 
   /**
-   * Takes a word for a cookie, in two steps. Programs that show what is behind a link take the first one only, and the second
-   * comes from a page of ours, wherever the link was: else the browser would not show its new cookie yet.
+   * Exchanges the token for a cookie in two steps. Link previews perform only the first step. The second step is
+   * same-site, so the browser sends the new cookie.
    */
   #enter(word: string | undefined, isSecondStep: boolean): Response {
     if (this.#word === undefined || word !== this.#word) {

@@ -1,4 +1,4 @@
-/** Proxies hang up on an answer that is silent for a minute. */
+/** Proxies close a response that is idle for a minute. */
 const silentMsMax = 25_000;
 
 const comment = new TextEncoder().encode(":\n\n");

@@ -13,7 +13,7 @@ const headers = {
 const style = "body{font:16px/1.5 system-ui,sans-serif;max-width:40rem;margin:15vh auto;" +
   "padding:0 1rem}h1{font-size:1.4rem;line-height:1.3}";
 
-/** Answers with problems: to a person as a page, to a program as the API does. */
+/** Returns problems as an HTML page for a browser navigation, and as JSON otherwise. */
 export function problemAnswer(request: Request, problems: readonly Problem[]): Response {
   const status = statusOf(problems);
   if (!isForPerson(request)) {
@@ -24,7 +24,7 @@ export function problemAnswer(request: Request, problems: readonly Problem[]): R
     `<h1>${escape(what)}</h1>`,
     ...[why, fix].map((each) => each && `<p>${escape(each)}`),
   ];
-  // What is away now may be back soon.
+  // Reload after a 503, because the outage may be brief.
   return textPage(parts.filter(Boolean).join("\n"), {
     status,
     ...(status === 503 && { next: "5" }),

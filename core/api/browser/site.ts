@@ -2,7 +2,7 @@
 export interface Site {
   /** The address of a page as people open it. */
   readonly url: string;
-  /** Returns the origin of our own pages for a request with this `Host`; nothing where we are not called so. */
+  /** Returns the dashboard's origin for a `Host` header, or `undefined` if the name is not allowed. */
   originOf(host: string): string | undefined;
 }
 

@@ -4,7 +4,7 @@ import { FlowWindow, usualWindowBytes } from "../flow_window.ts";
 import { charactersMax } from "../terminal.ts";
 import { toProblems } from "../problems_error.ts";
 
-/** How often it is looked whether such a client has caught up. */
+/** The poll interval while the socket's send buffer is full. */
 const catchUpMs = 5;
 
 /**

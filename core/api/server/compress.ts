@@ -1,7 +1,7 @@
 /** Smaller answers fit into a packet or two anyway. */
 const smallBytesMax = 1_024;
 
-/** What becomes smaller. An event has to leave when it happens, so that their streams stay as they are. */
+/** Compressible content types. Event streams are excluded, because compression would delay events. */
 const compressible = /^(?:application\/json|image\/svg\+xml|text\/(?!event-stream))/;
 
 /** Compresses a response if the client accepts gzip and the response is large enough. */

@@ -24,7 +24,7 @@ export function eventStream<T>(
   let count = 0;
   const end = (controller: ReadableStreamDefaultController) => {
     controller.close();
-    // Whatever still listens on the signal would be held by the server's own as long as that lives.
+    // Abort to release listeners, which the server's signal would otherwise retain.
     gone.abort();
   };
   const body = new ReadableStream<Uint8Array>({
@@ -37,14 +37,14 @@ export function eventStream<T>(
         const next = await values.next();
         if (gone.signal.aborted) return;
         if (next.done) {
-          // What the server's own end has cut short has not ended: whoever reads it may ask again.
+          // Send no `end` at server shutdown, so that the client reconnects.
           if (!options.closing.aborted) controller.enqueue(encode("event: end\ndata: {}\n\n"));
           return end(controller);
         }
         const { id, value } = next.value instanceof WithId
           ? next.value
           : { id: String(++count), value: next.value };
-        // An id without data is no event for who reads, but what a stream that breaks off now is resumed after.
+        // An id without data dispatches no event, but sets the resume position.
         const data = value === undefined ? "" : `data: ${JSON.stringify(value)}\n`;
         controller.enqueue(encode(`id: ${id}\n${data}\n`));
       } catch (error) {

@@ -6,10 +6,10 @@ import { logFileTexts } from "./log_file_texts.ts";
 import { LogMerge, type LogPatience } from "./log_merge.ts";
 import { type LogText, logTexts } from "./log_texts.ts";
 
-/** How many lines of a log may wait for a reader that is slower; then its command waits too. */
+/** The number of buffered lines per log above which backpressure applies. */
 const linesWaitingMax = 1_000;
 
-/** What was said is there at once, but for a host that is slow to answer. */
+/** Timeouts for existing logs, which arrive at once unless a host is slow. */
 const pastPatience: LogPatience = { firstMs: 10_000, nextMs: 10_000 };
 const followPatience: LogPatience = { firstMs: 2_000, nextMs: 500 };
 
@@ -129,7 +129,7 @@ async function wokenWithin(promise: Promise<void>, waitMs: number | undefined): 
   clearTimeout(timer);
 }
 
-/** Starts all commands, or none: where one cannot be started, those before it are ended. */
+/** Starts all commands. If one fails to start, stops the commands already started. */
 function startAll(commands: readonly AttachCommand[], attach: Attach) {
   const started: { readonly command: AttachCommand; readonly process: AttachedProcess }[] = [];
   try {

@@ -63,7 +63,7 @@ export class LogMerge<Line extends Timed = LogLine> {
     this.#sources[source].isOpen = false;
   }
 
-  /** Returns the next line and forgets it; where it has to wait, for how long; and nothing where there is none. */
+  /** Removes and returns the next line, or returns the time to wait. Returns `undefined` if no line is buffered. */
   next(nowMs: number): { readonly line: Line } | { readonly waitMs: number } | undefined {
     let first: Source<Line> | undefined;
     for (const each of this.#sources) {

@@ -109,7 +109,7 @@ export class MeshApp {
         }),
       });
     }
-    // Counted once it is read: of a stream that nobody has begun to read, no end is told.
+    // Count the stream at its first read, because an unread stream never reports its end.
     return eventStream((signal) => {
       this.#count(key, 1);
       signal.addEventListener("abort", () => this.#count(key, -1), { once: true });

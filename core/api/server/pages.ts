@@ -19,7 +19,7 @@ const types: Readonly<Record<string, string>> = {
   svg: "image/svg+xml",
 };
 
-/** What a page may do: even a mistake of ours cannot make markup, or a program, of the text of users. */
+/** The Content Security Policy prevents script injection even if the dashboard has an escaping bug. */
 const policy = [
   "default-src 'none'",
   ...["script-src", "style-src", "img-src", "connect-src"].map((each) => `${each} 'self'`),
@@ -31,8 +31,8 @@ const policy = [
 const yearSeconds = 365 * 24 * 60 * 60;
 
 /**
- * Answers with a file of the dashboard. A page names what it loads by the digest (`?v=`), which a browser then keeps; all
- * else it asks for again, and is told where it has it already.
+ * Serves a dashboard file. A URL with the file's digest (`?v=`) is cached for a year. Other URLs are revalidated by
+ * ETag.
  */
 export async function pageAnswer(
   request: Request,

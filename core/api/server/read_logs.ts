@@ -7,9 +7,9 @@ import type { InputOf } from "../operation_types.ts";
 import { WithId } from "./event_stream.ts";
 import { type Attach, logLines } from "./log_lines.ts";
 
-/** Instances come, go and move while their logs are followed: they are looked for so often … */
+/** The poll interval for added, removed and moved instances while logs are followed. */
 const lookEveryMs = 10_000;
-/** … and logs are read on so soon after that, or after the one of another host has ended: later and later while that goes on. */
+/** Exponential backoff before logs are reopened, after instances change or a remote log ends. */
 const againAfterMs = 500;
 const againAfterMsMax = 10_000;
 
@@ -86,7 +86,7 @@ function begin(reading: LogReading, commands: readonly AttachCommand[], { lines 
   return known.length > 0;
 }
 
-/** How long the same logs are read: until instances are elsewhere, or a log of another host has ended. */
+/** One period of following a fixed set of logs. Ends if the instances change or a remote log ends. */
 class Turn {
   readonly #names: string;
   readonly #find: () => Promise<readonly AttachCommand[]>;
@@ -118,7 +118,7 @@ class Turn {
 
   watch(): void {
     this.#timer = setTimeout(async () => {
-      // What cannot be found now is read on as it is.
+      // If the lookup fails, keep reading the current logs.
       const names = await this.#find().then(namesOf, () => undefined);
       if (this.signal.aborted) return;
       if (names !== undefined && names !== this.#names) return this.#changed.abort();
@@ -141,7 +141,7 @@ function namesOf(commands: readonly AttachCommand[]): string {
   return commands.map(({ log }) => log?.name).sort().join();
 }
 
-/** Asks again and again: a host that is down may come back, and its instances may be placed elsewhere. */
+/** Retries until the lookup succeeds, because a host may return or its instances may move. */
 async function untilFound(
   find: () => Promise<AttachCommand[]>,
   waitMs: number,

@@ -21,13 +21,13 @@ import type {
 import type { Peers } from "../members/peers.ts";
 import type { HostControl } from "./host_control.ts";
 
-/** The world as an agent meets it. `main.ts` puts the real one behind it, `sim/` a virtual one. */
+/** The agent's interfaces to the outside world. `main.ts` supplies real implementations, and `sim/` simulated ones. */
 export interface AgentPorts {
   readonly clock: Clock;
   readonly random: Random;
   /** The host's own files. */
   readonly files: Files;
-  /** The shared state's files: they may hang, and then fail with `ETIMEDOUT`. */
+  /** File access to shared storage. An operation that hangs fails with `ETIMEDOUT`. */
   readonly stateFiles: Files;
   /** Locks on the shared state. */
   readonly stateLocks: Locks;
@@ -36,31 +36,30 @@ export interface AgentPorts {
   readonly processes: Processes;
   readonly background: BackgroundCommands;
   readonly probes: Probes;
-  /** How busy the machine is; nothing is told of that where absent. */
+  /** Measures host load. If absent, no load is reported. */
   readonly gauges?: Gauges;
-  /** What plugins reach by `http`. */
+  /** The client for the `http` requests of plugins. */
   readonly http: HttpClient;
-  /** What gossip goes over. */
+  /** Network transports for gossip. */
   readonly transports: Transports;
   /** The agents of other hosts. */
   readonly peers: Peers;
   readonly unitWatch: UnitWatch;
   /**
-   * Whether the agent, which is told to end, is started again at once by who runs it. False in doubt, and where its host goes down;
-   * nothing is known of it where absent.
+   * Whether the supervisor will restart the stopping agent at once. False if unsure, or if the host is shutting down.
    */
   readonly isRestart?: () => Promise<boolean>;
-  /** How directories are copied; by the host's own commands where absent. */
+  /** Overrides directory copying. The default uses the host's commands. */
   readonly openTrees?: OpenTrees;
-  /** How the machine is patched and rebooted; by its systemd where absent. */
+  /** Overrides patching and rebooting. The default uses systemd. */
   readonly hostControl?: HostControl;
   readonly pluginRuntime: PluginRuntime;
-  /** Makes files of Jinja files. */
+  /** Renders Jinja templates. */
   readonly renderer: Renderer;
   readonly logger: Logger;
 }
 
-/** What an agent is told of itself and of its host. */
+/** The configuration of an agent and its host. */
 export interface AgentOptions {
   /** The product's version. */
   readonly version: string;
@@ -74,7 +73,7 @@ export interface AgentOptions {
   readonly systemd: "system" | "user" | "none";
   /** The host's name for people; the id is in `agent.yaml`. */
   readonly hostName: string;
-  /** Tells this machine from all others, where it has an id. */
+  /** The machine id, if the machine has one. */
   readonly machine?: string;
   /** Differs after each boot of the host. */
   readonly boot: string;
@@ -83,24 +82,24 @@ export interface AgentOptions {
   /** Where plugins may put things on the host. */
   readonly paths: HostPaths;
   /**
-   * Where other hosts reach this one. Port 0 takes any free one; what was got is published in `hosts/<host>/host.yaml`. For
-   * `api`, whoever serves it tells by `Agent.announce` where.
+   * Listen addresses. Port 0 selects a free port, which is published in `hosts/<host>/host.yaml`. The API server
+   * reports its endpoint with `Agent.announce`.
    */
   readonly listen: {
     readonly gossip: Endpoint;
     readonly api: Endpoint;
-    /** Where programs of this host ask for names; it answers none where absent. */
+    /** The DNS listen address. If absent, the agent serves no DNS. */
     readonly names?: Endpoint;
   };
-  /** The ring of gossip keys, the one in use first; gossip is in the clear without. */
+  /** Gossip keys, primary key first. If absent, gossip is unencrypted. */
   readonly keys?: readonly Uint8Array[];
-  /** The plugins and profiles that come with the agent; it brings none where absent. */
+  /** The plugins and profiles that ship with the agent, if any. */
   readonly builtIn?: {
     /** See `builtInDigest`. */
     readonly digest: string;
     read(): Promise<Embedded>;
   };
-  /** What `doctor` and the start are told by whoever looked at the machine: no user bus, no linger, … */
+  /** Host setup problems, such as a missing user bus, to report at startup and in `doctor`. */
   readonly machineProblems?: readonly Problem[];
 }
 

@@ -1,6 +1,6 @@
 import type { Clock } from "../../../ports/mod.ts";
 
-/** For how long this agent has known things to be so, by its own clock: the times of other hosts may be wrong. */
+/** Tracks how long conditions have held, on the local monotonic clock, because other hosts' clocks may be wrong. */
 export class Ages {
   readonly #clock: Pick<Clock, "monotonicMs">;
   #sinceMs = new Map<string, number>();
@@ -10,7 +10,7 @@ export class Ages {
     this.#clock = clock;
   }
 
-  /** Returns how long ago a key was asked for first. */
+  /** Returns the time since the first call with this key. */
   readonly ageMs = (key: string): number => {
     const nowMs = this.#clock.monotonicMs();
     if (!this.#sinceMs.has(key)) this.#sinceMs.set(key, nowMs);

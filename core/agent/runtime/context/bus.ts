@@ -41,7 +41,7 @@ export type Signal =
 /** How many signals a slow listener may be behind before the oldest are dropped. */
 const backlogMax = 1_000;
 
-/** Hands signals to whoever listens. It keeps nothing: who listens too late reads the state. */
+/** In-process event bus. Signals are not stored, so a late subscriber must read the state. */
 export class Bus {
   readonly #listeners = new Set<(signal: Signal) => void>();
 
@@ -59,14 +59,15 @@ export class Bus {
     );
   }
 
-  /** Calls back with each signal from now on. Returns how to stop. */
+  /** Subscribes to all signals. Returns the function that unsubscribes. */
   listen(listener: (signal: Signal) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
   }
 
   /**
-   * Yields the signals that `select` takes, from this call on (not from the first `next`), until the signal is given.
+   * Yields the signals that `select` accepts until `abort` fires. Buffering starts at this call, not at the first
+   * `next`.
    */
   stream<T>(
     select: (signal: Signal) => T | undefined,

@@ -4,7 +4,7 @@ import { type CommandResult, FileError, type Files } from "../../../ports/mod.ts
 /** How many last lines of a failed command's standard error are shown. */
 export const stderrLinesShown = 5;
 
-/** Returns one sentence on how a command failed, with the end of what it said. */
+/** Describes a command's failure in one sentence, with the last lines of its output. */
 export function describeFailure(
   argv: readonly string[],
   result: CommandResult,
@@ -18,13 +18,13 @@ export function describeFailure(
     ? `could not be started (${result.failure})`
     : `ended with exit code ${result.exit}`;
   const lines = (result.stderr.trim() || result.stdout.trim()).split("\n").slice(-stderrLinesShown);
-  // What comes before the error is how far it had come.
+  // Skip the progress output before the error line.
   const error = lines.findIndex((line) => /^error: /i.test(line));
   const said = lines.slice(Math.max(error, 0)).join("\n").trim();
   return `"${argv.join(" ")}" ${how}${said ? `: ${said}` : ""}`;
 }
 
-/** Reads `PID STARTTICKS NOTE`, whatever comes below it; nothing where there is no such file or it says something else. */
+/** Parses the line `PID STARTTICKS NOTE`. Returns `undefined` if the file is missing or malformed. */
 export async function readPidFile(
   files: Files,
   path: string,

@@ -9,13 +9,13 @@ import type {
   PhaseValues,
 } from "./happenings.ts";
 
-/** What an event is about, as sentences name it; empty where it is about none. */
+/** The item and service of an event, formatted for messages. Empty if the event has none. */
 interface Subject {
   readonly item: string;
   readonly service: string;
 }
 
-/** Returns the sentence that tells people of an event: the only place where one is made. */
+/** Formats an event's message. All event messages are built here. */
 export function eventText({ type, data, ref, item = "" }: Happening): string {
   const tell = texts[type] as (data: Happening["data"], subject: Subject) => string;
   return tell(data, { item, service: ref ? `"${formatServiceRef(ref)}"` : "" });
@@ -239,7 +239,7 @@ function stageText(at: MoveStage): string {
   }
 }
 
-/** Returns a reason as the end of a sentence; nothing if there is none. */
+/** Formats a reason as a sentence suffix, or returns an empty string if there is no reason. */
 export function because(why: string | undefined): string {
   return why === undefined ? "" : `: ${lowerFirst(why)}`;
 }

@@ -8,7 +8,7 @@ export interface PlacedFiles {
   readonly state: string;
 }
 
-/** Returns the files that a path is reached by: those of the state fail in time where its server does not answer. */
+/** Selects the file access for a path. Access to shared storage has a timeout. */
 export function filesAt(path: string, { files, state, stateFiles }: PlacedFiles): Files {
   return path.startsWith(`${state}/`) ? stateFiles : files;
 }

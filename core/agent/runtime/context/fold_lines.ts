@@ -1,19 +1,19 @@
-/** A line of a log that may stand for others. */
+/** A log line with its duplicates collapsed. */
 export interface FoldedLine {
   readonly text: string;
-  /** The same with how often it was there. */
+  /** The text with its repeat count. */
   readonly told: string;
 }
 
 /**
- * Returns the last different lines of a log, each once and where it came last, with how often it was there: what ends again and
- * again says the same each time.
+ * Returns the last distinct log lines with repeat counts, ordered by last occurrence. A crash loop repeats the same
+ * lines.
  */
 export function foldLines(lines: readonly string[], linesMax: number): FoldedLine[] {
   const counts = new Map<string, number>();
   for (const line of lines) {
     const count = counts.get(line) ?? 0;
-    counts.delete(line); // so that it comes after those that were there since
+    counts.delete(line); // move the line to the end
     counts.set(line, count + 1);
   }
   return [...counts].slice(-linesMax).map(([text, count]) => ({
@@ -22,7 +22,7 @@ export function foldLines(lines: readonly string[], linesMax: number): FoldedLin
   }));
 }
 
-/** Returns a text without the numbers that say how often something was there: what is left tells one error from another. */
+/** Removes repeat counts, so that two reports of the same error compare equal. */
 export function withoutCounts(text: string): string {
   return text.replaceAll(/\b\d+ times\b/g, "… times").replaceAll(" (… times)", "");
 }

@@ -31,11 +31,11 @@ export interface EventValues extends Record<Phase, PhaseValues> {
     readonly failures?: number;
   };
   readonly repaired: { readonly why: string };
-  /** A command takes long: told a few times, however long that is. */
+  /** A command is taking long. Recorded only a few times per command. */
   readonly underway: { readonly step: string; readonly minutes: number; readonly said?: string };
   readonly removed: {
     readonly host: string;
-    /** Its host has forgotten it, and all of it runs on there. */
+    /** The host has stopped managing the instance, which keeps running. */
     readonly ejected?: true;
   };
   readonly deleted: Record<never, never>;
@@ -57,14 +57,14 @@ export interface EventValues extends Record<Phase, PhaseValues> {
     readonly state: string;
     readonly why?: string;
   };
-  /** It would set itself off for ever. */
+  /** A trigger was suspended because it would fire itself endlessly. */
   readonly "trigger-held": { readonly trigger: string; readonly why: string };
 
   readonly moving: { readonly move: string; readonly to: string } & MoveStage;
   readonly "handed-over": {
     readonly move: string;
     readonly to: string;
-    /** In which it is on its new host. */
+    /** The generation that places the instance on its new host. */
     readonly generation: number;
   };
   readonly "move-failed": { readonly move: string; readonly why: string };
@@ -84,13 +84,13 @@ export interface EventValues extends Record<Phase, PhaseValues> {
     readonly host: string;
     readonly drained?: true;
     readonly cordoned?: boolean;
-    /** Null where one was taken away. */
+    /** `null` means that the label was removed. */
     readonly labels: Readonly<Record<string, string | null>>;
   };
   readonly "host-left": { readonly host: string };
-  /** Other hosts find that its agent does not live. */
+  /** Other hosts have detected that the host's agent is down. */
   readonly "host-dead": { readonly host: string };
-  /** Since when it was not there, RFC 3339. */
+  /** `since` is the start of the downtime (RFC 3339). */
   readonly "host-back": { readonly host: string; readonly since?: string };
   readonly "host-joined": { readonly host: string };
   readonly "host-rebooting": { readonly host: string };
@@ -123,7 +123,7 @@ export type Happening =
     readonly item?: string;
     /** The request that was carried out: `why` does not report problems of earlier requests. */
     readonly request?: number;
-    /** The person who has asked for it, as the audit log names it. Of what a program has asked for, the data tells. */
+    /** The requesting user, as named in the audit log. A requesting program is named in `data` instead. */
     readonly by?: string;
   }
   & { [Type in EventType]: { readonly type: Type; readonly data: EventValues[Type] } }[EventType];
@@ -143,7 +143,7 @@ export type GenerationCause =
       | "stop-for-export"
       | "start-after-export";
   }
-  /** An instance has other inputs for its service. */
+  /** An instance has proposed new inputs for its service. */
   | {
     readonly action: "propose";
     readonly by: string;
@@ -171,14 +171,14 @@ export type GenerationCause =
 
 export type GenerationValues = GenerationCause & Asked & {
   readonly generation: number;
-  /** How many instances change … */
+  /** The number of instances that change. */
   readonly changes: number;
-  /** … of how many. */
+  /** The total number of instances. */
   readonly instances: number;
 };
 
 interface Asked {
-  /** The user who has asked for it from far away; of a command on a host, the host of the event tells. */
+  /** The remote user who made the request. For a local command, the event's host identifies the origin. */
   readonly askedBy?: string;
 }
 

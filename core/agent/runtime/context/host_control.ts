@@ -3,8 +3,8 @@ export interface HostControl {
   /** Whether the distribution says that updates wait for a reboot. */
   needsReboot(): Promise<boolean>;
   /**
-   * Starts a line of the shell unless that was done under this id, and tells how it is. It outlives the agent, which it may
-   * upgrade.
+   * Starts a shell command once per id, and returns its status. The command outlives the agent, because it may upgrade
+   * the agent.
    */
   run(id: string, line: string): Promise<"running" | "done" | { readonly why: string }>;
   /** Describes the programs that hold an inhibitor lock against a shutdown. */

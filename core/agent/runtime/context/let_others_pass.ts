@@ -4,8 +4,8 @@ import type { Files } from "../../../ports/mod.ts";
 const passMode = 0o111;
 
 /**
- * Lets other users pass a directory of the agent's, without a look at what is in it: workloads of theirs have files below. One
- * that is not there is left so.
+ * Lets other users traverse, but not list, a directory that contains their workloads' files. Ignores a missing
+ * directory.
  */
 export async function letOthersPass(files: Files, path: string): Promise<void> {
   const found = await files.stat(path);

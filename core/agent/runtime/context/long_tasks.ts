@@ -19,7 +19,7 @@ interface Begun<Result> {
   askedMs: number;
 }
 
-/** Work that takes longer than an answer may: it is asked for again and again, with the same id. */
+/** Tasks that outlast one request. The caller polls by repeating the request with the same id. */
 export class LongTasks<Result> {
   readonly #clock: Clock;
   readonly #begun = new Map<string, Begun<Result>>();
@@ -28,14 +28,14 @@ export class LongTasks<Result> {
     this.#clock = clock;
   }
 
-  /** Starts a task unless it was started before. Returns nothing while it is running. */
+  /** Starts a task once per id. Returns `undefined` while the task is running. */
   async ask(id: string, task: LongTask<Result>): Promise<Result | undefined> {
     const clock = this.#clock;
     let begun = this.#begun.get(id);
     if (begun === undefined) {
       const over = new AbortController();
       const done = task.run(over.signal);
-      done.catch(() => {}); // whoever asks next is told
+      done.catch(() => {}); // the next poll receives the error
       begun = { done, over, isTold: false, askedMs: clock.monotonicMs() };
       this.#begun.set(id, begun);
       void this.#watch(id, begun, task);

@@ -1,9 +1,9 @@
 /** All values of one metric, as OpenMetrics groups them. */
 export interface MetricFamily {
-  /** Without what its kind adds to it: `khutulun_restarts`, whose samples are `khutulun_restarts_total`. */
+  /** The name without a suffix, such as `khutulun_restarts` for `khutulun_restarts_total`. */
   readonly name: string;
   readonly kind: "counter" | "gauge" | "histogram" | "summary" | "info";
-  /** Its name ends with it. */
+  /** The metric's name must end with the unit. */
   readonly unit?: "seconds" | "bytes" | "ratio";
   /** One sentence, without a stop at its end. */
   readonly help: string;
@@ -56,5 +56,5 @@ function samplesBy(
   }));
 }
 
-/** So many services have values of their own, where a request asks for those. */
+/** The maximum number of services that get their own series. */
 export const servicesMax = 1_000;

@@ -3,10 +3,7 @@ import { Backoff } from "../controllers/backoff.ts";
 
 const backoff = new Backoff(50, Infinity);
 
-/**
- * Looks again and again, with growing pauses, until something is found or it has waited for `patienceMs`. Returns what it
- * found last.
- */
+/** Polls with exponential backoff until the result is not empty or `patienceMs` has passed. Returns the last result. */
 export async function pollUntilFound<T>(
   look: () => Promise<readonly T[]>,
   clock: Clock,

@@ -14,15 +14,15 @@ export const progress = z.strictObject({
 }).meta({ id: "Progress" });
 export type Progress = Infer<typeof progress>;
 
-/** Who has asked for something, as the audit log names it; absent where the agent does it of its own accord. */
+/** The requester, as named in the audit log. Absent if the agent acts automatically. */
 export interface Asking {
   readonly by?: string;
 }
 
-/** How whoever gives a command on a host is named, where it is not known who that is. */
+/** The requester's name for a local command from an unknown user. */
 export const localAsker = "admin:local";
 
-/** Returns who has asked, where that says more than on which host; else nothing. */
+/** Returns the requester, or `undefined` for an unknown local user. */
 export function knownAsker(by: string | undefined): string | undefined {
   return by === localAsker ? undefined : by;
 }

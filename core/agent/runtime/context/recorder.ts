@@ -43,7 +43,7 @@ export class Recorder {
     const { ref, item, request, by, type } = happening;
     tallies?.events.add(type);
     const message = eventText(happening);
-    // A reason may be the end of a log: once is enough.
+    // Omit `why` from the data: the message already contains the reason, which may be a long log excerpt.
     const { why: _, ...values } = happening.data as JsonObject;
     const data = {
       ...(request !== undefined && { request }),

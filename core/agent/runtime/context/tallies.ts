@@ -1,9 +1,9 @@
 import type { Clock } from "../../../ports/mod.ts";
 
-/** How many names one kind of thing is counted by; those that come later are counted together, as `other`. */
+/** The maximum number of names per counter. Further names are counted as `other`. */
 const namesMax = 200;
 
-/** How often things of some names have happened. */
+/** Counters by name. */
 export class Counts {
   readonly #counts = new Map<string, number>();
 
@@ -23,7 +23,7 @@ export class Counts {
   }
 }
 
-/** How long something took, in classes: how many took no longer than each bound, and all of them. */
+/** A histogram of durations. */
 export class Durations {
   readonly #counts: number[];
   #sumMs = 0;
@@ -42,17 +42,14 @@ export class Durations {
     return this.#sumMs;
   }
 
-  /** For each bound, and at last for none, how many were no longer. */
+  /** Returns the cumulative count of each bucket. The last bucket has no upper bound. */
   totals(): readonly number[] {
     let total = 0;
     return this.#counts.map((count) => total += count);
   }
 }
 
-/**
- * What an agent has counted since it started: its metrics are made of that. To count costs next to nothing, and is done whether or not
- * they are collected.
- */
+/** The counters behind the agent's metrics. Counting is cheap, so it is always on. */
 export class Tallies {
   /** Events that this host has recorded, by type. */
   readonly events = new Counts();
@@ -62,7 +59,7 @@ export class Tallies {
   readonly pluginCalls = new Counts();
   readonly pluginFailures = new Counts();
   readonly pluginMs = new Counts();
-  /** How long the shared state took for a heartbeat, and how many it did not take. */
+  /** The latency of heartbeat writes, and the number of failed writes. */
   readonly stateWrites = new Durations([1, 5, 10, 50, 100, 500, 1_000, 5_000, 10_000]);
   stateWritesFailed = 0;
   controllerRuns = 0;

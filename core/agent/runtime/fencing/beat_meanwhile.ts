@@ -6,10 +6,9 @@ import { Heartbeat } from "./heartbeat.ts";
 const beatEveryMs = 2_000;
 
 /**
- * Writes the heartbeat of a host while its agent is upgraded, until the signal is given.
+ * Writes a host's heartbeat during an agent upgrade, until the signal is aborted.
  *
- * Agents of earlier versions do not say that they restart, and do not wait for one that does. They do not give up a host whose
- * heartbeat changes.
+ * Older agents neither announce a restart nor wait for one, but they never fail over a host whose heartbeat changes.
  */
 export async function beatMeanwhile(
   { clock, store }: {
@@ -23,11 +22,11 @@ export async function beatMeanwhile(
   const heartbeat = new Heartbeat({ clock, store }, fence, host);
   while (!signal.aborted) {
     try {
-      // A host that was removed from its cluster has none, and gets none.
+      // Do not recreate the heartbeat of a removed host.
       if (await store.heartbeat(host) === undefined) return;
       if (!signal.aborted) await heartbeat.beatBeforeRestart();
     } catch {
-      // Where the state does not answer for longer, the agent says so.
+      // The agent reports a lasting outage of shared storage.
     }
     await clock.sleep(beatEveryMs, signal).catch(() => {});
   }

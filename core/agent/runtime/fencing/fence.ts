@@ -11,16 +11,16 @@ import type { AgentOptions } from "../context/agent_ports.ts";
 import { readPidFile } from "../context/commands.ts";
 import { Mutex } from "../controllers/mutex.ts";
 
-/** The guard looks so often whether it was fed; it acts between once and twice that after the last time. */
+/** The guard's poll interval. The guard acts one to two intervals after the last feed. */
 const guardEverySeconds = fenceMs / 2_000;
 
-/** What a guard leaves a process to end by itself. */
+/** The guard's delay between SIGTERM and SIGKILL. */
 const graceSeconds = 10;
 
-/** How often the fence looks at the time once little or none is left. */
+/** The fence's minimum poll interval, used near and after the deadline. */
 const lookEveryMs = 1_000;
 
-/** The agent stops them itself so long before the guard would have to have done it. */
+/** The agent stops fenced instances this long before the guard's deadline. */
 const aheadMs = 15_000;
 
 /** For so long after a heartbeat fenced instances may run. */
@@ -40,12 +40,12 @@ interface Fenced {
 }
 
 /**
- * Stops instances of this host when its heartbeat could not be written for too long: exclusive ones, so that another host may
- * take them over without them running twice, and those whose Isolation policy says `stop`.
+ * Fencing: if the heartbeat cannot be written for too long, stops exclusive instances (so that failover cannot run them
+ * twice) and instances whose Isolation policy is `stop`.
  *
- * The agent does so itself while it lives. For when it does not, a guard runs beside it, a shell script of a few lines that
- * is fed through a file after each acknowledged heartbeat: under systemd as a unit that the instances' units are bound
- * to, else as a process that ends theirs.
+ * The agent normally stops the instances. A watchdog script, the guard, covers a dead agent: the agent feeds the guard
+ * through a file after each acknowledged heartbeat. Under systemd the instances' units are bound to the guard's unit.
+ * Without systemd the guard kills their processes.
  */
 export class Fence {
   readonly #clock: Clock;
@@ -56,11 +56,11 @@ export class Fence {
   readonly #directory: string;
   #fenced: Fenced[] = [];
   #acknowledgedMs = -Infinity;
-  /** When this life of the agent took up the watch: of what was before, the guard knows. */
+  /** When this agent process started watching. The guard covers the time before. */
   #sinceMs = -Infinity;
   #feeds = 0;
   #fedMs = -Infinity;
-  /** The guard went unfed for so long that it may be about to end: then it would not watch what is started next. */
+  /** The guard was fed so late that it may be about to exit, and would not cover the next instance. */
   #isGuardSpent = false;
   #guardSeenMs = -Infinity;
   /** Serializes writes, because concurrent writes would share a temporary file. */
@@ -86,13 +86,15 @@ export class Fence {
     this.#directory = `${paths.runtime}/fence`;
   }
 
-  /** Takes up what the life before has left, and watches the time until the signal is given. */
+  /**
+   * Loads the previous agent process's list of fenced instances, and enforces the deadline until the signal is aborted.
+   */
   async run(signal: AbortSignal): Promise<void> {
     this.#sinceMs = this.#clock.monotonicMs();
     await this.#load();
     while (!signal.aborted) {
       if (this.#fenced.length === 0) await this.#somethingToWatch(signal);
-      // Heartbeats that are acknowledged meanwhile only put off when it is late.
+      // A heartbeat that is acknowledged during the sleep only extends the deadline.
       const since = () => Math.max(this.#acknowledgedMs, this.#sinceMs);
       const leftMs = since() + openMs - this.#clock.monotonicMs();
       await this.#clock.sleep(Math.max(leftMs, lookEveryMs), signal).catch(() => {});
@@ -100,7 +102,8 @@ export class Fence {
       if (!signal.aborted && isLate && this.#fenced.length > 0) await this.#stopAll();
     }
     if (this.#systemd !== "none" || this.#fenced.length === 0 || this.#isDown) return;
-    // From now on only the guard watches, and it may have been killed since the last look. One that runs keeps its time.
+    // After shutdown only the guard enforces the deadline, so restart the guard if it was killed. A running guard keeps
+    // its timer.
     this.#isGuardSpent = false;
     await this.#renewGuard();
   }
@@ -145,8 +148,8 @@ export class Fence {
   }
 
   /**
-   * Called before a step starts a fenced instance, with why it is one (`it is exclusive`); throws where it may not be
-   * started.
+   * Registers a fenced instance before a step starts it. Throws if the fence is closed. `fenced` is the reason, such as
+   * `it is exclusive`.
    */
   async admit(ref: ServiceRef, step: Step, fenced: string): Promise<void> {
     if (!this.isOpen) {
@@ -168,7 +171,7 @@ export class Fence {
     await this.#startGuard();
   }
 
-  /** Takes note that an instance is gone from this host, or may run on whatever happens. */
+  /** Unregisters an instance that was removed or needs no fencing. */
   async forget(ref: ServiceRef, item: string): Promise<void> {
     const service = formatServiceRef(ref);
     const kept = this.#fenced.filter((each) => each.service !== service || each.item !== item);
@@ -293,7 +296,7 @@ export class Fence {
     this.#fenced = [...this.#fenced, ...more];
   }
 
-  /** A list that cannot be read leaves what it names to the guard, which reads it by itself: that is said, not hidden. */
+  /** Logs an error if the list is unreadable. The guard reads the list independently. */
   async #readList(): Promise<string> {
     try {
       return await this.#files.readText(this.#listPath);
@@ -328,8 +331,8 @@ function parseList(text: string): Fenced[] {
 }
 
 /**
- * `$1` the feed, `$2` the list, `$3` seconds between looks, `$4` seconds from TERM to KILL. A process is told by its start time
- * beside its number, as numbers come again.
+ * Arguments: `$1` feed file, `$2` list file, `$3` poll interval in seconds, `$4` seconds from TERM to KILL. Start times
+ * are compared because pids are reused.
  */
 export const guardScript = `
 last=

@@ -8,7 +8,7 @@ import { formatLoad, type HostLoad } from "../members/host_load.ts";
 import type { Fence } from "./fence.ts";
 import type { LoadMeter } from "./load_meter.ts";
 
-/** Writes this host's heartbeat with how busy it is, one beat after the other, and tells the fence of each that is acknowledged. */
+/** Writes this host's heartbeats in sequence, with the host load, and notifies the fence of each acknowledged write. */
 export class Heartbeat {
   readonly #clock: Pick<Clock, "monotonicMs">;
   readonly #store: Pick<Store, "beat">;
@@ -40,7 +40,7 @@ export class Heartbeat {
     this.#tallies = tallies;
   }
 
-  /** Why the last beat that has ended was not written; nothing where it was. */
+  /** The failure of the last completed heartbeat, or `undefined` if it succeeded. */
   get problem(): Problem | undefined {
     return this.#problem;
   }
@@ -72,7 +72,7 @@ export class Heartbeat {
     });
   }
 
-  /** Says with this beat and any later one that the agent ends only to start again at once. */
+  /** Announces an agent restart in this heartbeat and all later heartbeats. */
   beatBeforeRestart(): Promise<void> {
     this.#isRestarting = true;
     return this.beat();

@@ -37,8 +37,8 @@ export interface LoadMeterParts {
 }
 
 /**
- * Measures how busy this host is. What asks it is the heartbeat, which must not wait: disks are looked at beside it, and what is
- * on a network never.
+ * Measures host load for the heartbeat, which must not block. Disks are measured in the background, and network mounts
+ * are skipped.
  */
 export class LoadMeter {
   readonly #parts: LoadMeterParts;
@@ -79,7 +79,7 @@ export class LoadMeter {
       this.#cpu = undefined;
       this.#say(error);
     }
-    // A disk that does not answer is not asked twice.
+    // Do not start a second measurement while a disk hangs.
     if (this.#isLooking) return;
     this.#isLooking = true;
     this.#lookAtDisks(nowMs).catch((error) => this.#say(error)).finally(() =>
@@ -87,7 +87,7 @@ export class LoadMeter {
     );
   }
 
-  /** What cannot be measured now may be later; it is said once. */
+  /** Logs only the first measurement failure. */
   #say(error: unknown): void {
     if (this.#hasSaid) return;
     this.#hasSaid = true;

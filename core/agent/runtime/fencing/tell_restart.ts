@@ -5,16 +5,15 @@ import { saysRestart } from "../members/heartbeat_words.ts";
 import type { Heartbeat } from "./heartbeat.ts";
 import type { Isolation } from "./isolation.ts";
 
-/** An agent does not stay longer for it: who ends it waits. */
+/** The maximum time by which the announcement may delay shutdown. */
 const tellMsMax = 5_000;
 
 /**
- * Once the agent is told to end, tells the other hosts if it only restarts: they leave its programs here for a while. In doubt
- * it says nothing, and they take the host for what it looks like. If it does not restart and its heartbeat still says so, as for a
- * moment after an upgrade, it takes that back.
+ * At shutdown, announces a restart so that other hosts delay failover. If no restart is certain, withdraws any
+ * announcement that an upgrade left in the heartbeat.
  *
- * @param end Is given when the agent is told to end.
- * @param ended Is given whenever it ends, for whatever reason.
+ * @param end Aborted when the agent is asked to stop.
+ * @param ended Aborted when the agent stops for any reason.
  */
 export async function tellRestart(
   { clock, isRestart, logger }: Pick<AgentPorts, "clock" | "isRestart" | "logger">,
@@ -31,7 +30,7 @@ export async function tellRestart(
   if (!end.aborted || isolation.problem) return;
   const early = new AbortController();
   const tell = async () => {
-    // Where the host goes down, whoever is asked may be gone already.
+    // During a host shutdown, the supervisor may already be gone.
     const restarts = await isRestart().catch(() => false);
     try {
       if (restarts) {

@@ -12,8 +12,8 @@ import type { HostPlanRequest } from "./peers.ts";
 import type { UpkeepAnswer, UpkeepRequest } from "./upkeep_requests.ts";
 
 /**
- * Asks another host's agent for its steps. Where it cannot be asked they are unknown, which refuses nothing; one that is dead is
- * not waited for: whoever takes its work over has no time for that.
+ * Requests another host's plan. An unreachable host yields only a warning. Dead hosts are skipped, so that failover is
+ * not delayed.
  */
 export async function askPeer(
   { membership, store, peers }: MembersContext,
@@ -56,7 +56,7 @@ function unknown(ref: ServiceRef, host: string, name: string, why: string): Host
   };
 }
 
-/** Asks the agent of another host, without a look into the state. `doing` is for the problem: `make a backup`. */
+/** Sends a maintenance request without reading shared storage. `doing` completes "Cannot …" in errors. */
 export async function askUpkeep(
   { membership, peers }: Pick<MembersContext, "membership" | "peers">,
   host: string,

@@ -14,7 +14,7 @@ export interface LogOptions extends ReachOptions {
   readonly after?: LogPlaces;
 }
 
-/** Up to where the logs of several instances were read. */
+/** The read positions of several instances' logs. */
 export interface LogPlaces {
   /**
    * Of a log that is not among them, all is new that was written later, in microseconds since 1970: the time of the newest line, or

@@ -5,14 +5,14 @@ import { WorkQueue } from "../controllers/work_queue.ts";
 import { HeartbeatWatch } from "./heartbeat_watch.ts";
 import { saysRestart } from "./heartbeat_words.ts";
 
-/** Heartbeats of hosts in doubt are read so often; of those that are dead for good, or never were heard of, more slowly. */
+/** Heartbeat poll intervals: fast for suspect hosts, slow for dead hosts and hosts unknown to gossip. */
 const watchEveryMs = 1_000;
 const watchSlowlyEveryMs = 5_000;
 
-/** So many heartbeats are read at a time: where hundreds of hosts start at once, each has all others to watch at first. */
+/** Limits concurrent reads, because after a cluster-wide start every host suspects all other hosts. */
 const readsAtOnceMax = 50;
 
-/** Hosts that gossip does not call alive, and what their heartbeats show. */
+/** Monitors the heartbeats of hosts that gossip does not report as alive. */
 export class DoubtedHosts {
   readonly #clock: Clock;
   readonly #store: Pick<Store, "heartbeat">;
@@ -46,7 +46,7 @@ export class DoubtedHosts {
     this.#heartbeats.lost(host);
   }
 
-  /** Returns for how long a heartbeat was seen to stay the same; nothing if that is not known. */
+  /** Returns how long a heartbeat has been unchanged, or `undefined` if unknown. */
   stillMs(host: string): number | undefined {
     return this.#heartbeats.stillMs(host);
   }
@@ -88,8 +88,8 @@ export class DoubtedHosts {
     this.#readMs.set(host, beganMs);
     try {
       const content = await this.#store.heartbeat(host);
-      // A host that is trusted again meanwhile is watched no more. Of two reads at a time both count: at worst one that is overtaken
-      // looks like a change, and the host is waited for longer.
+      // Ignore a host that became alive during the read. Reordered concurrent reads can look like a change, which only
+      // delays failover.
       if (this.#hosts.has(host)) {
         this.#heartbeats.saw(host, content, beganMs, this.#clock.monotonicMs());
       }
@@ -98,7 +98,7 @@ export class DoubtedHosts {
     }
   }
 
-  /** Returns the hosts whose heartbeats are to be read now: first those that may be found dead soon, and of these the longest unread. */
+  /** Returns the hosts to poll: suspect hosts first, then least recently read first. */
   #due(): string[] {
     const nowMs = this.#clock.monotonicMs();
     const readMs = (host: string) => this.#readMs.get(host) ?? Number.MIN_SAFE_INTEGER;

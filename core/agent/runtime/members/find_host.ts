@@ -4,7 +4,7 @@ import type { Store } from "../../../store/mod.ts";
 /** How many hosts are read at the same time. */
 const hostsAtOnceMax = 16;
 
-/** Returns the id of a host that is called so. */
+/** Resolves a host name or id to the id. */
 export async function findHost(
   store: Pick<Store, "host" | "hosts">,
   wanted: string,

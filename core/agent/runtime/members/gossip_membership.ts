@@ -21,12 +21,12 @@ import type { Hint, MemberFacts, Membership } from "./membership.ts";
 export interface GossipMembershipOptions {
   /** The host's id, which is its member name. */
   readonly host: string;
-  /** Differs for each life of the agent. */
+  /** Unique for each agent process. */
   readonly life: string;
   readonly cluster: string;
   readonly version: string;
   readonly listen: Endpoint;
-  /** The port of the life before, tried first where any will do: others look there. */
+  /** The previous agent process's port. Preferred if any port is allowed, because other hosts know it. */
   readonly portBefore?: number;
   readonly keys?: readonly Uint8Array[];
   readonly settings?: Partial<GossipSettings>;
@@ -41,10 +41,10 @@ interface MembershipPorts {
 
 /** The delay between attempts to join the hosts that are in the state but not in the gossip. */
 const seedBackoff = new Backoff(5_000, 60_000);
-/** So many of them are joined by at a time: whoever is met tells of the others. */
+/** The maximum number of seeds per join attempt. Gossip discovers the remaining hosts. */
 const seedsAtOnceMax = 4;
 
-/** How many hints are remembered so as not to pass them on twice. */
+/** The size of the cache that deduplicates hints. */
 const seenMax = 4_096;
 
 const leaveMsMax = 5_000;
@@ -220,7 +220,7 @@ export class GossipMembership implements Membership {
     this.#keys = keys;
   }
 
-  /** Stops without a goodbye: a host whose agent is started again has not left. */
+  /** Stops gossip without a leave message, because a restarting agent stays in the cluster. */
   async stop(): Promise<void> {
     this.#abort.abort();
     await this.#gossip.stop();
@@ -348,7 +348,7 @@ export class GossipMembership implements Membership {
     return missing;
   }
 
-  /** Forgets hosts that the state does not have and gossip has let go of: they were removed, and are nobody's business. */
+  /** Forgets removed hosts, which are neither in the state nor in gossip. */
   #forgetAllBut(known: ReadonlySet<string>): void {
     const members = new Set(this.#gossip.members().map(({ name }) => name));
     for (const host of new Set([...this.#believed.keys(), ...this.#doubted.hosts])) {
@@ -360,12 +360,12 @@ export class GossipMembership implements Membership {
     }
   }
 
-  /** Whether there is no haste: it is dead already, has left, or was never heard of. */
+  /** Whether slow polling is enough: the host is dead, has left, or is unknown to gossip. */
   #isSlow(host: string): boolean {
     return this.#believed.get(host) === undefined || isAway(this.liveness(host));
   }
 
-  /** Calls back where the liveness of any of these hosts is not what was told last. */
+  /** Notifies subscribers of the hosts whose liveness changed since the last notification. */
   #tell(hosts: Iterable<string>): void {
     const changed: string[] = [];
     for (const id of hosts) {

@@ -8,10 +8,8 @@ interface Watched {
 }
 
 /**
- * For how long the heartbeats of some hosts have stood still.
- *
- * Only what they say counts: modification times are the file server's, and what a heartbeat says of the time is its writer's.
- * A heartbeat that could not be read tells nothing, and the watch of it begins anew.
+ * Tracks how long heartbeats have been unchanged. Only content is compared, because timestamps come from other
+ * machines' clocks. A failed read resets the measurement.
  */
 export class HeartbeatWatch {
   readonly #watched = new Map<string, Watched>();
@@ -32,7 +30,7 @@ export class HeartbeatWatch {
     this.#watched.delete(host);
   }
 
-  /** Returns for how long a heartbeat is known to have stood still; nothing of one that is not watched. */
+  /** Returns how long a heartbeat has been unchanged, or `undefined` if the host is not watched. */
   stillMs(host: string): number | undefined {
     const watched = this.#watched.get(host);
     return watched && Math.max(0, watched.seenMs - watched.sinceMs);

@@ -1,6 +1,6 @@
 /**
- * A heartbeat is a line of words: the agent's life, the number of the beat, what else there is to say, and the time. Whoever
- * reads it looks for the words that it knows.
+ * A heartbeat is one line of words: the agent process id, a sequence number, optional words, and the time. Readers
+ * ignore unknown words.
  */
 
 /** Says that the agent ends only to start again at once. */

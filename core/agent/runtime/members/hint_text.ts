@@ -8,7 +8,7 @@ export interface SentHint {
   readonly hint: Hint;
 }
 
-/** Longer ones are nobody's. */
+/** Longer messages are not valid hints. */
 const hintBytesMax = 512;
 
 /** Returns a hint as it goes over gossip. */
@@ -18,7 +18,7 @@ export function encodeHint({ id, hint }: SentHint): Uint8Array {
   return new TextEncoder().encode(text);
 }
 
-/** Returns the hint that a message is; nothing where it is none. */
+/** Decodes a hint. Returns `undefined` if the message is invalid. */
 export function decodeHint(bytes: Uint8Array): SentHint | undefined {
   if (bytes.length > hintBytesMax) return undefined;
   let json: unknown;

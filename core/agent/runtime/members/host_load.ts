@@ -1,4 +1,4 @@
-/** How busy a host is: parts of 1. */
+/** Host utilisation, as fractions from 0 to 1. */
 export interface HostLoad {
   /** Of all its processors, in the last seconds. */
   readonly cpu: number;

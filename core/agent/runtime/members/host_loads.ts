@@ -4,7 +4,7 @@ import type { Store } from "../../../store/mod.ts";
 import { loadIn, type ToldLoad } from "./host_load.ts";
 import type { Membership } from "./membership.ts";
 
-/** Hosts measure it every ten seconds: a request that comes sooner is told what was read last. */
+/** The cache lifetime. Hosts measure their load every ten seconds. */
 const keptMs = 5_000;
 
 const readsMax = 64;

@@ -1,28 +1,26 @@
 import type { Liveness } from "../../../gossip/mod.ts";
 
 /**
- * How long the heartbeat of a host that gossip calls dead has to stand still before the host counts as dead: three beats and
- * the time of one write.
+ * A host that gossip reports as dead counts as dead after its heartbeat is unchanged for this long: three beats plus
+ * one write.
  */
 export const stillMsMin = 6_500;
 
 /**
- * The same for a host that gossip has not heard of since this agent started: after a power cut some hosts are up before
- * others, and what those run is not to be moved for that.
+ * The threshold for a host unknown to gossip. Hosts boot at different speeds after a power cut, which must not cause
+ * failover.
  */
 export const unheardStillMsMin = 30_000;
 
 /**
- * The same for a host whose agent has said that it restarts. Its programs run on meanwhile, and on a slow machine that is busy
- * with an upgrade a start can take a minute; a host that dies over it keeps its programs down for so long at most.
+ * The threshold for a host that announced an agent restart. Instances keep running, and an upgrade can take a minute.
+ * If the host dies during the restart, failover is delayed by this long.
  */
 export const restartStillMsMin = 120_000;
 
 /**
- * Returns what placement may go by.
- *
- * Gossip that is cut, while the store is there, makes a host suspect and never dead: its heartbeat goes on. Without a
- * heartbeat to look at (`stillMs` undefined: the store does not answer, or the watch has just begun) nothing is concluded.
+ * Combines gossip and the heartbeat into the liveness that placement uses. A gossip partition only makes a host
+ * suspect, because its heartbeat continues. If `stillMs` is unknown, the host is never declared dead.
  */
 export function judge(
   gossip: Liveness | undefined,

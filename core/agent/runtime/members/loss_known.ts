@@ -2,8 +2,8 @@ import { gossipProfiles, suspicionMinMs } from "../../../gossip/mod.ts";
 import { stillMsMin } from "./liveness.ts";
 
 /**
- * Returns after how long other hosts know, as a rule, that one has lost its power, and act on it: two probes until it is suspected; then
- * gossip waits for its word, and its heartbeat has to stand still meanwhile.
+ * Estimates the time to detect a host's power loss: probes, then the longer of the suspicion timeout and the heartbeat
+ * threshold.
  */
 export function lossKnownMs(members: number): number {
   const settings = gossipProfiles.lan;

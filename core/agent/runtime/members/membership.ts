@@ -15,7 +15,7 @@ export interface MemberFacts {
   readonly version?: string;
 }
 
-/** A word from another host: a service is at this generation, or the host has written what it observes of it. */
+/** A gossip notification that a service has a new generation, or that a host has written a new status. */
 export interface Hint {
   readonly ref: ServiceRef;
   readonly generation: number;
@@ -24,10 +24,8 @@ export interface Hint {
 }
 
 /**
- * Which hosts are there, by gossip and by heartbeats.
- *
- * A host is dead only when gossip says so *and* the content of its heartbeat does not change any more: a network that is
- * cut while the store is there moves nothing.
+ * Cluster membership. A host is dead only if gossip reports it dead *and* its heartbeat has stopped changing, so a
+ * network partition causes no failover while shared storage is reachable.
  */
 export interface Membership {
   /** What placement may go by. A host that nobody has heard of is dead once its heartbeat stands still. */
@@ -41,19 +39,19 @@ export interface Membership {
   away(): readonly string[];
   /** Milliseconds (monotonic) for which the host's heartbeat has stood still; 0 where it is not watched. */
   stillMs(host: string): number;
-  /** Reads the heartbeat of a host that is watched once more, so that what is said of it is true now. */
+  /** Rereads a watched host's heartbeat to refresh its liveness. */
   look(host: string): Promise<void>;
   /** Calls back with the hosts whose liveness has changed. Returns how to stop. */
   onChange(callback: (hosts: readonly string[]) => void): () => void;
   /** Calls back with each host that is reached at another place than before. Returns how to stop. */
   onMoved(callback: (host: string) => void): () => void;
-  /** Tells all hosts, as far as gossip reaches: they look at the state at once instead of some time. */
+  /** Broadcasts a hint, so that other hosts read the state without waiting for their next poll. */
   hint(hint: Hint): void;
   /** Calls back with the hints of others. Returns how to stop. */
   onHint(callback: (hint: Hint) => void): () => void;
   /** Takes another ring of gossip keys, the one to use first. It cannot turn encryption on or off. */
   setKeys(keys: readonly Uint8Array[]): void;
-  /** Says goodbye; resolves when enough members know. */
+  /** Announces that this host leaves, and resolves when enough members know. */
   leave(): Promise<void>;
 }
 

@@ -9,7 +9,7 @@ import type { LocalStore } from "../../../store/mod.ts";
 import type { MembersContext } from "./members_context.ts";
 import type { OwnedThere, OwnedWanted } from "./peers.ts";
 
-/** Who has not answered by then is left out, however many hosts are asked: a list of instances is of use without it. */
+/** The total timeout for all hosts. A host that answers later is omitted. */
 const answersMsMax = 2_000;
 const hostsAtOnceMax = 16;
 /** How many ledgers are read at the same time, where they have not been since the start: there may be thousands. */

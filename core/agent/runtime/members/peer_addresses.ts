@@ -6,15 +6,15 @@ import { afterMs, type Controller, type ControllerTrigger } from "../controllers
 import { WorkQueue } from "../controllers/work_queue.ts";
 import type { Membership } from "./membership.ts";
 
-/** A host that joins has written where it is so long after it was first heard of, or a while later. */
+/** Delays before rereading addresses, because a joining host may publish its address after gossip reports the host. */
 const looksAfterMs = [2_000, 20_000];
 
 /** How many hosts are read at the same time. */
 const readsMax = 16;
 
 /**
- * The hosts of the cluster and their addresses, as plugins are told of them: with those that are down and may return, so that
- * the answer changes only where a host joins, leaves or moves.
+ * The host addresses that plugins receive. Includes hosts that are down, so the list changes only if a host joins,
+ * leaves or moves.
  */
 export class PeerAddresses {
   readonly #clock: Pick<Clock, "monotonicMs" | "sleep">;

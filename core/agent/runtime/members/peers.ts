@@ -21,10 +21,7 @@ export interface Peers {
   of(host: PeerAddress): PeerUseCases;
 }
 
-/**
- * What agents ask of each other. Whatever keeps the answer away (nobody listens, no answer in time, a refusal) is a thrown
- * `ProblemError`.
- */
+/** Requests between agents. Connection failures, timeouts and rejections throw a `ProblemError`. */
 export interface PeerUseCases {
   /** Returns the steps that would make this host as the request wants it; nothing is changed. */
   hostPlan(request: HostPlanRequest): Promise<HostPlan>;
