@@ -1,16 +1,16 @@
 /**
- * What runs on each host: observe, plan, act, report; and the use cases that the API calls.
+ * The agent runs on each host. It reconciles the host with the desired state, reports status, and implements the API's
+ * handlers.
  *
- * The agent is a kernel of three layers, and features that plug into it. It reaches the outside world only through `ports/`.
+ * The agent is a kernel of three layers, and features that plug into the kernel. All I/O goes through `ports/`. From
+ * the bottom up:
  *
  * - `runtime/`: the controller runner, membership, the heartbeat and fencing.
  * - `services/`: packages, plugins, and the read models of services.
  * - `engine/`: deploys and the reconciler. It defines `Feature` and `ReconcileHooks`.
  * - `features/`: one folder for each feature. `create_agent.ts` lists them.
  *
- *     await seedCluster(ports, options, { name: "home", address: "127.0.0.1" }, embedded);
- *     const agent = await createAgent(ports, options, toscaLanguage());
- *     await Promise.all([agent.run(signal), serve(agent.useCases)]);
+ * Call `seedCluster` or `joinCluster` once per host, then `createAgent` and `Agent.run`.
  */
 export { createAgent } from "./create_agent.ts";
 export type { EvaluationPlace } from "./services/state/evaluation.ts";

@@ -7,20 +7,20 @@ export interface AgentPaths {
   readonly config: string;
   /** Unit files. */
   readonly units: string;
-  /** Whether `units` is one of the directories that systemd itself looks in. */
+  /** Whether `units` is on systemd's unit search path. */
   readonly areUnitsSearched: boolean;
-  /** Files of containers, of which podman's generator makes units; absent where it does not look there. */
+  /** The directory for Podman quadlet files. Absent if Podman's generator would not search it. */
   readonly quadlets?: string;
-  /** Files that live as long as their instance. */
+  /** Files that are deleted with their instance. */
   readonly data: string;
-  /** Gone after a boot: sockets, pid files. */
+  /** Sockets and pid files, cleared at boot. */
   readonly runtime: string;
   readonly logs: string;
   /** The API's socket, in a directory of its own. */
   readonly socket: string;
 }
 
-/** What the paths follow from. */
+/** The inputs that determine the agent's paths. */
 export interface AgentPathOptions {
   /** Relocates everything: `--root`. */
   readonly root?: string;
@@ -68,7 +68,7 @@ function relocated(root: string): AgentPaths {
 function userPaths({ uid, home, env }: AgentPathOptions): AgentPaths {
   const base = (name: string, fallback: string) => {
     const path = env(name);
-    return path?.startsWith("/") ? path : `${home}/${fallback}`; // relative ones are to be ignored
+    return path?.startsWith("/") ? path : `${home}/${fallback}`; // the XDG specification ignores relative paths
   };
   const data = base("XDG_DATA_HOME", ".local/share");
   const state = base("XDG_STATE_HOME", ".local/state");

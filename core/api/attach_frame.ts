@@ -1,9 +1,9 @@
 /**
- * The messages of `exec`: one byte that says what follows, then the bytes.
+ * The WebSocket frames of `exec`: one byte for the kind, then the payload.
  *
- * The client sends `stdin`, `stdinEnd` and, where the command has a terminal, `resize` (JSON: rows and columns); the server
- * `stdout`, `stderr`, and last `exit` (the code as decimal text) or `problem` (JSON). Both say by `taken` how many bytes of the
- * other's streams they have passed on since the last time (decimal text, first of all 0): see `FlowWindow`.
+ * The client sends `stdin`, `stdinEnd` and, for a terminal, `resize` (JSON: rows and columns). The server sends
+ * `stdout`, `stderr`, and finally `exit` (decimal code) or `problem` (JSON). Both sides send `taken` to acknowledge the
+ * bytes consumed since the last acknowledgement (decimal, initially 0). See `FlowWindow`.
  */
 const frameKinds = {
   stdin: 0,
@@ -22,7 +22,6 @@ const names = Object.fromEntries(
   Object.entries(frameKinds).map(([name, number]) => [number, name as FrameKind]),
 );
 
-/** Returns a message. */
 export function encodeFrame(
   kind: FrameKind,
   payload: Uint8Array | string = "",
@@ -34,7 +33,7 @@ export function encodeFrame(
   return frame;
 }
 
-/** Returns the number of bytes that a message of kind `taken` says. */
+/** Parses the byte count of a `taken` frame. */
 export function readTaken(payload: Uint8Array): number {
   return Number(new TextDecoder().decode(payload));
 }

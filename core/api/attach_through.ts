@@ -35,7 +35,7 @@ function showLogs(
       for await (const { id, value } of client.streamWithIds("logs", input, stop.signal)) {
         if (value === undefined) continue;
         const { stream, at, text } = value;
-        const [place] = readLogPlaces(id)?.of.values() ?? []; // it is the only one there
+        const [place] = readLogPlaces(id)?.of.values() ?? []; // the stream contains only one log
         const where = place ? `;${formatLogPlace(place)}` : "";
         const time = stream === "stdout" ? `${at ?? "-"}${where} ` : "";
         await outputs[stream].write(encoder.encode(`${time}${text}\n`));
@@ -79,7 +79,7 @@ async function unlessRefused(ask: () => Promise<void>, other: () => Promise<void
   }
 }
 
-/** Returns why a log ends that was to go on. */
+/** Explains why a log stream ended early. */
 function whyNoMore(error: unknown, host: string): string {
   const [{ code, what, why }] = toProblems(error, "show the log");
   if (code === "API_CONNECTION_LOST") {

@@ -5,7 +5,7 @@ const context = 1;
 /** The maximum edit distance. Larger diffs take too long to compute. */
 const editsMax = 500;
 
-/** A line of a file that is written: it goes, it comes, or it stays beside one that does. */
+/** One line of a file diff. */
 export interface ChangedLine {
   readonly change: "removed" | "added" | "same" | "gap";
   readonly text: string;
@@ -25,5 +25,5 @@ function lineOf(line: string): ChangedLine[] {
   const text = line.slice(1);
   if (line.startsWith("-")) return [{ change: "removed", text }];
   if (line.startsWith("+")) return [{ change: "added", text }];
-  return line.startsWith(" ") ? [{ change: "same", text }] : []; // that no line feed is at the end
+  return line.startsWith(" ") ? [{ change: "same", text }] : []; // skip the "No newline at end of file" marker
 }

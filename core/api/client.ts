@@ -21,12 +21,12 @@ export interface SocketHandlers {
 
 /** The streams that `exec` joins to the command's. */
 export interface ExecStreams {
-  /** Absent, the command's input stays open and empty: a terminal at which nobody types. */
+  /** If absent, the command's stdin stays open and empty. */
   readonly stdin?: ReadableStream<Uint8Array>;
   /** A returned promise applies backpressure. */
   readonly stdout: (bytes: Uint8Array) => unknown;
   readonly stderr: (bytes: Uint8Array) => unknown;
-  /** Calls back when the terminal that is typed at has another size, until what is returned is called. */
+  /** Subscribes to terminal size changes. Returns the function that unsubscribes. */
   readonly onResize?: (callback: (size: TerminalSize) => void) => () => void;
 }
 
@@ -47,7 +47,7 @@ export class Client {
     this.#connection = connection;
   }
 
-  /** Calls an operation that has one answer. */
+  /** Calls an operation that has a single response. */
   async call<Name extends OperationsOfKind<"answer">>(
     name: Name,
     input: InputOf<Name>,
@@ -58,7 +58,7 @@ export class Client {
     return await answer.catch((error) => refuseCut(error, signal));
   }
 
-  /** Calls an operation that answers with events, and yields them; `opened` is called when it answers. */
+  /** Yields the events of a streaming operation. Calls `opened` when the response starts. */
   async *stream<Name extends OperationsOfKind<"events">>(
     name: Name,
     input: InputOf<Name>,
@@ -70,7 +70,7 @@ export class Client {
     }
   }
 
-  /** As `stream`, with the ids after which a stream is resumed. One may come by itself: where the stream begins. */
+  /** Like `stream`, with resume ids. An id without a value marks the start position. */
   async *streamWithIds<Name extends OperationsOfKind<"events">>(
     name: Name,
     input: InputOf<Name>,
@@ -94,7 +94,7 @@ export class Client {
     return this.attach("exec", input, streams, signal);
   }
 
-  /** Joins streams to an operation that has bytes both ways, and returns how it ended: 0 where all went well. */
+  /** Connects streams to a duplex operation, and returns its exit code. */
   async attach<Name extends OperationsOfKind<"duplex">>(
     name: Name,
     input: InputOf<Name>,
@@ -103,7 +103,7 @@ export class Client {
   ): Promise<number> {
     const { path, query } = input as AnyInput;
     const ended = Promise.withResolvers<number>();
-    ended.promise.catch(() => {}); // it may end before anybody waits for it
+    ended.promise.catch(() => {}); // the promise may reject before it is awaited
     const window = new FlowWindow();
     const opened = Promise.withResolvers<WebSocket>();
     opened.promise.catch(() => {});
@@ -211,7 +211,7 @@ async function sendInput(
       if (done) return;
     }
   } catch {
-    // The command ended, or our own input did: either way there is nothing more to send.
+    // The command or the local input has ended, so there is no more to send.
   }
 }
 
@@ -221,7 +221,7 @@ async function problemsOf(response: Response): Promise<readonly Problem[]> {
     const { problems } = JSON.parse(text) as { problems: readonly Problem[] };
     if (Array.isArray(problems)) return problems;
   } catch {
-    // Not one of our answers: said below.
+    // A response that is not from the API is reported below.
   }
   fail("API_CONNECTION_LOST", {
     what: `Cannot read the answer: HTTP status ${response.status} without problems`,
@@ -242,7 +242,7 @@ function failLost(): never {
   });
 }
 
-/** Yields server-sent events (WHATWG HTML, section 9.2.6) as far as our own server writes them. */
+/** Parses the subset of server-sent events (WHATWG HTML, section 9.2.6) that the API server writes. */
 async function* readEvents(
   body: ReadableStream<Uint8Array>,
   signal: AbortSignal | undefined,

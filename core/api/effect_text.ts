@@ -4,10 +4,7 @@ import { shellLine, shellQuote } from "../base/mod.ts";
 type Effect = PlanView["hosts"][number]["steps"][number]["do"];
 type WriteEffect = Extract<Effect, { readonly write: unknown }>["write"];
 
-/**
- * Says what a step does, as a person would do it by hand: commands, or a sentence where there is none. What a file will hold is
- * not in it.
- */
+/** Formats a step as equivalent shell commands, or as a sentence if no command exists. File contents are omitted. */
 export function effectTexts(effect: Effect): readonly string[] {
   if ("exec" in effect) {
     const { argv, env, cwd } = effect.exec;

@@ -16,7 +16,6 @@ export class FlowWindow {
     this.#bytesMax = bytesMax;
   }
 
-  /** Takes note that bytes were sent. */
   sent(bytes: number): void {
     this.#sent += bytes;
   }

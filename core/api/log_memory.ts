@@ -1,11 +1,11 @@
 import type { LogLine } from "./views.ts";
 
-/** How many of the last lines are known. */
+/** The number of recent lines kept for deduplication. */
 const linesMax = 2_000;
 /** Lines of several hosts come a little out of order. */
 const disorderMs = 2_000;
 
-/** So many of the last lines of a log are shown where it is not said how many. */
+/** The default number of trailing lines to show. */
 const linesShown = 100;
 
 /**
@@ -16,7 +16,7 @@ export class LogMemory {
   readonly #timelessMax: number;
   #lines: { readonly line: string; readonly instance: string; readonly isTimed: boolean }[] = [];
   #newest = "";
-  /** Lines that may come again, with how often. */
+  /** The lines that may be repeated, with their counts. */
   #again = new Map<string, number>();
 
   /** @param lines How many of the last lines are asked for. */
@@ -30,7 +30,7 @@ export class LogMemory {
     return new Date(Date.parse(this.#newest) - disorderMs).toISOString();
   }
 
-  /** Says that the log is read again: lines come again. */
+  /** Prepares for duplicates, because the log is about to be reread. */
   restart(): void {
     this.#again = new Map();
     const timeless = new Map<string, number>();

@@ -8,9 +8,8 @@ import type { LogLine } from "./views.ts";
 const placesMax = 64;
 
 /**
- * Returns places as the id of an event, after which a stream of logs is resumed. Only agents read it:
- *
- *     @h8x2k4m1qz,web-0%40alpha=th8x2k4m1qz.1,job-0%40bravo=b2s
+ * Encodes log positions as an event id for resuming a stream. Only agents parse the id, such as
+ * `@h8x2k4m1qz,web-0%40alpha=th8x2k4m1qz.1,job-0%40bravo=b2s`.
  */
 export function formatLogPlaces({ newestUs, of, isCut }: LogPlaces): string {
   const places = [...of].map(([name, place]) =>
@@ -24,7 +23,7 @@ export function isLogPlace(id: string): boolean {
   return id.startsWith("@");
 }
 
-/** Whether an id says up to where the log of an instance was read. Else its last lines come again after it. */
+/** Whether an id contains a position for an instance's log. If not, resuming repeats the log's last lines. */
 export function hasPlaceOf(id: string, instance: string): boolean {
   const places = [...readLogPlaces(id)?.of ?? []];
   return places.some(([name, place]) =>
@@ -32,7 +31,7 @@ export function hasPlaceOf(id: string, instance: string): boolean {
   );
 }
 
-/** Returns the places that an id stands for; nothing where it is none: earlier versions counted events. */
+/** Parses an event id into log positions. Returns `undefined` for other ids, such as the counters of older agents. */
 export function readLogPlaces(id: string): LogPlaces | undefined {
   const [first, ...others] = id.split(",");
   const [, newest, cut] = /^@([a-z0-9]{1,11})(\+?)$/.exec(first) ?? [];
@@ -72,16 +71,16 @@ export function readLogPlace(text: string): LogPlace | undefined {
 
 /** Tracks the read position of each log in a stream. */
 export class LogReading {
-  /** Lines without places: where their logs are read again, they come again. */
+  /** Deduplicates lines without positions, which are repeated when their log is reread. */
   readonly #placeless: LogMemory;
   /** Ordered by activity, most recent last. */
   readonly #of: Map<string, LogPlace>;
   #newestUs: number;
-  /** When logs were looked for last. */
+  /** The time of the last log lookup. */
   #lookedUs = Infinity;
   #isCut: boolean;
 
-  /** Goes on where another stream has ended. */
+  /** Resumes from the positions of an earlier stream. */
   constructor(from: LogPlaces = { newestUs: 0, of: new Map() }, lines?: number) {
     this.#placeless = new LogMemory(lines);
     this.#newestUs = from.newestUs;
@@ -90,8 +89,8 @@ export class LogReading {
   }
 
   /**
-   * A log that is found later may have begun right after the last look, while others spoke on: of it, all lines since then count.
-   * Where places are cut, all was read of the others until the newest line.
+   * A log that is discovered later may have started right after the last lookup, so its lines count from that time. If
+   * positions were truncated, unlisted logs count as read up to the newest line.
    */
   get places(): LogPlaces {
     const [newestUs, of] = [this.#newestUs, this.#of];
@@ -100,22 +99,22 @@ export class LogReading {
       : { newestUs: Math.min(newestUs, this.#lookedUs), of };
   }
 
-  /** Says that all logs which there were at a time are known, in milliseconds since 1970. */
+  /** Records the time of a complete log lookup, in milliseconds since 1970. */
   looked(atMs: number): void {
     this.#lookedUs = atMs * 1_000;
   }
 
-  /** Says that the logs are read again. */
+  /** Prepares for duplicates, because the logs are about to be reread. */
   restart(): void {
     this.#placeless.restart();
   }
 
-  /** Takes a line that has no place; says whether it was given out before. */
+  /** Records a line without a position. Returns true if the line is a duplicate. */
   isRepeated(line: LogLine): boolean {
     return !this.#placeless.pass(line);
   }
 
-  /** Takes note of a line that is given out. */
+  /** Records the position of an emitted line. */
   pass(name: string, place: LogPlace): void {
     if ("atUs" in place) this.#newestUs = Math.max(this.#newestUs, place.atUs);
     this.#of.delete(name);
@@ -138,7 +137,7 @@ export class LogSieve {
     this.#isPast = this.#after === undefined;
   }
 
-  /** Returns the place after the next line; nothing where it was read before. */
+  /** Returns the position after the next line, or `undefined` if the line was already read. */
   take(atUs: number): LogPlace | undefined {
     this.#lines = atUs === this.#atUs ? this.#lines + 1 : 1;
     this.#atUs = atUs;

@@ -5,15 +5,15 @@ const waitingBytesMax = 1024 * 1024;
 export class Output {
   readonly stream: ReadableStream<Uint8Array>;
   readonly #chunks: Uint8Array[] = [];
-  /** Those who wrote more than may wait, in order, with the place in the stream where their bytes end. */
+  /** Blocked writers in order, each with the stream offset at which its bytes end. */
   readonly #writers: { readonly end: number; readonly goOn: () => void }[] = [];
   #writtenBytes = 0;
   #readBytes = 0;
-  /** Resolved when there is something to read, or there will not be. */
+  /** Resolved when data arrives or the stream ends. */
   #news = Promise.withResolvers<void>();
   #end: "open" | "closed" | { readonly error: unknown } = "open";
 
-  /** `onCancel` is called where its reader wants no more. */
+  /** `onCancel` is called if the reader cancels the stream. */
   constructor(onCancel: () => void = () => {}) {
     this.stream = new ReadableStream<Uint8Array>({
       pull: (controller) => this.#pull(controller),
@@ -24,7 +24,7 @@ export class Output {
     }, { highWaterMark: 0 });
   }
 
-  /** Resolves when there is room for more, or nobody reads any more. */
+  /** Resolves when the buffer has space or the stream has ended. */
   async write(bytes: Uint8Array): Promise<void> {
     if (this.#end !== "open") return;
     this.#chunks.push(bytes);
@@ -39,7 +39,7 @@ export class Output {
     this.#finish("closed");
   }
 
-  /** Lets its reader know why there is no more. */
+  /** Ends the stream with an error. */
   fail(error: unknown): void {
     this.#finish({ error });
   }

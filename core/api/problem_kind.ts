@@ -2,19 +2,19 @@ import type { Problem, ProblemCode } from "../base/mod.ts";
 
 /** The category of a problem. It determines the HTTP status and the exit code. */
 export type ProblemKind =
-  /** The command line or request is not of a form that we take. */
+  /** The command line or request is malformed. */
   | "usage"
   /** Invalid input: correct it and retry. */
   | "input"
   | "not-found"
   /** A concurrent change or a lock: reload and retry. */
   | "conflict"
-  /** The host is of no cluster, and would have to join the one that is there. */
+  /** The host must first join the existing cluster. */
   | "not-member"
   /** The agent cannot be reached. */
   | "unreachable"
   | "forbidden"
-  /** It was changed a moment ago: ask again later. */
+  /** Rate limited: retry later. */
   | "too-soon"
   /** Shared storage is unreachable or not writable. */
   | "unavailable"
@@ -22,7 +22,7 @@ export type ProblemKind =
   /** Ctrl-C; the agents complete what they have started. */
   | "interrupted"
   | "too-large"
-  /** It was tried and did not work. */
+  /** The operation was attempted and failed. */
   | "failed"
   /** A bug in Khutulun. */
   | "internal";
@@ -44,7 +44,7 @@ const kinds: Readonly<Record<ProblemKind, { readonly status: number; readonly ex
   internal: { status: 500, exit: 1 },
 };
 
-/** Codes whose kind does not follow from their form. */
+/** Codes whose kind does not follow from a name pattern. */
 const exceptions: Partial<Record<ProblemCode, ProblemKind>> = {
   BASE_INTERNAL: "internal",
   API_BAD_REQUEST: "usage",
@@ -116,7 +116,7 @@ const exceptions: Partial<Record<ProblemCode, ProblemKind>> = {
   TRUST_OTHER_CLUSTER: "conflict",
 };
 
-/** Forms of codes, first match wins. */
+/** Name patterns of codes. The first match wins. */
 const forms: readonly (readonly [RegExp, ProblemKind])[] = [
   [/_NOT_FOUND$|^(AGENT|TRUST)_\w+_UNKNOWN$/, "not-found"],
   [/^TRUST_(CERTIFICATE|TOKEN|ROLE|WRONG)_/, "forbidden"],
@@ -125,18 +125,17 @@ const forms: readonly (readonly [RegExp, ProblemKind])[] = [
   [/^(YAML|TOSCA|CLOUT|CLI|PLAN|IMPORT)_|_BAD_\w+$|_INVALID$/, "input"],
 ];
 
-/** Returns what a problem means for whoever asked. */
 export function problemKind(it: Pick<Problem, "code">): ProblemKind {
   return exceptions[it.code] ?? forms.find(([form]) => form.test(it.code))?.[1] ?? "failed";
 }
 
-/** Returns the HTTP status of an answer that says these problems: that of the first error. */
+/** Returns the HTTP status for the first error among the problems. */
 export function statusOf(problems: readonly Problem[]): number {
   const first = problems.find((each) => each.severity === "error") ?? problems[0];
   return first ? kinds[problemKind(first)].status : 500;
 }
 
-/** Returns the exit code of a command that ended with these problems: that of the first error. */
+/** Returns the exit code for the first error among the problems, or 0 if there is no error. */
 export function exitCodeOf(problems: readonly Problem[]): number {
   const first = problems.find((each) => each.severity === "error");
   return first ? kinds[problemKind(first)].exit : 0;

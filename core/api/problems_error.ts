@@ -9,7 +9,7 @@ export class ProblemsError extends Error {
   }
 }
 
-/** Returns the problems that an error carries; see `toProblem` for one that carries none. */
+/** Returns an error's problems. Converts any other error with `toProblem`. */
 export function toProblems(error: unknown, doing: string): readonly Problem[] {
   if (error instanceof ProblemsError) return error.problems;
   if (error instanceof ProblemError) return [error.problem];

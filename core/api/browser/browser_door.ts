@@ -146,7 +146,7 @@ export class BrowserDoor {
     given.set("x-content-type-options", "nosniff");
     given.set("cross-origin-resource-policy", "same-origin");
     const isStream = given.get("content-type")?.startsWith("text/event-stream");
-    if (isStream) given.set("x-accel-buffering", "no"); // to nginx: an event leaves when it happens
+    if (isStream) given.set("x-accel-buffering", "no"); // disable nginx buffering, so that events are not delayed
     const content = isStream && answer.body ? keepOpen(answer.body) : answer.body;
     return new Response(content, { status: answer.status, headers: given });
   }
@@ -161,7 +161,7 @@ function refuseStranger(): never {
   });
 }
 
-/** Returns the problems of a refusal; nothing where it says none. */
+/** Returns the problems in an error response, or `undefined` if there are none. */
 async function problemsIn(answer: Response): Promise<readonly Problem[] | undefined> {
   const { problems } = await answer.json().catch(() => ({})) as { problems?: readonly Problem[] };
   return Array.isArray(problems) && problems.length > 0 ? problems : undefined;

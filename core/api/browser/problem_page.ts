@@ -1,7 +1,7 @@
 import type { Problem } from "../../base/mod.ts";
 import { statusOf } from "../problem_kind.ts";
 
-/** What is in the page is all text, so that its own style is the only thing to allow. */
+/** The page contains only text, so the policy allows only its inline style. */
 const headers = {
   "content-type": "text/html; charset=utf-8",
   "content-security-policy": "default-src 'none'; style-src 'unsafe-inline'",
@@ -31,12 +31,12 @@ export function problemAnswer(request: Request, problems: readonly Problem[]): R
   });
 }
 
-/** Answers with a page that goes on to another by itself, as if a link in it had been followed. */
+/** Returns a page that redirects with a meta refresh, which counts as a same-site navigation. */
 export function passingPage(next: string): Response {
   return textPage("<p>Opening the dashboard…", { status: 200, next: `0;url=${next}` });
 }
 
-/** Whether a person waits for a page, and not a program for data. */
+/** Whether the request is a browser navigation that expects HTML. */
 export function isForPerson({ headers, method }: Request): boolean {
   return method === "GET" && (headers.get("accept") ?? "").includes("text/html");
 }

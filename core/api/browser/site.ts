@@ -1,12 +1,12 @@
 /** The host names under which a browser may reach the dashboard. */
 export interface Site {
-  /** The address of a page as people open it. */
+  /** The dashboard's public URL. */
   readonly url: string;
   /** Returns the dashboard's origin for a `Host` header, or `undefined` if the name is not allowed. */
   originOf(host: string): string | undefined;
 }
 
-/** Pages on this machine. Behind a tunnel of SSH the browser knows them by another port. */
+/** A site on the loopback address. Any port is allowed, because an SSH tunnel may change the port. */
 export function loopbackSite(url: string): Site {
   return {
     url,
@@ -19,7 +19,7 @@ export function loopbackSite(url: string): Site {
   };
 }
 
-/** Pages behind a proxy that speaks TLS at `url`. Some proxies tell the name that the browser used, others that of `upstream`. */
+/** A site behind a TLS proxy at `url`. Proxies send either the public name or `upstream` as `Host`. */
 export function proxiedSite(url: string, upstream: string): Site {
   const { host: name, origin } = new URL(url);
   return {

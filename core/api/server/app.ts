@@ -41,19 +41,19 @@ export const bodyBytesMax = 128 * 1024 * 1024;
 const strangerBodyBytesMax = 16 * 1024;
 /** The flow-control window of a copy: enough for 100 MB/s at 100 ms of latency. */
 const copyWindowBytes = 16 * 1024 * 1024;
-/** How much of an address the audit log keeps. */
+/** The maximum length of a path in the audit log. */
 const subjectCharactersMax = 200;
 
 export interface ApiServerOptions {
   readonly agent: UseCases;
-  /** Answers what agents of other hosts ask. */
+  /** Handles requests from the agents of other hosts. */
   readonly peer?: PeerUseCases;
   readonly attach: Attach;
-  /** Makes a WebSocket of a request. */
+  /** Upgrades a request to a WebSocket. */
   readonly upgrade: (
     request: Request,
   ) => { readonly socket: WebSocket; readonly response: Response };
-  /** Reads the dashboard; without it there is none. */
+  /** Reads the dashboard's files. If absent, no dashboard is served. */
   readonly readPage?: ReadPage;
   readonly version: string;
   readonly logger: Logger;
@@ -84,7 +84,7 @@ export class ApiServer {
     this.#app.onError((error) => this.#refuse(toProblems(error, "answer the request")));
   }
 
-  /** Answers one request; never rejects. Who may open the agent's own socket is an administrator. */
+  /** Handles one request, and never rejects. A caller on the agent's Unix socket is an administrator. */
   async fetch(request: Request, caller: Caller = localCaller): Promise<Response> {
     return await compressed(request, await this.#fetch(request, caller));
   }
@@ -234,7 +234,7 @@ export class ApiServer {
     });
   }
 
-  /** Makes a WebSocket of a request, and joins a process to it. */
+  /** Upgrades a request to a WebSocket, and connects a process to it. */
   #attach(
     request: Request,
     start: () => Promise<AttachedProcess>,
@@ -291,7 +291,7 @@ function terminalOf(
 
 interface ApiEnvironment {
   readonly Bindings: { readonly caller: Caller };
-  /** The host that wants to join: the address does not say it. */
+  /** The name of a joining host, which is not in the request path. */
   readonly Variables: { host?: string; /** Nothing is changed. */ isDryRun?: boolean };
 }
 
@@ -307,7 +307,7 @@ async function problemsIn(response: Response): Promise<readonly Problem[]> {
   return (await response.json() as { problems: readonly Problem[] }).problems;
 }
 
-/** Returns what a request holds, checked; throws `API_BAD_REQUEST` or `API_BODY_TOO_LARGE`. */
+/** Validates and returns a request's input. Throws `API_BAD_REQUEST` or `API_BODY_TOO_LARGE`. */
 async function readInput(
   schemas: AnyOperation,
   context: ApiContext,

@@ -19,7 +19,7 @@ export function attachSocket(
   socket.binaryType = "arraybuffer";
   const started = Promise.withResolvers<AttachedProcess>();
   const writer = started.promise.then((process) => process.stdin.getWriter());
-  writer.catch(() => {}); // that it did not start is told to the client below
+  writer.catch(() => {}); // a failed start is reported to the client below
   let stdin: Promise<unknown> = writer;
   const window = new FlowWindow(windowBytes);
   socket.onmessage = (message) => {
@@ -34,7 +34,7 @@ export function attachSocket(
       if (frame?.kind === "stdin") await it.write(frame.payload);
       if (frame?.kind === "stdinEnd") await it.close();
     };
-    // A process may close its input while we still have some: not a failure.
+    // Ignore write errors, because a process may close its stdin early.
     stdin = stdin.then(() => writer).then(write).catch(() => {}).then(() => {
       if (frame?.kind === "stdin") tellTaken(socket, frame.payload.length);
     });
@@ -82,12 +82,12 @@ async function pump(
   }
 }
 
-/** Says how much of the client's input was passed on, so that it sends more. */
+/** Acknowledges consumed input, so that the client sends more. */
 function tellTaken(socket: WebSocket, bytes: number): void {
   if (socket.readyState === WebSocket.OPEN) socket.send(encodeFrame("taken", String(bytes)));
 }
 
-/** Returns the size that a client says; nothing where no terminal can have it. */
+/** Parses a terminal size. Returns `undefined` if the size is invalid. */
 function readSize(payload: Uint8Array): TerminalSize | undefined {
   try {
     const { rows, columns } = JSON.parse(new TextDecoder().decode(payload)) as TerminalSize;

@@ -4,18 +4,18 @@ import type { Access, OperationShape } from "../operations.ts";
 /** The identity of the sender of a request. */
 export interface Caller {
   readonly role: "admin" | "host" | "reader" | "none";
-  /** A person's or a host's name; empty where nobody knows. */
+  /** The user or host name. Empty if unknown. */
   readonly name: string;
   /** `socket`, or the address of the peer. */
   readonly from: string;
-  /** Why a certificate that was shown is not taken. */
+  /** The reason why the caller's certificate was rejected. */
   readonly refused?: Problem;
 }
 
 /** Whoever can open the agent's own socket is an administrator (see `serveOnSocket`). */
 export const localCaller: Caller = { role: "admin", name: "local", from: "socket" };
 
-/** The header by which a command on the host says who has given it, where that is known. */
+/** The header in which a local command names its user, if known. */
 export const userHeader = "khutulun-user";
 
 /**
@@ -29,12 +29,12 @@ export function callerOnHost(request: Request, host: string): Caller {
     : localCaller;
 }
 
-/** Returns a caller as records name it: `admin:root`. */
+/** Formats a caller for records, such as `admin:root`. */
 export function formatCaller({ role, name }: Caller): string {
   return role === "none" ? "nobody" : `${role}:${name}`;
 }
 
-/** Returns what a caller may do, as answers name it. */
+/** Returns the caller's role as API responses name it. */
 export function roleOf({ role }: Caller): "administrator" | "reader" {
   return role === "admin" || role === "host" ? "administrator" : "reader";
 }

@@ -19,7 +19,7 @@ export async function compressed(request: Request, response: Response): Promise<
   return new Response(smaller, { status, headers });
 }
 
-/** Reads what a request takes (RFC 9110, section 12.5.3): `gzip;q=0` is a refusal. */
+/** Parses `Accept-Encoding` (RFC 9110, section 12.5.3). `gzip;q=0` rejects gzip. */
 function takesGzip(accepted: string | null): boolean {
   return (accepted ?? "").split(",").some((each) => {
     const [name, ...parameters] = each.split(";").map((part) => part.trim().toLowerCase());

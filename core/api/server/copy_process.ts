@@ -2,7 +2,7 @@ import { type CopyRequest, copyRequest, type PeerUseCases } from "../../agent/mo
 import { fail } from "../../base/mod.ts";
 import type { AttachedProcess } from "../../ports/mod.ts";
 
-/** How much may be asked for at once: names of thousands of files. */
+/** The maximum request size, enough for thousands of file names. */
 const requestBytesMax = 64 * 1024 * 1024;
 
 /** Adapts a peer's copy request to a process: the request is stdin, and the data is stdout. */
@@ -19,7 +19,7 @@ export function copyProcess(peer: PeerUseCases, id: string): AttachedProcess {
   const stdout = new ReadableStream<Uint8Array>({
     async pull(controller) {
       reader ??= (await peer.copyData(id, await readRequest(input.readable))).getReader();
-      if (isOver) return end(); // it went away while the answer was made
+      if (isOver) return end(); // the client disconnected while the response was prepared
       const next = await reader.read();
       if (!next.done) return controller.enqueue(next.value);
       controller.close();

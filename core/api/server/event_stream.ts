@@ -1,15 +1,15 @@
 import { toProblems } from "../problems_error.ts";
 
-/** A value with the id after which its stream is resumed; without a value, where the stream begins. */
+/** A value with its resume id. An id without a value marks the stream's start position. */
 export class WithId<T> {
   constructor(readonly id: string, readonly value?: T) {}
 }
 
 /**
- * Answers with server-sent events: one for each value, its JSON as the data, ids counting from 1 unless a value has its own.
+ * Streams values as server-sent events with JSON data. Ids count from 1 unless a value has its own.
  *
- * A failure becomes an event `problem` and ends the stream; a stream that ended by itself says `end`, so that a client can
- * tell the end from a lost connection. `open` gets a signal that fires when the client goes away or the server closes.
+ * A failure sends a `problem` event. A normal end sends `end`, so that clients can detect a lost connection. The signal
+ * for `open` is aborted if the client disconnects or the server closes.
  */
 export function eventStream<T>(
   open: (signal: AbortSignal) => AsyncIterable<T>,
@@ -29,7 +29,7 @@ export function eventStream<T>(
   };
   const body = new ReadableStream<Uint8Array>({
     start(controller) {
-      controller.enqueue(encode(": watching\n\n")); // so that the head of the answer leaves at once
+      controller.enqueue(encode(": watching\n\n")); // flush the response headers
     },
     async pull(controller) {
       try {

@@ -1,16 +1,16 @@
 import type { LogText } from "./log_texts.ts";
 
-/** As for other logs, a line that is longer comes in pieces. */
+/** Longer lines are split, as in other logs. */
 const lineBytesMax = 65_536;
 const newline = 0x0a;
 
-/** Where a file is read from, and how large it was then: what lies beyond has just been written. */
+/** A log file's start offset and initial size. Bytes beyond that size are newly written. */
 export interface FollowedFile {
   readonly fromBytes: number;
   readonly sizeBytes: number;
 }
 
-/** Yields the lines of a file with their places in it. Those that come while it is read tell when they came. */
+/** Yields a file's lines with their offsets. Newly written lines get their arrival time as a timestamp. */
 export async function* logFileTexts(
   stream: ReadableStream<Uint8Array>,
   { fromBytes, sizeBytes }: FollowedFile,

@@ -13,23 +13,23 @@ const linesWaitingMax = 1_000;
 const pastPatience: LogPatience = { firstMs: 10_000, nextMs: 10_000 };
 const followPatience: LogPatience = { firstMs: 2_000, nextMs: 500 };
 
-/** Starts a command whose streams are ours, at a terminal of its own where one is wished for. */
+/** Starts a command with piped streams, or on a terminal if requested. */
 export type Attach = (command: AttachCommand, terminal?: TerminalOptions) => AttachedProcess;
 
 export interface LogLinesOptions {
   readonly follow?: boolean;
-  /** RFC 3339. Earlier lines are left out; those that do not tell their times are not. */
+  /** RFC 3339. Earlier lines are omitted. Lines without timestamps are kept. */
   readonly since?: string;
-  /** Is told of each line before it is given out. */
+  /** Records each line before the line is yielded. */
   readonly reading?: LogReading;
-  /** Is told of each log that ends, for whatever reason. */
+  /** Called when a log ends for any reason. */
   readonly onEnd?: (command: AttachCommand) => void;
 }
 
 interface PlacedLine {
   readonly at?: string;
   readonly line: LogLine;
-  /** Where its log is after it, by the name of that. */
+  /** The log's name and the position after this line. */
   readonly after?: readonly [string, LogPlace];
 }
 
@@ -45,7 +45,7 @@ export async function* logLines(
   const merge = new LogMerge<PlacedLine>(commands.length, patience, performance.now());
   const sinceAt = since === undefined ? "" : new Date(since).toISOString();
   let wake = Promise.withResolvers<void>();
-  /** Resolved when lines were taken, or nobody takes any more. */
+  /** Resolved when the reader has consumed lines or has stopped. */
   let room = Promise.withResolvers<void>();
   let isOver = false;
   const end = () => {
@@ -57,7 +57,7 @@ export async function* logLines(
     const texts = textsOf(command, process, stream);
     const sieve = new LogSieve(stream === "stdout" ? command.log?.after : undefined);
     for await (const { at, atUs, text, place } of texts) {
-      if (isOver || (at ?? sinceAt) < sinceAt) continue; // to the end, so that the command can end too
+      if (isOver || (at ?? sinceAt) < sinceAt) continue; // keep draining, so that the command can exit
       const known = place ?? (atUs === undefined ? undefined : sieve.take(atUs));
       if (atUs !== undefined && known === undefined) continue;
       const line = { instance: command.instance, stream, text, ...(at !== undefined && { at }) };
@@ -83,7 +83,7 @@ export async function* logLines(
     open = false;
     wake.resolve();
   });
-  all.catch(() => {}); // a reader may not come back to hear of it
+  all.catch(() => {}); // the reader may stop before awaiting the error
   signal.addEventListener("abort", end, { once: true });
   if (signal.aborted) end();
   try {
@@ -120,7 +120,7 @@ function textsOf(
   return file ? logFileTexts(process.stdout, file, Date.now) : logTexts(process.stdout, lines);
 }
 
-/** Resolves with the promise, or when the time is over where there is one. */
+/** Waits for the promise, with an optional timeout. */
 async function wokenWithin(promise: Promise<void>, waitMs: number | undefined): Promise<void> {
   if (waitMs === undefined) return await promise;
   const late = Promise.withResolvers<void>();

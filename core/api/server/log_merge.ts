@@ -2,13 +2,12 @@ import type { LogLine } from "../views.ts";
 
 /** How long a line waits for an earlier one of another log that may be on its way. */
 export interface LogPatience {
-  /** Of a log that has said nothing yet, from the beginning on. */
+  /** The wait for a log's first line, measured from the start. */
   readonly firstMs: number;
-  /** Of one that has, from when the line came. */
+  /** The wait for a log that has produced lines, measured from the buffered line's arrival. */
   readonly nextMs: number;
 }
 
-/** What tells its time, or does not. */
 interface Timed {
   readonly at?: string;
 }
@@ -22,7 +21,7 @@ interface Waiting<Line> {
 
 interface Source<Line> {
   readonly waiting: Waiting<Line>[];
-  /** Of its last line: one that does not tell its time comes right after it. */
+  /** The last timestamp, which a following line without a timestamp inherits. */
   at: string;
   isOpen: boolean;
   hasSpoken: boolean;
@@ -58,7 +57,7 @@ export class LogMerge<Line extends Timed = LogLine> {
     from.waiting.push({ line, at: from.at, cameMs: nowMs });
   }
 
-  /** Says that a log has ended: nobody waits for it any more. */
+  /** Marks a log as ended, so that other logs do not wait for it. */
   end(source: number): void {
     this.#sources[source].isOpen = false;
   }
@@ -72,7 +71,7 @@ export class LogMerge<Line extends Timed = LogLine> {
     }
     if (first === undefined) return undefined;
     const { at, cameMs } = first.waiting[0];
-    // A log that never tells its times is in no order with the others.
+    // Lines of a log without timestamps cannot be ordered, so they are emitted at once.
     if (at === "") return { line: first.waiting.shift()!.line };
     const dueMs = Math.max(
       ...this.#sources.map(({ isOpen, waiting, hasSpoken }) => {

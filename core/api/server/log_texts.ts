@@ -1,23 +1,23 @@
 import type { AttachCommand, LogPlace } from "../../agent/mod.ts";
 import { readLogPlace } from "../log_places.ts";
 
-/** How much of one line is handed on at a time. */
+/** Longer lines are split. */
 const lineCharactersMax = 65_536;
-/** A message with bytes that are no text comes as a list of numbers. */
+/** The maximum size of a journal entry. Binary messages are large, because they are encoded as lists of numbers. */
 const entryCharactersMax = 4 * 1024 * 1024;
 const tooLong = "(message too long to show)";
 
-/** What one line of a log says, and when, where that is known (RFC 3339, in UTC and milliseconds). */
+/** A log line's text, and its timestamp if known (RFC 3339, UTC, milliseconds). */
 export interface LogText {
   readonly at?: string;
   /** The same time as exactly as it is known, in microseconds since 1970. */
   readonly atUs?: number;
   readonly text: string;
-  /** Where its log is after it, where that was told with it. */
+  /** The log position after this line, if the source supplied it. */
   readonly place?: LogPlace;
 }
 
-/** Yields what the output of a command that shows a log says; a line longer than `lineCharactersMax` comes in pieces. */
+/** Parses the output of a log command. Splits lines longer than `lineCharactersMax`. */
 export async function* logTexts(
   stream: ReadableStream<Uint8Array>,
   form: AttachCommand["lines"],
@@ -37,7 +37,7 @@ export async function* logTexts(
     const entry = readEntry(line);
     if (entry !== undefined) yield* entry;
     else if (!isCut) yield { text: line.length < entryCharactersMax ? line : tooLong };
-    // What follows the first piece of an entry is the rest of it.
+    // Skip the remaining pieces of an oversized entry.
     isCut = entry === undefined && line.length >= entryCharactersMax;
   }
 }
@@ -53,7 +53,7 @@ function readTimed(line: string): LogText {
   return { at: new Date(atMs).toISOString(), atUs, text: text ?? "" };
 }
 
-/** Reads a line as another agent has handed it on: with its place behind its time, where that agent tells it. */
+/** Parses a line forwarded by another agent, with an optional position after the timestamp. */
 function readPlaced(line: string): LogText {
   const [front] = line.split(" ", 1);
   const at = front.indexOf(";");
@@ -63,7 +63,7 @@ function readPlaced(line: string): LogText {
     : { ...readTimed(front.slice(0, at) + line.slice(front.length)), place };
 }
 
-/** Reads an entry of the journal (systemd.io/JOURNAL_EXPORT_FORMATS); nothing where the line is none. */
+/** Parses a journal entry (systemd.io/JOURNAL_EXPORT_FORMATS). Returns `undefined` if the line is not an entry. */
 function readEntry(line: string): LogText[] | undefined {
   let entry: { readonly __REALTIME_TIMESTAMP?: unknown; readonly MESSAGE?: unknown } | null;
   try {
@@ -78,7 +78,7 @@ function readEntry(line: string): LogText[] | undefined {
     .map((text) => ({ at, atUs, text }));
 }
 
-/** A message is a text, the bytes of what is no plain text, or a list of those where an entry has several. */
+/** A journal message is a string, a byte array, or a list of several such values. */
 function messageOf(value: unknown): string {
   if (typeof value === "string") return value;
   if (!Array.isArray(value)) return "";
@@ -95,7 +95,7 @@ function pieces(text: string): string[] {
   );
 }
 
-/** Yields the lines of a stream; what grows longer than `charactersMax` comes as it is by then. */
+/** Yields a stream's lines. Flushes an incomplete line that exceeds `charactersMax`. */
 async function* lines(
   stream: ReadableStream<Uint8Array>,
   charactersMax: number,

@@ -124,7 +124,7 @@ export class MeshApp {
   }
 }
 
-/** Returns a body in the form that it is to have. */
+/** Validates a request body against a schema. */
 function read<T>(schema: z.ZodType<T>, body: unknown): T {
   const { success, data, error } = schema.safeParse(body);
   if (success) return data;

@@ -1,6 +1,6 @@
 import type { MetricFamily } from "../../agent/mod.ts";
 
-/** Text for Prometheus, in the form that it asks for: OpenMetrics, or the older one that all programs read. */
+/** The metrics exposition format: OpenMetrics, or the older Prometheus text format. */
 export type MetricsForm = "openmetrics" | "prometheus";
 
 const mediaTypes: Readonly<Record<MetricsForm, string>> = {
@@ -8,7 +8,7 @@ const mediaTypes: Readonly<Record<MetricsForm, string>> = {
   prometheus: "text/plain; version=0.0.4; charset=utf-8",
 };
 
-/** Answers with metrics in a form that `accept`, a header of the request, names. */
+/** Returns metrics in the format that the `Accept` header requests. */
 export function metricsAnswer(
   families: readonly MetricFamily[],
   accept: string | undefined,
@@ -26,7 +26,7 @@ export function writeMetrics(families: readonly MetricFamily[], form: MetricsFor
 
 function writeFamily({ help, kind, name, samples, unit }: MetricFamily, form: MetricsForm): string {
   const isOpen = form === "openmetrics";
-  // The older form knows no families of counters: it describes what the samples are called.
+  // The Prometheus format has no families, so its metadata uses the sample name.
   const suffix = isOpen ? "" : kind === "counter" ? "_total" : kind === "info" ? "_info" : "";
   const about = `${name}${suffix}`;
   return [

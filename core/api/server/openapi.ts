@@ -7,7 +7,7 @@ import {
   type OperationShape,
 } from "../operations.ts";
 
-/** Returns the OpenAPI 3.1 document of the API, made from the schemas that the server checks by. */
+/** Generates the API's OpenAPI 3.1 document from the server's validation schemas. */
 export function openApi(version: string): Record<string, unknown> {
   const components: Record<string, unknown> = {};
   const paths: Record<string, Record<string, unknown>> = {};
@@ -88,7 +88,7 @@ function parameters(
   }));
 }
 
-/** Returns the JSON Schema of a form; named forms inside become components. */
+/** Converts a schema to JSON Schema. Named subschemas become components. */
 function jsonSchema(
   schema: z.ZodType,
   io: "input" | "output",

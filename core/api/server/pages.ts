@@ -1,7 +1,7 @@
-/** Reads a file of the dashboard by its name; nothing where the program was built without. */
+/** Reads a dashboard file. Returns `undefined` if the build has no dashboard. */
 export type ReadPage = (name: string) => Promise<Uint8Array<ArrayBuffer> | undefined>;
 
-/** Which addresses the dashboard has, each with its file. Whatever a page shows is in its address: there is one page. */
+/** Dashboard routes and their files. The dashboard is a single-page application. */
 export const pages: Readonly<Record<string, string>> = {
   "/": "index.html",
   "/wall": "index.html",
@@ -42,13 +42,13 @@ export async function pageAnswer(
   const digest = new Uint8Array(await crypto.subtle.digest("SHA-256", bytes)).toHex();
   const version = new URL(request.url).searchParams.get("v");
   const isNamed = version !== null && version.length >= 16 && digest.startsWith(version);
-  // A weak one: the same file is also sent compressed.
+  // A weak ETag, because the file may be sent compressed.
   const tag = `W/"${digest}"`;
   const headers = {
     "content-type": types[name.slice(name.lastIndexOf(".") + 1)],
     "content-security-policy": policy,
     "cross-origin-opener-policy": "same-origin",
-    "referrer-policy": "same-origin", // with none, some browsers send no "Origin" either
+    "referrer-policy": "same-origin", // with `no-referrer`, some browsers also omit `Origin`
     "x-content-type-options": "nosniff",
     "cache-control": isNamed ? `private, max-age=${yearSeconds}, immutable` : "private, no-cache",
     etag: tag,

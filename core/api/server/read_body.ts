@@ -4,8 +4,7 @@ import { fail } from "../../base/mod.ts";
 const discardedBytesMax = 1024 * 1024;
 
 /**
- * Returns the JSON of a request's body, or `none` where that is given and there is no body; throws `API_BAD_REQUEST` or
- * `API_BODY_TOO_LARGE`.
+ * Parses a JSON request body. An empty body yields `none`, if given. Throws `API_BAD_REQUEST` or `API_BODY_TOO_LARGE`.
  */
 export async function readBody(
   request: Request,

@@ -75,9 +75,9 @@ function findCommands(
   });
 }
 
-/** Takes note of where each log is read from. Returns whether that is known. */
+/** Records each log's start position. Returns whether any position is known. */
 function begin(reading: LogReading, commands: readonly AttachCommand[], { lines }: Query): boolean {
-  // Of one that has not spoken yet, the same is to be shown again, or all from now on where nothing was asked for.
+  // A log without a position is reread from the start, or from the current time if zero lines were requested.
   const first = { atUs: lines === 0 ? Date.now() * 1_000 : 0, lines: 0 };
   const known = commands.filter(({ log }) => log !== undefined);
   for (const { log, file } of known) {
@@ -128,7 +128,7 @@ class Turn {
   }
 
   readonly onEnd = ({ elsewhere }: AttachCommand): void => {
-    if (elsewhere === undefined || this.signal.aborted) return; // as where its agent is stopped
+    if (elsewhere === undefined || this.signal.aborted) return; // for example, the remote agent has stopped
     this.#changed.abort();
   };
 

@@ -1,3 +1,7 @@
+/**
+ * The agent's shared foundations: ports and options, the event bus, the event recorder and counters. `AgentContext`
+ * bundles them.
+ */
 import type { ClusterSpec, LocalStore } from "../../../store/mod.ts";
 import type { Fence } from "../fencing/fence.ts";
 import type { Heartbeat } from "../fencing/heartbeat.ts";

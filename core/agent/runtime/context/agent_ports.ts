@@ -25,13 +25,13 @@ import type { HostControl } from "./host_control.ts";
 export interface AgentPorts {
   readonly clock: Clock;
   readonly random: Random;
-  /** The host's own files. */
+  /** File access to local storage. */
   readonly files: Files;
   /** File access to shared storage. An operation that hangs fails with `ETIMEDOUT`. */
   readonly stateFiles: Files;
   /** Locks on the shared state. */
   readonly stateLocks: Locks;
-  /** Locks on the host's own files. */
+  /** Locks on local storage. */
   readonly locks: Locks;
   readonly processes: Processes;
   readonly background: BackgroundCommands;
@@ -65,21 +65,21 @@ export interface AgentOptions {
   readonly version: string;
   /** Mount point or directory of the shared state. */
   readonly state: string;
-  /** The host's own directory (`/var/lib/khutulun`): the owned ledger, last placements. */
+  /** The local state directory (`/var/lib/khutulun`), with the ledger and the last placements. */
   readonly own: string;
   /** Where `agent.yaml` is (`/etc/khutulun`). */
   readonly config: string;
   readonly mode: "system" | "user";
   readonly systemd: "system" | "user" | "none";
-  /** The host's name for people; the id is in `agent.yaml`. */
+  /** The host's display name. The id is in `agent.yaml`. */
   readonly hostName: string;
   /** The machine id, if the machine has one. */
   readonly machine?: string;
   /** Differs after each boot of the host. */
   readonly boot: string;
-  /** Anything else known of the host (`kernel`, `architecture`, `cpus`, …). */
+  /** Other host facts, such as `kernel`, `architecture` and `cpus`. */
   readonly facts: JsonObject;
-  /** Where plugins may put things on the host. */
+  /** The directories in which plugins may create files. */
   readonly paths: HostPaths;
   /**
    * Listen addresses. Port 0 selects a free port, which is published in `hosts/<host>/host.yaml`. The API server
@@ -111,10 +111,10 @@ export interface Embedded {
   readonly plugins: ReadonlyMap<string, ReadonlyMap<string, Uint8Array>>;
 }
 
-/** How a new cluster is made. */
+/** Options for creating a cluster. */
 export interface SeedOptions {
   readonly name: string;
   readonly address: string;
-  /** A person has chosen the address. */
+  /** The user chose the address explicitly. */
   readonly isAddressGiven?: boolean;
 }

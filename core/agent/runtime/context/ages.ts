@@ -18,7 +18,7 @@ export class Ages {
     return nowMs - this.#sinceMs.get(key)!;
   };
 
-  /** Forgets the keys that were not asked for since the last sweep. */
+  /** Removes the keys that were not queried since the last sweep. */
   sweep(): void {
     this.#sinceMs = new Map([...this.#sinceMs].filter(([key]) => this.#asked.has(key)));
     this.#asked = new Set();

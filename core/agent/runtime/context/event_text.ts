@@ -21,7 +21,7 @@ export function eventText({ type, data, ref, item = "" }: Happening): string {
   return tell(data, { item, service: ref ? `"${formatServiceRef(ref)}"` : "" });
 }
 
-/** Says how an instance is now. */
+/** Describes an instance's current phase. */
 export function phaseText(
   item: string,
   phase: string,
@@ -150,7 +150,7 @@ const texts: {
 /** All types that this version records. */
 export const eventTypes = Object.keys(texts) as readonly EventType[];
 
-/** Says how something has ended: "failed", and "is done". */
+/** Formats a final state as a predicate, such as "failed" or "is done". */
 export function endText(state: string): string {
   return state === "failed" ? state : `${state === "cancelled" ? "was" : "is"} ${state}`;
 }

@@ -1,6 +1,6 @@
 import type { Files } from "../../../ports/mod.ts";
 
-/** The files that a host has: its own, and those of the shared state. */
+/** File access to local and shared storage. */
 export interface PlacedFiles {
   readonly files: Files;
   readonly stateFiles: Files;

@@ -1,6 +1,6 @@
 import type { Processes } from "../../../ports/mod.ts";
 
-/** A user of the host by number, with the group that is the user's own. */
+/** A user's uid and primary gid. */
 export interface HostUser {
   readonly uid: number;
   readonly gid: number;

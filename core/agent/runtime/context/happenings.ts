@@ -2,16 +2,16 @@ import type { ServiceRef, WaitReason } from "../../../base/mod.ts";
 import type { Phase } from "../../../plugin/mod.ts";
 
 /**
- * The closed list of what an agent records: the `type` of each event, with the values in its `data`. Like the codes of problems,
- * types are stable: scripts may match on them. Other versions may have recorded other types, and fewer values.
+ * All event types, with the values in each event's `data`. Types are stable, because scripts may match on them. Other
+ * versions may have recorded other types and fewer values.
  *
- * A `why` is a sentence with the reason. It becomes a part of the event's message, and is not in the data.
+ * `why` is a sentence with the reason. It becomes part of the event's message and is not stored in `data`.
  */
 export interface EventValues extends Record<Phase, PhaseValues> {
   readonly deployed: GenerationValues;
   readonly deleting: GenerationValues;
   readonly "failed-over": GenerationValues;
-  /** Of a service, or, where there is no `action`, of one instance that stays on its host. */
+  /** A service changed, or, if `action` is absent, one instance changed on its current host. */
   readonly changed:
     | GenerationValues
     | { readonly generation: number; readonly why?: string } & Asked;
@@ -22,12 +22,12 @@ export interface EventValues extends Record<Phase, PhaseValues> {
     readonly why?: string;
   };
   readonly "rolled-back": { readonly generation: number; readonly why: string };
-  /** Instances stay on a host that is down, as no other takes them. */
+  /** Instances stay on a host that is down, because they cannot be placed elsewhere. */
   readonly stranded: Reason;
 
   readonly restarted: {
     readonly count?: number;
-    /** How often in a row its health check had failed, where that was the reason. */
+    /** The number of consecutive failed health checks, if they caused the restart. */
     readonly failures?: number;
   };
   readonly repaired: { readonly why: string };
@@ -45,7 +45,7 @@ export interface EventValues extends Record<Phase, PhaseValues> {
     readonly items: readonly string[];
   };
 
-  /** Something is carried out once: an operation or a workflow. */
+  /** A run of an operation or workflow has started. */
   readonly "run-begun": Asked & {
     readonly run: string;
     readonly name: string;
@@ -97,7 +97,7 @@ export interface EventValues extends Record<Phase, PhaseValues> {
   /** A round of reboots is over. */
   readonly "reboots-ended": { readonly state: string; readonly why?: string };
   readonly "host-lost": { readonly host: string };
-  /** With a reason where not every host knows yet. */
+  /** `why` is set if some hosts have not learned of the removal yet. */
   readonly "host-removed": { readonly host: string; readonly why?: string };
   /** The host could not reach shared storage. `stopped` lists the instances that it stopped for that reason. */
   readonly "state-outage": {
@@ -130,9 +130,9 @@ export type Happening =
 
 /** Why a service gets a new generation. */
 export type GenerationCause =
-  /** Where `by` names an instance, the service is a child of that instance's service. */
+  /** If `by` names an instance, the service is a child of that instance's service. */
   | { readonly action: "deploy"; readonly by?: string; readonly why?: string }
-  /** A child service goes for a reason: a program has given one, or its parent goes. */
+  /** `why` is set for a child service: the program's reason, or the deletion of the parent. */
   | { readonly action: "delete"; readonly why?: string }
   | {
     readonly action:
@@ -150,9 +150,9 @@ export type GenerationCause =
     readonly inputs: readonly string[];
     readonly why: string;
   }
-  /** From a backup, or else of data that was set aside. */
+  /** `from` names a backup. If absent, set-aside data is restored. */
   | { readonly action: "restore-data"; readonly from?: string }
-  /** To an earlier request, or else because the newest has failed. */
+  /** `to` names an earlier request. If absent, the newest request failed. */
   | { readonly action: "roll-back"; readonly to?: number }
   | {
     readonly action: "move";
@@ -184,15 +184,15 @@ interface Asked {
 
 type Reason = Partial<Pick<WaitReason, "code">> & { readonly why: string };
 
-/** How an instance is now. */
+/** The values of an instance's phase change. */
 export type PhaseValues = Partial<Reason> & {
-  /** Set where it was restarted and has reached the same phase again. */
+  /** The instance restarted and reached the same phase again. */
   readonly isAgain?: true;
-  /** How its program was killed, as its log cannot say that: `It was ended by signal SIGKILL`. */
+  /** How the process was killed, which its log cannot show: `It was ended by signal SIGKILL`. */
   readonly ended?: string;
 };
 
-/** How far the copying of a move is. */
+/** The copy progress of a move. */
 export type MoveStage =
   | { readonly stage: "copying" | "stopped" }
   | {
@@ -201,7 +201,7 @@ export type MoveStage =
     readonly bytesDone: number;
     readonly bytesPerSecond: number;
   }
-  /** It is tried again. */
+  /** The move will be retried. */
   | { readonly stage: "waiting"; readonly why: string };
 
 type RestoredFrom =

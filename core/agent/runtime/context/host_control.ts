@@ -1,6 +1,6 @@
-/** How a machine is patched and rebooted. Each throws a `ProblemError` where it cannot be done. */
+/** Patches and reboots the machine. Every method throws a `ProblemError` on failure. */
 export interface HostControl {
-  /** Whether the distribution says that updates wait for a reboot. */
+  /** Whether installed updates require a reboot. */
   needsReboot(): Promise<boolean>;
   /**
    * Starts a shell command once per id, and returns its status. The command outlives the agent, because it may upgrade

@@ -1,6 +1,6 @@
 import type { Files } from "../../../ports/mod.ts";
 
-/** Execution by all: of a directory, the right to pass it. */
+/** The execute bit for all users, which permits traversing a directory. */
 const passMode = 0o111;
 
 /**

@@ -1,12 +1,12 @@
 import type { Clock } from "../../../ports/mod.ts";
 
-/** How long one request waits for the task to end, before it is told that the task is still running. */
+/** How long one poll waits for the task to finish. */
 const answerMs = 5_000;
-/** A task is dropped when no request has asked about it for this long. */
+/** A task is cancelled if it is not polled for this long. */
 const silenceMs = 60_000;
 
 export interface LongTask<Result> {
-  /** The signal is given when requests have stopped asking about the task. */
+  /** The signal is aborted if polling stops. */
   readonly run: (signal: AbortSignal) => Promise<Result>;
   /** Cleans up a result that no request has fetched. */
   readonly drop?: (result: Result) => Promise<unknown>;

@@ -5,13 +5,13 @@ export interface MetricFamily {
   readonly kind: "counter" | "gauge" | "histogram" | "summary" | "info";
   /** The metric's name must end with the unit. */
   readonly unit?: "seconds" | "bytes" | "ratio";
-  /** One sentence, without a stop at its end. */
+  /** One sentence, without a final period. */
   readonly help: string;
   readonly samples: readonly MetricSample[];
 }
 
 export interface MetricSample {
-  /** What is added to the name of the family: `_total`, `_bucket`. */
+  /** The suffix for the family name, such as `_total` or `_bucket`. */
   readonly suffix?: string;
   readonly labels?: Readonly<Record<string, string>>;
   readonly value: number;
@@ -27,7 +27,7 @@ export function counter(of: Described, value: number): MetricFamily {
   return { ...of, kind: "counter", samples: [{ suffix: "_total", value }] };
 }
 
-/** Returns a gauge with a value for each name that a label may have, so that none comes and goes. */
+/** Returns a gauge with one sample per label value. Pass all possible values, so that series do not disappear. */
 export function gaugeBy(
   of: Described,
   label: string,

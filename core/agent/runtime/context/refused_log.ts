@@ -1,14 +1,13 @@
 import { type Problem, problem } from "../../../base/mod.ts";
 import type { CommandResult } from "../../../ports/mod.ts";
 
-/** What commands say that may not read what they are to show; journalctl does so with `--quiet` too. */
+/** Matches permission errors of log commands. journalctl prints them even with `--quiet`. */
 const refusals = /permission|not permitted|access denied/i;
 
 /**
- * Returns the problem where a command may not read the log that it is to show; nothing where it may, though there is nothing.
+ * Returns a problem if a log command was denied access, or `undefined` otherwise, even if the log is empty.
  *
- * A journal that is not kept on disk belongs to root and the group `systemd-journal`, as all that system users write does: a user
- * sees nothing of the own units there.
+ * A volatile journal and the logs of system users are readable only by root and the group `systemd-journal`.
  */
 export function refusedLog(
   argv: readonly string[],

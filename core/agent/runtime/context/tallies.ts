@@ -53,9 +53,9 @@ export class Durations {
 export class Tallies {
   /** Events that this host has recorded, by type. */
   readonly events = new Counts();
-  /** Runs of jobs that have ended here, by how. */
+  /** Job runs that finished on this host, by outcome. */
   readonly jobRuns = new Counts();
-  /** Calls of each plugin, how many of them failed, and how long they took in all. */
+  /** Calls, failures and total duration by plugin. */
   readonly pluginCalls = new Counts();
   readonly pluginFailures = new Counts();
   readonly pluginMs = new Counts();

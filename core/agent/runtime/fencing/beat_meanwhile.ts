@@ -2,7 +2,7 @@ import type { Clock } from "../../../ports/mod.ts";
 import type { Store } from "../../../store/mod.ts";
 import { Heartbeat } from "./heartbeat.ts";
 
-/** As often as an agent does. */
+/** The same interval as the agent's heartbeat. */
 const beatEveryMs = 2_000;
 
 /**

@@ -23,7 +23,7 @@ const lookEveryMs = 1_000;
 /** The agent stops fenced instances this long before the guard's deadline. */
 const aheadMs = 15_000;
 
-/** For so long after a heartbeat fenced instances may run. */
+/** How long fenced instances may run after an acknowledged heartbeat. */
 const openMs = fenceMs - aheadMs;
 
 /** The unit that fenced units are bound to (`BindsTo=`). */
@@ -35,7 +35,7 @@ const commandMsMax = 10_000;
 interface Fenced {
   readonly service: string;
   readonly item: string;
-  /** Of a process that runs without systemd; empty under it. */
+  /** The pid file of a process that runs without systemd. Empty under systemd. */
   readonly pidPath: string;
 }
 
@@ -108,7 +108,7 @@ export class Fence {
     await this.#renewGuard();
   }
 
-  /** Resolves once something is fenced, or the signal is given. */
+  /** Resolves when an instance is fenced or the signal is aborted. */
   async #somethingToWatch(signal: AbortSignal): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>();
     const done = () => resolve();
@@ -119,7 +119,7 @@ export class Fence {
     signal.removeEventListener("abort", done);
   }
 
-  /** Whether the heartbeat was acknowledged lately: only then may fenced instances run here. */
+  /** Whether a heartbeat was acknowledged recently enough for fenced instances to run. */
   get isOpen(): boolean {
     return this.#isWithin(this.#acknowledgedMs);
   }
@@ -128,14 +128,14 @@ export class Fence {
     return this.#clock.monotonicMs() - sinceMs < openMs;
   }
 
-  /** Takes note that a write of the heartbeat, begun at `beganMs`, was acknowledged. */
+  /** Records that the heartbeat write that started at `beganMs` was acknowledged. */
   async acknowledged(beganMs: number): Promise<void> {
     this.#acknowledgedMs = beganMs;
     this.#isDown = false;
     if (this.#fenced.length === 0) return;
     await this.#feed();
     const isDue = this.#isGuardSpent || beganMs - this.#guardSeenMs >= guardEverySeconds * 1_000;
-    // systemd stops the instances when their guard ends, so there it needs no watching.
+    // systemd stops the instances if the guard exits, so the guard needs monitoring only without systemd.
     if (this.#systemd === "none" && isDue) await this.#renewGuard();
   }
 
@@ -229,7 +229,10 @@ export class Fence {
     await this.#mutex.run(() => this.#spawnGuard(argv));
   }
 
-  /** Starts a guard without systemd, if none runs. A spent one is replaced: the new one starts first. */
+  /**
+   * Starts a guard without systemd, if none is running. An expiring guard is stopped only after its replacement has
+   * started.
+   */
   async #spawnGuard(argv: readonly string[]): Promise<void> {
     const path = `${this.#directory}/khutulun-fence.pid`;
     const before = await readPidFile(this.#files, path);

@@ -45,7 +45,7 @@ export class Heartbeat {
     return this.#problem;
   }
 
-  /** How busy this host was at the last beat, whether that was written or not. */
+  /** The host load at the last heartbeat, even if the write failed. */
   get load(): HostLoad | undefined {
     return this.#load;
   }
@@ -56,7 +56,7 @@ export class Heartbeat {
     return () => this.#listeners.delete(listener);
   }
 
-  /** Resolves once a beat that was begun after this call is acknowledged. */
+  /** Resolves when a heartbeat that started after this call is acknowledged. */
   beat(): Promise<void> {
     return this.#mutex.run(async () => {
       try {

@@ -12,13 +12,13 @@ import {
 import type { AgentOptions, AgentPorts } from "../context/agent_ports.ts";
 import type { HostLoad } from "../members/host_load.ts";
 
-/** A heartbeat says how busy the host was in the last so many milliseconds: shorter looks cost more and tell less. */
+/** The measurement interval. Shorter intervals cost more and are noisier. */
 const measureEveryMs = 10_000;
 
-/** How long it takes until something can be said of the processors after the first look. */
+/** The delay before the second CPU sample, which gives the first usable value. */
 const firstAfterMs = 1_000;
 
-/** Disks are mounted, and services placed, much less often than disks fill up. */
+/** The interval for rediscovering disks. Mounts and placements change less often than disk usage. */
 const findDisksEveryMs = 5 * 60_000;
 
 /** A service may have a disk of its own. */
@@ -56,7 +56,7 @@ export class LoadMeter {
     this.#parts = parts;
   }
 
-  /** Returns what is known now; nothing in the first seconds, or where this machine does not tell. */
+  /** Returns the latest load, or `undefined` in the first seconds or if measuring fails. */
   now(): HostLoad | undefined {
     const nowMs = this.#parts.clock.monotonicMs();
     const everyMs = this.#cpu === undefined ? firstAfterMs : measureEveryMs;
@@ -102,7 +102,7 @@ export class LoadMeter {
       this.#foundMs = nowMs;
     }
     const uses = await Promise.all(this.#disks.map((at) =>
-      // It may have been unmounted since.
+      // The disk may have been unmounted.
       this.#parts.gauges.disk(at).then(partOf, () => 0)
     ));
     this.#disk = Math.max(0, ...uses);
@@ -130,8 +130,8 @@ export class LoadMeter {
 const directoryPrefix = "directory:";
 
 /**
- * Returns where the local file systems are mounted that some directories are on. What is below a mount of a network is left out:
- * the way there leads through it.
+ * Returns the local mount points that contain the directories. Skips mounts below a network mount, because accessing
+ * them could hang.
  */
 export function localDisks(mounts: readonly Mount[], directories: readonly string[]): string[] {
   const isLocal = (mount: Mount) =>
@@ -150,7 +150,7 @@ function partOf({ used, total }: Usage): number {
   return total > 0 ? Math.min(Math.max(used / total, 0), 1) : 0;
 }
 
-/** Returns what measures an agent's host, where the machine has gauges. */
+/** Creates the host's load meter, or returns `undefined` if the machine has no gauges. */
 export function loadMeter(
   { clock, files, gauges, logger }: AgentPorts,
   { config, own, paths }: AgentOptions,

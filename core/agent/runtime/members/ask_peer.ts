@@ -90,7 +90,7 @@ export async function askUpkeep(
   }
 }
 
-/** Tells other hosts to check now. A host that is not reached checks a little later anyway. */
+/** Asks other hosts to reread the maintenance documents. An unreachable host does so at its next poll. */
 export function askToLook(
   context: Pick<MembersContext, "host" | "membership" | "peers">,
   hosts: readonly string[],

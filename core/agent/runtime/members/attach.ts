@@ -3,38 +3,38 @@ import type { TimedLines } from "../../../plugin/mod.ts";
 import type { PeerAddress } from "./membership.ts";
 
 export interface LogOptions extends ReachOptions {
-  /** How many of the last lines of each instance; where absent, all since `since`, or a hundred. */
+  /** The number of trailing lines per instance. The default is all lines after `since`, or else 100. */
   readonly lines?: number;
-  /** RFC 3339. Lines that do not tell their times come whenever they are of. */
+  /** RFC 3339. Lines without timestamps are never filtered out. */
   readonly since?: string;
   readonly follow: boolean;
   /** Only the lines of this run of a job. */
   readonly run?: number;
-  /** What was read of them before: only what comes after it, whatever else is asked for. */
+  /** Resume after these positions. Overrides the other options. */
   readonly after?: LogPlaces;
 }
 
 /** The read positions of several instances' logs. */
 export interface LogPlaces {
   /**
-   * Of a log that is not among them, all is new that was written later, in microseconds since 1970: the time of the newest line, or
-   * when logs were looked for last; 0 where there was no line.
+   * For a log without a position, lines after this time are new. In microseconds since 1970: the newest line's time or
+   * the last log lookup, or 0 if there was no line.
    */
   readonly newestUs: number;
   /** By instance and host: `web-0@alpha`. */
   readonly of: ReadonlyMap<string, LogPlace>;
-  /** There were too many to name all: of others nothing may have been read, or all until then. */
+  /** Positions were truncated: an unlisted log may be unread, or read up to `newestUs`. */
   readonly isCut?: boolean;
 }
 
-/** A place in the log of an instance. */
+/** A position in an instance's log. */
 export type LogPlace =
-  /** After so many of the lines that were written at this time, in microseconds since 1970; 0 where none was read yet. */
+  /** After `lines` lines with the timestamp `atUs` (microseconds since 1970). 0 if no line was read yet. */
   | { readonly atUs: number; readonly lines: number }
-  /** After so many bytes of its file: its lines do not tell their times. */
+  /** A byte offset, for a log file without timestamps. */
   | { readonly bytes: number };
 
-/** Returns the name of an instance's log among those of its service: it has another one on another host. */
+/** Returns a log's name within its service. An instance has a separate log on each host. */
 export function logName(instance: string, host: string): string {
   return `${instance}@${host}`;
 }
@@ -54,17 +54,19 @@ export interface AttachCommand {
   readonly argv: readonly string[];
   readonly env: Readonly<Record<string, string>>;
   readonly cwd?: string;
-  /** How the lines of a log tell their times; see `TimedLines`. With their places too where another agent shows it. */
+  /**
+   * The timestamp format of log lines (see `TimedLines`). `placed` lines come from another agent and include positions.
+   */
   readonly lines?: TimedLines | "placed";
-  /** Where the log is (see `logName`), and up to where it was read. */
+  /** The log's name (see `logName`) and read position. */
   readonly log?: { readonly name: string; readonly after?: LogPlace };
-  /** Of a log that is a file: where reading begins, and how large it was then. */
+  /** For a log file: the start offset, and the file size at that time. */
   readonly file?: { readonly fromBytes: number; readonly sizeBytes: number };
-  /** Set where the instance is on another host: its agent knows the command, and runs it. */
+  /** Set if the instance is remote. The remote agent builds and runs the command. */
   readonly elsewhere?: AttachElsewhere;
 }
 
-/** What the agent of another host is to attach. */
+/** A request to attach to an instance on another host. */
 export interface AttachElsewhere {
   readonly host: PeerAddress;
   readonly ref: ServiceRef;

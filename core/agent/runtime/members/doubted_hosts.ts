@@ -19,12 +19,12 @@ export class DoubtedHosts {
   readonly #isSlow: (host: string) => boolean;
   readonly #hosts = new Set<string>();
   readonly #heartbeats = new HeartbeatWatch();
-  /** When the heartbeat of each of them was read last. */
+  /** The time of the last heartbeat read, by host. */
   readonly #readMs = new Map<string, number>();
   readonly #queue: WorkQueue;
   #isReading = false;
 
-  /** @param isSlow Whether the heartbeat of a host need not be read often. */
+  /** @param isSlow Whether slow polling is enough for a host. */
   constructor(clock: Clock, store: Pick<Store, "heartbeat">, isSlow: (host: string) => boolean) {
     this.#clock = clock;
     this.#store = store;
@@ -82,7 +82,7 @@ export class DoubtedHosts {
     };
   }
 
-  /** Reads the heartbeat of a host in doubt now. */
+  /** Reads a suspect host's heartbeat immediately. */
   async read(host: string): Promise<void> {
     const beganMs = this.#clock.monotonicMs();
     this.#readMs.set(host, beganMs);

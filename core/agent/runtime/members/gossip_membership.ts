@@ -49,7 +49,7 @@ const seenMax = 4_096;
 
 const leaveMsMax = 5_000;
 
-/** The members of a cluster by gossip, and the heartbeats of those that gossip doubts. */
+/** Implements `Membership` with gossip, and with heartbeats for hosts that gossip does not report as alive. */
 export class GossipMembership implements Membership {
   readonly #clock: Clock;
   readonly #random: Random;
@@ -57,7 +57,7 @@ export class GossipMembership implements Membership {
   readonly #store: Store;
   readonly #options: GossipMembershipOptions;
   readonly #believed = new Map<string, Liveness>();
-  /** Hosts of the state, or that gossip spoke of, that it does not call alive. */
+  /** Hosts known from the state or from gossip that gossip does not report as alive. */
   readonly #doubted: DoubtedHosts;
   readonly #told = new Map<string, Liveness>();
   readonly #apis = new Map<string, Endpoint>();
@@ -84,7 +84,7 @@ export class GossipMembership implements Membership {
     this.#doubted = new DoubtedHosts(ports.clock, store, (host) => this.#isSlow(host));
   }
 
-  /** Listens, and announces this host to whoever asks. `controllers` look for the others. */
+  /** Starts listening for gossip. The `controllers` join the other hosts. */
   static async start(
     ports: MembershipPorts,
     store: Store,
@@ -98,8 +98,7 @@ export class GossipMembership implements Membership {
         settings: {
           ...gossipProfiles.lan,
           label: options.cluster.slice(0, 16),
-          // A host that comes back may have another port: its name is its own, as the lock in its directory and the
-          // certificate of its key say.
+          // A returning host may use another port. The host lock and the certificate guarantee that its name is unique.
           reclaimMs: 1,
           ...options.settings,
         },
@@ -183,7 +182,7 @@ export class GossipMembership implements Membership {
     return () => this.#onHint.delete(callback);
   }
 
-  /** Calls back with gossip that was refused. What came before anybody listened is in the log alone. */
+  /** Subscribes to rejected gossip. Earlier rejections are only logged. */
   onRefusal(callback: (refusal: Refusal) => void): () => void {
     this.#onRefusal.add(callback);
     return () => this.#onRefusal.delete(callback);
@@ -207,7 +206,7 @@ export class GossipMembership implements Membership {
     ]);
   }
 
-  /** Tells the others where our API is. */
+  /** Gossips this host's API endpoint. */
   announce(api: Endpoint): void {
     this.#api = api;
     this.#gossip.update(this.#meta());
@@ -258,7 +257,7 @@ export class GossipMembership implements Membership {
   #believe(kind: string, member: MemberView): void {
     const { name, liveness } = member;
     if (name === this.#options.host) return;
-    // An entry that gossip forgets says nothing new of its host.
+    // Expiry of a gossip entry does not change the host's liveness.
     if (kind !== "forgotten") {
       this.#believed.set(name, liveness);
       this.#noteApi(name, factsOf(member).api);
@@ -268,11 +267,11 @@ export class GossipMembership implements Membership {
       this.#logger.log("info", `Gossip: host "${name}" is ${liveness}`);
     }
     this.#tell([name]);
-    // Whoever is alive is not watched.
+    // Only suspect hosts are monitored.
     if (this.#doubted.hosts.has(name)) this.#doubted.wake();
   }
 
-  /** Takes note of where a host's API is. An agent that has just started has not said so yet. */
+  /** Records a host's API endpoint. A newly started agent has not announced one yet. */
   #noteApi(host: string, api: Endpoint | undefined): void {
     const before = this.#apis.get(host);
     if (api === undefined) return;
@@ -281,7 +280,7 @@ export class GossipMembership implements Membership {
     for (const callback of [...this.#onMoved]) callback(host);
   }
 
-  /** Takes note of whether a host is in doubt now. */
+  /** Starts or stops monitoring a host, according to its gossip state. */
   #doubt(host: string): void {
     if (host !== this.#options.host && this.#believed.get(host) !== "alive") {
       this.#doubted.doubt(host);

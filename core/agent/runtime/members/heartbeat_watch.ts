@@ -1,9 +1,9 @@
-/** What is known of one heartbeat: all times are our own monotonic clock's, never the writer's. */
+/** One observed heartbeat. All times are from the local monotonic clock. */
 interface Watched {
   readonly content: string | undefined;
-  /** When the first read that saw this content had ended. */
+  /** The end of the first read that returned this content. */
   readonly sinceMs: number;
-  /** When the newest read that saw it began. */
+  /** The start of the latest read that returned this content. */
   readonly seenMs: number;
 }
 
@@ -14,7 +14,7 @@ interface Watched {
 export class HeartbeatWatch {
   readonly #watched = new Map<string, Watched>();
 
-  /** Takes note of a read that took from `beganMs` to `endedMs`. A host that has never written one has none. */
+  /** Records a read that lasted from `beganMs` to `endedMs`. `content` is `undefined` if the host has no heartbeat. */
   saw(host: string, content: string | undefined, beganMs: number, endedMs: number): void {
     const before = this.#watched.get(host);
     const isSame = before !== undefined && before.content === content;
@@ -25,7 +25,7 @@ export class HeartbeatWatch {
     });
   }
 
-  /** Takes note that nothing could be read, or that the host is watched no more. */
+  /** Resets a host's measurement after a failed read, or when monitoring ends. */
   lost(host: string): void {
     this.#watched.delete(host);
   }
@@ -36,7 +36,7 @@ export class HeartbeatWatch {
     return watched && Math.max(0, watched.seenMs - watched.sinceMs);
   }
 
-  /** Returns what a heartbeat that is watched said last. */
+  /** Returns the last content of a watched heartbeat. */
   last(host: string): string | undefined {
     return this.#watched.get(host)?.content;
   }

@@ -3,15 +3,15 @@
  * ignore unknown words.
  */
 
-/** Says that the agent ends only to start again at once. */
+/** Announces that the agent is stopping in order to restart. */
 export const restartWord = "restarting";
 
-/** Whether an agent has said with its last heartbeat that it restarts. */
+/** Whether a heartbeat announces an agent restart. */
 export function saysRestart(heartbeat: string | undefined): boolean {
   return heartbeat?.trim().split(" ").includes(restartWord) ?? false;
 }
 
-/** Returns when a heartbeat was written, by the clock of its host (RFC 3339); nothing where it does not say. */
+/** Returns a heartbeat's timestamp (RFC 3339, by the writer's clock), or `undefined` if it has none. */
 export function writtenAt(heartbeat: string | undefined): string | undefined {
   const last = heartbeat?.trim().split(" ").at(-1);
   return last !== undefined && /^\d{4}-\d\d-\d\dT[\d:.]+Z$/.test(last) ? last : undefined;

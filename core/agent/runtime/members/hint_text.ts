@@ -1,7 +1,7 @@
 import { isDnsLabel, type ServiceRef } from "../../../base/mod.ts";
 import type { Hint } from "./membership.ts";
 
-/** A hint on its way, with a name of its own by which a host tells whether it knows it already. */
+/** A hint with a unique id for deduplication. */
 export interface SentHint {
   /** `<sender>.<life>.<number>` */
   readonly id: string;
@@ -11,7 +11,7 @@ export interface SentHint {
 /** Longer messages are not valid hints. */
 const hintBytesMax = 512;
 
-/** Returns a hint as it goes over gossip. */
+/** Encodes a hint for gossip. */
 export function encodeHint({ id, hint }: SentHint): Uint8Array {
   const { ref, generation, observer } = hint;
   const text = JSON.stringify([id, ref.namespace, ref.service, generation, observer ?? ""]);

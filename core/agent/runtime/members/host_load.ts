@@ -1,21 +1,21 @@
 /** Host utilisation, as fractions from 0 to 1. */
 export interface HostLoad {
-  /** Of all its processors, in the last seconds. */
+  /** Recent utilisation of all processors. */
   readonly cpu: number;
-  /** What programs could not get any more. */
+  /** The fraction of memory that is not available to programs. */
   readonly memory: number;
   /** The fullest of the local file systems that Khutulun and its services use. */
   readonly disk: number;
 }
 
-/** How busy a host was, and when it said so (RFC 3339, by its own clock). */
+/** A host's load with its report time (RFC 3339, by that host's clock). */
 export interface ToldLoad extends HostLoad {
   readonly at: string;
 }
 
 const names = ["cpu", "memory", "disk"] as const;
 
-/** Returns a load as a heartbeat has it: `cpu=0.07 memory=0.31 disk=0.62`. */
+/** Formats a load for the heartbeat: `cpu=0.07 memory=0.31 disk=0.62`. */
 export function formatLoad(load: HostLoad): string {
   return names.map((name) => `${name}=${load[name].toFixed(2)}`).join(" ");
 }

@@ -14,7 +14,7 @@ interface Known {
   readonly load: ToldLoad | undefined;
 }
 
-/** How busy the hosts are, as their heartbeats say. These are read only for a request. */
+/** Reads host loads from heartbeats on demand, with a short cache. */
 export class HostLoads {
   readonly #clock: Pick<Clock, "monotonicMs">;
   readonly #store: Pick<Store, "heartbeat">;
@@ -31,7 +31,7 @@ export class HostLoads {
     this.#membership = membership;
   }
 
-  /** Returns how busy each of these hosts is. Those that are down, or do not say it, are left out. */
+  /** Returns the load by host. Omits hosts that are down or report no load. */
   async of(hosts: readonly string[]): Promise<ReadonlyMap<string, ToldLoad>> {
     const nowMs = this.#clock.monotonicMs();
     const recent = [...this.#known].filter(([, { readMs }]) => nowMs - readMs < keptMs);

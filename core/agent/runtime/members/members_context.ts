@@ -3,7 +3,7 @@ import type { HostLoads } from "./host_loads.ts";
 import type { Membership } from "./membership.ts";
 import type { Peers } from "./peers.ts";
 
-/** What it takes to know the other hosts, and to ask them. */
+/** The dependencies for finding and calling other hosts. */
 export interface MembersContext {
   /** The host's own id. */
   readonly host: string;

@@ -2,15 +2,15 @@ import type { ServiceRef } from "../../../base/mod.ts";
 import type { Liveness } from "../../../gossip/mod.ts";
 import type { Endpoint } from "../../../ports/mod.ts";
 
-/** A host as this one knows it. */
+/** The local view of a cluster member. */
 export interface MemberFacts {
   /** The host's id. */
   readonly id: string;
-  /** What placement goes by (see `Membership.liveness`). */
+  /** The liveness that placement uses (see `Membership.liveness`). */
   readonly liveness: Liveness;
-  /** What gossip alone believes; nothing of a host that it never heard of. */
+  /** The liveness according to gossip alone. Absent if the host is unknown to gossip. */
   readonly gossip?: Liveness;
-  /** Where its API is, where it has said so. */
+  /** The host's API endpoint, if announced. */
   readonly api?: Endpoint;
   readonly version?: string;
 }
@@ -19,7 +19,7 @@ export interface MemberFacts {
 export interface Hint {
   readonly ref: ServiceRef;
   readonly generation: number;
-  /** The host that has written an observation; absent where the graph is new. */
+  /** The host that wrote a new status. Absent if the hint announces a new graph. */
   readonly observer?: string;
 }
 
@@ -28,34 +28,34 @@ export interface Hint {
  * network partition causes no failover while shared storage is reachable.
  */
 export interface Membership {
-  /** What placement may go by. A host that nobody has heard of is dead once its heartbeat stands still. */
+  /** The liveness that placement uses. A host unknown to gossip is dead once its heartbeat stops changing. */
   liveness(host: string): Liveness;
-  /** Whether a host does not answer, and has said before that its agent restarts: it is not dead for a while. */
+  /** Whether a host is unresponsive after announcing an agent restart, which delays failover. */
   isRestarting(host: string): boolean;
   list(): readonly MemberFacts[];
-  /** Where a host's API is, as it has said last: another place means that its address may be another too. */
+  /** The host's last announced API endpoint. If the endpoint changes, the host's address may have changed too. */
   api(host: string): Endpoint | undefined;
-  /** Returns the hosts that are dead or have left, by id. Where there are none it costs nothing, however many hosts there are. */
+  /** Returns the ids of hosts that are dead or have left. The cost does not grow with the number of live hosts. */
   away(): readonly string[];
-  /** Milliseconds (monotonic) for which the host's heartbeat has stood still; 0 where it is not watched. */
+  /** How long the host's heartbeat has been unchanged, or 0 if the host is not watched. */
   stillMs(host: string): number;
   /** Rereads a watched host's heartbeat to refresh its liveness. */
   look(host: string): Promise<void>;
-  /** Calls back with the hosts whose liveness has changed. Returns how to stop. */
+  /** Subscribes to liveness changes. Returns the function that unsubscribes. */
   onChange(callback: (hosts: readonly string[]) => void): () => void;
-  /** Calls back with each host that is reached at another place than before. Returns how to stop. */
+  /** Subscribes to changes of hosts' API endpoints. Returns the function that unsubscribes. */
   onMoved(callback: (host: string) => void): () => void;
   /** Broadcasts a hint, so that other hosts read the state without waiting for their next poll. */
   hint(hint: Hint): void;
-  /** Calls back with the hints of others. Returns how to stop. */
+  /** Subscribes to hints from other hosts. Returns the function that unsubscribes. */
   onHint(callback: (hint: Hint) => void): () => void;
-  /** Takes another ring of gossip keys, the one to use first. It cannot turn encryption on or off. */
+  /** Replaces the gossip keys, primary key first. Cannot turn encryption on or off. */
   setKeys(keys: readonly Uint8Array[]): void;
   /** Announces that this host leaves, and resolves when enough members know. */
   leave(): Promise<void>;
 }
 
-/** Where another agent is asked. */
+/** The address of another agent. */
 export interface PeerAddress {
   /** The host's id. */
   readonly id: string;

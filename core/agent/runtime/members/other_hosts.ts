@@ -25,7 +25,7 @@ export async function otherHosts(
   return found;
 }
 
-/** Returns where APIs of the cluster are, this host's first. */
+/** Returns the API endpoints of alive and suspect hosts, with this host first. */
 export async function liveEndpoints(context: MembersContext): Promise<string[]> {
   const own = (await context.store.host(context.host).read())?.api;
   const others = (await otherHosts(context)).filter(({ liveness }) =>
@@ -35,7 +35,7 @@ export async function liveEndpoints(context: MembersContext): Promise<string[]> 
     .filter((api): api is string => !!api);
 }
 
-/** Returns what the clocks of the other live hosts said when those have told last. */
+/** Returns the timestamp of each other live host's last heartbeat. */
 export async function clocksOfOthers(
   { store, host, membership }: MembersContext,
 ): Promise<{ readonly id: string; readonly atMs: number }[]> {

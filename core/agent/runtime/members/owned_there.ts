@@ -12,7 +12,7 @@ import type { OwnedThere, OwnedWanted } from "./peers.ts";
 /** The total timeout for all hosts. A host that answers later is omitted. */
 const answersMsMax = 2_000;
 const hostsAtOnceMax = 16;
-/** How many ledgers are read at the same time, where they have not been since the start: there may be thousands. */
+/** Limits concurrent ledger reads, because thousands may be uncached after a start. */
 const readsMax = 16;
 
 interface OwningContext extends MembersContext {
@@ -20,10 +20,10 @@ interface OwningContext extends MembersContext {
   readonly clock: Pick<Clock, "sleep">;
 }
 
-/** Returns what an instance has made on a host, such as units and files. */
+/** Returns the resources that an instance owns on a host, such as units and files. */
 export type OwnedBy = (host: string, service: string, instance: string) => readonly string[];
 
-/** Returns what instances have on this host, by its ledger. */
+/** Returns the resources that instances own on this host, from the ledger. */
 export async function ownedHere(
   { own: { ledger } }: Pick<OwningContext, "own">,
   { namespace, service }: OwnedWanted,
@@ -40,7 +40,7 @@ export async function ownedHere(
   return found.flat();
 }
 
-/** Asks hosts what instances have there. Those that are down, do not answer or are of an older version say nothing. */
+/** Queries hosts for their instances' resources. Omits hosts that are down, unresponsive or too old. */
 export async function askOwned(
   context: OwningContext,
   hosts: Iterable<string>,

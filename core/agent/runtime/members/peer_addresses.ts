@@ -20,7 +20,7 @@ export class PeerAddresses {
   readonly #clock: Pick<Clock, "monotonicMs" | "sleep">;
   readonly #store: Pick<Store, "hosts" | "host" | "wanted">;
   readonly #membership: Pick<Membership, "liveness" | "onChange">;
-  /** Read once somebody asks, and anew when the membership changes. */
+  /** Loaded on first use, and refreshed after membership changes. */
   #known: Promise<readonly PeerHost[]> | undefined;
 
   constructor(parts: {

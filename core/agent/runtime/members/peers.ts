@@ -16,40 +16,37 @@ import type { AttachElsewhere } from "./attach.ts";
 import type { PeerAddress } from "./membership.ts";
 import type { UpkeepAnswer, UpkeepRequest } from "./upkeep_requests.ts";
 
-/** The agents of other hosts, as this one asks them. */
+/** Clients for the agents of other hosts. */
 export interface Peers {
   of(host: PeerAddress): PeerUseCases;
 }
 
 /** Requests between agents. Connection failures, timeouts and rejections throw a `ProblemError`. */
 export interface PeerUseCases {
-  /** Returns the steps that would make this host as the request wants it; nothing is changed. */
+  /** Plans the host's steps for the requested state, without changing anything. */
   hostPlan(request: HostPlanRequest): Promise<HostPlan>;
-  /** Runs a command where the instance is, with its streams here. That it cannot be is said by `exit`, which fails then. */
+  /** Runs a command on the instance's host and forwards its streams. If the command cannot start, `exit` rejects. */
   attach?(request: AttachElsewhere, terminal?: TerminalOptions): AttachedProcess;
-  /** Deletes data that the host has set aside, by its `copy`; returns what there was of it. */
+  /** Deletes set-aside data by its `copy` name. Returns the names that existed. */
   purgeData(copies: readonly string[]): Promise<readonly string[]>;
-  /**
-   * Returns what is asked for of a directory that the host has, by its id; see `CopySource`. It comes as it is read, and ends
-   * there when it is cancelled here.
-   */
+  /** Streams the requested parts of a directory (see `CopySource`). Cancelling the stream stops the remote read. */
   copyData(id: string, request: CopyRequest): Promise<ReadableStream<Uint8Array>>;
-  /** Makes a directory out of a backup that the host has, beside its place; see `Backups`. */
+  /** Extracts a backup on the host, next to the target directory. */
   takeBackup(request: BackupRequest): Promise<BackupAnswer>;
-  /** Does what the host with the data has to do in a move; see `MoveStep`. */
+  /** Runs one step of a move on the source host (see `MoveStep`). */
   moveStep(request: MoveStep): Promise<MoveAnswer>;
-  /** Returns how much memory programs on the host have used at most. */
+  /** Returns the peak memory use of the host's instances. */
   memoryUsed(): Promise<readonly UsedMemory[]>;
-  /** Returns what instances have made on the host, such as units and files. */
+  /** Returns the resources that instances own on the host, such as units and files. */
   owned(wanted: OwnedWanted): Promise<readonly OwnedThere[]>;
   upkeep(request: UpkeepRequest): Promise<UpkeepAnswer>;
-  /** Returns the keys of the gossip that the host has, as text (see `KeyRing`). */
+  /** Returns the host's gossip keys as text (see `KeyRing`). */
   ring(): Promise<string>;
-  /** Offers keys; the host takes them where they are newer, and returns what it has then. */
+  /** Offers gossip keys, which the host adopts if they are newer. Returns the host's resulting keys. */
   offerRing(ring: string): Promise<string>;
 }
 
-/** The peers of an agent that has no way to ask them. */
+/** A `Peers` implementation that rejects every request. */
 export const unreachablePeers: Peers = {
   of({ id }) {
     const refuse = () =>
