@@ -22,7 +22,7 @@ import { kernelHandlers, kernelPeerHandlers, mergeHandlers } from "./operations.
 import type { AgentOptions, AgentPorts } from "./runtime/context/agent_ports.ts";
 import { ControllerRunner } from "./runtime/controllers/controller_runner.ts";
 import { heartbeatController } from "./runtime/fencing/heartbeat_controller.ts";
-import { tellRestart } from "./runtime/fencing/tell_restart.ts";
+import { announceRestart } from "./runtime/fencing/tell_restart.ts";
 import type { GossipMembership } from "./runtime/members/gossip_membership.ts";
 import { claimReviewController, listenersController } from "./services/claims/claim_controllers.ts";
 import { builtInController } from "./services/packages/built_in.ts";
@@ -147,7 +147,7 @@ async function runAgent(
       new ControllerRunner(kernel).run(controllers, shutdown.signal),
       // The fence is a watchdog, so it has a timer of its own and depends on nothing that could delay it.
       kernel.fence.run(shutdown.signal),
-      tellRestart(ports, kernel, kernel.isolation, { end: signal, ended: shutdown.signal }),
+      announceRestart(ports, kernel, kernel.isolation, { end: signal, ended: shutdown.signal }),
     ]);
   } finally {
     await kernel.lasting.detach();

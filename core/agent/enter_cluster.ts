@@ -41,7 +41,7 @@ export async function enterCluster(
 ) {
   const { clock, random, files, stateFiles, logger } = ports;
   const { trust: hostTrust } = given;
-  const boot = lifeOf(ports, given);
+  const boot = createProcessId(ports, given);
   const ownOptions = {
     clock,
     random,
@@ -71,7 +71,7 @@ export async function enterCluster(
     locks: ports.stateLocks,
     root: options.state,
     writer,
-  }, { cluster: self.cluster }).catch((error) => refuseState(error, options));
+  }, { cluster: self.cluster }).catch((error) => rethrowStateError(error, options));
   const cluster = await store.cluster();
   checkMode(cluster, options);
   const { state, machine = self.machine } = options;
@@ -141,7 +141,7 @@ export async function enterCluster(
 }
 
 /** Replaces the fix of a missing-state problem, because a cluster member must not seed a new cluster. */
-function refuseState(error: unknown, options: AgentOptions): never {
+function rethrowStateError(error: unknown, options: AgentOptions): never {
   const { problem } = error instanceof ProblemError ? error : {};
   if (!problem || !absences.includes(problem.code)) throw error;
   throw new ProblemError({
@@ -161,7 +161,7 @@ const absences: readonly ProblemCode[] = [
 ];
 
 /** Returns a unique id for this agent process. Events and documents use the id to name their writer. */
-function lifeOf({ random }: AgentPorts, { boot }: AgentOptions): string {
+function createProcessId({ random }: AgentPorts, { boot }: AgentOptions): string {
   const bytes = random.bytes(4);
   const life = Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
   return `${boot.slice(0, bootIdPrefixLength)}.${life}`;

@@ -1,7 +1,7 @@
 import { fail, type Problem } from "../base/mod.ts";
 import type { TerminalSize } from "../ports/mod.ts";
 import { decodeFrame, encodeFrame, readTaken } from "./attach_frame.ts";
-import { FlowWindow, usualWindowBytes } from "./flow_window.ts";
+import { defaultWindowBytes, FlowWindow } from "./flow_window.ts";
 import { addressOf, type OperationName, operations, type OperationsOfKind } from "./operations.ts";
 import { ProblemsError } from "./problems_error.ts";
 import type { AnswerOf, InputOf } from "./operation_types.ts";
@@ -31,7 +31,7 @@ export interface ExecStreams {
 }
 
 /** Received bytes are acknowledged in batches of this size. */
-const tellBytes = usualWindowBytes / 4;
+const ackBatchBytes = defaultWindowBytes / 4;
 
 interface AnyInput {
   readonly path?: Record<string, string>;
@@ -55,7 +55,7 @@ export class Client {
   ): Promise<AnswerOf<Name>> {
     const response = await this.#request(name, input as AnyInput, signal);
     const answer = response.json() as Promise<AnswerOf<Name>>;
-    return await answer.catch((error) => refuseCut(error, signal));
+    return await answer.catch((error) => failTruncated(error, signal));
   }
 
   /** Yields the events of a streaming operation. Calls `opened` when the response starts. */
@@ -110,14 +110,14 @@ export class Client {
     let untoldBytes = 0;
     const tellTaken = async (bytes: number) => {
       untoldBytes += bytes;
-      if (bytes > 0 && untoldBytes < tellBytes) return;
+      if (bytes > 0 && untoldBytes < ackBatchBytes) return;
       const told = untoldBytes;
       untoldBytes = 0;
       const socket = await opened.promise;
       if (socket.readyState === WebSocket.OPEN) socket.send(encodeFrame("taken", String(told)));
     };
     const socket = await this.#connection.openSocket(addressOf(name, path, query), {
-      message: (data) => take(data, streams, { ended, window, tellTaken }),
+      message: (data) => handleFrame(data, streams, { ended, window, tellTaken }),
       close: () => {
         window.close();
         ended.reject(new ProblemsError([lostWhileRunning]));
@@ -167,7 +167,7 @@ export class Client {
 }
 
 /** Handles one frame from the server. */
-function take(
+function handleFrame(
   data: unknown,
   streams: ExecStreams,
   { ended, window, tellTaken }: {
@@ -230,7 +230,7 @@ async function problemsOf(response: Response): Promise<readonly Problem[]> {
 }
 
 /** Reports a truncated response as a lost connection, unless the caller aborted. */
-function refuseCut(error: unknown, signal: AbortSignal | undefined): never {
+function failTruncated(error: unknown, signal: AbortSignal | undefined): never {
   if (signal?.aborted) throw error;
   failLost();
 }
@@ -265,6 +265,6 @@ async function* readEvents(
       }
     }
   } catch (error) {
-    refuseCut(error, signal);
+    failTruncated(error, signal);
   }
 }

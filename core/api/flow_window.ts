@@ -1,5 +1,5 @@
 /** The default limit on unacknowledged bytes. */
-export const usualWindowBytes = 1024 * 1024;
+export const defaultWindowBytes = 1024 * 1024;
 
 /**
  * Flow control for a WebSocket: the sender waits while more than one window is unacknowledged. An older peer that never
@@ -12,7 +12,7 @@ export class FlowWindow {
   #wake: (() => void) | undefined;
   readonly #bytesMax: number;
 
-  constructor(bytesMax = usualWindowBytes) {
+  constructor(bytesMax = defaultWindowBytes) {
     this.#bytesMax = bytesMax;
   }
 

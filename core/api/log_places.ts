@@ -70,7 +70,7 @@ export function readLogPlace(text: string): LogPlace | undefined {
 }
 
 /** Tracks the read position of each log in a stream. */
-export class LogReading {
+export class LogCursor {
   /** Deduplicates lines without positions, which are repeated when their log is reread. */
   readonly #placeless: LogMemory;
   /** Ordered by activity, most recent last. */
@@ -126,7 +126,7 @@ export class LogReading {
 }
 
 /** Computes the positions of timestamped lines, and skips lines that were already read. */
-export class LogSieve {
+export class LogResumeFilter {
   readonly #after: { readonly atUs: number; readonly lines: number } | undefined;
   #atUs = NaN;
   #lines = 0;

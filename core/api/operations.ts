@@ -32,7 +32,7 @@ export const operations = {
   status: get("/v1/status", "Show the agent and its cluster"),
   doctor: get("/v1/doctor", "Check this host and the state directory"),
   why: get("/v1/why/{namespace}/{name}", "Explain the phase of a service, instance or connection"),
-  found: getInPrivate(
+  found: adminGet(
     "/v1/found/{name}",
     "Inspect an unmanaged unit or container on the host",
   ),
@@ -210,7 +210,7 @@ export const operations = {
     path: "/v1/host/{host}",
     summary: "Remove an empty host whose agent has stopped",
   },
-  reboot: getInPrivate("/v1/reboot", "Show the last round of reboots"),
+  reboot: adminGet("/v1/reboot", "Show the last round of reboots"),
   beginReboot: {
     kind: "answer",
     method: "POST",
@@ -281,7 +281,7 @@ export const operations = {
     summary: "Remove a host's schedule for backups of the state",
   },
 
-  receivers: getInPrivate("/v1/receiver", "List the receivers of alerts"),
+  receivers: adminGet("/v1/receiver", "List the receivers of alerts"),
   addReceiver: {
     kind: "answer",
     method: "PUT",
@@ -343,7 +343,7 @@ export const operations = {
     path: "/v1/leave",
     summary: "Leave the cluster with this host",
   },
-  tokens: getInPrivate("/v1/token", "List join tokens"),
+  tokens: adminGet("/v1/token", "List join tokens"),
   createToken: {
     kind: "answer",
     method: "POST",
@@ -356,7 +356,7 @@ export const operations = {
     path: "/v1/token/{id}",
     summary: "Revoke a join token",
   },
-  keys: getInPrivate("/v1/key", "List the gossip keys, without their values"),
+  keys: adminGet("/v1/key", "List the gossip keys, without their values"),
   rotateKeys: {
     kind: "answer",
     method: "POST",
@@ -381,7 +381,7 @@ export const operations = {
     path: "/v1/context/{name}",
     summary: "Revoke an administrator's certificates",
   },
-  secrets: getInPrivate("/v1/secret", "List secrets, without their values"),
+  secrets: adminGet("/v1/secret", "List secrets, without their values"),
   setSecret: {
     kind: "answer",
     method: "PUT",
@@ -395,7 +395,7 @@ export const operations = {
     summary: "Show the value of a secret",
   },
   removeSecret: { kind: "answer", method: "DELETE", path: secret, summary: "Remove a secret" },
-  audit: getInPrivate("/v1/audit", "List changes with their time and user"),
+  audit: adminGet("/v1/audit", "List changes with their time and user"),
 
   hostPlan: {
     kind: "answer",
@@ -506,7 +506,7 @@ function get<const Path extends string>(path: Path, summary: string) {
 }
 
 /** A GET operation for administrators only. */
-function getInPrivate<const Path extends string>(path: Path, summary: string) {
+function adminGet<const Path extends string>(path: Path, summary: string) {
   return { kind: "answer", method: "GET", path, summary, access: "administrators" } as const;
 }
 

@@ -4,21 +4,21 @@ import { toProblems } from "../problems_error.ts";
 import { compressed } from "../server/compress.ts";
 import { readBytes } from "../server/read_body.ts";
 import { keepOpen } from "./keep_open.ts";
-import { isForPerson, passingPage, problemAnswer } from "./problem_page.ts";
+import { acceptsHtml, problemResponse, redirectPage } from "./problem_page.ts";
 import type { Site } from "./site.ts";
 
 /** The maximum request body size, enough for a saved plan of a large cluster. */
 const bodyBytesMax = 32 * 1024 * 1024;
 
 /** The request headers that are forwarded to the agent. Cookies are never forwarded. */
-const passedOn = [
+const forwardedHeaders = [
   ...["accept", "accept-encoding", "content-type"],
   ...["if-none-match", "last-event-id"],
 ];
 /** Hop-by-hop headers (RFC 9110, section 7.6.1), and cookies. */
-const heldBack = ["connection", "keep-alive", "transfer-encoding", "set-cookie"];
+const droppedHeaders = ["connection", "keep-alive", "transfer-encoding", "set-cookie"];
 
-export interface BrowserDoorOptions {
+export interface BrowserProxyOptions {
   /** A way to the agent. */
   readonly connection: Connection;
   readonly site: Site;
@@ -30,12 +30,12 @@ export interface BrowserDoorOptions {
 
 /** An authenticating proxy: signs a browser in with a one-time token, then forwards its requests to the agent. */
 export class BrowserDoor {
-  readonly #options: BrowserDoorOptions;
+  readonly #options: BrowserProxyOptions;
   readonly #cookie: { readonly name: string; readonly value: string; readonly rest: string };
   /** The currently valid sign-in token. */
-  #word: string | undefined;
+  #token: string | undefined;
 
-  constructor(options: BrowserDoorOptions) {
+  constructor(options: BrowserProxyOptions) {
     this.#options = options;
     const { newWord, site } = options;
     const isSecure = site.url.startsWith("https:");
@@ -49,8 +49,8 @@ export class BrowserDoor {
 
   /** Returns a one-time sign-in URL, and invalidates the previous URL. */
   invite(): string {
-    this.#word = this.#options.newWord();
-    return `${this.#options.site.url}/enter/${this.#word}`;
+    this.#token = this.#options.newWord();
+    return `${this.#options.site.url}/enter/${this.#token}`;
   }
 
   /** Answers one request; never rejects. */
@@ -58,7 +58,7 @@ export class BrowserDoor {
     try {
       return await compressed(request, await this.#answer(request));
     } catch (error) {
-      return problemAnswer(request, toProblems(error, "answer the browser"));
+      return problemResponse(request, toProblems(error, "answer the browser"));
     }
   }
 
@@ -69,7 +69,7 @@ export class BrowserDoor {
     const isKnown = this.#isKnown(request);
     if (first === "enter") {
       return isKnown
-        ? passingPage("/")
+        ? redirectPage("/")
         : this.#enter(word, last === "now" && request.method === "GET");
     }
     if (!isKnown) refuseStranger();
@@ -79,7 +79,7 @@ export class BrowserDoor {
         fix: "Use a terminal: khutulun service exec",
       });
     }
-    return await this.#passOn(request, `${pathname}${search}`);
+    return await this.#forward(request, `${pathname}${search}`);
   }
 
   /** Rejects unknown host names (DNS rebinding) and cross-origin changes (CSRF). */
@@ -106,15 +106,15 @@ export class BrowserDoor {
    * same-site, so the browser sends the new cookie.
    */
   #enter(word: string | undefined, isSecondStep: boolean): Response {
-    if (this.#word === undefined || word !== this.#word) {
+    if (this.#token === undefined || word !== this.#token) {
       fail("API_SIGN_IN_REFUSED", {
         what: "This address was used already, or is of an earlier run",
         why: "Each address lets one browser in, until its command ends",
         fix: "Run khutulun dashboard again",
       });
     }
-    if (!isSecondStep) return passingPage(`/enter/${word}/now`);
-    this.#word = undefined;
+    if (!isSecondStep) return redirectPage(`/enter/${word}/now`);
+    this.#token = undefined;
     this.#options.onEntered?.();
     const { name, value, rest } = this.#cookie;
     const headers = { location: "/", "set-cookie": `${name}=${value}; ${rest}` };
@@ -126,9 +126,9 @@ export class BrowserDoor {
     return (headers.get("cookie") ?? "").split("; ").includes(`${name}=${value}`);
   }
 
-  async #passOn(request: Request, address: string): Promise<Response> {
+  async #forward(request: Request, address: string): Promise<Response> {
     const headers = new Headers();
-    for (const name of passedOn) {
+    for (const name of forwardedHeaders) {
       const value = request.headers.get(name);
       if (value !== null) headers.set(name, value);
     }
@@ -137,12 +137,12 @@ export class BrowserDoor {
       ? undefined
       : new TextDecoder().decode(await readBytes(request, bodyBytesMax));
     const answer = await this.#options.connection.fetch(address, { method, headers, body });
-    if (!answer.ok && isForPerson(request)) {
+    if (!answer.ok && acceptsHtml(request)) {
       const problems = await problemsIn(answer.clone());
-      if (problems) return problemAnswer(request, problems);
+      if (problems) return problemResponse(request, problems);
     }
     const given = new Headers(answer.headers);
-    for (const name of heldBack) given.delete(name);
+    for (const name of droppedHeaders) given.delete(name);
     given.set("x-content-type-options", "nosniff");
     given.set("cross-origin-resource-policy", "same-origin");
     const isStream = given.get("content-type")?.startsWith("text/event-stream");

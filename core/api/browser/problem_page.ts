@@ -14,9 +14,9 @@ const style = "body{font:16px/1.5 system-ui,sans-serif;max-width:40rem;margin:15
   "padding:0 1rem}h1{font-size:1.4rem;line-height:1.3}";
 
 /** Returns problems as an HTML page for a browser navigation, and as JSON otherwise. */
-export function problemAnswer(request: Request, problems: readonly Problem[]): Response {
+export function problemResponse(request: Request, problems: readonly Problem[]): Response {
   const status = statusOf(problems);
-  if (!isForPerson(request)) {
+  if (!acceptsHtml(request)) {
     return Response.json({ problems }, { status, headers: { "cache-control": "no-store" } });
   }
   const [{ what, why, fix }] = problems;
@@ -32,12 +32,12 @@ export function problemAnswer(request: Request, problems: readonly Problem[]): R
 }
 
 /** Returns a page that redirects with a meta refresh, which counts as a same-site navigation. */
-export function passingPage(next: string): Response {
+export function redirectPage(next: string): Response {
   return textPage("<p>Opening the dashboard…", { status: 200, next: `0;url=${next}` });
 }
 
 /** Whether the request is a browser navigation that expects HTML. */
-export function isForPerson({ headers, method }: Request): boolean {
+export function acceptsHtml({ headers, method }: Request): boolean {
   return method === "GET" && (headers.get("accept") ?? "").includes("text/html");
 }
 

@@ -28,9 +28,9 @@ import { copyProcess } from "./copy_process.ts";
 import { eventStream, WithId } from "./event_stream.ts";
 import { exportProcess } from "./export_process.ts";
 import type { Attach } from "./log_lines.ts";
-import { metricsAnswer } from "./metrics_text.ts";
+import { metricsResponse } from "./metrics_text.ts";
 import { openApi } from "./openapi.ts";
-import { pageAnswer, pages, type ReadPage } from "./pages.ts";
+import { pageResponse, pages, type ReadPage } from "./pages.ts";
 import { readBody } from "./read_body.ts";
 import { readLogs } from "./read_logs.ts";
 import { withStepTexts } from "./shown_plans.ts";
@@ -38,7 +38,7 @@ import { withStepTexts } from "./shown_plans.ts";
 /** The maximum request body size. Uploads are base64 in JSON. */
 export const bodyBytesMax = 128 * 1024 * 1024;
 /** The maximum body size for an unauthenticated caller, enough for a join request. */
-const strangerBodyBytesMax = 16 * 1024;
+const anonymousBodyBytesMax = 16 * 1024;
 /** The flow-control window of a copy: enough for 100 MB/s at 100 ms of latency. */
 const copyWindowBytes = 16 * 1024 * 1024;
 /** The maximum length of a path in the audit log. */
@@ -77,7 +77,7 @@ export class ApiServer {
     for (const [path, name] of Object.entries(pages)) {
       this.#app.get(path, async (context) => {
         const bytes = await options.readPage?.(name);
-        return bytes ? await pageAnswer(context.req.raw, name, bytes) : this.#notFound(context);
+        return bytes ? await pageResponse(context.req.raw, name, bytes) : this.#notFound(context);
       });
     }
     this.#app.notFound((context) => this.#notFound(context));
@@ -170,7 +170,7 @@ export class ApiServer {
     }
     if (name === "metrics") {
       const { query } = input as InputOf<"metrics">;
-      return metricsAnswer(await agent.metrics(query), context.req.header("accept"));
+      return metricsResponse(await agent.metrics(query), context.req.header("accept"));
     }
     if (name === "exec") return this.#exec(input as never, context.req.raw);
     if (name === "exportData") {
@@ -329,7 +329,7 @@ async function readInput(
       await readBody(
         context.req.raw,
         context.env.caller.role === "none"
-          ? strangerBodyBytesMax
+          ? anonymousBodyBytesMax
           : options.bodyBytesMax ?? bodyBytesMax,
       ),
       "body",

@@ -1,6 +1,6 @@
 import type { AttachedProcess, TerminalSize } from "../../ports/mod.ts";
 import { decodeFrame, encodeFrame, readTaken } from "../attach_frame.ts";
-import { FlowWindow, usualWindowBytes } from "../flow_window.ts";
+import { defaultWindowBytes, FlowWindow } from "../flow_window.ts";
 import { charactersMax } from "../terminal.ts";
 import { toProblems } from "../problems_error.ts";
 
@@ -14,7 +14,7 @@ const catchUpMs = 5;
 export function attachSocket(
   socket: WebSocket,
   start: () => Promise<AttachedProcess>,
-  windowBytes = usualWindowBytes,
+  windowBytes = defaultWindowBytes,
 ): void {
   socket.binaryType = "arraybuffer";
   const started = Promise.withResolvers<AttachedProcess>();
@@ -36,7 +36,7 @@ export function attachSocket(
     };
     // Ignore write errors, because a process may close its stdin early.
     stdin = stdin.then(() => writer).then(write).catch(() => {}).then(() => {
-      if (frame?.kind === "stdin") tellTaken(socket, frame.payload.length);
+      if (frame?.kind === "stdin") acknowledge(socket, frame.payload.length);
     });
   };
   socket.onclose = () => {
@@ -48,7 +48,7 @@ export function attachSocket(
     try {
       const process = await start();
       started.resolve(process);
-      tellTaken(socket, 0);
+      acknowledge(socket, 0);
       await Promise.all([
         pump(process.stdout, "stdout", socket, { window, windowBytes }),
         pump(process.stderr, "stderr", socket, { window, windowBytes }),
@@ -83,7 +83,7 @@ async function pump(
 }
 
 /** Acknowledges consumed input, so that the client sends more. */
-function tellTaken(socket: WebSocket, bytes: number): void {
+function acknowledge(socket: WebSocket, bytes: number): void {
   if (socket.readyState === WebSocket.OPEN) socket.send(encodeFrame("taken", String(bytes)));
 }
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { localAsker } from "../../agent/runtime/context/progress.ts";
+import { localRequester } from "../../agent/runtime/context/progress.ts";
 import { callerOnHost, formatCaller, localCaller } from "./caller.ts";
 
 Deno.test("who gives a command through sudo is named with the host", () => {
@@ -11,5 +11,5 @@ Deno.test("who gives a command through sudo is named with the host", () => {
   for (const none of [undefined, "", "ann bob", "a:b", "x".repeat(80)]) {
     assert.equal(named(none), "admin:local");
   }
-  assert.equal(formatCaller(localCaller), localAsker, "the agent knows it by that name");
+  assert.equal(formatCaller(localCaller), localRequester, "the agent knows it by that name");
 });

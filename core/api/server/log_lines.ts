@@ -1,17 +1,17 @@
 import type { AttachCommand, LogPlace } from "../../agent/mod.ts";
 import type { AttachedProcess, TerminalOptions } from "../../ports/mod.ts";
 import type { LogLine } from "../views.ts";
-import { type LogReading, LogSieve } from "../log_places.ts";
+import { type LogCursor, LogResumeFilter } from "../log_places.ts";
 import { logFileTexts } from "./log_file_texts.ts";
-import { LogMerge, type LogPatience } from "./log_merge.ts";
+import { LogMerge, type MergeTimeouts } from "./log_merge.ts";
 import { type LogText, logTexts } from "./log_texts.ts";
 
 /** The number of buffered lines per log above which backpressure applies. */
 const linesWaitingMax = 1_000;
 
 /** Timeouts for existing logs, which arrive at once unless a host is slow. */
-const pastPatience: LogPatience = { firstMs: 10_000, nextMs: 10_000 };
-const followPatience: LogPatience = { firstMs: 2_000, nextMs: 500 };
+const pastPatience: MergeTimeouts = { firstMs: 10_000, nextMs: 10_000 };
+const followPatience: MergeTimeouts = { firstMs: 2_000, nextMs: 500 };
 
 /** Starts a command with piped streams, or on a terminal if requested. */
 export type Attach = (command: AttachCommand, terminal?: TerminalOptions) => AttachedProcess;
@@ -21,7 +21,7 @@ export interface LogLinesOptions {
   /** RFC 3339. Earlier lines are omitted. Lines without timestamps are kept. */
   readonly since?: string;
   /** Records each line before the line is yielded. */
-  readonly reading?: LogReading;
+  readonly reading?: LogCursor;
   /** Called when a log ends for any reason. */
   readonly onEnd?: (command: AttachCommand) => void;
 }
@@ -55,7 +55,7 @@ export async function* logLines(
   const take = async (source: number, stream: LogLine["stream"]) => {
     const { command, process } = processes[source];
     const texts = textsOf(command, process, stream);
-    const sieve = new LogSieve(stream === "stdout" ? command.log?.after : undefined);
+    const sieve = new LogResumeFilter(stream === "stdout" ? command.log?.after : undefined);
     for await (const { at, atUs, text, place } of texts) {
       if (isOver || (at ?? sinceAt) < sinceAt) continue; // keep draining, so that the command can exit
       const known = place ?? (atUs === undefined ? undefined : sieve.take(atUs));

@@ -1,7 +1,7 @@
 import type { LogLine } from "../views.ts";
 
 /** How long a line waits for an earlier one of another log that may be on its way. */
-export interface LogPatience {
+export interface MergeTimeouts {
   /** The wait for a log's first line, measured from the start. */
   readonly firstMs: number;
   /** The wait for a log that has produced lines, measured from the buffered line's arrival. */
@@ -29,14 +29,14 @@ interface Source<Line> {
 
 /**
  * Merges several logs by timestamp, keeping each log's own order. An idle log is waited for only as long as
- * `LogPatience` allows; later lines are out of order but not lost.
+ * `MergeTimeouts` allows; later lines are out of order but not lost.
  */
 export class LogMerge<Line extends Timed = LogLine> {
   readonly #sources: readonly Source<Line>[];
-  readonly #patience: LogPatience;
+  readonly #patience: MergeTimeouts;
   readonly #beginMs: number;
 
-  constructor(count: number, patience: LogPatience, nowMs: number) {
+  constructor(count: number, patience: MergeTimeouts, nowMs: number) {
     this.#sources = Array.from(
       { length: count },
       () => ({ waiting: [], at: "", isOpen: true, hasSpoken: false }),

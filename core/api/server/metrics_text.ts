@@ -9,7 +9,7 @@ const mediaTypes: Readonly<Record<MetricsForm, string>> = {
 };
 
 /** Returns metrics in the format that the `Accept` header requests. */
-export function metricsAnswer(
+export function metricsResponse(
   families: readonly MetricFamily[],
   accept: string | undefined,
 ): Response {

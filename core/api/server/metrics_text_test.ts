@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { MetricFamily } from "../../agent/mod.ts";
-import { metricsAnswer, writeMetrics } from "./metrics_text.ts";
+import { metricsResponse, writeMetrics } from "./metrics_text.ts";
 
 const families: readonly MetricFamily[] = [
   {
@@ -51,9 +51,9 @@ Deno.test("writeMetrics() describes samples by their own names in the older form
   );
 });
 
-Deno.test("metricsAnswer() takes the form that was asked for, and the older one for everybody else", () => {
+Deno.test("metricsResponse() takes the form that was asked for, and the older one for everybody else", () => {
   const prometheus = "application/openmetrics-text;version=1.0.0,text/plain;version=0.0.4;q=0.5";
-  const typeOf = (accept?: string) => metricsAnswer([], accept).headers.get("content-type");
+  const typeOf = (accept?: string) => metricsResponse([], accept).headers.get("content-type");
   assert.match(typeOf(prometheus)!, /^application\/openmetrics-text; version=1\.0\.0;/);
   assert.match(typeOf("*/*")!, /^text\/plain; version=0\.0\.4;/);
   assert.match(typeOf()!, /^text\/plain/);

@@ -34,7 +34,7 @@ const yearSeconds = 365 * 24 * 60 * 60;
  * Serves a dashboard file. A URL with the file's digest (`?v=`) is cached for a year. Other URLs are revalidated by
  * ETag.
  */
-export async function pageAnswer(
+export async function pageResponse(
   request: Request,
   name: string,
   bytes: Uint8Array<ArrayBuffer>,

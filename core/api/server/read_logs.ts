@@ -1,17 +1,17 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { AttachCommand, LogPlaces, UseCases } from "../../agent/mod.ts";
 import type { ServiceRef } from "../../base/mod.ts";
-import { formatLogPlaces, LogReading, readLogPlaces } from "../log_places.ts";
+import { formatLogPlaces, LogCursor, readLogPlaces } from "../log_places.ts";
 import type { LogLine } from "../views.ts";
 import type { InputOf } from "../operation_types.ts";
 import { WithId } from "./event_stream.ts";
 import { type Attach, logLines } from "./log_lines.ts";
 
 /** The poll interval for added, removed and moved instances while logs are followed. */
-const lookEveryMs = 10_000;
+const pollIntervalMs = 10_000;
 /** Exponential backoff before logs are reopened, after instances change or a remote log ends. */
-const againAfterMs = 500;
-const againAfterMsMax = 10_000;
+const retryDelayMs = 500;
+const retryDelayMsMax = 10_000;
 
 type Query = InputOf<"logs">["query"];
 
@@ -32,16 +32,16 @@ export async function* readLogs(
     askedMs = Date.now();
     return findCommands(agent, ref, query, after);
   };
-  const reading = new LogReading(readLogPlaces(query.after ?? ""), query.lines);
-  const complaints = new Complaints();
-  let waitMs = againAfterMs;
+  const reading = new LogCursor(readLogPlaces(query.after ?? ""), query.lines);
+  const complaints = new ErrorDeduplicator();
+  let waitMs = retryDelayMs;
   let commands = await find(query.after === undefined ? undefined : reading.places);
   for (;;) {
     reading.restart();
     const hasPlaces = begin(reading, commands, query);
     reading.looked(askedMs);
     if (follow && hasPlaces) yield new WithId(formatLogPlaces(reading.places));
-    const turn = new Turn(commands, find, () => reading.looked(askedMs), signal);
+    const turn = new FollowSession(commands, find, () => reading.looked(askedMs), signal);
     const isFollowed = follow && hasPlaces && !query.here;
     const options = { follow, since, reading, ...(isFollowed && { onEnd: turn.onEnd }) };
     if (isFollowed) turn.watch();
@@ -54,7 +54,7 @@ export async function* readLogs(
       turn.end();
     }
     if (signal.aborted || !turn.isChanged) return;
-    waitMs = turn.isLong ? againAfterMs : Math.min(2 * waitMs, againAfterMsMax);
+    waitMs = turn.isLong ? retryDelayMs : Math.min(2 * waitMs, retryDelayMsMax);
     commands = await untilFound(() => find(reading.places), waitMs, signal);
   }
 }
@@ -76,7 +76,7 @@ function findCommands(
 }
 
 /** Records each log's start position. Returns whether any position is known. */
-function begin(reading: LogReading, commands: readonly AttachCommand[], { lines }: Query): boolean {
+function begin(reading: LogCursor, commands: readonly AttachCommand[], { lines }: Query): boolean {
   // A log without a position is reread from the start, or from the current time if zero lines were requested.
   const first = { atUs: lines === 0 ? Date.now() * 1_000 : 0, lines: 0 };
   const known = commands.filter(({ log }) => log !== undefined);
@@ -87,7 +87,7 @@ function begin(reading: LogReading, commands: readonly AttachCommand[], { lines 
 }
 
 /** One period of following a fixed set of logs. Ends if the instances change or a remote log ends. */
-class Turn {
+class FollowSession {
   readonly #names: string;
   readonly #find: () => Promise<readonly AttachCommand[]>;
   readonly #onSame: () => void;
@@ -113,7 +113,7 @@ class Turn {
   }
 
   get isLong(): boolean {
-    return performance.now() - this.#beginMs > lookEveryMs;
+    return performance.now() - this.#beginMs > pollIntervalMs;
   }
 
   watch(): void {
@@ -124,7 +124,7 @@ class Turn {
       if (names !== undefined && names !== this.#names) return this.#changed.abort();
       if (names !== undefined) this.#onSame();
       this.watch();
-    }, lookEveryMs);
+    }, pollIntervalMs);
   }
 
   readonly onEnd = ({ elsewhere }: AttachCommand): void => {
@@ -156,7 +156,7 @@ async function untilFound(
 }
 
 /** Suppresses repeated errors about an unavailable log. */
-class Complaints {
+class ErrorDeduplicator {
   readonly #last = new Map<string, string>();
 
   isRepeated({ instance, stream, text }: LogLine): boolean {

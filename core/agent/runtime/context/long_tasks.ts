@@ -12,7 +12,7 @@ export interface LongTask<Result> {
   readonly drop?: (result: Result) => Promise<unknown>;
 }
 
-interface Begun<Result> {
+interface RunningTask<Result> {
   readonly done: Promise<Result>;
   readonly over: AbortController;
   isTold: boolean;
@@ -22,7 +22,7 @@ interface Begun<Result> {
 /** Tasks that outlast one request. The caller polls by repeating the request with the same id. */
 export class LongTasks<Result> {
   readonly #clock: Clock;
-  readonly #begun = new Map<string, Begun<Result>>();
+  readonly #begun = new Map<string, RunningTask<Result>>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -53,7 +53,7 @@ export class LongTasks<Result> {
     }
   }
 
-  async #watch(id: string, begun: Begun<Result>, { drop }: LongTask<Result>): Promise<void> {
+  async #watch(id: string, begun: RunningTask<Result>, { drop }: LongTask<Result>): Promise<void> {
     const clock = this.#clock;
     const { signal } = new AbortController();
     while (clock.monotonicMs() - begun.askedMs < silenceMs) {

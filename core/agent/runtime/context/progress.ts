@@ -20,9 +20,9 @@ export interface Asking {
 }
 
 /** The requester's name for a local command from an unknown user. */
-export const localAsker = "admin:local";
+export const localRequester = "admin:local";
 
 /** Returns the requester, or `undefined` for an unknown local user. */
 export function knownAsker(by: string | undefined): string | undefined {
-  return by === localAsker ? undefined : by;
+  return by === localRequester ? undefined : by;
 }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { VirtualClock } from "../../../sim/mod.ts";
-import { saysRestart } from "../members/heartbeat_words.ts";
+import { announcesRestart } from "../members/heartbeat_words.ts";
 import { stillMsMin } from "../members/liveness.ts";
 import { beatMeanwhile } from "./beat_meanwhile.ts";
 
@@ -29,7 +29,7 @@ Deno.test("beatMeanwhile() has no host of any version give up one that is upgrad
   await clock.advance(60_000);
   const pauses = written.map((atMs, at) => atMs - (written[at - 1] ?? 0));
   assert(pauses.length > 10 && Math.max(...pauses) < stillMsMin, pauses.join());
-  assert(saysRestart(last()));
+  assert(announcesRestart(last()));
   ended.abort();
   await clock.run(beating);
   const beats = written.length;

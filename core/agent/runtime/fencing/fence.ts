@@ -18,7 +18,7 @@ const guardEverySeconds = fenceMs / 2_000;
 const graceSeconds = 10;
 
 /** The fence's minimum poll interval, used near and after the deadline. */
-const lookEveryMs = 1_000;
+const pollIntervalMs = 1_000;
 
 /** The agent stops fenced instances this long before the guard's deadline. */
 const aheadMs = 15_000;
@@ -97,7 +97,7 @@ export class Fence {
       // A heartbeat that is acknowledged during the sleep only extends the deadline.
       const since = () => Math.max(this.#acknowledgedMs, this.#sinceMs);
       const leftMs = since() + openMs - this.#clock.monotonicMs();
-      await this.#clock.sleep(Math.max(leftMs, lookEveryMs), signal).catch(() => {});
+      await this.#clock.sleep(Math.max(leftMs, pollIntervalMs), signal).catch(() => {});
       const isLate = !this.#isWithin(since());
       if (!signal.aborted && isLate && this.#fenced.length > 0) await this.#stopAll();
     }
@@ -247,7 +247,7 @@ export class Fence {
       record: { path, note: "fence" },
     });
     this.#isGuardSpent = false;
-    if (isThere) await this.#processes.end(before, lookEveryMs);
+    if (isThere) await this.#processes.end(before, pollIntervalMs);
   }
 
   async #systemctl(...argv: string[]): Promise<boolean> {

@@ -49,8 +49,8 @@ export class LoadMeter {
   #memory = 0;
   #disks: readonly string[] = [];
   #disk: number | undefined;
-  #isLooking = false;
-  #hasSaid = false;
+  #isMeasuringDisks = false;
+  #hasWarned = false;
 
   constructor(parts: LoadMeterParts) {
     this.#parts = parts;
@@ -77,26 +77,26 @@ export class LoadMeter {
         partOf({ used: now.used - before.used, total: now.total - before.total });
     } catch (error) {
       this.#cpu = undefined;
-      this.#say(error);
+      this.#warnOnce(error);
     }
     // Do not start a second measurement while a disk hangs.
-    if (this.#isLooking) return;
-    this.#isLooking = true;
-    this.#lookAtDisks(nowMs).catch((error) => this.#say(error)).finally(() =>
-      this.#isLooking = false
+    if (this.#isMeasuringDisks) return;
+    this.#isMeasuringDisks = true;
+    this.#measureDisks(nowMs).catch((error) => this.#warnOnce(error)).finally(() =>
+      this.#isMeasuringDisks = false
     );
   }
 
   /** Logs only the first measurement failure. */
-  #say(error: unknown): void {
-    if (this.#hasSaid) return;
-    this.#hasSaid = true;
+  #warnOnce(error: unknown): void {
+    if (this.#hasWarned) return;
+    this.#hasWarned = true;
     this.#parts.logger.log("warning", "Cannot measure how busy this host is", {
       error: String(error),
     });
   }
 
-  async #lookAtDisks(nowMs: number): Promise<void> {
+  async #measureDisks(nowMs: number): Promise<void> {
     if (nowMs - this.#foundMs >= findDisksEveryMs) {
       this.#disks = await this.#findDisks();
       this.#foundMs = nowMs;

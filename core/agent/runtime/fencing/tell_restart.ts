@@ -1,12 +1,12 @@
 import { toProblem } from "../../../base/mod.ts";
 import type { Store } from "../../../store/mod.ts";
 import type { AgentPorts } from "../context/agent_ports.ts";
-import { saysRestart } from "../members/heartbeat_words.ts";
+import { announcesRestart } from "../members/heartbeat_words.ts";
 import type { Heartbeat } from "./heartbeat.ts";
 import type { Isolation } from "./isolation.ts";
 
 /** The maximum time by which the announcement may delay shutdown. */
-const tellMsMax = 5_000;
+const announceTimeoutMs = 5_000;
 
 /**
  * At shutdown, announces a restart so that other hosts delay failover. If no restart is certain, withdraws any
@@ -15,7 +15,7 @@ const tellMsMax = 5_000;
  * @param end Aborted when the agent is asked to stop.
  * @param ended Aborted when the agent stops for any reason.
  */
-export async function tellRestart(
+export async function announceRestart(
   { clock, isRestart, logger }: Pick<AgentPorts, "clock" | "isRestart" | "logger">,
   { heartbeat, host, store }: {
     readonly heartbeat: Pick<Heartbeat, "beat" | "beatBeforeRestart">;
@@ -36,13 +36,13 @@ export async function tellRestart(
       if (restarts) {
         await heartbeat.beatBeforeRestart();
         logger.log("info", "The agent restarts: other hosts know, and wait for it");
-      } else if (saysRestart(await store.heartbeat(host))) await heartbeat.beat();
+      } else if (announcesRestart(await store.heartbeat(host))) await heartbeat.beat();
     } catch (error) {
       const { what, why } = toProblem(error, "tell other hosts whether the agent restarts");
       logger.log("warning", what, { why });
     }
   };
-  await Promise.race([tell(), clock.sleep(tellMsMax, early.signal).catch(() => {})]);
+  await Promise.race([tell(), clock.sleep(announceTimeoutMs, early.signal).catch(() => {})]);
   early.abort();
 }
 

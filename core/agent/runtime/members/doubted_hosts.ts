@@ -3,7 +3,7 @@ import type { Store } from "../../../store/mod.ts";
 import { type Controller, onStart } from "../controllers/controller.ts";
 import { WorkQueue } from "../controllers/work_queue.ts";
 import { HeartbeatWatch } from "./heartbeat_watch.ts";
-import { saysRestart } from "./heartbeat_words.ts";
+import { announcesRestart } from "./heartbeat_words.ts";
 
 /** Heartbeat poll intervals: fast for suspect hosts, slow for dead hosts and hosts unknown to gossip. */
 const watchEveryMs = 1_000;
@@ -13,7 +13,7 @@ const watchSlowlyEveryMs = 5_000;
 const readsAtOnceMax = 50;
 
 /** Monitors the heartbeats of hosts that gossip does not report as alive. */
-export class DoubtedHosts {
+export class SuspectHostMonitor {
   readonly #clock: Clock;
   readonly #store: Pick<Store, "heartbeat">;
   readonly #isSlow: (host: string) => boolean;
@@ -52,7 +52,7 @@ export class DoubtedHosts {
   }
 
   saysRestart(host: string): boolean {
-    return saysRestart(this.#heartbeats.last(host));
+    return announcesRestart(this.#heartbeats.last(host));
   }
 
   /** Ends the pause between two rounds. */

@@ -12,9 +12,9 @@ import type { Clock, Endpoint, Logger, Random, Transports } from "../../../ports
 import type { Store } from "../../../store/mod.ts";
 import { Backoff } from "../controllers/backoff.ts";
 import { type Controller, onStart } from "../controllers/controller.ts";
-import { DoubtedHosts } from "./doubted_hosts.ts";
+import { SuspectHostMonitor } from "./doubted_hosts.ts";
 import { decodeHint, encodeHint } from "./hint_text.ts";
-import { judge } from "./liveness.ts";
+import { decideLiveness } from "./liveness.ts";
 import type { Hint, MemberFacts, Membership } from "./membership.ts";
 
 /** How this host takes part in gossip. */
@@ -56,10 +56,10 @@ export class GossipMembership implements Membership {
   readonly #logger: Logger;
   readonly #store: Store;
   readonly #options: GossipMembershipOptions;
-  readonly #believed = new Map<string, Liveness>();
+  readonly #gossipLiveness = new Map<string, Liveness>();
   /** Hosts known from the state or from gossip that gossip does not report as alive. */
-  readonly #doubted: DoubtedHosts;
-  readonly #told = new Map<string, Liveness>();
+  readonly #suspects: SuspectHostMonitor;
+  readonly #notified = new Map<string, Liveness>();
   readonly #apis = new Map<string, Endpoint>();
   readonly #onChange = new Set<(hosts: readonly string[]) => void>();
   readonly #onMoved = new Set<(host: string) => void>();
@@ -81,7 +81,7 @@ export class GossipMembership implements Membership {
     this.#store = store;
     this.#options = options;
     this.#keys = options.keys ?? [];
-    this.#doubted = new DoubtedHosts(ports.clock, store, (host) => this.#isSlow(host));
+    this.#suspects = new SuspectHostMonitor(ports.clock, store, (host) => this.#isSlow(host));
   }
 
   /** Starts listening for gossip. The `controllers` join the other hosts. */
@@ -123,25 +123,29 @@ export class GossipMembership implements Membership {
   controllers(): Controller[] {
     return [
       this.#seedController(),
-      this.#doubted.controller(() => this.#tell(this.#doubted.hosts)),
+      this.#suspects.controller(() => this.#notifyChanges(this.#suspects.hosts)),
     ];
   }
 
   liveness(host: string): Liveness {
     if (host === this.#options.host) return "alive";
-    const isRestarting = this.#doubted.saysRestart(host);
-    return judge(this.#believed.get(host), this.#doubted.stillMs(host), isRestarting);
+    const isRestarting = this.#suspects.saysRestart(host);
+    return decideLiveness(
+      this.#gossipLiveness.get(host),
+      this.#suspects.stillMs(host),
+      isRestarting,
+    );
   }
 
   isRestarting(host: string): boolean {
-    return this.#doubted.saysRestart(host) && this.liveness(host) === "suspect";
+    return this.#suspects.saysRestart(host) && this.liveness(host) === "suspect";
   }
 
   list(): readonly MemberFacts[] {
     const members = new Map(this.#gossip.members().map((each) => [each.name, each]));
-    const ids = new Set([...this.#hosts, ...this.#believed.keys(), this.#options.host]);
+    const ids = new Set([...this.#hosts, ...this.#gossipLiveness.keys(), this.#options.host]);
     return [...ids].sort().map((id) => {
-      const gossip = id === this.#options.host ? "alive" : this.#believed.get(id);
+      const gossip = id === this.#options.host ? "alive" : this.#gossipLiveness.get(id);
       return {
         id,
         liveness: this.liveness(id),
@@ -156,15 +160,15 @@ export class GossipMembership implements Membership {
   }
 
   away(): readonly string[] {
-    return [...this.#doubted.hosts].filter((host) => isAway(this.liveness(host)));
+    return [...this.#suspects.hosts].filter((host) => isAway(this.liveness(host)));
   }
 
   stillMs(host: string): number {
-    return this.#doubted.stillMs(host) ?? 0;
+    return this.#suspects.stillMs(host) ?? 0;
   }
 
   async look(host: string): Promise<void> {
-    if (this.#doubted.hosts.has(host)) await this.#doubted.read(host);
+    if (this.#suspects.hosts.has(host)) await this.#suspects.read(host);
   }
 
   onChange(callback: (hosts: readonly string[]) => void): () => void {
@@ -189,7 +193,7 @@ export class GossipMembership implements Membership {
   }
 
   hint(hint: Hint): void {
-    if (this.#believed.size === 0 || this.#abort.signal.aborted) return;
+    if (this.#gossipLiveness.size === 0 || this.#abort.signal.aborted) return;
     const { host, life } = this.#options;
     const id = `${host}.${life}.${++this.#hints}`;
     this.#remember(id);
@@ -197,7 +201,7 @@ export class GossipMembership implements Membership {
   }
 
   async leave(): Promise<void> {
-    if ([...this.#believed.values()].every((each) => each !== "alive")) return;
+    if ([...this.#gossipLiveness.values()].every((each) => each !== "alive")) return;
     const departed = new Promise<void>((resolve) => this.#departed = resolve);
     this.#gossip.leave();
     await Promise.race([
@@ -259,16 +263,16 @@ export class GossipMembership implements Membership {
     if (name === this.#options.host) return;
     // Expiry of a gossip entry does not change the host's liveness.
     if (kind !== "forgotten") {
-      this.#believed.set(name, liveness);
+      this.#gossipLiveness.set(name, liveness);
       this.#noteApi(name, factsOf(member).api);
     }
     this.#doubt(name);
     if (kind !== "updated" && kind !== "forgotten") {
       this.#logger.log("info", `Gossip: host "${name}" is ${liveness}`);
     }
-    this.#tell([name]);
+    this.#notifyChanges([name]);
     // Only suspect hosts are monitored.
-    if (this.#doubted.hosts.has(name)) this.#doubted.wake();
+    if (this.#suspects.hosts.has(name)) this.#suspects.wake();
   }
 
   /** Records a host's API endpoint. A newly started agent has not announced one yet. */
@@ -282,9 +286,9 @@ export class GossipMembership implements Membership {
 
   /** Starts or stops monitoring a host, according to its gossip state. */
   #doubt(host: string): void {
-    if (host !== this.#options.host && this.#believed.get(host) !== "alive") {
-      this.#doubted.doubt(host);
-    } else this.#doubted.trust(host);
+    if (host !== this.#options.host && this.#gossipLiveness.get(host) !== "alive") {
+      this.#suspects.doubt(host);
+    } else this.#suspects.trust(host);
   }
 
   #takeHint(payload: Uint8Array): void {
@@ -332,9 +336,9 @@ export class GossipMembership implements Membership {
     const known = new Set(this.#hosts);
     this.#forgetAllBut(known);
     for (const host of known) this.#doubt(host);
-    if (this.#hosts.join() !== before) this.#doubted.wake();
+    if (this.#hosts.join() !== before) this.#suspects.wake();
     const absent = this.#hosts.filter((id) =>
-      id !== this.#options.host && this.#believed.get(id) !== "alive"
+      id !== this.#options.host && this.#gossipLiveness.get(id) !== "alive"
     );
     const first = Math.floor(this.#random.next() * absent.length);
     const missing: Endpoint[] = [];
@@ -350,27 +354,27 @@ export class GossipMembership implements Membership {
   /** Forgets removed hosts, which are neither in the state nor in gossip. */
   #forgetAllBut(known: ReadonlySet<string>): void {
     const members = new Set(this.#gossip.members().map(({ name }) => name));
-    for (const host of new Set([...this.#believed.keys(), ...this.#doubted.hosts])) {
+    for (const host of new Set([...this.#gossipLiveness.keys(), ...this.#suspects.hosts])) {
       if (known.has(host) || members.has(host)) continue;
-      this.#believed.delete(host);
-      this.#told.delete(host);
+      this.#gossipLiveness.delete(host);
+      this.#notified.delete(host);
       this.#apis.delete(host);
-      this.#doubted.trust(host);
+      this.#suspects.trust(host);
     }
   }
 
   /** Whether slow polling is enough: the host is dead, has left, or is unknown to gossip. */
   #isSlow(host: string): boolean {
-    return this.#believed.get(host) === undefined || isAway(this.liveness(host));
+    return this.#gossipLiveness.get(host) === undefined || isAway(this.liveness(host));
   }
 
   /** Notifies subscribers of the hosts whose liveness changed since the last notification. */
-  #tell(hosts: Iterable<string>): void {
+  #notifyChanges(hosts: Iterable<string>): void {
     const changed: string[] = [];
     for (const id of hosts) {
       const now = this.liveness(id);
-      if (this.#told.get(id) === now) continue;
-      this.#told.set(id, now);
+      if (this.#notified.get(id) === now) continue;
+      this.#notified.set(id, now);
       changed.push(id);
     }
     if (changed.length > 0) { for (const callback of [...this.#onChange]) callback(changed); }

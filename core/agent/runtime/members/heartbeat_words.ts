@@ -7,7 +7,7 @@
 export const restartWord = "restarting";
 
 /** Whether a heartbeat announces an agent restart. */
-export function saysRestart(heartbeat: string | undefined): boolean {
+export function announcesRestart(heartbeat: string | undefined): boolean {
   return heartbeat?.trim().split(" ").includes(restartWord) ?? false;
 }
 

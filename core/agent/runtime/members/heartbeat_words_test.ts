@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { saysRestart, writtenAt } from "./heartbeat_words.ts";
+import { announcesRestart, writtenAt } from "./heartbeat_words.ts";
 
 const at = "2026-12-24T19:16:02.120Z";
 
@@ -15,6 +15,6 @@ Deno.test("a heartbeat says when it was written, and whether its agent restarts"
   ] as const;
   for (const [heartbeat, written, isRestart] of rows) {
     assert.equal(writtenAt(heartbeat), written, heartbeat);
-    assert.equal(saysRestart(heartbeat), isRestart, heartbeat);
+    assert.equal(announcesRestart(heartbeat), isRestart, heartbeat);
   }
 });

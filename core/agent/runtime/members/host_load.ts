@@ -9,7 +9,7 @@ export interface HostLoad {
 }
 
 /** A host's load with its report time (RFC 3339, by that host's clock). */
-export interface ToldLoad extends HostLoad {
+export interface ReportedLoad extends HostLoad {
   readonly at: string;
 }
 
@@ -21,7 +21,7 @@ export function formatLoad(load: HostLoad): string {
 }
 
 /** Reads the load in a heartbeat. Hosts of earlier versions, and those that cannot measure it, write none. */
-export function loadIn(heartbeat: string): ToldLoad | undefined {
+export function parseLoad(heartbeat: string): ReportedLoad | undefined {
   const words = heartbeat.trim().split(" ");
   const [cpu, memory, disk] = names.map((name) => {
     const text = words.find((each) => each.startsWith(`${name}=`))?.slice(name.length + 1);

@@ -1,17 +1,17 @@
 import assert from "node:assert/strict";
 import { VirtualClock } from "../../../sim/mod.ts";
 import type { Membership } from "./membership.ts";
-import { formatLoad, loadIn } from "./host_load.ts";
+import { formatLoad, parseLoad } from "./host_load.ts";
 import { HostLoads } from "./host_loads.ts";
 
 const at = "2026-07-01T12:00:00.000Z";
 
-Deno.test("loadIn() reads what formatLoad() writes, and nothing where a host has not said it all", () => {
+Deno.test("parseLoad() reads what formatLoad() writes, and nothing where a host has not said it all", () => {
   const load = { cpu: 0, memory: 0.312, disk: 1 };
-  assert.deepEqual(loadIn(`b1 7 ${formatLoad(load)} ${at}\n`), { ...load, memory: 0.31, at });
+  assert.deepEqual(parseLoad(`b1 7 ${formatLoad(load)} ${at}\n`), { ...load, memory: 0.31, at });
   const none = ["", `b1 7 ${at}\n`, `b1 7 cpu=0.10 memory=0.10 ${at}\n`];
   for (const text of [...none, `b1 7 cpu=NaN memory=0.10 disk=0.10 ${at}\n`]) {
-    assert.equal(loadIn(text), undefined, text);
+    assert.equal(parseLoad(text), undefined, text);
   }
 });
 

@@ -1,17 +1,17 @@
 import { mapConcurrently } from "../../../base/mod.ts";
 import type { Clock } from "../../../ports/mod.ts";
 import type { Store } from "../../../store/mod.ts";
-import { loadIn, type ToldLoad } from "./host_load.ts";
+import { parseLoad, type ReportedLoad } from "./host_load.ts";
 import type { Membership } from "./membership.ts";
 
 /** The cache lifetime. Hosts measure their load every ten seconds. */
-const keptMs = 5_000;
+const cacheTtlMs = 5_000;
 
 const readsMax = 64;
 
 interface Known {
   readonly readMs: number;
-  readonly load: ToldLoad | undefined;
+  readonly load: ReportedLoad | undefined;
 }
 
 /** Reads host loads from heartbeats on demand, with a short cache. */
@@ -32,15 +32,15 @@ export class HostLoads {
   }
 
   /** Returns the load by host. Omits hosts that are down or report no load. */
-  async of(hosts: readonly string[]): Promise<ReadonlyMap<string, ToldLoad>> {
+  async of(hosts: readonly string[]): Promise<ReadonlyMap<string, ReportedLoad>> {
     const nowMs = this.#clock.monotonicMs();
-    const recent = [...this.#known].filter(([, { readMs }]) => nowMs - readMs < keptMs);
+    const recent = [...this.#known].filter(([, { readMs }]) => nowMs - readMs < cacheTtlMs);
     const known = new Map(recent);
     const there = hosts.filter((host) =>
       ["alive", "suspect"].includes(this.#membership.liveness(host))
     );
     await mapConcurrently(there.filter((host) => !known.has(host)), readsMax, async (host) => {
-      const load = loadIn(await this.#store.heartbeat(host) ?? "");
+      const load = parseLoad(await this.#store.heartbeat(host) ?? "");
       known.set(host, { readMs: nowMs, load });
     });
     this.#known = known;

@@ -22,7 +22,7 @@ export const restartStillMsMin = 120_000;
  * Combines gossip and the heartbeat into the liveness that placement uses. A gossip partition only makes a host
  * suspect, because its heartbeat continues. If `stillMs` is unknown, the host is never declared dead.
  */
-export function judge(
+export function decideLiveness(
   gossip: Liveness | undefined,
   stillMs: number | undefined,
   isRestarting = false,

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { judge, restartStillMsMin, stillMsMin, unheardStillMsMin } from "./liveness.ts";
+import { decideLiveness, restartStillMsMin, stillMsMin, unheardStillMsMin } from "./liveness.ts";
 
 Deno.test("judge() calls a host dead only when gossip and its heartbeat agree", () => {
   const rows = [
@@ -16,14 +16,14 @@ Deno.test("judge() calls a host dead only when gossip and its heartbeat agree", 
     [undefined, unheardStillMsMin, "dead"],
   ] as const;
   for (const [gossip, stillMs, expected] of rows) {
-    assert.equal(judge(gossip, stillMs), expected, `${gossip} ${stillMs}`);
+    assert.equal(decideLiveness(gossip, stillMs), expected, `${gossip} ${stillMs}`);
   }
 });
 
 Deno.test("judge() waits longer for a host whose agent has said that it restarts", () => {
   for (const gossip of ["dead", undefined] as const) {
-    assert.equal(judge(gossip, restartStillMsMin - 1, true), "suspect");
-    assert.equal(judge(gossip, restartStillMsMin, true), "dead");
+    assert.equal(decideLiveness(gossip, restartStillMsMin - 1, true), "suspect");
+    assert.equal(decideLiveness(gossip, restartStillMsMin, true), "dead");
   }
-  assert.equal(judge("left", 0, true), "left");
+  assert.equal(decideLiveness("left", 0, true), "left");
 });
