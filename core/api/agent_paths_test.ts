@@ -13,7 +13,7 @@ Deno.test("agentPaths() keeps everything below the root directory", () => {
   }
 });
 
-Deno.test("agentPaths() takes the system's places, whatever the environment says", () => {
+Deno.test("agentPaths() ignores XDG variables in system mode", () => {
   const paths = agentPaths({
     mode: "system",
     uid: 0,

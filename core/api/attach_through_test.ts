@@ -23,7 +23,7 @@ async function read({ stdout, stderr, exit }: AttachedProcess) {
   return { out, error, exit: await exit };
 }
 
-Deno.test("attachThrough() shows the log of an instance on another host, which asks nobody else", async () => {
+Deno.test("attachThrough() streams a remote log, and the remote agent does not forward the request", async () => {
   const agent = fakeAgent();
   const process = attachThrough(new Client(serveInMemory(agent)), request());
   assert.deepEqual(await read(process), { out: "- one\n- two\n", error: "", exit: 0 });
@@ -31,7 +31,7 @@ Deno.test("attachThrough() shows the log of an instance on another host, which a
   assert.deepEqual(agent.calls, [["services.logs", ref, "web-0", options]]);
 });
 
-Deno.test("attachThrough() hands on the times of lines", async () => {
+Deno.test("attachThrough() forwards the timestamps of log lines", async () => {
   const at = "2026-01-02T03:04:05.678Z";
   const agent = fakeAgent({
     services: {
@@ -42,7 +42,7 @@ Deno.test("attachThrough() hands on the times of lines", async () => {
   assert.equal((await read(attachThrough(new Client(connection), request()))).out, `${at} one\n`);
 });
 
-Deno.test("attachThrough() goes on after the place where a log was read, and hands on the next ones", async () => {
+Deno.test("attachThrough() resumes a log from a position, and forwards the new positions", async () => {
   const [before, after] = ["2026-01-02T03:04:05.000Z", "2026-01-02T03:04:06.000Z"];
   const place = { atUs: Date.parse(before) * 1_000, lines: 1 };
   const places = { newestUs: place.atUs, of: new Map([["web-0@bravo", place]]) };
@@ -63,7 +63,7 @@ Deno.test("attachThrough() goes on after the place where a log was read, and han
   assert.equal(out, `${after};t${(Date.parse(after) * 1_000).toString(36)}.1 new\n`);
 });
 
-Deno.test("attachThrough() gets the last lines of an agent that knows of no times, nor of places", async () => {
+Deno.test("attachThrough() falls back to the last lines if an older agent rejects since and after", async () => {
   const known = serveInMemory(fakeAgent());
   const asked: string[] = [];
   const refused = [problem("API_BAD_REQUEST", { what: "Unrecognized key" })];
@@ -93,7 +93,7 @@ Deno.test("attachThrough() gets the last lines of an agent that knows of no time
   }
 });
 
-Deno.test("attachThrough() says on standard error why there is no log", async () => {
+Deno.test("attachThrough() reports on stderr why a log is unavailable", async () => {
   const agent = fakeAgent({
     services: {
       logs: () =>
@@ -108,7 +108,7 @@ Deno.test("attachThrough() says on standard error why there is no log", async ()
   });
 });
 
-Deno.test("attachThrough() says which host's agent went away while its log was followed", async () => {
+Deno.test("attachThrough() names the host if the connection is lost while following a log", async () => {
   const connection = {
     ...serveInMemory(fakeAgent()),
     fetch: () => {
@@ -126,7 +126,7 @@ Deno.test("attachThrough() says which host's agent went away while its log was f
   ]);
 });
 
-/** A connection whose socket answers a command with one problem, or is lost where there is none. */
+/** A connection whose socket responds with the given problem, or closes if no problem is given. */
 function answering(problem?: Problem) {
   return {
     ...serveInMemory(fakeAgent()),
@@ -153,18 +153,18 @@ async function problemOf(connection: ReturnType<typeof answering>): Promise<Prob
   return error.problems[0];
 }
 
-Deno.test("attachThrough() says on which host a command cannot be run", async () => {
+Deno.test("attachThrough() names the host on which a command cannot start", async () => {
   const missing = problem("PLATFORM_COMMAND_MISSING", { what: "It is not on this host" });
   assert.deepEqual((await problemOf(answering(missing))).where, { host: "bravo" });
 });
 
-Deno.test("attachThrough() says which host's agent went away while a command ran", async () => {
+Deno.test("attachThrough() names the host if the connection is lost during a command", async () => {
   const { code, what } = await problemOf(answering());
   assert.equal(code, "API_CONNECTION_LOST");
   assert.match(what, /lost the connection to the agent of host "bravo"/);
 });
 
-Deno.test("attachThrough() fails the exit of a command that cannot be run", async () => {
+Deno.test("attachThrough() rejects the exit promise if a command cannot start", async () => {
   const process = attachThrough(new Client(serveInMemory(fakeAgent())), {
     ...request(),
     show: { exec: ["true"] },
@@ -172,7 +172,7 @@ Deno.test("attachThrough() fails the exit of a command that cannot be run", asyn
   await assert.rejects(read(process), /no sockets in memory/);
 });
 
-Deno.test("attachThrough() leaves a command whose reader goes away while the socket is being opened", async () => {
+Deno.test("attachThrough() closes the socket if the command is killed while the socket is opening", async () => {
   const opening = Promise.withResolvers<WebSocket>();
   const connection = {
     ...serveInMemory(fakeAgent()),

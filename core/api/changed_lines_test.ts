@@ -7,7 +7,7 @@ function changed(before: string, after: string): string[] | undefined {
   return changedLines(before, after)?.map(({ change, text }) => `${marks[change]}${text}`);
 }
 
-Deno.test("changedLines() returns what differs, with a line before and after", () => {
+Deno.test("changedLines() returns the changed lines with one line of context", () => {
   deepEqual(changed("a\nb\nc\nd\ne\nf\ng\n", "a\nB\nc\nd\ne\nf\n"), [
     ...[" a", "-b", "+B", " c"],
     "…",

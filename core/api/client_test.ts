@@ -17,7 +17,7 @@ function clientOfKilled(part: string): Client {
 
 const isLost = ({ problem }: ProblemError) => problem.code === "API_CONNECTION_LOST";
 
-Deno.test("an answer that is cut off is a lost connection, and no defect", async () => {
+Deno.test("a truncated response is reported as a lost connection, not as an internal error", async () => {
   await assert.rejects(clientOfKilled('{"hosts": [').call("status", {}), isLost);
   const events: unknown[] = [];
   const reading = async () => {
@@ -29,7 +29,7 @@ Deno.test("an answer that is cut off is a lost connection, and no defect", async
   assert.deepEqual(events, [{ text: "one" }]);
 });
 
-Deno.test("an answer that its reader has given up is no lost connection", async () => {
+Deno.test("an aborted request is not reported as a lost connection", async () => {
   const end = new AbortController();
   end.abort();
   const answer = clientOfKilled("{").call("status", {}, end.signal);

@@ -10,7 +10,7 @@ const line = (text: string, at?: string, instance = "web-0"): LogLine => ({
   ...(at && { at }),
 });
 
-Deno.test("LogMemory gives out once what comes again, and all that is new though it says the same", () => {
+Deno.test("LogDeduplicator drops replayed lines, but keeps new lines with the same text", () => {
   const memory = new LogMemory(3);
   const pass = (...lines: readonly LogLine[]) => lines.map((each) => memory.pass(each));
   const ticks = Array.from({ length: 50 }, () => line("tick"));
@@ -26,7 +26,7 @@ Deno.test("LogMemory gives out once what comes again, and all that is new though
   assert.deepEqual(pass(line("one", at), line("one", at)), [false, true]);
 });
 
-Deno.test("hasPlaceOf() tells whether a stream goes on behind the last line of an instance", () => {
+Deno.test("hasPlaceOf() reports whether an event id has a position for an instance's log", () => {
   const id = "@h8x2k4m1qz,web-0%40alpha=th8x2k4m1qz.1,job-0%40bravo=b2s,old-0%40bravo=t0.0";
   const found = ["web-0", "job-0", "old-0", "web"].map((each) => hasPlaceOf(id, each));
   assert.deepEqual(found, [true, true, false, false]);

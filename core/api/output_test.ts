@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { Output } from "./output.ts";
 
-Deno.test("Output.write() resolves for all who wrote, once there is room", async () => {
+Deno.test("Output.write() resolves for every writer once the buffer has space", async () => {
   const output = new Output();
   const large = new Uint8Array(1024 * 1024);
   let written = 0;
@@ -13,7 +13,7 @@ Deno.test("Output.write() resolves for all who wrote, once there is room", async
   assert.equal(written, 5);
 });
 
-Deno.test("Output lets whoever reads know why there is no more, and whoever writes that nobody reads", async () => {
+Deno.test("Output passes a failure to the reader, and a cancellation to the writer", async () => {
   const failed = new Output();
   failed.fail(new Error("gone"));
   await assert.rejects(failed.stream.getReader().read(), /gone/);

@@ -7,7 +7,7 @@ function check(code: ProblemCode, kind: string, status: number, exit: number): v
   assert.deepEqual([problemKind(it), statusOf([it]), exitCodeOf([it])], [kind, status, exit]);
 }
 
-Deno.test("problemKind() gives each form of code its status and exit code", () => {
+Deno.test("problemKind() maps each code pattern to an HTTP status and an exit code", () => {
   check("BASE_INTERNAL", "internal", 500, 1);
   check("TOSCA_PROPERTY_MISSING", "input", 422, 3);
   check("YAML_SYNTAX", "input", 422, 3);
@@ -29,7 +29,7 @@ Deno.test("problemKind() gives each form of code its status and exit code", () =
   check("CLI_INTERRUPTED", "interrupted", 500, 130);
 });
 
-Deno.test("exitCodeOf() goes by the first error, and is 0 for warnings alone", () => {
+Deno.test("exitCodeOf() uses the first error, and returns 0 if there are only warnings", () => {
   const warning = { code: "YAML_SYNTAX", severity: "warning", what: "" } as const;
   assert.equal(exitCodeOf([warning]), 0);
   assert.equal(exitCodeOf([warning, { ...warning, severity: "error", code: "STATE_CONFLICT" }]), 5);

@@ -1,4 +1,4 @@
-/** What agents copy goes between them by TLS as it is read. */
+/** Tests streaming data copies between agents over TLS. */
 import assert from "node:assert/strict";
 import type { CopyRequest, HostTrust, PeerUseCases } from "../../core/agent/mod.ts";
 import { ApiServer } from "../../core/api/server/mod.ts";
@@ -15,7 +15,7 @@ const chunkBytes = 64 * 1024;
 
 type CopyData = PeerUseCases["copyData"];
 
-/** How far an endless answer of another host is. */
+/** The progress of a peer's endless response. */
 interface Sent {
   bytes: number;
   isCancelled: boolean;
@@ -40,7 +40,7 @@ function endless(): { readonly sent: Sent; readonly copyData: CopyData } {
   return { sent, copyData };
 }
 
-/** Lets an agent answer another one by TLS. */
+/** Runs a test against a peer agent that is served over TLS. */
 async function withPeer(
   copyData: CopyData,
   test: (peer: PeerUseCases, server: TlsServer) => Promise<void>,
@@ -72,7 +72,7 @@ async function withPeer(
 
 const request: CopyRequest = { ask: "files", names: ["./\xc3\xa9", "./\xff\n"] };
 
-Deno.test("copyData comes as fast as it is read, and ends there when it is cancelled here", async () => {
+Deno.test("copyData applies backpressure, and cancelling the stream stops the sender", async () => {
   const { copyData, sent } = endless();
   await withPeer(copyData, async (peer) => {
     const reader = (await peer.copyData("7f3c", request)).getReader();
@@ -97,7 +97,7 @@ Deno.test("copyData comes as fast as it is read, and ends there when it is cance
   });
 });
 
-Deno.test("copyData fails here when the other agent goes away", async () => {
+Deno.test("copyData fails if the remote agent disconnects", async () => {
   await withPeer(endless().copyData, async (peer, server) => {
     const reader = (await peer.copyData("7f3c", request)).getReader();
     await reader.read();
@@ -110,7 +110,7 @@ Deno.test("copyData fails here when the other agent goes away", async () => {
   });
 });
 
-Deno.test("copyData refuses what no agent asks for", async () => {
+Deno.test("copyData rejects a malformed request", async () => {
   await withPeer(endless().copyData, async (peer) => {
     const wrong = { ask: "files", names: [1] } as unknown as CopyRequest;
     await assert.rejects(
@@ -120,7 +120,7 @@ Deno.test("copyData refuses what no agent asks for", async () => {
   });
 });
 
-Deno.test("IncomingCopy goes on by TLS after the connection was cut", async () => {
+Deno.test("IncomingCopy resumes over TLS after a lost connection", async () => {
   const signal = new AbortController().signal;
   await withCopy(async ({ from, source, to }) => {
     for (let at = 0; at < 40; at++) {

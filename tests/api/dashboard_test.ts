@@ -51,7 +51,7 @@ async function withBrowser(
   }
 }
 
-Deno.test("a dashboard has an address of its own, and says that the agent is away until it is back", async () => {
+Deno.test("the dashboard has its own address, and reports an unreachable agent until the agent returns", async () => {
   const directory = await Deno.makeTempDir();
   const path = `${directory}/run/agent.sock`;
   const api = anApi();
@@ -78,7 +78,7 @@ Deno.test("a dashboard has an address of its own, and says that the agent is awa
   }
 });
 
-Deno.test("a dashboard passes events on as they happen, and tells the agent when the browser has gone", async () => {
+Deno.test("the dashboard forwards events immediately, and cancels the agent's stream if the browser disconnects", async () => {
   const next = Promise.withResolvers<void>();
   const gone = Promise.withResolvers<void>();
   const agent = fakeAgent({
@@ -113,7 +113,7 @@ Deno.test("a dashboard passes events on as they happen, and tells the agent when
   });
 });
 
-Deno.test("a dashboard by a context sees what that may see, and nothing once it is revoked", async () => {
+Deno.test("a dashboard that uses a context has the context's permissions, and loses access after revocation", async () => {
   const authority = await createTestAuthority();
   const revoked: Revocation[] = [];
   const api = anApi();
@@ -150,7 +150,7 @@ Deno.test("a dashboard by a context sees what that may see, and nothing once it 
   }
 });
 
-Deno.test("a dashboard names the port that is taken", () => {
+Deno.test("the dashboard fails with API_ADDRESS_TAKEN if its port is in use", () => {
   const taken = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   try {
     const at = { host: "127.0.0.1", port: taken.addr.port };

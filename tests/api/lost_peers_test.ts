@@ -1,4 +1,4 @@
-/** What becomes of long connections whose other side is gone, or only suspended. */
+/** Tests long-lived connections whose peer is lost or suspended. */
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import https from "node:https";
@@ -27,7 +27,7 @@ async function timersOf(port: number): Promise<string[]> {
   ).map((row) => row[5].split(":")[0]);
 }
 
-Deno.test("both ends of a stream by TLS have the kernel look for a peer that is lost", async () => {
+Deno.test("both ends of a TLS stream enable TCP keepalive", async () => {
   const authority = await createTestAuthority();
   const endless = new ReadableStream({
     start: (controller) => controller.enqueue(new TextEncoder().encode("first\n")),
@@ -55,7 +55,7 @@ Deno.test("both ends of a stream by TLS have the kernel look for a peer that is 
   await server.close();
 });
 
-Deno.test("a WebSocket by TLS ends when its server answers nothing more", async () => {
+Deno.test("a TLS WebSocket closes if its server stops responding", async () => {
   const authority = await createTestAuthority();
   const { certificate, privateKey } = await credentialsOf(authority, alpha);
   const server = https.createServer({ cert: certificate, key: privateKey });

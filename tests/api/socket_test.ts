@@ -62,7 +62,7 @@ async function rejectsWith(code: string, action: () => Promise<unknown>): Promis
   });
 }
 
-Deno.test("Client speaks to an agent over its socket", async () => {
+Deno.test("Client calls an agent over its Unix socket", async () => {
   await withAgent(async (client, path) => {
     assert.equal((await client.call("status", {})).host, "alpha");
     assert.equal(Deno.statSync(path.replace(/\/[^/]*$/, "")).mode! & 0o777, 0o700);
@@ -70,7 +70,7 @@ Deno.test("Client speaks to an agent over its socket", async () => {
   });
 });
 
-Deno.test("Client.exec() joins input, output, errors and exit code of a command", async () => {
+Deno.test("Client.exec() forwards a command's stdin, stdout, stderr and exit code", async () => {
   await withAgent(async (client) => {
     const script = "cat; echo wrong >&2; exit 3";
     assert.deepEqual(await exec(client, ["sh", "-c", script], "a line\n"), {
@@ -85,7 +85,7 @@ Deno.test("Client.exec() joins input, output, errors and exit code of a command"
 
 const megabyte = 1024 * 1024;
 
-/** Resolves once it is so; a hang guard ends the wait. */
+/** Waits until a condition is true, with a timeout. */
 async function until(isSo: () => boolean): Promise<void> {
   for (let tries = 0; !isSo(); tries++) {
     assert.ok(tries < 6_000, `it never was so: ${isSo}`);
@@ -93,7 +93,7 @@ async function until(isSo: () => boolean): Promise<void> {
   }
 }
 
-Deno.test("Client.exec() lets a command wait for who reads its output slowly, and loses nothing", async () => {
+Deno.test("Client.exec() applies backpressure for a slow reader and loses no output", async () => {
   await withAgent(async (client) => {
     const opened = Promise.withResolvers<void>();
     let received = 0;
@@ -138,7 +138,7 @@ Deno.test("Client.exec() sends no more input than a command reads", async () => 
   });
 });
 
-Deno.test("Client.exec() throws what kept the command from running", async () => {
+Deno.test("Client.exec() throws the problem that prevented the command from starting", async () => {
   await withAgent(async (client) => {
     await rejectsWith("AGENT_INSTANCE_UNKNOWN", () => exec(client, ["true"]));
   }, {
@@ -161,7 +161,7 @@ Deno.test("Client.exec() hangs up the command when it is aborted", async () => {
   });
 });
 
-Deno.test("serveOnSocket() refuses where an agent serves, and replaces what a killed one left", async () => {
+Deno.test("serveOnSocket() rejects a socket in use, and replaces a stale socket", async () => {
   await withAgent(async (_, path) => {
     const other = () => serveOnSocket(path, () => Promise.reject(), new LocalLocks());
     await rejectsWith("API_AGENT_RUNNING", other);
@@ -179,7 +179,7 @@ Deno.test("serveOnSocket() refuses where an agent serves, and replaces what a ki
   });
 });
 
-Deno.test("serveOnSocket() refuses a path that no socket can have", async () => {
+Deno.test("serveOnSocket() rejects a socket path that is too long", async () => {
   const path = `/tmp/${"x".repeat(120)}/agent.sock`;
   await rejectsWith(
     "API_SOCKET_PATH",
@@ -187,7 +187,7 @@ Deno.test("serveOnSocket() refuses a path that no socket can have", async () => 
   );
 });
 
-Deno.test("connectToSocket() says that no agent runs, with and without a socket left over", async () => {
+Deno.test("connectToSocket() reports that no agent is running, with or without a stale socket", async () => {
   const directory = await Deno.makeTempDir();
   for (
     const leave of [() => {}, () => Deno.listen({ transport: "unix", path: `${directory}/s` })]
@@ -209,7 +209,7 @@ async function appears(path: string): Promise<void> {
   assert.fail(`"${path}" appears`);
 }
 
-Deno.test("an export over the socket is whole, or says why not, and ends when nobody reads on", async () => {
+Deno.test("an export over the socket completes or reports its failure, and stops if the reader leaves", async () => {
   const path = { ...hello, directory: "data-0" };
   let isEnded = false;
   const overrides: FakeAnswers = {

@@ -29,12 +29,12 @@ const alpha = { role: "host", name: "alpha" } as const;
 const root = { role: "admin", name: "root" } as const;
 const hello = { namespace: "default", name: "hello" };
 
-/** A fake agent behind a real TLS server; `peers` has who asked, request by request. */
+/** A fake agent behind a real TLS server. `peers` records the caller of each request. */
 interface Scene {
   readonly server: TlsServer;
   readonly peers: TlsPeer[];
   readonly authority: Awaited<ReturnType<typeof createTestAuthority>>;
-  /** A way to it for an administrator, unless told otherwise. */
+  /** Connects to the server, by default as an administrator. */
   connect(options?: Partial<TlsClientOptions>): Promise<Client>;
 }
 
@@ -81,7 +81,7 @@ async function withServer(
   }
 }
 
-Deno.test("serveByTls() hands on who asks, with and without a certificate", async () => {
+Deno.test("serveByTls() passes the peer's identity to the handler, with or without a certificate", async () => {
   await withServer(async ({ connect, peers, authority }) => {
     assert.equal((await (await connect()).call("status", {})).host, "alpha");
     const other = await credentialsOf(await createTestAuthority(), root);
@@ -110,7 +110,7 @@ Deno.test("serveByTls() hands on who asks, with and without a certificate", asyn
   });
 });
 
-Deno.test("connectByTls() refuses whoever is not the host or cluster that it asked for", async () => {
+Deno.test("connectByTls() rejects a server of the wrong host or cluster", async () => {
   await withServer(async ({ connect, authority }) => {
     const named = await connect({ serverName: hostServerName(cluster, "alpha") });
     await named.call("status", {});
@@ -128,7 +128,7 @@ Deno.test("connectByTls() refuses whoever is not the host or cluster that it ask
   });
 });
 
-Deno.test("connectByTls() takes the first endpoint that answers, and says when none does", async () => {
+Deno.test("connectByTls() uses the first reachable endpoint, and fails if none is reachable", async () => {
   await withServer(async ({ connect, server }) => {
     const nobody = { host: "127.0.0.1", port: 1 };
     const client = await connect({ endpoints: [nobody, server.local] });
@@ -138,14 +138,14 @@ Deno.test("connectByTls() takes the first endpoint that answers, and says when n
   });
 });
 
-Deno.test("connectByTls() says when the agent does not answer in time", async () => {
+Deno.test("connectByTls() fails if the agent does not respond in time", async () => {
   await withServer(async ({ connect }) => {
     const client = await connect({ answerTimeoutMs: 300 });
     await rejectsWith("API_CONNECTION_LOST", () => client.call("status", {}));
   }, { status: () => new Promise(() => {}) });
 });
 
-Deno.test("Client.stream() gets events by TLS as they happen, and the agent knows when it goes", async () => {
+Deno.test("Client.stream() receives events over TLS immediately, and the agent detects a disconnect", async () => {
   let isGone = false;
   async function* follow(_ref: unknown, _generation: unknown, signal: AbortSignal) {
     signal.addEventListener("abort", () => isGone = true);
@@ -166,7 +166,7 @@ Deno.test("Client.stream() gets events by TLS as they happen, and the agent know
   }, { services: { follow: follow as UseCases["services"]["follow"] } });
 });
 
-Deno.test("Client.exec() joins input, output and exit code by TLS; a refusal is told", async () => {
+Deno.test("Client.exec() forwards streams and the exit code over TLS, and reports a rejection", async () => {
   const command = (argv: readonly string[]) => ({ instance: "web-0", argv, env: {} });
   await withServer(async ({ connect }) => {
     const client = await connect();
@@ -187,7 +187,7 @@ Deno.test("Client.exec() joins input, output and exit code by TLS; a refusal is 
   }, { services: { exec: (_ref, _instance, argv) => Promise.resolve(command(argv)) } });
 });
 
-Deno.test("TlsServer.renew() shows the new certificate to who comes next", async () => {
+Deno.test("TlsServer.renew() presents the new certificate to new connections", async () => {
   await withServer(async ({ server, authority, connect }) => {
     server.renew(await credentialsOf(authority, { role: "host", name: "beta" }));
     const client = await connect({ serverName: hostServerName(cluster, "beta") });
@@ -195,7 +195,7 @@ Deno.test("TlsServer.renew() shows the new certificate to who comes next", async
   });
 });
 
-Deno.test("TlsServer.recheck() ends what is open of those who are good no longer, and nobody else's", async () => {
+Deno.test("TlsServer.recheck() closes only the connections of peers that are no longer valid", async () => {
   const follow = async function* (_ref: unknown, _generation: number, signal: AbortSignal) {
     yield { at: "now", kind: "step" as const, message: "one", done: 0, total: 2 };
     await new Promise((resolve) => signal.addEventListener("abort", resolve));
@@ -217,7 +217,7 @@ Deno.test("TlsServer.recheck() ends what is open of those who are good no longer
   }, { services: { follow } });
 });
 
-Deno.test("readServerAuthority() tells the authority of whoever answers", async () => {
+Deno.test("readServerAuthority() returns the server's certificate authority", async () => {
   await withServer(async ({ server, authority }) => {
     const shown = await readServerAuthority(server.local, { serverName, timeoutMs: 30_000 });
     assert.equal(await fingerprintOf(shown), authority.facts.fingerprint);
@@ -227,7 +227,7 @@ Deno.test("readServerAuthority() tells the authority of whoever answers", async 
   );
 });
 
-Deno.test("serveByTls() serves on while strangers hold connections, speak no TLS or break off", async () => {
+Deno.test("serveByTls() keeps serving while anonymous clients idle, send plain text or disconnect", async () => {
   await withServer(async ({ server, connect }) => {
     const strangers: Deno.TcpConn[] = [];
     for (let count = 0; count < 20; count++) {
@@ -257,7 +257,7 @@ async function rejectsWith(code: string, action: () => Promise<unknown>): Promis
   });
 }
 
-Deno.test("serveByTls() goes on whatever requests strangers send", async () => {
+Deno.test("serveByTls() keeps serving after malformed anonymous requests", async () => {
   await withServer(async ({ server, authority, connect }) => {
     const heads = [
       "GET // HTTP/1.1",
@@ -286,7 +286,7 @@ Deno.test("serveByTls() goes on whatever requests strangers send", async () => {
   });
 });
 
-Deno.test("serveByTls() hears others while one address holds all places of strangers", async () => {
+Deno.test("serveByTls() accepts other addresses while one address fills all anonymous connection slots", async () => {
   await withServer(async ({ server, connect }) => {
     const { host, port } = server.local;
     const held = await Promise.all(Array.from({ length: 64 }, () => silentConnection(host, port)));
@@ -308,7 +308,7 @@ Deno.test("serveByTls() hears others while one address holds all places of stran
   });
 });
 
-/** Connects and says nothing. */
+/** Opens a connection that sends no data. */
 function silentConnection(host: string, port: number) {
   const socket = net.connect({ host, port });
   socket.on("error", () => {});
@@ -318,7 +318,10 @@ function silentConnection(host: string, port: number) {
   );
 }
 
-/** Returns whose certificate a stranger at that address is shown; rejects where nobody listens to it. */
+/**
+ * Returns the name in the certificate that an anonymous client at `localAddress` receives. Rejects if the connection is
+ * not accepted.
+ */
 function certificateShownTo(port: number, localAddress: string): Promise<string> {
   const plain = net.connect({ host: "127.0.0.1", port, localAddress });
   return new Promise((resolve, reject) => {

@@ -44,7 +44,7 @@ async function codeOf(answer: Response): Promise<string> {
   return code;
 }
 
-Deno.test("BrowserDoor lets one browser in by a word, and only looking at the link uses nothing", async () => {
+Deno.test("a sign-in token admits one browser, and a link preview does not consume the token", async () => {
   const { door, visit, entered } = openDoor();
   const link = door.invite();
   for (let looks = 0; looks < 2; looks++) {
@@ -65,7 +65,7 @@ Deno.test("BrowserDoor lets one browser in by a word, and only looking at the li
   }
 });
 
-Deno.test("BrowserDoor leads a browser home that is in already, and keeps the word for another", async () => {
+Deno.test("a signed-in browser is redirected to the home page without consuming the token", async () => {
   const { door, visit, enter, entered } = openDoor();
   const headers = await enter();
   const next = door.invite();
@@ -74,7 +74,7 @@ Deno.test("BrowserDoor leads a browser home that is in already, and keeps the wo
   assert.equal((await visit(`${next}/now`)).status, 303);
 });
 
-Deno.test("BrowserDoor answers nothing without its cookie, to a person as a page", async () => {
+Deno.test("BrowserProxy rejects requests without its cookie, with an HTML page for navigations", async () => {
   const { visit, enter } = openDoor();
   const { cookie } = await enter();
   const [name] = cookie.split("=");
@@ -91,7 +91,7 @@ Deno.test("BrowserDoor answers nothing without its cookie, to a person as a page
   );
 });
 
-Deno.test("BrowserDoor answers by names of this machine alone, through a tunnel too", async () => {
+Deno.test("BrowserProxy accepts only loopback host names, on any port", async () => {
   const { visit, enter } = openDoor();
   const headers = await enter();
   const statusAs = async (host: string) =>
@@ -104,7 +104,7 @@ Deno.test("BrowserDoor answers by names of this machine alone, through a tunnel 
   }
 });
 
-Deno.test("BrowserDoor takes changes from its own pages alone", async () => {
+Deno.test("BrowserProxy accepts changes only from its own origin", async () => {
   const agent = fakeAgent();
   const { visit, enter } = openDoor(serveInMemory(agent));
   const headers = await enter();
@@ -132,7 +132,7 @@ Deno.test("BrowserDoor takes changes from its own pages alone", async () => {
   assert.equal(await change({ origin: url }), 200);
 });
 
-Deno.test("BrowserDoor behind a proxy answers by the proxy's name, with a cookie for TLS", async () => {
+Deno.test("behind a TLS proxy, BrowserProxy accepts the proxy's name and sets a secure cookie", async () => {
   const site = proxiedSite("https://wall.example.org", "10.0.0.5:8321");
   const { door, visit } = openDoor(undefined, site);
   const link = door.invite();
@@ -146,7 +146,7 @@ Deno.test("BrowserDoor behind a proxy answers by the proxy's name, with a cookie
   assert.equal((await visit("/v1/status", { headers: other })).status, 403);
 });
 
-Deno.test("BrowserDoor says what the agent refuses, and that it is away, as a page or as data", async () => {
+Deno.test("BrowserProxy reports agent errors and an unreachable agent as HTML or JSON", async () => {
   const away = () =>
     Promise.resolve().then(() => fail("API_AGENT_NOT_RUNNING", { what: "It <is> away" }));
   const { visit, enter } = openDoor({ ...serveInMemory(fakeAgent()), fetch: away });
@@ -167,7 +167,7 @@ Deno.test("BrowserDoor says what the agent refuses, and that it is away, as a pa
   assert.match(await refused.text(), /<h1>Access denied/);
 });
 
-Deno.test("BrowserDoor passes on no cookie, runs no commands, and resumes events", async () => {
+Deno.test("BrowserProxy forwards no cookies, rejects commands, and resumes event streams", async () => {
   const asked: Headers[] = [];
   const agent = serveInMemory(fakeAgent());
   const { visit, enter } = openDoor({

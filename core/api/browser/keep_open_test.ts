@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { keepOpen } from "./keep_open.ts";
 
-Deno.test("keepOpen() fills silence between events, never inside of one", async () => {
+Deno.test("keepOpen() inserts keep-alive comments between events, never inside an event", async () => {
   const source = new TransformStream<Uint8Array, Uint8Array>();
   const writer = source.writable.getWriter();
   const reader = keepOpen(source.readable, 5).getReader();

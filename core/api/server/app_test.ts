@@ -30,7 +30,7 @@ const planning = {
   artifacts: {},
 };
 
-Deno.test("ApiServer answers every operation in the form of its schema", async () => {
+Deno.test("every operation's response matches its schema", async () => {
   const caller = { role: "host", name: "beta", from: "10.0.0.2" } as const;
   const client = new Client(serveInMemory(fakeAgent(), { caller }));
   const inputs: Partial<Record<OperationName, unknown>> = {
@@ -173,7 +173,7 @@ async function callSimulatedAgent(name: OperationName): Promise<unknown> {
   }
 }
 
-Deno.test("ApiServer hands the use cases what was asked", async () => {
+Deno.test("ApiServer passes request parameters to the handlers", async () => {
   const agent = fakeAgent();
   const client = new Client(serveInMemory(agent));
   await client.call("deploy", { path: hello, body: { inputs: { a: 1 } } });
@@ -187,7 +187,7 @@ Deno.test("ApiServer hands the use cases what was asked", async () => {
   ]);
 });
 
-Deno.test("ApiServer tells who asked from elsewhere, whatever the request says of it", async () => {
+Deno.test("ApiServer passes the authenticated remote caller to handlers, and ignores a caller named in the request", async () => {
   const agent = fakeAgent();
   const caller = { role: "admin", name: "jane", from: "10.0.0.9" } as const;
   const client = new Client(serveInMemory(agent, { caller }));
@@ -202,7 +202,7 @@ Deno.test("ApiServer tells who asked from elsewhere, whatever the request says o
   ]);
 });
 
-Deno.test("ApiServer hands the use cases which data is meant", async () => {
+Deno.test("ApiServer passes data selectors to the handlers", async () => {
   const agent = fakeAgent();
   const client = new Client(serveInMemory(agent));
   const ref = { namespace: "default", service: "hello" };
@@ -218,7 +218,7 @@ Deno.test("ApiServer hands the use cases which data is meant", async () => {
   ]);
 });
 
-Deno.test("ApiServer deletes no data unless it is said which", async () => {
+Deno.test("ApiServer rejects a purge that does not select specific data", async () => {
   const agent = fakeAgent();
   const client = new Client(serveInMemory(agent));
   for (const body of [{}, { namespace: "default" }, { directory: "data-0" }, { copy: "" }]) {
@@ -227,7 +227,7 @@ Deno.test("ApiServer deletes no data unless it is said which", async () => {
   assert.deepEqual(agent.calls, []);
 });
 
-Deno.test("ApiServer refuses a restore with errors, and tells what a purge has deleted despite them", async () => {
+Deno.test("a restore with errors fails, but a purge with errors still reports the deleted data", async () => {
   const unreachable = problem("AGENT_PEER_UNREACHABLE", { what: "Cannot ask beta" });
   const client = new Client(serveInMemory(fakeAgent({
     data: {
@@ -243,7 +243,7 @@ Deno.test("ApiServer refuses a restore with errors, and tells what a purge has d
   assert.deepEqual(purged, [asideData]);
 });
 
-Deno.test("ApiServer refuses with the status of the problem's kind, and its problems", async () => {
+Deno.test("an error response contains the problems, with the HTTP status of their kind", async () => {
   const connection = serveInMemory(fakeAgent({
     services: {
       get: () => fail("STATE_CONFLICT", { what: "Somebody else wrote" }),
@@ -278,7 +278,7 @@ Deno.test("ApiServer refuses with the status of the problem's kind, and its prob
   await check("GET", "/v2/nothing", 404, "API_NOT_FOUND");
 });
 
-Deno.test("ApiServer bounds what a body may hold", async () => {
+Deno.test("ApiServer rejects a body above the size limit", async () => {
   const connection = serveInMemory(fakeAgent(), { bodyBytesMax: 10 });
   const response = await connection.fetch("/v1/service/default/hello", {
     method: "PUT",
@@ -321,7 +321,7 @@ Deno.test("Client.stream() yields the lines of logs", async () => {
   ]);
 });
 
-Deno.test("ApiServer ends a watch when the client leaves, and cuts off all when it closes", async () => {
+Deno.test("ApiServer ends a watch if the client disconnects, and ends all watches when it closes", async () => {
   const agent = fakeAgent();
   const connection = serveInMemory(agent);
   const client = new Client(connection);
@@ -340,7 +340,7 @@ Deno.test("ApiServer ends a watch when the client leaves, and cuts off all when 
   ]);
 });
 
-Deno.test("ApiServer answers strangers nothing but a join, whatever they ask, and writes that down", async () => {
+Deno.test("ApiServer rejects and audits every unauthenticated request except a join", async () => {
   const agent = fakeAgent();
   const stranger = { role: "none", name: "", from: "10.0.0.9" } as const;
   const connection = serveInMemory(agent, { caller: stranger });
@@ -366,21 +366,21 @@ Deno.test("ApiServer answers strangers nothing but a join, whatever they ask, an
   );
 });
 
-Deno.test("ApiServer reads no large body of a stranger", async () => {
+Deno.test("ApiServer rejects a large body from an unauthenticated caller", async () => {
   const stranger = { role: "none", name: "", from: "10.0.0.9" } as const;
   const connection = serveInMemory(fakeAgent(), { caller: stranger });
   const body = JSON.stringify({ ...joining, secret: "x".repeat(20_000) });
   assert.equal((await connection.fetch("/v1/join", { method: "POST", body })).status, 413);
 });
 
-Deno.test("ApiServer lets a host leave by its own socket alone", async () => {
+Deno.test("ApiServer accepts a leave request only on the local socket", async () => {
   const far = { role: "admin", name: "root", from: "10.0.0.3" } as const;
   const client = new Client(serveInMemory(fakeAgent(), { caller: far }));
   await rejectsWithCode("TRUST_ROLE_REFUSED", client.call("leave", {}));
   assert.equal(await new Client(serveInMemory(fakeAgent())).call("leave", {}), null);
 });
 
-Deno.test("ApiServer keeps what agents ask of each other from administrators", async () => {
+Deno.test("ApiServer denies peer operations to administrators", async () => {
   const admin = { role: "admin", name: "root", from: "10.0.0.3" } as const;
   const agent = fakeAgent();
   const client = new Client(serveInMemory(agent, { caller: admin }));
@@ -391,7 +391,7 @@ Deno.test("ApiServer keeps what agents ask of each other from administrators", a
   assert.deepEqual([entry.who, entry.what, entry.outcome], ["admin:root", "ring", "refused"]);
 });
 
-Deno.test("ApiServer writes who changed what and how it ended, and nothing of who only looked", async () => {
+Deno.test("ApiServer audits changes with their caller and outcome, and does not audit reads", async () => {
   const admin = { role: "admin", name: "root", from: "10.0.0.3" } as const;
   const agent = fakeAgent({
     hosts: { remove: () => fail("STATE_CONFLICT", { what: "Somebody else wrote" }) },
@@ -430,7 +430,7 @@ async function rejectsWithCode(code: string, promise: Promise<unknown>): Promise
   });
 }
 
-Deno.test("ApiServer answers plans with words for each step, and takes them back in a body or a query", async () => {
+Deno.test("ApiServer adds a text to each plan step, and accepts a saved plan in a body or a query", async () => {
   const agent = fakeAgent();
   const client = new Client(serveInMemory(agent));
   const { plan } = await client.call("delete", { path: hello, query: { dryRun: true } });

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { localRequester } from "../../agent/runtime/context/progress.ts";
 import { callerOnHost, formatCaller, localCaller } from "./caller.ts";
 
-Deno.test("who gives a command through sudo is named with the host", () => {
+Deno.test("a sudo user is identified as user@host", () => {
   const named = (user?: string) => {
     const headers = new Headers(user === undefined ? {} : { "khutulun-user": user });
     return formatCaller(callerOnHost(new Request("http://agent/", { headers }), "alpha"));

@@ -9,7 +9,7 @@ function answer(accepted: string, body: string, type = "application/json") {
   return compressed(new Request("http://agent/", { headers }), response);
 }
 
-Deno.test("compressed() makes long answers smaller for whoever takes that", async () => {
+Deno.test("compressed() gzips a large response if the client accepts gzip", async () => {
   const smaller = await answer("br, gzip;q=0.8", long);
   assert.deepEqual([smaller.status, smaller.headers.get("content-encoding")], [201, "gzip"]);
   const text = await new Response(smaller.body!.pipeThrough(new DecompressionStream("gzip")))
@@ -17,7 +17,7 @@ Deno.test("compressed() makes long answers smaller for whoever takes that", asyn
   assert.equal(text, long);
 });
 
-Deno.test("compressed() leaves all else as it is", async () => {
+Deno.test("compressed() skips small, binary and streaming responses, and clients without gzip", async () => {
   const cases = [
     ["", long, undefined],
     ["identity", long, undefined],

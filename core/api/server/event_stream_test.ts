@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { eventStream } from "./event_stream.ts";
 
-Deno.test("eventStream() gives its signal when it is over, so that nothing listens on to the server's", async () => {
+Deno.test("eventStream() aborts its signal at the end, so that no listener stays on the server's signal", async () => {
   const closing = new AbortController().signal;
   const ends = [
     async function* one() {

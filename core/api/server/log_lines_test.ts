@@ -6,7 +6,7 @@ import { logLines } from "./log_lines.ts";
 
 const command = { instance: "web-0", argv: ["tail"] } as unknown as AttachCommand;
 
-/** A command that writes its chunks as they are read, and then goes on until it is told to end. */
+/** A command that writes its chunks on demand, then keeps running until it is killed. */
 class FakeTail {
   taken = 0;
   readonly #ended = Promise.withResolvers<number>();
@@ -41,7 +41,7 @@ class FakeTail {
   }
 }
 
-Deno.test("logLines() lets a command wait for a reader that is slower, and loses nothing", async () => {
+Deno.test("logLines() applies backpressure for a slow reader and loses no lines", async () => {
   const wanted = Array.from({ length: 5_000 }, (_, index) => `line ${index}`);
   const tail = new FakeTail(wanted.map((line) => `${line}\n`));
   const leaving = new AbortController();
@@ -55,7 +55,7 @@ Deno.test("logLines() lets a command wait for a reader that is slower, and loses
   assert.equal((await lines.next()).done, true);
 });
 
-Deno.test("logLines() ends what it started where its reader goes away, at once or in the middle", async () => {
+Deno.test("logLines() stops its commands if the reader leaves before or during the stream", async () => {
   const gone = logLines([command], () => new FakeTail(["a\n"]).attach(), AbortSignal.abort());
   for await (const _line of gone);
   const tail = new FakeTail(Array.from({ length: 5_000 }, () => "line\n"));
@@ -64,7 +64,7 @@ Deno.test("logLines() ends what it started where its reader goes away, at once o
   await lines.return(undefined);
 });
 
-Deno.test("logLines() leaves nothing running where one of several commands cannot be started", async () => {
+Deno.test("logLines() stops all commands if one command cannot start", async () => {
   const tail = new FakeTail(["a\n"]);
   const processes: AttachedProcess[] = [];
   const lines = logLines([command, { ...command, instance: "web-1" }], ({ instance }) => {
@@ -76,7 +76,7 @@ Deno.test("logLines() leaves nothing running where one of several commands canno
   assert.equal(await processes[0].exit, 143);
 });
 
-Deno.test("logLines() merges the lines of several instances by time, and leaves out earlier ones", async () => {
+Deno.test("logLines() merges several instances' lines by time, and omits lines before since", async () => {
   const said: Record<string, string> = {
     "web-0": "2026-01-02T03:00:01Z a\n2026-01-02T03:00:03Z c\n",
     "web-1": "2026-01-02T03:00:02Z b\n2026-01-02T03:00:04Z d\n",
@@ -95,7 +95,7 @@ Deno.test("logLines() merges the lines of several instances by time, and leaves 
   assert.deepEqual((await texts("2026-01-02T05:00:03+02:00")).sort(), ["c", "d", "without a time"]);
 });
 
-Deno.test("logLines() shows what one instance says while another one is silent", async () => {
+Deno.test("logLines() yields one instance's lines while another instance is silent", async () => {
   const speaks = new FakeTail(["2026-01-02T03:00:01Z a\n"]);
   const commands = ["web-0", "web-1"].map((instance): AttachCommand => ({
     ...command,

@@ -9,7 +9,7 @@ function line(text: string, second?: number): LogLine {
   return { instance: "web-0", stream: "stdout", text, ...(at && { at }) };
 }
 
-/** Returns the texts that are next, and for how long the first one after them has to wait. */
+/** Returns the texts that are ready, followed by the wait time of the next line. */
 function taken(merge: LogMerge, nowMs: number): (string | number)[] {
   const found: (string | number)[] = [];
   for (;;) {
@@ -20,7 +20,7 @@ function taken(merge: LogMerge, nowMs: number): (string | number)[] {
   }
 }
 
-Deno.test("LogMerge puts lines in the order of their times, whichever log they come from first", () => {
+Deno.test("LogMerge orders lines by timestamp, regardless of arrival order", () => {
   const merge = new LogMerge(2, patience, 0);
   merge.add(0, line("a", 10), 0);
   merge.add(0, line("c", 30), 0);
@@ -31,7 +31,7 @@ Deno.test("LogMerge puts lines in the order of their times, whichever log they c
   assert.deepEqual(taken(merge, 5), ["d"]);
 });
 
-Deno.test("LogMerge waits longer for a log that has said nothing yet, and for none without end", () => {
+Deno.test("LogMerge waits longer for a log's first line, but never indefinitely", () => {
   const merge = new LogMerge(2, patience, 0);
   merge.add(0, line("a", 10), 10);
   assert.deepEqual(taken(merge, 10), [990]);
@@ -43,7 +43,7 @@ Deno.test("LogMerge waits longer for a log that has said nothing yet, and for no
   assert.deepEqual(taken(merge, 2_100), ["b"]);
 });
 
-Deno.test("LogMerge keeps a line without a time after the one that it followed", () => {
+Deno.test("LogMerge keeps a line without a timestamp after its preceding line", () => {
   const merge = new LogMerge(2, patience, 0);
   merge.add(0, line("no time yet"), 0);
   assert.deepEqual(taken(merge, 0), ["no time yet"]);

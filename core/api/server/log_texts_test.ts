@@ -17,7 +17,7 @@ const at = "2026-01-02T03:04:05.678Z";
 const entry = (MESSAGE: unknown) =>
   `${JSON.stringify({ __REALTIME_TIMESTAMP: String(Date.parse(at) * 1_000 + 999), MESSAGE })}\n`;
 
-Deno.test("logTexts() leaves lines as they are where none tells its time", async () => {
+Deno.test("logTexts() leaves lines without timestamps unchanged", async () => {
   assert.deepEqual(await read(`${at} a\n\nb`, undefined), [
     { text: `${at} a` },
     { text: "" },
@@ -25,7 +25,7 @@ Deno.test("logTexts() leaves lines as they are where none tells its time", async
   ]);
 });
 
-Deno.test("logTexts() reads times in front of lines, as containers' tools print them", async () => {
+Deno.test("logTexts() parses the timestamp prefixes that container tools print", async () => {
   const text = [
     "2026-01-02T03:04:05.678901234Z  two blanks",
     "2026-01-02T05:04:05.678+02:00 elsewhere",
@@ -57,7 +57,7 @@ Deno.test("logTexts() reads the journal: texts, bytes, several lines and several
   assert.deepEqual((await texts("x".repeat(70_000))).map((each) => each.length), [65_536, 4_464]);
 });
 
-Deno.test("logTexts() goes on after an entry that is no entry, or too long to be read", async () => {
+Deno.test("logTexts() continues after an invalid or oversized journal entry", async () => {
   const huge = entry(Array(1_500_000).fill(255));
   assert.deepEqual(
     (await read(`Journal is broken\n${huge}${entry("next")}`, "journal")).map(({ text }) => text),

@@ -31,7 +31,7 @@ const families: readonly MetricFamily[] = [
 const numbers = "size NaN\nsize +Inf\nsize -Inf\nsize 1e+21\n";
 const first = 'up_seconds_total{name="a\\"b\\\\c\\nd",other="é {},="} 1.5\n';
 
-Deno.test("writeMetrics() writes OpenMetrics: families by their names, units, and an end", () => {
+Deno.test("writeMetrics() writes OpenMetrics with family names, units and an EOF marker", () => {
   assert.equal(
     writeMetrics(families, "openmetrics"),
     "# TYPE up_seconds counter\n# UNIT up_seconds seconds\n" +
@@ -41,7 +41,7 @@ Deno.test("writeMetrics() writes OpenMetrics: families by their names, units, an
   );
 });
 
-Deno.test("writeMetrics() describes samples by their own names in the older form", () => {
+Deno.test("writeMetrics() uses sample names in the metadata of the Prometheus format", () => {
   assert.equal(
     writeMetrics(families, "prometheus"),
     "# TYPE up_seconds_total counter\n" +
@@ -51,7 +51,7 @@ Deno.test("writeMetrics() describes samples by their own names in the older form
   );
 });
 
-Deno.test("metricsResponse() takes the form that was asked for, and the older one for everybody else", () => {
+Deno.test("metricsResponse() uses OpenMetrics if requested, and the Prometheus format otherwise", () => {
   const prometheus = "application/openmetrics-text;version=1.0.0,text/plain;version=0.0.4;q=0.5";
   const typeOf = (accept?: string) => metricsResponse([], accept).headers.get("content-type");
   assert.match(typeOf(prometheus)!, /^application\/openmetrics-text; version=1\.0\.0;/);

@@ -13,7 +13,7 @@ Deno.test("openApi() describes every operation", () => {
   assert.deepEqual(described.sort(), Object.keys(operations).sort());
 });
 
-Deno.test("openApi() refers only to components that it has", () => {
+Deno.test("every reference in the OpenAPI document resolves to a component", () => {
   const references = [...text.matchAll(/"\$ref":"([^"]*)"/g)].map(([, reference]) => reference);
   assert.ok(references.length > 50);
   for (const reference of new Set(references)) {
@@ -22,7 +22,7 @@ Deno.test("openApi() refers only to components that it has", () => {
   }
 });
 
-Deno.test("openApi() keeps properties that are called like keywords of schemas", () => {
+Deno.test("openApi() keeps properties that are named like JSON Schema keywords", () => {
   assert.equal(document.components.schemas.Event.properties.id.type, "string");
   assert.equal(
     document.components.schemas.Problem.properties.cause.$ref,

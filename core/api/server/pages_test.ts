@@ -8,7 +8,7 @@ const files: Readonly<Record<string, string>> = {
 const readPage = (name: string) =>
   Promise.resolve(name in files ? new TextEncoder().encode(files[name]) : undefined);
 
-Deno.test("ApiServer answers every address of the dashboard, under a policy that allows no markup of text", async () => {
+Deno.test("ApiServer serves every dashboard route with a strict Content Security Policy", async () => {
   const connection = serveInMemory(fakeAgent(), { readPage });
   for (const address of ["/", "/wall", "/service/default/shop?at=web-0", "/host/alpha"]) {
     const answer = await connection.fetch(address, {});
@@ -24,7 +24,7 @@ Deno.test("ApiServer answers every address of the dashboard, under a policy that
   assert.equal((await serveInMemory(fakeAgent()).fetch("/", {})).status, 404);
 });
 
-Deno.test("ApiServer tells browsers to keep what has its digest in its address, and to ask again for all else", async () => {
+Deno.test("dashboard files are cached if their URL has a digest, and revalidated otherwise", async () => {
   const connection = serveInMemory(fakeAgent(), { readPage });
   const first = await connection.fetch("/app.js", {});
   assert.equal(first.headers.get("cache-control"), "private, no-cache");

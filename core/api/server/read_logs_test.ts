@@ -14,7 +14,7 @@ interface Said {
   readonly text: string;
 }
 
-/** Logs that grow, as journals or files, and an agent that shows them from where it is asked to. */
+/** Growing journals and log files, with a fake agent that serves them from a requested position. */
 class Logs {
   readonly journals = new Map<string, Said[]>();
   readonly files = new Map<string, string[]>();
@@ -53,7 +53,7 @@ class Logs {
   }
 }
 
-/** Reads until so many lines came, and returns the id after which to go on. */
+/** Reads `count` lines, and returns the id from which to resume. */
 async function read(
   logs: Logs,
   { after, count }: { readonly after?: string; readonly count: number },
@@ -75,7 +75,7 @@ async function read(
   return last;
 }
 
-Deno.test("logs that are resumed after an id lose no line and give none twice, wherever they broke off", async () => {
+Deno.test("resuming logs from any event id neither loses nor repeats lines", async () => {
   for (let seed = 1; seed <= 40; seed++) {
     const random = new SeededRandom(`logs ${seed}`);
     const pick = (below: number) => Math.floor(random.next() * below);
@@ -105,7 +105,7 @@ Deno.test("logs that are resumed after an id lose no line and give none twice, w
   }
 });
 
-Deno.test("a log that is followed goes on after the agent of its host was away, which is said once", async () => {
+Deno.test("a followed log continues after a remote agent's outage, which is reported once", async () => {
   const host = { id: "bravo", api: { host: "10.0.0.2", port: 7947 } };
   const show = { logs: { follow: true } };
   const elsewhere = { host, ref, instance: "web-0", show };
@@ -131,7 +131,7 @@ Deno.test("a log that is followed goes on after the agent of its host was away, 
   assert(texts.length <= 4, `${texts}`);
 });
 
-Deno.test("an instance that moved is heard from its first word on, though others spoke while it was not found yet", async () => {
+Deno.test("a moved instance's log starts at its first line, even if other logs advanced before it was found", async () => {
   const nowUs = Date.now() * 1_000;
   const host = { id: "bravo", api: { host: "10.0.0.2", port: 7947 } };
   const elsewhere = { host, ref, instance: "web-1", show: { logs: { follow: true } } };
@@ -157,7 +157,7 @@ Deno.test("an instance that moved is heard from its first word on, though others
   assert.deepEqual(texts, ["spoke on", "first word", "second"]);
 });
 
-Deno.test("lines without times are given out once, though their log is read again where another one has ended", async () => {
+Deno.test("lines without timestamps are not repeated if their log is reopened after another log ends", async () => {
   const host = { id: "bravo", api: { host: "10.0.0.2", port: 7947 } };
   const elsewhere = { host, ref, instance: "web-1", show: { logs: { follow: true } } };
   const commands = [

@@ -27,14 +27,14 @@ Deno.test("readers may call exactly the operations that are declared safe for re
   assert.deepEqual(open.sort(), [...readable].sort());
 });
 
-Deno.test("what readers may ask changes nothing", () => {
+Deno.test("operations that readers may call change nothing", () => {
   for (const name of readable) {
     const { kind, method, isReading }: OperationShape = operations[name];
     assert.ok(kind !== "duplex" && (method === "GET" || isReading), name);
   }
 });
 
-Deno.test("readers plan services as they are deployed, with nothing of their own that hosts would look at", async () => {
+Deno.test("readers may plan deployed services, but not their own templates or inputs", async () => {
   const agent = fakeAgent();
   const connection = serveInMemory(agent, { caller: reader });
   const ask = async (address: string, body: object) => {
@@ -56,7 +56,7 @@ Deno.test("readers plan services as they are deployed, with nothing of their own
   }
 });
 
-Deno.test("answers tell what whoever asks may do", async () => {
+Deno.test("status and board responses include the caller's role", async () => {
   for (const address of ["/v1/status", "/v1/board"]) {
     const roleFor = async (caller?: typeof reader) => {
       const answer = await serveInMemory(fakeAgent(), { caller }).fetch(address, {});

@@ -8,7 +8,7 @@ function check(happening: Happening, expected: string): void {
   assert.equal(eventText({ ref, item: "web-0", ...happening }), expected);
 }
 
-Deno.test("eventText() says why a service has a new generation", () => {
+Deno.test("formatEvent() explains why a service has a new generation", () => {
   const counts = { generation: 3, changes: 1, instances: 2 };
   const says = (type: "changed" | "deployed" | "failed-over", data: object, expected: string) =>
     check(
@@ -37,7 +37,7 @@ Deno.test("eventText() says why a service has a new generation", () => {
   );
 });
 
-Deno.test("eventText() says what has become of an instance", () => {
+Deno.test("formatEvent() describes changes to an instance", () => {
   const moved = { generation: 3, from: "alpha", to: "beta", why: 'host "alpha" is down' };
   check(
     { type: "moved", data: moved },
@@ -54,7 +54,7 @@ Deno.test("eventText() says what has become of an instance", () => {
   check({ type: "restarted", data: { count: 1 } }, "web-0 ended and was restarted");
 });
 
-Deno.test("eventText() says what was changed of a host", () => {
+Deno.test("formatEvent() describes changes to a host", () => {
   const host = "alpha";
   const drained = { host, drained: true, cordoned: true, labels: {} } as const;
   check({ type: "host", data: drained }, 'Host "alpha" is being drained');

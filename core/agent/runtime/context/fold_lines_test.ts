@@ -3,7 +3,7 @@ import { foldLines } from "./fold_lines.ts";
 
 const told = (lines: string[], max: number) => foldLines(lines, max).map((each) => each.told);
 
-Deno.test("foldLines() shows each line once, in the order of the last time, and how often it was there", () => {
+Deno.test("foldLines() lists each distinct line with its count, ordered by last occurrence", () => {
   const run = ["Traceback:", "  connect()", "refused"];
   assert.deepEqual(told(["ready", ...run, ...run], 10), [
     "ready",
@@ -13,7 +13,7 @@ Deno.test("foldLines() shows each line once, in the order of the last time, and 
   ]);
 });
 
-Deno.test("foldLines() keeps the last ones", () => {
+Deno.test("foldLines() keeps only the most recent lines", () => {
   const lines = ["a", "b", "c", "b"];
   assert.deepEqual(told(lines, 2), ["c", "b (2 times)"]);
   assert.deepEqual(foldLines(lines, 2).map(({ text }) => text), ["c", "b"]);

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { MemoryDisk, MemoryFiles } from "../../../sim/mod.ts";
 import { letOthersPass } from "./let_others_pass.ts";
 
-Deno.test("letOthersPass() adds the right to pass a directory, and no other right", async () => {
+Deno.test("allowTraversal() adds only the execute bits, and only to directories", async () => {
   const disk = new MemoryDisk();
   disk.makeDirectory("/own", 0o700, true);
   disk.writeNew("/file", new Uint8Array(), 0o600);

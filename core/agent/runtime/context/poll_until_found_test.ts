@@ -2,7 +2,10 @@ import assert from "node:assert/strict";
 import { VirtualClock } from "../../../sim/mod.ts";
 import { pollUntilFound } from "./poll_until_found.ts";
 
-/** Looks at a journal that takes a line in at that time. Returns what was found, when, and how often it was looked at. */
+/**
+ * Polls a journal that receives a line at `atMs`. Returns the number of lines found, the elapsed time and the number of
+ * polls.
+ */
 async function check(atMs: number, patienceMs: number) {
   const clock = new VirtualClock();
   let looks = 0;
@@ -14,18 +17,18 @@ async function check(atMs: number, patienceMs: number) {
   return [found.length, clock.monotonicMs(), looks];
 }
 
-Deno.test("lookUntilFound() looks once where it finds something at once", async () => {
+Deno.test("pollUntilFound() polls once if the first poll has a result", async () => {
   assert.deepEqual(await check(0, 1_000), [1, 0, 1]);
 });
 
-Deno.test("lookUntilFound() finds what comes late, with growing pauses", async () => {
+Deno.test("pollUntilFound() finds a late result with exponential backoff", async () => {
   assert.deepEqual(await check(300, 1_000), [1, 350, 4]);
 });
 
-Deno.test("lookUntilFound() gives up at the end of its patience, after a last look", async () => {
+Deno.test("pollUntilFound() gives up after a final poll at the timeout", async () => {
   assert.deepEqual(await check(Infinity, 1_000), [0, 1_000, 6]);
 });
 
-Deno.test("lookUntilFound() looks but once without patience", async () => {
+Deno.test("pollUntilFound() polls once if the timeout is zero", async () => {
   assert.deepEqual(await check(Infinity, 0), [0, 0, 1]);
 });

@@ -5,7 +5,7 @@ import { Bus } from "./bus.ts";
 import type { Happening } from "./happenings.ts";
 import { Recorder } from "./recorder.ts";
 
-Deno.test("record() writes type, values and sentence, and a reason only once", async () => {
+Deno.test("record() writes an event's type, values and message, with the reason only in the message", async () => {
   const written: unknown[] = [];
   const append = (event: StateEvent) => Promise.resolve(written.push(event));
   const store = { events: { append } } as unknown as Store;

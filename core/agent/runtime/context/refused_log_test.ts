@@ -3,7 +3,7 @@ import { refusedLog } from "./refused_log.ts";
 
 const result = { exit: 1, stdout: "", stderr: "", truncated: false };
 
-Deno.test("refusedLog() tells a journal that may not be read from an empty one", () => {
+Deno.test("refusedLog() distinguishes an unreadable journal from an empty journal", () => {
   const refused = {
     ...result,
     stderr: "No journal files were opened due to insufficient permissions.\n",

@@ -21,7 +21,7 @@ function heartbeatsOf(clock: VirtualClock, first: string | undefined) {
   return { store, written, last: () => last };
 }
 
-Deno.test("beatMeanwhile() has no host of any version give up one that is upgraded, until it ends", async () => {
+Deno.test("heartbeatDuringUpgrade() writes heartbeats often enough to prevent failover, until it is aborted", async () => {
   const clock = new VirtualClock();
   const { store, written, last } = heartbeatsOf(clock, "boot.life 7 now");
   const ended = new AbortController();
@@ -37,7 +37,7 @@ Deno.test("beatMeanwhile() has no host of any version give up one that is upgrad
   assert.equal(written.length, beats);
 });
 
-Deno.test("beatMeanwhile() writes no heartbeat of a host that has none", async () => {
+Deno.test("heartbeatDuringUpgrade() does not create a missing heartbeat", async () => {
   const clock = new VirtualClock();
   const { store, written } = heartbeatsOf(clock, undefined);
   await clock.run(beatMeanwhile({ clock, store }, "alpha", new AbortController().signal));

@@ -102,7 +102,7 @@ export class Fence {
       if (!signal.aborted && isLate && this.#fenced.length > 0) await this.#stopAll();
     }
     if (this.#systemd !== "none" || this.#fenced.length === 0 || this.#isDown) return;
-    // After shutdown only the guard enforces the deadline, so restart the guard if it was killed. A running guard keeps
+    // After shutdown, only the guard enforces the deadline, so restart the guard if it was killed. A running guard keeps
     // its timer.
     this.#isGuardSpent = false;
     await this.#renewGuard();

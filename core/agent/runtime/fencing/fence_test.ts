@@ -21,7 +21,10 @@ import { Fence } from "./fence.ts";
 const exclusive = { properties: { exclusive: true } };
 const only = { isAlone: true, ...exclusive };
 
-/** Lets time pass second by second. Returns when the web server runs on another host; it never runs on two. */
+/**
+ * Advances time until the web server runs on another host, and returns the elapsed time. Asserts that it never runs on
+ * two hosts.
+ */
 async function whenTakenOver(cluster: SimulatedCluster, from: string): Promise<number> {
   const beginMs = cluster.clock.monotonicMs();
   for (let second = 0; second < 300; second++) {
@@ -33,7 +36,7 @@ async function whenTakenOver(cluster: SimulatedCluster, from: string): Promise<n
   assert.fail("nobody takes it over");
 }
 
-/** Counts from now on how often the plugin of programs is asked. */
+/** Starts counting calls to the process plugin. */
 function countPlans(cluster: SimulatedCluster): () => number {
   let count = 0;
   for (const { life } of cluster.hosts) {
@@ -47,7 +50,7 @@ function countPlans(cluster: SimulatedCluster): () => number {
   return () => count;
 }
 
-Deno.test("an exclusive instance of a dead host is taken over only when that host must have stopped it", async () => {
+Deno.test("a dead host's exclusive instance fails over only after the fencing deadline", async () => {
   const cluster = await SimulatedCluster.started(3);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), only));
   const [first] = cluster.running("web");
@@ -63,7 +66,7 @@ Deno.test("an exclusive instance of a dead host is taken over only when that hos
   await cluster.close();
 });
 
-Deno.test("an agent that is killed leaves a guard, which stops what is exclusive before another takes it", async () => {
+Deno.test("the guard of a killed agent stops exclusive instances before failover", async () => {
   const cluster = await SimulatedCluster.started(3);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), only));
   const [first] = cluster.running("web");
@@ -77,7 +80,7 @@ Deno.test("an agent that is killed leaves a guard, which stops what is exclusive
   await cluster.close();
 });
 
-Deno.test("a host that sees neither store nor network stops what is exclusive before another takes it", async () => {
+Deno.test("a host without shared storage and network stops exclusive instances before failover", async () => {
   const cluster = await SimulatedCluster.started(3);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), only));
   const [first] = cluster.running("web");
@@ -94,7 +97,7 @@ Deno.test("a host that sees neither store nor network stops what is exclusive be
   await cluster.close();
 });
 
-Deno.test("a store that is away for all stops what is exclusive and nothing else, and both run again", async () => {
+Deno.test("a cluster-wide storage outage stops only exclusive instances, which restart afterwards", async () => {
   const cluster = await SimulatedCluster.started(2);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), exclusive));
   const [first] = cluster.running("web");
@@ -110,7 +113,7 @@ Deno.test("a store that is away for all stops what is exclusive and nothing else
   await cluster.close();
 });
 
-Deno.test("what is exclusive runs again as soon as a full state takes heartbeats", async () => {
+Deno.test("an exclusive instance restarts as soon as full shared storage accepts heartbeats again", async () => {
   const host = await SimulatedHost.seeded();
   const fault = { fail: "ENOSPC" } as const;
   const life = await host.start({
@@ -119,7 +122,7 @@ Deno.test("what is exclusive runs again as soon as a full state takes heartbeats
   await deployHello(host, life, only);
   const heartbeat = () =>
     Object.entries(host.files()).find(([path]) => path.endsWith("/heartbeat"))?.[1];
-  // Seconds in which there are heartbeats again, and it does not run.
+  // Count the seconds in which heartbeats succeed but the instance is still stopped.
   let [last, stillS, wasStopped, waitedS] = [heartbeat(), 0, false, 0];
   for (let second = 0; second < 400; second++) {
     await host.clock.advance(1_000);
@@ -160,7 +163,7 @@ for (const leftover of ["nothing", "directories of its own"]) {
   });
 }
 
-Deno.test("an exclusive instance that is deployed anew stays where it is, and is deleted like any other", async () => {
+Deno.test("a redeployed exclusive instance stays on its host, and can be deleted normally", async () => {
   const cluster = await SimulatedCluster.started(2);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), only));
   const [first] = cluster.running("web");
@@ -177,7 +180,7 @@ Deno.test("an exclusive instance that is deployed anew stays where it is, and is
   await cluster.close();
 });
 
-Deno.test("run() leaves the guard its time after a restart of the agent, and acts once its own is over", async () => {
+Deno.test("after an agent restart, the fence waits a full deadline before it stops instances", async () => {
   const clock = new VirtualClock();
   const files = new MemoryFiles(new MemoryDisk());
   const commands: string[] = [];
@@ -204,7 +207,7 @@ Deno.test("run() leaves the guard its time after a restart of the agent, and act
   await running;
 });
 
-Deno.test("run() takes up what the life before has left, also where its path has spaces", async () => {
+Deno.test("the fence loads the previous agent process's list, including paths with spaces", async () => {
   const clock = new VirtualClock();
   const files = new MemoryFiles(new MemoryDisk());
   const ended: number[] = [];
@@ -227,7 +230,7 @@ Deno.test("run() takes up what the life before has left, also where its path has
   await running;
 });
 
-Deno.test("admit() takes several instances at the same time", async () => {
+Deno.test("admit() accepts several instances concurrently", async () => {
   const clock = new VirtualClock();
   const files = new MemoryFiles(new MemoryDisk());
   const processes = {
@@ -250,7 +253,7 @@ function guardsOn(cluster: SimulatedCluster, host: string) {
   return cluster.of(host).host.machine.running().filter(({ argv }) => argv.includes(guardName));
 }
 
-Deno.test("a guard that was killed is started again, so that the agent may die later", async () => {
+Deno.test("a killed guard is restarted, so that it covers a later agent crash", async () => {
   const cluster = await SimulatedCluster.started(3);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), only));
   const [first] = cluster.running("web");
@@ -263,7 +266,7 @@ Deno.test("a guard that was killed is started again, so that the agent may die l
   await cluster.close();
 });
 
-Deno.test("an agent that ends right after its guard was killed leaves a new one", async () => {
+Deno.test("an agent that stops right after its guard was killed starts a new guard", async () => {
   const cluster = await SimulatedCluster.started(3);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), only));
   const [first] = cluster.running("web");
@@ -275,7 +278,7 @@ Deno.test("an agent that ends right after its guard was killed leaves a new one"
   await cluster.close();
 });
 
-Deno.test("a guard that has acted and is about to end is not trusted with the next start", async () => {
+Deno.test("a guard that has fired and is about to exit is replaced before the next instance starts", async () => {
   const cluster = await SimulatedCluster.started(1);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), only));
   const [spent] = guardsOn(cluster, "alpha");

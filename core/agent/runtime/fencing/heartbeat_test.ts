@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { VirtualClock } from "../../../sim/mod.ts";
 import { Heartbeat } from "./heartbeat.ts";
 
-Deno.test("Heart beats once at a time, each beat another, and tells the fence when it began", async () => {
+Deno.test("heartbeats are written one at a time with distinct numbers, and the fence receives their start times", async () => {
   const clock = new VirtualClock();
   const written: number[] = [];
   const told: number[] = [];
@@ -24,7 +24,7 @@ Deno.test("Heart beats once at a time, each beat another, and tells the fence wh
   assert.equal(heartbeat.problem, undefined);
 });
 
-Deno.test("Heart keeps why its last beat was not written", async () => {
+Deno.test("Heartbeat reports why the last write failed", async () => {
   const clock = new VirtualClock();
   let isFull = true;
   const beat = () => isFull ? Promise.reject(new Error("no room")) : Promise.resolve();
@@ -53,7 +53,7 @@ Deno.test("listeners learn whether each beat was acknowledged, until they unsubs
   assert.deepEqual(results, [true, false, true]);
 });
 
-Deno.test("Heart says with each beat from then on that the agent restarts", async () => {
+Deno.test("after a restart is announced, every heartbeat contains the announcement", async () => {
   const clock = new VirtualClock();
   const written: (string | undefined)[] = [];
   const beat = (_host: string, _sequence: number, words?: string) =>

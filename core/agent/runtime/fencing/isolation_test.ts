@@ -13,7 +13,7 @@ async function codeOf(work: Promise<unknown>): Promise<string> {
 
 const stateAway = { subject: /^\/state/, fault: { fail: "ETIMEDOUT" } } as const;
 
-Deno.test("an isolated host keeps what runs, starts nothing, says so, and recovers by itself", async () => {
+Deno.test("an isolated host keeps instances running, starts none, reports the isolation and recovers automatically", async () => {
   const host = await SimulatedHost.seeded();
   const life = await host.start();
   await deployHello(host, life);
@@ -42,7 +42,7 @@ Deno.test("an isolated host keeps what runs, starts nothing, says so, and recove
   await life.stop();
 });
 
-Deno.test("an agent that comes back to a state that is away refuses to start, and harms nothing", async () => {
+Deno.test("an agent refuses to start while shared storage is unreachable, and leaves instances running", async () => {
   const host = await SimulatedHost.seeded();
   const first = await host.start();
   await deployHello(host, first);

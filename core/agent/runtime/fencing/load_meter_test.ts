@@ -14,7 +14,7 @@ const mountinfo = [
   "28 22 8:4 / /spare rw - ext4 /dev/sdd1 rw",
 ].join("\n");
 
-/** A meter of a machine whose disks hold so much of 100, and how often each was looked at. */
+/** Creates a meter for disks with the given usage in percent, and records each disk query. */
 function meterOf(disks: Record<string, number | "hangs">, gauges: Partial<Gauges> = {}) {
   const clock = new VirtualClock();
   const logger = new RecordingLogger();
@@ -50,7 +50,7 @@ function meterOf(disks: Record<string, number | "hangs">, gauges: Partial<Gauges
   return { clock, logger, looks, meter, work };
 }
 
-Deno.test("LoadMeter tells how busy the processors were between two looks, and of the fullest disk in use", async () => {
+Deno.test("LoadMeter reports CPU usage between two samples, and the fullest disk in use", async () => {
   const { clock, looks, meter, work } = meterOf({ "/": 40, "/srv": 91, "/spare": 99 });
   assert.equal(meter.now(), undefined, "it has looked once");
   await clock.advance(2_000);
@@ -67,7 +67,7 @@ Deno.test("LoadMeter tells how busy the processors were between two looks, and o
   assert.equal(meter.now()?.cpu, 1);
 });
 
-Deno.test("LoadMeter waits for no disk, and asks one that hangs only once", async () => {
+Deno.test("LoadMeter does not block on a hanging disk, and queries it only once", async () => {
   const { clock, looks, meter } = meterOf({ "/": 40, "/srv": "hangs" });
   for (let beat = 0; beat < 20; beat++) {
     assert.equal(meter.now(), undefined);
@@ -76,7 +76,7 @@ Deno.test("LoadMeter waits for no disk, and asks one that hangs only once", asyn
   assert.deepEqual(looks, ["/", "/srv"]);
 });
 
-Deno.test("LoadMeter says once that a machine does not tell how busy it is", async () => {
+Deno.test("LoadMeter logs a measurement failure only once", async () => {
   const { clock, logger, meter } = meterOf({ "/": 40, "/srv": 1 }, {
     processors: () => {
       throw new Error("no /proc");
@@ -89,7 +89,7 @@ Deno.test("LoadMeter says once that a machine does not tell how busy it is", asy
   assert.equal(logger.lines.length, 1);
 });
 
-Deno.test("localDisks() names no file system of a network, none behind it, and memory only where there is no disk", () => {
+Deno.test("localDisks() skips network mounts and mounts below them, and uses memory file systems only if there is no disk", () => {
   const mounts = parseMounts(mountinfo);
   const all = ["/etc", "/run/x", "/srv/db", "/mnt/khutulun/x", "/mnt/khutulun/disk/x", "/home/u"];
   assert.deepEqual(localDisks(mounts, all), ["/", "/srv"]);

@@ -12,7 +12,7 @@ Deno.test("HeartbeatWatch counts from the end of the first read to the beginning
   assert.equal(watch.stillMs("a"), 0);
 });
 
-Deno.test("HeartbeatWatch concludes nothing from a heartbeat that it could not read", () => {
+Deno.test("HeartbeatWatch resets its measurement after a failed read", () => {
   const watch = new HeartbeatWatch();
   watch.saw("a", "1", 0, 0);
   watch.saw("a", "1", 50_000, 50_000);
@@ -22,7 +22,7 @@ Deno.test("HeartbeatWatch concludes nothing from a heartbeat that it could not r
   assert.equal(watch.stillMs("a"), 0);
 });
 
-Deno.test("HeartbeatWatch takes a heartbeat that was never written for one that stands still", () => {
+Deno.test("HeartbeatWatch treats a missing heartbeat as unchanged", () => {
   const watch = new HeartbeatWatch();
   watch.saw("a", undefined, 0, 0);
   watch.saw("a", undefined, 40_000, 40_000);

@@ -10,7 +10,7 @@ Deno.test("decodeHint() reads what encodeHint() writes", () => {
   }
 });
 
-Deno.test("decodeHint() takes nothing else", () => {
+Deno.test("decodeHint() rejects malformed messages", () => {
   const bytes = (value: unknown) => new TextEncoder().encode(JSON.stringify(value));
   const bad = [
     new Uint8Array(),

@@ -6,7 +6,7 @@ import { HostLoads } from "./host_loads.ts";
 
 const at = "2026-07-01T12:00:00.000Z";
 
-Deno.test("parseLoad() reads what formatLoad() writes, and nothing where a host has not said it all", () => {
+Deno.test("parseLoad() parses the output of formatLoad(), and returns undefined for an incomplete load", () => {
   const load = { cpu: 0, memory: 0.312, disk: 1 };
   assert.deepEqual(parseLoad(`b1 7 ${formatLoad(load)} ${at}\n`), { ...load, memory: 0.31, at });
   const none = ["", `b1 7 ${at}\n`, `b1 7 cpu=0.10 memory=0.10 ${at}\n`];
@@ -15,7 +15,7 @@ Deno.test("parseLoad() reads what formatLoad() writes, and nothing where a host 
   }
 });
 
-Deno.test("HostLoads leave out who is down, and read no heartbeat twice within seconds", async () => {
+Deno.test("HostLoads omits hosts that are down, and caches heartbeats for a few seconds", async () => {
   const clock = new VirtualClock();
   const liveness = { a: "alive", b: "suspect", c: "dead", old: "alive" } as Record<string, string>;
   const reads: string[] = [];

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { decideLiveness, restartStillMsMin, stillMsMin, unheardStillMsMin } from "./liveness.ts";
 
-Deno.test("judge() calls a host dead only when gossip and its heartbeat agree", () => {
+Deno.test("decideLiveness() reports a host as dead only if gossip and the heartbeat agree", () => {
   const rows = [
     ["alive", undefined, "alive"],
     ["alive", 1e9, "alive"],
@@ -20,7 +20,7 @@ Deno.test("judge() calls a host dead only when gossip and its heartbeat agree", 
   }
 });
 
-Deno.test("judge() waits longer for a host whose agent has said that it restarts", () => {
+Deno.test("decideLiveness() waits longer for a host that announced an agent restart", () => {
   for (const gossip of ["dead", undefined] as const) {
     assert.equal(decideLiveness(gossip, restartStillMsMin - 1, true), "suspect");
     assert.equal(decideLiveness(gossip, restartStillMsMin, true), "dead");

@@ -6,7 +6,7 @@ async function livenessOn(cluster: SimulatedCluster, name: string): Promise<stri
   return hosts.map(({ id, liveness }) => `${id} ${liveness}`).join(", ");
 }
 
-Deno.test("hosts.list() tells the liveness of every host, from any host", async () => {
+Deno.test("hosts.list() reports every host's liveness on every host", async () => {
   const cluster = await SimulatedCluster.started(3);
   for (const name of ["alpha", "bravo", "charlie"]) {
     assert.equal(await livenessOn(cluster, name), "alpha alive, bravo alive, charlie alive");
@@ -32,7 +32,7 @@ Deno.test("a host that is cut off from the network is suspect, not dead, while i
   await cluster.close();
 });
 
-Deno.test("a host that says goodbye has left", async () => {
+Deno.test("a host that announces its departure has the liveness left", async () => {
   const cluster = await SimulatedCluster.started(2);
   await cluster.clock.run(cluster.agent("bravo").membership.leave());
   await cluster.clock.advance(1_000);
@@ -40,7 +40,7 @@ Deno.test("a host that says goodbye has left", async () => {
   await cluster.close();
 });
 
-Deno.test("a host that was removed is forgotten once gossip has let go of it", async () => {
+Deno.test("a removed host is forgotten after its gossip entry expires", async () => {
   const cluster = await SimulatedCluster.started(3);
   const { useCases, membership } = cluster.agent("alpha");
   await cluster.powerOff("bravo");

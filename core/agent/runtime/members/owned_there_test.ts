@@ -6,7 +6,7 @@ import { askOwned } from "./owned_there.ts";
 const ref = { namespace: "default", service: "shop" };
 const api = { host: "10.0.0.1", port: 7947 };
 
-Deno.test("askOwned() waits for all hosts together no longer than for one, and needs none of them", async () => {
+Deno.test("askOwned() uses one timeout for all hosts, and tolerates hosts that fail", async () => {
   const clock = new VirtualClock();
   const owned = [`unit:web.service`];
   const answers: Record<string, () => Promise<unknown>> = {

@@ -18,7 +18,7 @@ reads: [ "{data}/**" ]
 writes: [ "{data}/**" ]
 `;
 
-/** Directories that have a list of the other hosts beside them. */
+/** A directory plugin that also writes a list of the other hosts. */
 const listing: PluginModel = async (request, host) => {
   const peers = request.host.peers!.map(({ id, address }) => `${id} ${address}`).join();
   const path = `${request.host.paths.data}/peers`;
@@ -32,7 +32,7 @@ const listing: PluginModel = async (request, host) => {
   return answers;
 };
 
-Deno.test("a plugin of contract 2 is asked again when a host joins, and not because one is down", async () => {
+Deno.test("a contract 2 plugin is called again if a host joins, but not if a host goes down", async () => {
   const cluster = await SimulatedCluster.started(2, { directory: listing });
   const { useCases } = cluster.agent("alpha");
   const files = uploadOf({ "plugin.yaml": manifest, "plugin.wasm": "lists" });
