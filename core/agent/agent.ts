@@ -1,15 +1,15 @@
 import type { AttachedProcess, Endpoint, TerminalOptions } from "../ports/mod.ts";
 import type { AttachCommand } from "./runtime/members/attach.ts";
 import type { Membership } from "./runtime/members/membership.ts";
-import type { PeerUseCases } from "./runtime/members/peers.ts";
+import type { PeerHandlers } from "./runtime/members/peers.ts";
 import type { MeshOperations } from "./features/mesh/mesh_api.ts";
-import type { UseCases } from "./operations.ts";
+import type { ApiHandlers } from "./operations.ts";
 
 /** The agent of one host. */
 export interface Agent {
-  readonly useCases: UseCases;
+  readonly handlers: ApiHandlers;
   /** Handles requests from the agents of other hosts. */
-  readonly peer: PeerUseCases;
+  readonly peer: PeerHandlers;
   /** Handles requests from instances on this host. */
   readonly mesh: MeshOperations;
   readonly membership: Membership;

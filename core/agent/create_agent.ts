@@ -90,7 +90,7 @@ async function assemble(
 
   return {
     membership,
-    useCases: mergeHandlers([...kernelHandlers(kernel), ...features], "handlers"),
+    handlers: mergeHandlers([...kernelHandlers(kernel), ...features], "handlers"),
     peer: { ...kernelPeerHandlers(kernel, features), ...mergeHandlers(features, "peerHandlers") },
     mesh: mesh.mesh,
     apiBefore: entered.apiBefore,

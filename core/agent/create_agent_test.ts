@@ -22,7 +22,7 @@ Deno.test("createAgent() runs a service from deploy to delete, and leaves no fil
   const { answer, end } = await deployHello(host, life);
   assert.equal(end?.kind, "settled", JSON.stringify(end));
   assert.equal(answer.changed, true);
-  const [{ claims }] = await host.clock.run(life.agent.useCases.hosts.list());
+  const [{ claims }] = await host.clock.run(life.agent.handlers.hosts.list());
   const port = claims[0].claim.slice("tcp/".length);
   assert.deepEqual(host.machine.running().map(({ argv, env }) => [argv, env]), [
     [["web", "/own/data/khutulun.hello.web-0/serve.sh"], {
@@ -32,14 +32,14 @@ Deno.test("createAgent() runs a service from deploy to delete, and leaves no fil
     }],
     [["client"], { SERVER: port }],
   ]);
-  const views = await host.clock.run(life.agent.useCases.services.instances({}));
+  const views = await host.clock.run(life.agent.handlers.services.instances({}));
   assert.deepEqual(views.map(({ id, phase, claims }) => [id, phase, claims]), [
     ["client-0", "ready", []],
     ["http-0", "ready", [`tcp/${port}`]],
     ["site-0", "ready", []],
     ["web-0", "ready", []],
   ]);
-  assert.deepEqual(await host.clock.run(life.agent.useCases.services.outputs(helloRef)), {
+  assert.deepEqual(await host.clock.run(life.agent.handlers.services.outputs(helloRef)), {
     url: port,
   });
 
@@ -47,7 +47,7 @@ Deno.test("createAgent() runs a service from deploy to delete, and leaves no fil
   assert.equal(gone.end?.kind, "settled", JSON.stringify(gone.end));
   assert.equal(gone.end?.done, gone.end?.total);
   assert.deepEqual(host.machine.running(), []);
-  assert.deepEqual((await host.clock.run(life.agent.useCases.hosts.list()))[0].claims, []);
+  assert.deepEqual((await host.clock.run(life.agent.handlers.hosts.list()))[0].claims, []);
   await life.stop();
   assert.deepEqual(traces(host), before);
 });
@@ -59,12 +59,12 @@ Deno.test("createAgent() keeps a host's name after its machine is renamed, and r
   await first.stop();
   Object.assign(host.options, { hostName: "gamma" });
   const life = await host.start();
-  const { useCases } = life.agent;
-  const [{ id, name }] = await host.clock.run(useCases.hosts.list());
+  const { handlers } = life.agent;
+  const [{ id, name }] = await host.clock.run(handlers.hosts.list());
   assert.deepEqual([id, name], ["alpha", "alpha"]);
-  const instances = await host.clock.run(useCases.services.instances({}));
+  const instances = await host.clock.run(handlers.services.instances({}));
   assert.deepEqual([...new Set(instances.map((each) => each.host))], ["alpha"]);
-  const findings = await host.clock.run(useCases.doctor());
+  const findings = await host.clock.run(handlers.doctor());
   const [found] = findings.filter(({ message }) => message.includes("gamma"));
   assert.equal(found.status, "warning");
   assert.match(
@@ -87,7 +87,7 @@ Deno.test("deploy() of an unchanged service has no steps and writes no files", a
   const life = await host.start();
   const first = await deployHello(host, life);
   const before = host.machine.disk.texts();
-  const second = await host.clock.run(life.agent.useCases.services.deploy(helloRequest()));
+  const second = await host.clock.run(life.agent.handlers.services.deploy(helloRequest()));
   assert.deepEqual([second.changed, second.generation], [false, first.answer.generation]);
   assert.deepEqual(second.plan?.hosts.flatMap(({ steps }) => steps), []);
   const after = host.machine.disk.texts();
@@ -144,11 +144,11 @@ Deno.test("why() reports which health check a deploy is waiting for, and since w
     properties: { port: "http" },
     targets: ["web"],
   }];
-  const { useCases } = life.agent;
+  const { handlers } = life.agent;
   const request = helloRequest({ policies });
-  await host.clock.run(useCases.services.deploy(request));
+  await host.clock.run(handlers.services.deploy(request));
   await host.clock.advance(10_000);
-  const { phase, lines } = await host.clock.run(useCases.why("hello/client-0", "default"));
+  const { phase, lines } = await host.clock.run(handlers.why("hello/client-0", "default"));
   assert.equal(phase, "pending");
   const since = /^web-0 is starting since (\S+): its health check says: \S+:\d+: connection/;
   const found = lines.map((line) => since.exec(line)?.[1]).find(Boolean);
@@ -170,7 +170,7 @@ Deno.test("deploy() shows the last log lines of a process that exits immediately
   assert.equal(end?.kind, "failed");
   assert.equal(end?.problem?.code, "AGENT_PROCESS_DIED");
   assert.match(end!.problem!.why!, /starting\n +no such module: web/);
-  const why = await host.clock.run(life.agent.useCases.why("client", "default"));
+  const why = await host.clock.run(life.agent.handlers.why("client", "default"));
   assert.match(why.lines.join("\n"), /client-0 is pending.*\n.*web-0 is failed.*no such module/s);
   assert(why.fix);
   await life.stop();
@@ -186,7 +186,7 @@ Deno.test("run() restarts a killed process with exponential backoff, and reports
   assert.equal(host.machine.running().length, 1, "the first restart is delayed by one second");
   await host.clock.advance(3_000);
   assert.deepEqual(host.machine.running().map(({ argv }) => argv[0]).sort(), ["client", "web"]);
-  const events = await host.clock.run(life.agent.useCases.events({ item: "web-0" }));
+  const events = await host.clock.run(life.agent.handlers.events({ item: "web-0" }));
   assert.deepEqual(events.map(({ type }) => type), ["ready", "failed", "restarted", "ready"]);
   await life.stop();
 });
@@ -255,15 +255,15 @@ Deno.test("createAgent() refuses to use another machine's host identity if both 
 Deno.test("deploy() rejects a stale saved plan and applies a valid saved plan", async () => {
   const host = await SimulatedHost.seeded();
   const life = await host.start();
-  const { useCases } = life.agent;
-  const plan = await host.clock.run(useCases.services.plan(helloRequest()));
-  const other = await host.clock.run(useCases.services.plan(helloRequest({ greeting: "hi" })));
+  const { handlers } = life.agent;
+  const plan = await host.clock.run(handlers.services.plan(helloRequest()));
+  const other = await host.clock.run(handlers.services.plan(helloRequest({ greeting: "hi" })));
   const answer = await host.clock.run(
-    useCases.services.deploy({ ref: helloRef, plan: plan.saved }),
+    handlers.services.deploy({ ref: helloRef, plan: plan.saved }),
   );
   assert.equal(answer.changed, true);
   assert.deepEqual(answer.plan?.hosts, plan.hosts);
-  const late = host.clock.run(useCases.services.deploy({ ref: helloRef, plan: other.saved }));
+  const late = host.clock.run(handlers.services.deploy({ ref: helloRef, plan: other.saved }));
   assert.equal(await codeOf(late), "AGENT_STALE_PLAN");
   await life.stop();
 });
@@ -280,7 +280,7 @@ Deno.test("deploy() removes only the nodes that the new template omits", async (
   assert.deepEqual(host.machine.running(), [web]);
   assert.equal(host.machine.isRunning(client), false);
   assert.deepEqual(traces(host).filter((path) => !path.startsWith("/state/")), alone);
-  const views = await host.clock.run(life.agent.useCases.services.instances({}));
+  const views = await host.clock.run(life.agent.handlers.services.instances({}));
   assert.deepEqual(views.map(({ id }) => id), ["http-0", "site-0", "web-0"]);
   await life.stop();
 });
@@ -297,8 +297,8 @@ Deno.test("deploy() of a newer generation does not wait for a stuck earlier gene
     properties: { port: "http" },
     targets: ["web"],
   }];
-  const { useCases } = life.agent;
-  await host.clock.run(useCases.services.deploy(helloRequest({ greeting: "none", policies })));
+  const { handlers } = life.agent;
+  await host.clock.run(handlers.services.deploy(helloRequest({ greeting: "none", policies })));
   await host.clock.advance(5_000);
   const beginMs = host.clock.monotonicMs();
   const { end } = await deployHello(host, life, { policies });
@@ -333,16 +333,16 @@ Deno.test("concurrent deploy() and delete() calls leave the complete result of o
   const host = await SimulatedHost.seeded();
   const life = await host.start();
   await deployHello(host, life);
-  const { useCases } = life.agent;
+  const { handlers } = life.agent;
   const both = Promise.allSettled([
-    useCases.services.deploy(helloRequest({ greeting: "one" })),
-    useCases.services.deploy(helloRequest({ greeting: "two" })),
-    useCases.services.delete(helloRef, {}),
+    handlers.services.deploy(helloRequest({ greeting: "one" })),
+    handlers.services.deploy(helloRequest({ greeting: "two" })),
+    handlers.services.delete(helloRef, {}),
   ]);
   const results = await host.clock.run(both);
   assert.deepEqual(results.map(({ status }) => status), ["fulfilled", "fulfilled", "fulfilled"]);
   await host.clock.advance(60_000);
-  const services = await host.clock.run(useCases.services.list());
+  const services = await host.clock.run(handlers.services.list());
   const running = host.machine.running().map(({ argv }) => argv[0]).sort();
   assert.deepEqual(running, services.length === 0 ? [] : ["client", "web"]);
   await life.stop();
@@ -352,10 +352,10 @@ Deno.test("deploy() reports the problem with an invalid request and changes no f
   const host = await SimulatedHost.seeded();
   const life = await host.start();
   const before = host.files();
-  const { useCases } = life.agent;
+  const { handlers } = life.agent;
   const codes: string[] = [];
-  const deploy = (request: Parameters<typeof useCases.services.deploy>[0]) =>
-    codeOf(host.clock.run(useCases.services.deploy(request)));
+  const deploy = (request: Parameters<typeof handlers.services.deploy>[0]) =>
+    codeOf(host.clock.run(handlers.services.deploy(request)));
   codes.push(await deploy({ ref: helloRef }));
   codes.push(await deploy({ ref: helloRef, template: { name: "nothing" } }));
   codes.push(await deploy({ ...helloRequest(), ref: { namespace: "default", service: "A b" } }));
@@ -377,7 +377,7 @@ Deno.test("deploy() reports the problem with an invalid request and changes no f
 Deno.test("delete() of an unknown service fails with AGENT_SERVICE_UNKNOWN", async () => {
   const host = await SimulatedHost.seeded();
   const life = await host.start();
-  const work = host.clock.run(life.agent.useCases.services.delete(helloRef, {}));
+  const work = host.clock.run(life.agent.handlers.services.delete(helloRef, {}));
   assert.equal(await codeOf(work), "AGENT_SERVICE_UNKNOWN");
   await life.stop();
 });

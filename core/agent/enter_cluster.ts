@@ -20,9 +20,9 @@ import type { HostTrust } from "./features/security/trust/host_trust.ts";
 import type { AgentContext } from "./runtime/context/agent_context.ts";
 import type { AgentOptions, AgentPorts } from "./runtime/context/agent_ports.ts";
 import { Bus } from "./runtime/context/bus.ts";
-import { forget } from "./runtime/context/forget.ts";
+import { forgetClusterCommand } from "./runtime/context/forget.ts";
 import { Recorder } from "./runtime/context/recorder.ts";
-import { Tallies } from "./runtime/context/tallies.ts";
+import { Counters } from "./runtime/context/tallies.ts";
 import { Fence } from "./runtime/fencing/fence.ts";
 import { Heartbeat } from "./runtime/fencing/heartbeat.ts";
 import { Isolation } from "./runtime/fencing/isolation.ts";
@@ -149,7 +149,7 @@ function rethrowStateError(error: unknown, options: AgentOptions): never {
     fix: "Mount the state of this host's cluster there. If it has moved, run once: " +
       "khutulun seed --state DIR. If it is lost, restore a backup: khutulun cluster restore FILE. " +
       "If that cluster no longer exists, let this host forget it: " +
-      forget(options),
+      forgetClusterCommand(options),
   });
 }
 
@@ -174,7 +174,7 @@ function createContext(
   const { clock, files, logger, peers, probes, processes, random, stateFiles } = ports;
   const { host, membership, options, own, store } = opened;
   const bus = new Bus();
-  const tallies = new Tallies();
+  const tallies = new Counters();
   const fence = new Fence(ports, options);
   const meter = loadMeter(ports, options, own);
   const context = {

@@ -33,7 +33,7 @@ class IdleCluster {
       properties: { exclusive: index === 0 },
     });
     const ref = { namespace: "default", service };
-    const { services } = this.cluster.agent("alpha").useCases;
+    const { services } = this.cluster.agent("alpha").handlers;
     const { problems } = await this.cluster.clock.run(services.deploy({ ...request, ref }));
     assert.deepEqual(problems, []);
     await this.cluster.clock.advance(5_000);

@@ -19,7 +19,7 @@ export type { CopyRequest } from "../copy/mod.ts";
 export { copyParts } from "./features/data/directories/copy_parts.ts";
 export { toscaLanguage } from "./services/packages/tosca_language.ts";
 export { builtInDigest } from "./services/packages/built_in.ts";
-export { beatMeanwhile } from "./runtime/fencing/beat_meanwhile.ts";
+export { heartbeatDuringUpgrade } from "./runtime/fencing/beat_meanwhile.ts";
 export { bootIdPrefixLength } from "./features/hosts/admin/absences.ts";
 export { joinCluster, type JoinOptions } from "./features/hosts/enrollment/join.ts";
 export { lockHost } from "./features/hosts/enrollment/lock_host.ts";
@@ -43,8 +43,8 @@ export {
   type BackupRequest,
   type HostPlanRequest,
   type MoveStep,
+  type PeerHandlers,
   type Peers,
-  type PeerUseCases,
   unreachablePeers,
 } from "./runtime/members/peers.ts";
 export type { Hint, MemberFacts, Membership, PeerAddress } from "./runtime/members/membership.ts";
@@ -101,10 +101,10 @@ export type * from "./features/tasks/runs/requests.ts";
 export type * from "./services/state/views.ts";
 export type * from "./features/status/event_summaries/views.ts";
 export { checkShare } from "./features/hosts/enrollment/check_share.ts";
-export { declarations, type UseCases } from "./operations.ts";
+export { type ApiHandlers, declarations } from "./operations.ts";
 export type { AnyOperation, CallContext, RequestOf } from "./runtime/api/operation.ts";
 export { refOf } from "./runtime/api/operation.ts";
 export { failure, type Infer, jsonObject } from "./runtime/api/schemas.ts";
 export { copyRequest } from "./features/data/moves/requests.ts";
 export { runStep } from "./engine/execute/effects.ts";
-export { forget } from "./runtime/context/forget.ts";
+export { forgetClusterCommand } from "./runtime/context/forget.ts";

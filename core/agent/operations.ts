@@ -13,7 +13,7 @@ import { type securityHandlers, securityOperations } from "./features/security/o
 import { type statusHandlers, statusOperations } from "./features/status/operations.ts";
 import { type taskHandlers, taskOperations } from "./features/tasks/operations.ts";
 import { ownedHere } from "./runtime/members/owned_there.ts";
-import type { PeerUseCases } from "./runtime/members/peers.ts";
+import type { PeerHandlers } from "./runtime/members/peers.ts";
 import { packageHandlers, packageOperations } from "./services/packages/operations.ts";
 
 /** The schemas and the handler of every operation, by operation name. */
@@ -29,7 +29,7 @@ export const declarations = {
 };
 
 /** The agent's in-process API. A handler throws a `ProblemError`, or returns `problems` if there can be several. */
-export type UseCases = Intersection<
+export type ApiHandlers = Intersection<
   ReturnType<
     | typeof packageHandlers
     | typeof engineHandlers
@@ -52,7 +52,7 @@ export function kernelHandlers(kernel: Kernel) {
 export function kernelPeerHandlers(
   kernel: Kernel,
   features: readonly Feature[],
-): Pick<PeerUseCases, "hostPlan" | "owned" | "upkeep"> {
+): Pick<PeerHandlers, "hostPlan" | "owned" | "upkeep"> {
   const requests = new HookChain(features.flatMap(({ peerRequests }) => peerRequests ?? []));
   return {
     hostPlan: async (request) => await planLocalHost(kernel, request, jsonToClout(request.clout)),

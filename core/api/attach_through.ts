@@ -1,4 +1,4 @@
-import type { AttachElsewhere, LogOptions } from "../agent/mod.ts";
+import type { LogOptions, RemoteAttachRequest } from "../agent/mod.ts";
 import type { AttachedProcess, TerminalOptions, TerminalSize } from "../ports/mod.ts";
 import type { Client } from "./client.ts";
 import { formatLogPlace, formatLogPlaces, readLogPlaces } from "./log_places.ts";
@@ -11,7 +11,7 @@ import { ProblemsError, toProblems } from "./problems_error.ts";
  */
 export function attachThrough(
   client: Client,
-  request: AttachElsewhere,
+  request: RemoteAttachRequest,
   terminal?: TerminalOptions,
 ): AttachedProcess {
   const { show } = request;
@@ -22,7 +22,7 @@ export function attachThrough(
 
 function showLogs(
   client: Client,
-  { host, ref, instance }: AttachElsewhere,
+  { host, ref, instance }: RemoteAttachRequest,
   { lines, since, follow, run, after }: LogOptions,
 ): AttachedProcess {
   const stop = new AbortController();
@@ -90,7 +90,7 @@ function whyNoMore(error: unknown, host: string): string {
 
 function runCommand(
   client: Client,
-  { host, ref, instance }: AttachElsewhere,
+  { host, ref, instance }: RemoteAttachRequest,
   argv: readonly string[],
   terminal: TerminalOptions | undefined,
 ): AttachedProcess {

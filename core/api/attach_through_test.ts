@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { fail, type Problem, problem } from "../base/mod.ts";
-import type { AttachElsewhere } from "../agent/mod.ts";
+import type { RemoteAttachRequest } from "../agent/mod.ts";
 import type { AttachedProcess } from "../ports/mod.ts";
 import { fakeAgent, fakeProcess, serveInMemory } from "../../tests/support/fake_agent.ts";
 import { attachThrough } from "./attach_through.ts";
@@ -10,7 +10,7 @@ import { ProblemsError } from "./problems_error.ts";
 
 const ref = { namespace: "default", service: "hello" };
 
-function request(follow = false): AttachElsewhere {
+function request(follow = false): RemoteAttachRequest {
   const host = { id: "bravo", api: { host: "10.0.0.2", port: 7947 } };
   return { host, ref, instance: "web-0", show: { logs: { lines: 5, follow } } };
 }

@@ -12,7 +12,7 @@ const linesShown = 100;
  * Deduplicates the lines of a followed log after a reconnect. Lines without timestamps are always sent again by the
  * agent.
  */
-export class LogMemory {
+export class LogDeduplicator {
   readonly #timelessMax: number;
   #lines: { readonly line: string; readonly instance: string; readonly isTimed: boolean }[] = [];
   #newest = "";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { LogMemory } from "./log_memory.ts";
+import { LogDeduplicator } from "./log_memory.ts";
 import { hasPlaceOf } from "./log_places.ts";
 import type { LogLine } from "./views.ts";
 
@@ -11,7 +11,7 @@ const line = (text: string, at?: string, instance = "web-0"): LogLine => ({
 });
 
 Deno.test("LogDeduplicator drops replayed lines, but keeps new lines with the same text", () => {
-  const memory = new LogMemory(3);
+  const memory = new LogDeduplicator(3);
   const pass = (...lines: readonly LogLine[]) => lines.map((each) => memory.pass(each));
   const ticks = Array.from({ length: 50 }, () => line("tick"));
   assert.ok(pass(...ticks, line("tock", undefined, "web-1")).every(Boolean));

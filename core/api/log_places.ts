@@ -1,5 +1,5 @@
-import type { LogPlace, LogPlaces } from "../agent/mod.ts";
-import { LogMemory } from "./log_memory.ts";
+import type { LogPosition, LogPositions } from "../agent/mod.ts";
+import { LogDeduplicator } from "./log_memory.ts";
 import type { LogLine } from "./views.ts";
 
 /**
@@ -11,7 +11,7 @@ const placesMax = 64;
  * Encodes log positions as an event id for resuming a stream. Only agents parse the id, such as
  * `@h8x2k4m1qz,web-0%40alpha=th8x2k4m1qz.1,job-0%40bravo=b2s`.
  */
-export function formatLogPlaces({ newestUs, of, isCut }: LogPlaces): string {
+export function formatLogPlaces({ newestUs, of, isCut }: LogPositions): string {
   const places = [...of].map(([name, place]) =>
     `${encodeURIComponent(name)}=${formatLogPlace(place)}`
   );
@@ -32,11 +32,11 @@ export function hasPlaceOf(id: string, instance: string): boolean {
 }
 
 /** Parses an event id into log positions. Returns `undefined` for other ids, such as the counters of older agents. */
-export function readLogPlaces(id: string): LogPlaces | undefined {
+export function readLogPlaces(id: string): LogPositions | undefined {
   const [first, ...others] = id.split(",");
   const [, newest, cut] = /^@([a-z0-9]{1,11})(\+?)$/.exec(first) ?? [];
   if (newest === undefined) return undefined;
-  const of = new Map<string, LogPlace>();
+  const of = new Map<string, LogPosition>();
   for (const each of others) {
     const at = each.lastIndexOf("=");
     const place = readLogPlace(each.slice(at + 1));
@@ -56,13 +56,13 @@ function readName(text: string): string | undefined {
 }
 
 /** Returns one place as a word. */
-export function formatLogPlace(place: LogPlace): string {
+export function formatLogPlace(place: LogPosition): string {
   return "bytes" in place
     ? `b${place.bytes.toString(36)}`
     : `t${place.atUs.toString(36)}.${place.lines.toString(36)}`;
 }
 
-export function readLogPlace(text: string): LogPlace | undefined {
+export function readLogPlace(text: string): LogPosition | undefined {
   const [, at, lines, bytes] = /^(?:t([a-z0-9]{1,11})\.([a-z0-9]{1,6})|b([a-z0-9]{1,10}))$/
     .exec(text) ?? [];
   if (bytes !== undefined) return { bytes: parseInt(bytes, 36) };
@@ -72,17 +72,17 @@ export function readLogPlace(text: string): LogPlace | undefined {
 /** Tracks the read position of each log in a stream. */
 export class LogCursor {
   /** Deduplicates lines without positions, which are repeated when their log is reread. */
-  readonly #placeless: LogMemory;
+  readonly #placeless: LogDeduplicator;
   /** Ordered by activity, most recent last. */
-  readonly #of: Map<string, LogPlace>;
+  readonly #of: Map<string, LogPosition>;
   #newestUs: number;
   /** The time of the last log lookup. */
   #lookedUs = Infinity;
   #isCut: boolean;
 
   /** Resumes from the positions of an earlier stream. */
-  constructor(from: LogPlaces = { newestUs: 0, of: new Map() }, lines?: number) {
-    this.#placeless = new LogMemory(lines);
+  constructor(from: LogPositions = { newestUs: 0, of: new Map() }, lines?: number) {
+    this.#placeless = new LogDeduplicator(lines);
     this.#newestUs = from.newestUs;
     this.#of = new Map(from.of);
     this.#isCut = from.isCut ?? false;
@@ -92,7 +92,7 @@ export class LogCursor {
    * A log that is discovered later may have started right after the last lookup, so its lines count from that time. If
    * positions were truncated, unlisted logs count as read up to the newest line.
    */
-  get places(): LogPlaces {
+  get places(): LogPositions {
     const [newestUs, of] = [this.#newestUs, this.#of];
     return this.#isCut
       ? { newestUs, of, isCut: true }
@@ -115,7 +115,7 @@ export class LogCursor {
   }
 
   /** Records the position of an emitted line. */
-  pass(name: string, place: LogPlace): void {
+  pass(name: string, place: LogPosition): void {
     if ("atUs" in place) this.#newestUs = Math.max(this.#newestUs, place.atUs);
     this.#of.delete(name);
     this.#of.set(name, place);
@@ -132,13 +132,13 @@ export class LogResumeFilter {
   #lines = 0;
   #isPast: boolean;
 
-  constructor(after: LogPlace | undefined) {
+  constructor(after: LogPosition | undefined) {
     this.#after = after && "atUs" in after ? after : undefined;
     this.#isPast = this.#after === undefined;
   }
 
   /** Returns the position after the next line, or `undefined` if the line was already read. */
-  take(atUs: number): LogPlace | undefined {
+  take(atUs: number): LogPosition | undefined {
     this.#lines = atUs === this.#atUs ? this.#lines + 1 : 1;
     this.#atUs = atUs;
     // After the first new line, all lines are new, because the clock may be set back.

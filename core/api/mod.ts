@@ -75,7 +75,7 @@ export { attachThrough } from "./attach_through.ts";
 export { copyThrough } from "./copy_through.ts";
 export { type ChangedLine, changedLines } from "./changed_lines.ts";
 export { Client, type Connection, type ExecStreams } from "./client.ts";
-export { LogMemory } from "./log_memory.ts";
+export { LogDeduplicator } from "./log_memory.ts";
 export { hasPlaceOf, isLogPlace } from "./log_places.ts";
 export {
   addressOf,

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { forget } from "../agent/mod.ts";
+import { forgetClusterCommand } from "../agent/mod.ts";
 import { problem, ProblemError } from "../base/mod.ts";
 import { agentUnit } from "./agent_unit.ts";
 import { type InstallFacts, type InstallRequest, planInstall } from "./plan_install.ts";
@@ -8,7 +8,7 @@ const facts: InstallFacts = {
   mode: "system",
   home: "/root",
   defaultState: "/mnt/khutulun",
-  forgetCommand: forget({ config: "/etc/khutulun", own: "/var/lib/khutulun" }),
+  forgetCommand: forgetClusterCommand({ config: "/etc/khutulun", own: "/var/lib/khutulun" }),
   isClusterIn: (state) => state !== "/mnt/other",
   program: "./khutulun",
   executable: "/root/khutulun",

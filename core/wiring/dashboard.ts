@@ -1,5 +1,5 @@
 /** Wiring for `khutulun dashboard`: a local HTTP server that forwards browser requests to the agent. */
-import { BrowserDoor, loopbackSite, proxiedSite } from "../api/browser/mod.ts";
+import { BrowserProxy, loopbackSite, proxiedSite } from "../api/browser/mod.ts";
 import type { Connection } from "../api/mod.ts";
 import { formatEndpoint } from "../base/mod.ts";
 import type { DashboardOptions, DashboardServer } from "../cli/mod.ts";
@@ -20,7 +20,7 @@ export function serveDashboard(
   const place = formatEndpoint(server.local);
   const site = proxy === undefined ? loopbackSite(`http://${place}`) : proxiedSite(proxy, place);
   const newWord = () => crypto.getRandomValues(new Uint8Array(tokenBytes)).toHex();
-  const door = new BrowserDoor({ connection, site, newWord, onEntered });
+  const door = new BrowserProxy({ connection, site, newWord, onEntered });
   return { local: server.local, invite: () => door.invite(), close: () => server.close() };
 }
 

@@ -14,7 +14,7 @@ import {
   usesHostResolver,
   watchAgentUnit,
 } from "../install/mod.ts";
-import { checkShare, forget, runStep } from "../agent/mod.ts";
+import { checkShare, forgetClusterCommand, runStep } from "../agent/mod.ts";
 import { assert, type Problem, ProblemError } from "../base/mod.ts";
 import type { InstalledAgent, SeedOptions } from "../cli/mod.ts";
 import type { Step } from "../plan/mod.ts";
@@ -161,7 +161,7 @@ async function readInstallFacts(source: URL, mode: "system" | "user"): Promise<I
     home,
     defaultState: paths.state,
     knownState: known?.state,
-    forgetCommand: forget(paths),
+    forgetCommand: forgetClusterCommand(paths),
     isClusterIn: (state) => exists(`${state}/cluster.yaml`),
     program: programName(),
     executable: executable && await canonicalExecutable(executable),

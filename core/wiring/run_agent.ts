@@ -93,7 +93,7 @@ async function serve(
 ): Promise<void> {
   const { logger, locks, clock } = world.ports;
   const api = new ApiServer({
-    agent: agent.useCases,
+    agent: agent.handlers,
     peer: agent.peer,
     attach: (command, terminal) => agent.attach(command, terminal),
     upgrade: (request) => upgradeTlsRequest(request) ?? upgradeToWebSocket(request),

@@ -42,7 +42,7 @@ export async function serveTlsApi(
       credentials: trust.credentials,
       handle: (request, peer) => api.fetch(request, callerOf(peer, trust, clock.nowMs())),
       onRefused: ({ host }, why) => {
-        agent.useCases.trust.audit({
+        agent.handlers.trust.audit({
           who: "nobody",
           from: host,
           what: "handshake",

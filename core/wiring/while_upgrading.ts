@@ -1,4 +1,4 @@
-import { beatMeanwhile, bootIdPrefixLength } from "../agent/mod.ts";
+import { bootIdPrefixLength, heartbeatDuringUpgrade } from "../agent/mod.ts";
 import type { SeedOptions } from "../cli/mod.ts";
 import {
   IsolatedFiles,
@@ -49,5 +49,5 @@ async function writeHeartbeats(
   if (agent === undefined) return;
   const { cluster, host, state: root } = agent;
   const options = { clock, random, files, locks, root, writer: { host, boot } };
-  await beatMeanwhile({ clock, store: openHeartbeats(options, cluster) }, host, signal);
+  await heartbeatDuringUpgrade({ clock, store: openHeartbeats(options, cluster) }, host, signal);
 }

@@ -83,9 +83,9 @@ async function measure(hosts: number, rounds: number): Promise<Measured> {
   const cluster = await SimulatedCluster.formed(options);
   await cluster.start(20);
   const agreedMs = await untilAllAgree(cluster);
-  const { useCases } = cluster.hosts[0].agentProcess!.agent!;
+  const { handlers } = cluster.hosts[0].agentProcess!.agent!;
   const request = fullDeployRequest("alpha", { version: "v1", count: instances });
-  await cluster.clock.run(useCases.services.deploy(request));
+  await cluster.clock.run(handlers.services.deploy(request));
   await cluster.clock.advance(30_000);
   const failovers: Failover[] = [];
   for (let round = 0; round < rounds; round++) {

@@ -18,7 +18,7 @@ async function started(receiver = {}) {
   for (let count = 0; count < 3; count++) await cluster.add();
   const { clock } = cluster;
   await clock.advance(15_000);
-  const { alerts } = cluster.agent("alpha").useCases;
+  const { alerts } = cluster.agent("alpha").handlers;
   await clock.run(alerts.add({ name: "ops", mail: ["ops@example.org"], ...receiver }));
   await clock.advance(2 * minuteMs);
   const subjects = () => mails.map((each) => /^Subject: \[\w+\] (.*)$/m.exec(each)![1]);
@@ -62,7 +62,7 @@ Deno.test("no alerts are lost while the mail server is down, even if all agents 
   await clock.advance(3 * minuteMs);
   await cluster.boot("bravo");
   await clock.advance(5 * minuteMs);
-  const [{ waiting, why }] = await clock.run(cluster.agent("alpha").useCases.alerts.list());
+  const [{ waiting, why }] = await clock.run(cluster.agent("alpha").handlers.alerts.list());
   deepEqual([waiting, why], [2, "sendmail ended with exit code 75: refused"]);
   for (const name of names) {
     await cluster.killAgent(name);
@@ -116,7 +116,7 @@ Deno.test("alerts are held until quiet hours end", async () => {
   const minute = Math.floor(clock.nowMs() / minuteMs);
   const quiet = { from: minute % 1_440, to: (minute + 20) % 1_440, zone: "UTC" };
   await clock.run(
-    cluster.agent("alpha").useCases.alerts.add({ name: "ops", mail: ["ops"], quiet }),
+    cluster.agent("alpha").handlers.alerts.add({ name: "ops", mail: ["ops"], quiet }),
   );
   await cluster.powerOff("bravo");
   await clock.advance(18 * minuteMs);

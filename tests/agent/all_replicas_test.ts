@@ -51,8 +51,8 @@ service_template:
     - copies: { type: Redundancy, targets: [ web ], properties: { min: 1, max: 2 } }
 `;
 
-async function follow({ useCases }: Agent, generation: number): Promise<void> {
-  for await (const _ of useCases.services.follow(ref, generation, new AbortController().signal));
+async function follow({ handlers }: Agent, generation: number): Promise<void> {
+  for await (const _ of handlers.services.follow(ref, generation, new AbortController().signal));
 }
 
 /** Starts an agent on a machine whose processes behave as `program` defines. */
@@ -87,7 +87,7 @@ function placesOf(name: string, { plan }: DeployAnswer): string[] {
 
 Deno.test("a program receives all replicas of its target, and each member of a clustered node receives all members", () =>
   withAgent(() => ({}), async (host, { agent }) => {
-    const { deploy, connections } = agent.useCases.services;
+    const { deploy, connections } = agent.handlers.services;
     const upload = uploadOf({ "shop.yaml": template });
     const first = await host.clock.run(deploy({ ref, template: { upload } }));
     deepEqual(first.problems, []);
@@ -122,7 +122,7 @@ Deno.test("a program waits for the healthy replicas of its target, but not for a
   };
   return withAgent(program, async (host, { agent }) => {
     const upload = uploadOf({ "shop.yaml": template });
-    await host.clock.run(agent.useCases.services.deploy({ ref, template: { upload } }));
+    await host.clock.run(agent.handlers.services.deploy({ ref, template: { upload } }));
     await host.clock.advance(60_000);
     const started = host.machine.started.map(({ argv, env }) => ({ name: argv[0], env }));
     const at = started.findIndex(({ name }) => name === "client");

@@ -28,9 +28,9 @@ reads: [ "{runtime}/*.pid", "/proc/*/stat", "/images/*" ]
 writes: [ "{data}/**", "{runtime}/*.pid", "{logs}/*.log" ]
 `;
 
-function register({ useCases }: Agent) {
+function register({ handlers }: Agent) {
   const files = uploadOf({ "plugin.yaml": manifest, "plugin.wasm": "pulls" });
-  return useCases.packages.register("plugin", files, { namespace: "common" });
+  return handlers.packages.register("plugin", files, { namespace: "common" });
 }
 
 async function pullingHost(
@@ -50,12 +50,12 @@ const web = { isAlone: true, properties: { image: "web" } };
 
 Deno.test("a background command blocks only its dependents, and reports its progress", async () => {
   const { host, life, pulls } = await pullingHost();
-  const { useCases } = life.agent;
+  const { handlers } = life.agent;
   const said: string[] = [];
   const followed = (async () => {
-    const { generation } = await useCases.services.deploy(helloRequest(web));
+    const { generation } = await handlers.services.deploy(helloRequest(web));
     const never = new AbortController().signal;
-    for await (const each of useCases.services.follow(helloRef, generation, never)) {
+    for await (const each of handlers.services.follow(helloRef, generation, never)) {
       said.push(`${each.kind} ${each.message}`);
     }
   })();
@@ -64,20 +64,20 @@ Deno.test("a background command blocks only its dependents, and reports its prog
   for (const service of others) {
     const request = helloRequest({ isAlone: true, properties: { image: service } });
     await host.clock.run(
-      useCases.services.deploy({ ...request, ref: { ...helloRef, service } }),
+      handlers.services.deploy({ ...request, ref: { ...helloRef, service } }),
     );
   }
   await host.clock.advance(10_000);
   const quick = { ...helloRef, service: "quick" };
   await host.clock.run(
-    useCases.services.deploy({ ...helloRequest({ isAlone: true }), ref: quick }),
+    handlers.services.deploy({ ...helloRequest({ isAlone: true }), ref: quick }),
   );
   await host.clock.advance(5_000);
   const phases = async () =>
-    (await host.clock.run(useCases.services.list())).map(({ ref, phase }) => [ref.service, phase]);
+    (await host.clock.run(handlers.services.list())).map(({ ref, phase }) => [ref.service, phase]);
   deepEqual(Object.fromEntries(await phases()).quick, "ready");
   await host.clock.advance(30_000);
-  const why = await host.clock.run(useCases.why("hello/web-0", "default"));
+  const why = await host.clock.run(handlers.why("hello/web-0", "default"));
   equal(why.phase, "pending");
   match(
     why.lines[0],
@@ -91,15 +91,15 @@ Deno.test("a background command blocks only its dependents, and reports its prog
     "step pull the image web: copy layer 2",
   ]);
   deepEqual(pulls, ["web", ...others]);
-  const events = await host.clock.run(useCases.events({ ref: helloRef, limit: 100 }));
+  const events = await host.clock.run(handlers.events({ ref: helloRef, limit: 100 }));
   deepEqual(events.filter(({ type }) => type === "underway").length, 1);
   await life.stop();
 });
 
 Deno.test("a background command keeps running when its service changes and when the agent restarts", async () => {
   const { host, life, pulls } = await pullingHost();
-  const { useCases } = life.agent;
-  await host.clock.run(useCases.services.deploy(helloRequest(web)));
+  const { handlers } = life.agent;
+  await host.clock.run(handlers.services.deploy(helloRequest(web)));
   await host.clock.advance(90_000);
   const followed = deployAndFollow(life.agent, { ...web, greeting: "hi" });
   await host.clock.advance(65_000);
@@ -107,30 +107,30 @@ Deno.test("a background command keeps running when its service changes and when 
   deepEqual(pulls, ["web"]);
 
   const other = { ...web, properties: { image: "other" } };
-  await host.clock.run(useCases.services.deploy(helloRequest(other)));
+  await host.clock.run(handlers.services.deploy(helloRequest(other)));
   await host.clock.advance(60_000);
   const [running] = host.machine.running();
-  const [view] = await host.clock.run(useCases.services.list());
+  const [view] = await host.clock.run(handlers.services.list());
   deepEqual([view.phase, running.argv[0]], ["working", "web"], "it serves meanwhile");
   await life.stop();
   deepEqual(host.files()["/images/other"], undefined);
   const next = await host.start();
   await host.clock.advance(20_000);
-  const why = await host.clock.run(next.agent.useCases.why("hello/web-0", "default"));
+  const why = await host.clock.run(next.agent.handlers.why("hello/web-0", "default"));
   match(why.lines.join("\n"), /nder way for 1m \d+s: pull the image other/);
   await host.clock.advance(80_000);
   deepEqual(pulls, ["web", "other"]);
-  deepEqual((await host.clock.run(next.agent.useCases.services.list()))[0].phase, "ready");
+  deepEqual((await host.clock.run(next.agent.handlers.services.list()))[0].phase, "ready");
   await next.stop();
 });
 
 Deno.test("a restarted agent reports the failure of a command that a killed agent has started", async () => {
   const { host, life, pulls } = await pullingHost({ forMs: 60_000, exit: 125 });
-  await host.clock.run(life.agent.useCases.services.deploy(helloRequest(web)));
+  await host.clock.run(life.agent.handlers.services.deploy(helloRequest(web)));
   await host.clock.advance(20_000);
   life.faults.stop();
   const next = await host.start();
-  const end = await host.clock.run(follow(next.agent.useCases, 1));
+  const end = await host.clock.run(follow(next.agent.handlers, 1));
   match(end!.problem!.why!, /^"pull web" ended with exit code 125/);
   deepEqual(pulls, ["web"]);
   await next.stop();
@@ -138,12 +138,12 @@ Deno.test("a restarted agent reports the failure of a command that a killed agen
 
 Deno.test("a delete stops a background command started by an earlier agent process, and reports that it is waiting", async () => {
   const { host, life, pulls } = await pullingHost({ stopMs: 10_000 });
-  await host.clock.run(life.agent.useCases.services.deploy(helloRequest(web)));
+  await host.clock.run(life.agent.handlers.services.deploy(helloRequest(web)));
   await host.clock.advance(20_000);
   await life.stop();
   const next = await host.start();
   await host.clock.advance(5_000);
-  const { services } = next.agent.useCases;
+  const { services } = next.agent.handlers;
   const messages = await host.clock.run((async () => {
     const { generation } = await services.delete(helloRef, {});
     const never = new AbortController().signal;
@@ -184,7 +184,7 @@ Deno.test("replicas waiting in a rolling update do not cause the steps of a busy
 
 Deno.test("a delete stops a background command before it removes any resources", async () => {
   const { host, life, pulls } = await pullingHost();
-  await host.clock.run(life.agent.useCases.services.deploy(helloRequest(web)));
+  await host.clock.run(life.agent.handlers.services.deploy(helloRequest(web)));
   await host.clock.advance(60_000);
   const { end } = await host.clock.run(deleteAndFollow(life.agent));
   equal(end?.kind, "settled");
@@ -201,14 +201,14 @@ Deno.test("a deploy reports why a background command failed, and the command is 
   match(end!.problem!.why!, /^"pull web" ended with exit code 125: no such image$/);
   await host.clock.advance(60_000);
   deepEqual(pulls, ["web", "web"]);
-  const { useCases } = life.agent;
-  await host.clock.run(follow(useCases, 1));
+  const { handlers } = life.agent;
+  await host.clock.run(follow(handlers, 1));
   await life.stop();
 });
 
 Deno.test("a background command that fails slowly is retried with exponential backoff", async () => {
   const { host, life, pulls } = await pullingHost({ forMs: 10_000, exit: 125 });
-  await host.clock.run(life.agent.useCases.services.deploy(helloRequest(web)));
+  await host.clock.run(life.agent.handlers.services.deploy(helloRequest(web)));
   await host.clock.advance(240_000);
   ok(pulls.length >= 4 && pulls.length <= 10, `${pulls.length} pulls in four minutes`);
   await life.stop();
@@ -229,7 +229,7 @@ Deno.test("a node removed from the template keeps running until its replacement'
         return { items: items.map((each) => isHeld ? { ...each, ...held } : each) };
       },
     });
-    const { services } = life.agent.useCases;
+    const { services } = life.agent.handlers;
     await host.clock.run(deployAndFollow(life.agent, { isAlone: true }));
     const before = host.machine.running();
     const text = helloGraph({ isAlone: true, properties: { image: "shop" } })
@@ -250,7 +250,7 @@ Deno.test("a node removed from the template keeps running until its replacement'
       "web-0 removing",
     ]);
     const { lines: [why] } = await host.clock.run(
-      life.agent.useCases.why("hello/web-0", "default"),
+      life.agent.handlers.why("hello/web-0", "default"),
     );
     match(
       why,
@@ -273,7 +273,7 @@ Deno.test("a node removed from the template keeps running until its replacement'
 
 Deno.test("a crashed program is restarted while another program's image cannot be pulled", async () => {
   const { host, life } = await pullingHost({ forMs: 60_000, exit: 125 });
-  const { services } = life.agent.useCases;
+  const { services } = life.agent.handlers;
   const deploy = async (other: string, properties = {}) => {
     const node = (name: string, command: string, more = {}) => ({
       ...{ id: name, name, index: 0, count: 1, types: ["org.khutulun:1.0::Process"] },
@@ -317,7 +317,7 @@ Deno.test("other hosts wait for a background command and report its progress", a
   host.surroundings = { ...host.surroundings, commands: { pull: pulling(pulls, { lines: 600 }) } };
   await cluster.stopAgent("bravo");
   await cluster.boot("bravo");
-  const { useCases } = cluster.agent("alpha");
+  const { handlers } = cluster.agent("alpha");
   await cluster.clock.run(register(cluster.agent("alpha")));
   let writes = 0;
   for (const { life } of cluster.hosts) {
@@ -335,10 +335,10 @@ Deno.test("other hosts wait for a background command and report its progress", a
   }));
   const said = await cluster.clock.run((async () => {
     const request = helloRequest({ properties: { image: "web" }, policies });
-    const { generation } = await useCases.services.deploy(request);
+    const { generation } = await handlers.services.deploy(request);
     const messages: string[] = [];
     const never = new AbortController().signal;
-    for await (const each of useCases.services.follow(helloRef, generation, never)) {
+    for await (const each of handlers.services.follow(helloRef, generation, never)) {
       messages.push(each.message);
     }
     return messages;

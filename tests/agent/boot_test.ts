@@ -89,7 +89,7 @@ Deno.test("boot order", async (test) => {
       const next = await host.start();
       await host.clock.advance(10_000);
       assert.equal(host.files()[script], text);
-      const events = await host.clock.run(next.agent.useCases.events({}));
+      const events = await host.clock.run(next.agent.handlers.events({}));
       assert.deepEqual(events.filter(({ type }) => /restarted|repaired/.test(type)), []);
       await next.stop();
     });

@@ -45,13 +45,13 @@ Deno.test("a program deploys child services within their template's limits; they
   const files = await readTree(`${root}/profiles/org.khutulun/1.0`);
   const host = await SimulatedHost.seeded({}, {}, new Map([["org.khutulun:1.0", files]]));
   host.language = toscaLanguage();
-  const { agent: { mesh, useCases }, stop } = await host.start();
+  const { agent: { mesh, handlers }, stop } = await host.start();
   const run = <T>(work: Promise<T>) => host.clock.run(work);
   const upload = uploadOf({ "service.yaml": site });
-  await run(useCases.packages.register("template", upload, { namespace: "default", name: "site" }));
+  await run(handlers.packages.register("template", upload, { namespace: "default", name: "site" }));
   const ref = { namespace: "default", service: "shop" };
   const template = { upload: uploadOf({ "service.yaml": shop }) };
-  deepEqual((await run(useCases.services.deploy({ ref, template }))).problems, []);
+  deepEqual((await run(handlers.services.deploy({ ref, template }))).problems, []);
   await host.clock.advance(20_000);
 
   const put = (request: ChildRequest) =>
@@ -62,19 +62,19 @@ Deno.test("a program deploys child services within their template's limits; they
   const tooLarge = await put({ template: "site", inputs: { size: 4 } });
   equal(statusOf([tooLarge]), 422, JSON.stringify(tooLarge));
   equal(statusOf([await put({ template: "site", inputs: { sizes: 1 } })]), 422);
-  equal((await run(useCases.services.list())).length, 1);
+  equal((await run(handlers.services.list())).length, 1);
   deepEqual((await put({ template: "site", inputs: { size: 3 } })).generation, 1);
   await host.clock.advance(20_000);
   const sites = () => host.machine.running().filter(({ env }) => env.SIZE !== undefined);
   equal(sites().length, 1);
   match(sites()[0].env.PORT, /^\d+$/);
 
-  const { problems } = await run(useCases.services.delete(ref, {}));
+  const { problems } = await run(handlers.services.delete(ref, {}));
   deepEqual(problems.map(({ code, what }) => [code, what]), [
     ["AGENT_CHILDREN_DELETED", 'Its child services are deleted too: "tenant-eve"'],
   ]);
   await host.clock.advance(30_000);
-  deepEqual(await run(useCases.services.list()), []);
+  deepEqual(await run(handlers.services.list()), []);
   ok(sites().length === 0);
   await stop();
 });

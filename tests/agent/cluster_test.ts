@@ -15,7 +15,7 @@ const three = [{
 
 /** Returns the host and state of each instance, as reported by one host. */
 async function instancesSeenBy(cluster: SimulatedCluster, by: string): Promise<string[]> {
-  const views = await cluster.clock.run(cluster.agent(by).useCases.services.instances({}));
+  const views = await cluster.clock.run(cluster.agent(by).handlers.services.instances({}));
   return views.filter(({ id }) => /^(web|client)/.test(id))
     .map(({ id, host, want, phase }) => `${id} ${host} ${want} ${phase}`);
 }
@@ -38,7 +38,7 @@ Deno.test("a service deployed through one host runs on all hosts, and every host
 Deno.test("a gossip notification makes other hosts apply a new generation immediately", async () => {
   const cluster = await SimulatedCluster.started(3);
   const answer = await cluster.clock.run(
-    cluster.agent("alpha").useCases.services.deploy(
+    cluster.agent("alpha").handlers.services.deploy(
       helloRequest({ policies: three, isAlone: true }),
     ),
   );
@@ -52,7 +52,7 @@ Deno.test("plan() returns the same steps on every host, and reports hosts that a
   const cluster = await SimulatedCluster.started(3);
   const plan = (name: string) =>
     cluster.clock.run(
-      cluster.agent(name).useCases.services.plan(helloRequest({ policies: three })),
+      cluster.agent(name).handlers.services.plan(helloRequest({ policies: three })),
     );
   const plans = [await plan("alpha"), await plan("bravo"), await plan("charlie")];
   assert.deepEqual(plans[0].problems, []);
@@ -70,12 +70,12 @@ Deno.test("plan() returns the same steps on every host, and reports hosts that a
 Deno.test("delete() on any host removes the service from all hosts", async () => {
   const cluster = await SimulatedCluster.started(3);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), { policies: three }));
-  await cluster.clock.run(cluster.agent("charlie").useCases.services.delete(helloRef, {}));
+  await cluster.clock.run(cluster.agent("charlie").handlers.services.delete(helloRef, {}));
   await cluster.clock.advance(10_000);
   assert.deepEqual(cluster.running("web"), []);
   for (const name of ["alpha", "bravo", "charlie"]) {
-    assert.deepEqual(await cluster.clock.run(cluster.agent(name).useCases.services.list()), []);
-    const { claims } = (await cluster.clock.run(cluster.agent("alpha").useCases.hosts.list()))
+    assert.deepEqual(await cluster.clock.run(cluster.agent(name).handlers.services.list()), []);
+    const { claims } = (await cluster.clock.run(cluster.agent("alpha").handlers.hosts.list()))
       .find(({ id }) => id === name)!;
     assert.deepEqual(claims, [], name);
   }
@@ -98,23 +98,23 @@ Deno.test("if a host dies, its instances fail over and why() explains it; the ho
   await cluster.clock.advance(20_000);
   assert.equal(cluster.running("web").length, 1);
   assert.equal(cluster.running("client").length, 1);
-  const { placed } = await cluster.clock.run(cluster.agent(first).useCases.hosts.get(dead));
+  const { placed } = await cluster.clock.run(cluster.agent(first).handlers.hosts.get(dead));
   const web = placed.find(({ id }) => id === "web-0")!;
   assert.deepEqual([web.host, web.state], [dead, "moved"]);
   const after = await instancesSeenBy(cluster, first);
   assert.ok(after.includes(`web-0 ${now} running ready`), after.join());
   const story = await cluster.clock.run(
-    cluster.agent(first).useCases.why("hello/web-0", "default"),
+    cluster.agent(first).handlers.why("hello/web-0", "default"),
   );
   const messages = story.events.map(({ message }) => message).join("\n");
   assert.match(
     messages,
     new RegExp(`web-0 moves from host "${dead}" to "${now}": host "${dead}" is down`),
   );
-  const [service] = await cluster.clock.run(cluster.agent(second).useCases.services.list());
+  const [service] = await cluster.clock.run(cluster.agent(second).handlers.services.list());
   assert.equal(service.phase, "ready");
   const why = (name: string) =>
-    cluster.clock.run(cluster.agent(name).useCases.why("hello", "default"));
+    cluster.clock.run(cluster.agent(name).handlers.why("hello", "default"));
   const left = await why(second);
   assert.match(left.lines[0], /is ready, but does not use all of its data/);
   assert.ok(
@@ -148,7 +148,7 @@ Deno.test("if a host dies, its instances fail over and why() explains it; the ho
   );
   assert.deepEqual(cluster.running("web"), [now]);
   assert.deepEqual(await instancesSeenBy(cluster, dead), await instancesSeenBy(cluster, first));
-  const claims = (await cluster.clock.run(cluster.agent(first).useCases.hosts.list()))
+  const claims = (await cluster.clock.run(cluster.agent(first).handlers.hosts.list()))
     .map(({ id, claims }) => `${id} ${claims.length}`);
   assert.ok(claims.includes(`${dead} 0`), claims.join());
   await cluster.close();

@@ -71,9 +71,9 @@ async function deploy(
   count: number,
   hasReplicaFile = true,
 ) {
-  const { useCases } = cluster.agent(from);
+  const { handlers } = cluster.agent(from);
   const answer = await cluster.clock.run(
-    useCases.services.deploy(requestOf(count, hasReplicaFile)),
+    handlers.services.deploy(requestOf(count, hasReplicaFile)),
   );
   assert.deepEqual(answer.problems.filter(({ severity }) => severity === "error"), []);
   return answer;
@@ -86,7 +86,7 @@ async function settle(
   hasReplicaFile?: boolean,
 ) {
   const { generation } = await deploy(cluster, from, count, hasReplicaFile);
-  const end = await cluster.clock.run(follow(cluster.agent(from).useCases, generation));
+  const end = await cluster.clock.run(follow(cluster.agent(from).handlers, generation));
   assert.equal(end?.kind, "settled");
 }
 
@@ -120,8 +120,8 @@ Deno.test("a replica that is scaled away stops only after its client on another 
   assert.equal(file(), "web-0");
   assert.equal(cluster.running("web").length, 2);
   const why = async () => {
-    const { useCases } = cluster.agent(at);
-    return (await cluster.clock.run(useCases.why("hello/web-1", "default"))).lines.join("\n");
+    const { handlers } = cluster.agent(at);
+    return (await cluster.clock.run(handlers.why("hello/web-1", "default"))).lines.join("\n");
   };
   assert.match(await why(), /keeps running until client-0 no longer uses it/);
   const endedMs = await msUntil(cluster, () => cluster.running("web").length === 1);
@@ -137,7 +137,7 @@ Deno.test("a draining replica keeps serving if it is scaled back up, and no fail
   await cluster.clock.advance(15_000);
   const before = pid();
   const { generation } = await deploy(cluster, "alpha", 1);
-  const { services } = cluster.agent("alpha").useCases;
+  const { services } = cluster.agent("alpha").handlers;
   const told = Array.fromAsync(services.follow(helloRef, generation, new AbortController().signal));
   await msUntil(cluster, () => pid() !== undefined && pid() !== before);
   await cluster.clock.advance(800);
@@ -202,10 +202,10 @@ Deno.test("follow() of a stop finishes when the replica has stopped, not while t
   const cluster = await threeHosts();
   await settle(cluster, "alpha", 2);
   await cluster.clock.advance(15_000);
-  const { useCases } = cluster.agent("alpha");
-  const stopping = useCases.services.stop(helloRef, { instances: ["web-1"] });
+  const { handlers } = cluster.agent("alpha");
+  const stopping = handlers.services.stop(helloRef, { instances: ["web-1"] });
   const { generation } = await cluster.clock.run(stopping);
-  const end = await cluster.clock.run(follow(useCases, generation));
+  const end = await cluster.clock.run(follow(handlers, generation));
   assert.deepEqual([end?.message, cluster.running("web").length], ["Everything is ready", 1]);
   await cluster.close();
 });

@@ -50,7 +50,7 @@ const shop = `${head}
 /** Deploys a service and advances time until the agent is idle. */
 async function deploy(
   host: SimulatedHost,
-  { useCases }: Agent,
+  { handlers }: Agent,
   service: string,
   request: string | Record<string, number>,
 ): Promise<DeployAnswer> {
@@ -58,7 +58,7 @@ async function deploy(
   const what = typeof request === "string"
     ? { template: { upload: uploadOf({ "service.yaml": request, "list.j2": "" }) } }
     : { scale: request };
-  const answer = await host.clock.run(useCases.services.deploy({ ref, ...what }));
+  const answer = await host.clock.run(handlers.services.deploy({ ref, ...what }));
   await host.clock.advance(10_000);
   return answer;
 }
@@ -89,7 +89,7 @@ Deno.test("a program receives the current replicas of a node in another service 
   const first = await deploy(host, agent, "shop", shop);
   deepEqual(problems(first), [["AGENT_ELSEWHERE", "There is no such service"]]);
   deepEqual(told(), {});
-  const why = await host.clock.run(agent.useCases.why("shop/report-0", "default"));
+  const why = await host.clock.run(agent.handlers.why("shop/report-0", "default"));
   match(why.lines.at(-1)!, /^Cannot connect "stock" to "db" of service "warehouse": there is no/);
   equal(why.fix, first.problems[0].fix);
   await deploy(host, agent, "warehouse", warehouse("internal"));
@@ -114,14 +114,14 @@ Deno.test("a program receives the current replicas of a node in another service 
   deepEqual([all.length, told()], [2, { PORT: port, ALL: all.join(" ") }]);
   deepEqual(problems(await deploy(host, agent, "shop", shop)), []);
   const { outputs } = await host.clock.run(
-    agent.useCases.services.get({ namespace: "default", service: "shop" }),
+    agent.handlers.services.get({ namespace: "default", service: "shop" }),
   );
   deepEqual(outputs, { stock: all });
 
   const ref = { namespace: "default", service: "warehouse" };
   const remove = (options: DeleteOptions) =>
     host.clock.run(
-      agent.useCases.services.delete(ref, options).then(({ changed }) => changed, (error) =>
+      agent.handlers.services.delete(ref, options).then(({ changed }) => changed, (error) =>
         error.problem.code),
     );
   equal(await remove({}), "AGENT_SERVICE_USED");
@@ -159,7 +159,7 @@ Deno.test("a service keeps running and can be changed while a service that it co
   deepEqual([changed, problems.map(({ code }) => code)], [true, ["AGENT_ELSEWHERE"]]);
   equal(host.machine.running().filter(({ argv }) => argv[0] === "client").length, 3);
   equal(list(), before, "nobody is told of an empty list");
-  const why = await host.clock.run(next.agent.useCases.why("shop/balancer-0", "default"));
+  const why = await host.clock.run(next.agent.handlers.why("shop/balancer-0", "default"));
   equal(why.phase, "degraded");
   match(why.lines[0], /its configuration cannot be updated: cannot connect "stock"/);
   await next.stop();
@@ -173,7 +173,7 @@ Deno.test("a service that accepts connections from other services can be deleted
   await stop();
   damage(host, "other/clout.1");
   const next = await host.start();
-  const { services } = next.agent.useCases;
+  const { services } = next.agent.handlers;
   const ref = { namespace: "default", service: "warehouse" };
   equal((await host.clock.run(services.delete(ref, {}))).changed, true);
   await next.stop();

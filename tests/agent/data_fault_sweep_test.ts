@@ -34,15 +34,15 @@ async function deploy(agent: Agent): Promise<unknown> {
   return await deployAndFollow(agent, { content: "data" });
 }
 
-async function restore({ useCases }: Agent): Promise<unknown> {
-  return await follow(useCases, (await useCases.data.restore(helloRef, {})).generation);
+async function restore({ handlers }: Agent): Promise<unknown> {
+  return await follow(handlers, (await handlers.data.restore(helloRef, {})).generation);
 }
 
 async function live(host: SimulatedHost, ...commands: ((agent: Agent) => Promise<unknown>)[]) {
   const life = await host.start();
   for (const each of commands) await host.clock.run(each(life.agent));
   await host.clock.advance(30_000);
-  const data = await host.clock.run(life.agent.useCases.data.list({}));
+  const data = await host.clock.run(life.agent.handlers.data.list({}));
   await life.stop();
   return data.map(({ directory, state }) => `${directory} ${state}`);
 }

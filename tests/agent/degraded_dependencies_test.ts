@@ -18,8 +18,8 @@ Deno.test("programs start although their port is degraded, and the deploy report
     end.message,
     /^Everything runs, but http-0 is not .*: only root can refuse callers$/,
   );
-  const { useCases } = life.agent;
-  const instances = await host.clock.run(useCases.services.instances({ namespace: "default" }));
+  const { handlers } = life.agent;
+  const instances = await host.clock.run(handlers.services.instances({ namespace: "default" }));
   const phases = instances.map(({ id, phase }) => `${id} ${phase}`);
   assert.deepEqual(phases, ["http-0 degraded", "site-0 ready", "web-0 ready"]);
   await life.stop();

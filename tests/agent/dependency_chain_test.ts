@@ -77,17 +77,17 @@ for (
 ) {
   Deno.test(`a dependency chain across ${hosts.join(", ")} with ports open to ${openTo} starts and stops without extra delay`, async () => {
     const cluster = await SimulatedCluster.started(2);
-    const { useCases } = cluster.agent("alpha");
-    const plan = await cluster.clock.run(useCases.services.plan(request(hosts, openTo)));
+    const { handlers } = cluster.agent("alpha");
+    const plan = await cluster.clock.run(handlers.services.plan(request(hosts, openTo)));
     assert.deepEqual(plan.problems, []);
     const later = plan.hosts.flatMap((each) => each.later);
     assert.deepEqual(later, [], "the plan has no deferred steps");
-    await cluster.clock.run(useCases.services.deploy(request(hosts, openTo)));
+    await cluster.clock.run(handlers.services.deploy(request(hosts, openTo)));
     const running = () => cluster.running("web").length;
     const startS = await secondsUntil(cluster, () => running() === hosts.length);
     assert.ok(startS < 10, `started after ${startS} s`);
     await cluster.clock.advance(5_000);
-    await cluster.clock.run(useCases.services.delete(helloRef, {}));
+    await cluster.clock.run(handlers.services.delete(helloRef, {}));
     const stopS = await secondsUntil(cluster, () => running() === 0);
     assert.ok(stopS < 10, `stopped after ${stopS} s`);
     await cluster.close();
@@ -96,7 +96,7 @@ for (
 
 Deno.test("scaling away the replica on a consumer's host takes only seconds, and the plan shows the change", async () => {
   const cluster = await SimulatedCluster.started(3);
-  const { useCases } = cluster.agent("alpha");
+  const { handlers } = cluster.agent("alpha");
   const policies: JsonObject[] = [
     {
       name: "copies",
@@ -118,20 +118,20 @@ Deno.test("scaling away the replica on a consumer's host takes only seconds, and
     },
   ];
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), { policies }));
-  const connections = await cluster.clock.run(useCases.services.connections({}));
+  const connections = await cluster.clock.run(handlers.services.connections({}));
   const { target } = connections.find(({ source, target }) =>
     source === "client-0" && target.startsWith("web-")
   )!;
   assert.notEqual(target, "web-0", "there is a copy beside it");
   const beganMs = cluster.clock.monotonicMs();
   const answer = await cluster.clock.run(
-    useCases.services.deploy({ ref: helloRef, scale: { web: 1 } }),
+    handlers.services.deploy({ ref: helloRef, scale: { web: 1 } }),
   );
   const client = answer.plan!.service.changes.find(({ id }) => id === "client-0");
   assert.deepEqual(client?.reasons, [
     `its requirement "connection" changes from ${target} to web-0`,
   ]);
-  const end = await cluster.clock.run(follow(useCases, answer.generation));
+  const end = await cluster.clock.run(follow(handlers, answer.generation));
   assert.equal(end?.kind, "settled");
   assert.ok(cluster.clock.monotonicMs() - beganMs < 10_000);
   await cluster.close();
@@ -139,13 +139,13 @@ Deno.test("scaling away the replica on a consumer's host takes only seconds, and
 
 Deno.test("clients use a host's new address after the host returns with a different address", async () => {
   const cluster = await SimulatedCluster.started(2);
-  const { useCases } = cluster.agent("alpha");
+  const { handlers } = cluster.agent("alpha");
   const text = chain(["alpha", "bravo"], "all").replace('"next","port"]', '"next","address"]');
   const template = { upload: uploadOf({ "service.yaml": text }) };
   const { generation } = await cluster.clock.run(
-    useCases.services.deploy({ ref: helloRef, template }),
+    handlers.services.deploy({ ref: helloRef, template }),
   );
-  await cluster.clock.run(follow(useCases, generation));
+  await cluster.clock.run(follow(handlers, generation));
   const reached = () => cluster.of("alpha").host.machine.running()[0]?.env.NEXT;
   assert.equal(reached(), "10.0.0.2");
   await cluster.stopAgent("bravo");
@@ -158,7 +158,7 @@ Deno.test("clients use a host's new address after the host returns with a differ
 
 Deno.test("changing a port updates its clients on other hosts, and the plan shows these updates", async () => {
   const cluster = await SimulatedCluster.started(2);
-  const { useCases } = cluster.agent("alpha");
+  const { handlers } = cluster.agent("alpha");
   const policies = [["web", "alpha"], ["client", "bravo"]].map(([node, host]) => ({
     name: node,
     types: [type("Placement")],
@@ -167,13 +167,13 @@ Deno.test("changing a port updates its clients on other hosts, and the plan show
   }));
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), { policies, port: { port: 1 } }));
   const answer = await cluster.clock.run(
-    useCases.services.deploy(helloRequest({ policies, port: { port: 2 } })),
+    handlers.services.deploy(helloRequest({ policies, port: { port: 2 } })),
   );
   const steps = answer.plan!.hosts.flatMap((each) => each.steps);
   assert.ok(steps.some(({ item, gate }) => item === "client-0" && gate === "start"));
   const client = answer.plan!.service.changes.find(({ id }) => id === "client-0");
   assert.deepEqual(client?.reasons, ["web-0, which it uses, changes"]);
-  await cluster.clock.run(follow(useCases, answer.generation));
+  await cluster.clock.run(follow(handlers, answer.generation));
   await cluster.clock.advance(5_000);
   const [{ env }] = cluster.of("bravo").host.machine.running();
   assert.equal(env.SERVER, "2");

@@ -50,10 +50,10 @@ Deno.test("an instance starts after its dependency on another host and stops bef
   assert.deepEqual(await watch(cluster, 60), ["", "web", "web+client"]);
   assert.equal((await cluster.clock.run(deployed)).end?.kind, "settled");
   assert.notEqual(cluster.running("web")[0], cluster.running("client")[0]);
-  const deleted = cluster.agent("bravo").useCases.services.delete(helloRef, {});
+  const deleted = cluster.agent("bravo").handlers.services.delete(helloRef, {});
   assert.deepEqual(await watch(cluster, 60), ["web+client", "web", ""]);
   await cluster.clock.run(deleted);
-  assert.deepEqual(await cluster.clock.run(cluster.agent("alpha").useCases.services.list()), []);
+  assert.deepEqual(await cluster.clock.run(cluster.agent("alpha").handlers.services.list()), []);
   await cluster.close();
 });
 
@@ -64,11 +64,11 @@ Deno.test("stopping an instance does not wait for dependents on a dead host", as
   const [webHost] = cluster.running("web");
   await cluster.powerOff(clientHost);
   await cluster.clock.advance(60_000);
-  await cluster.clock.run(cluster.agent(webHost).useCases.services.delete(helloRef, {}));
+  await cluster.clock.run(cluster.agent(webHost).handlers.services.delete(helloRef, {}));
   await cluster.clock.advance(30_000);
   assert.deepEqual(cluster.running("web"), []);
   await cluster.boot(clientHost);
   await cluster.clock.advance(60_000);
-  assert.deepEqual(await cluster.clock.run(cluster.agent(webHost).useCases.services.list()), []);
+  assert.deepEqual(await cluster.clock.run(cluster.agent(webHost).handlers.services.list()), []);
   await cluster.close();
 });

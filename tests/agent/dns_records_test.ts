@@ -77,17 +77,17 @@ Deno.test("an agent resolves the DNS names of its services and hosts, and no oth
   assert.deepEqual([await found("shop"), await found("default")], [[], []]);
   assert.equal(await found("job.shop"), noSuchName);
   assert.equal(await found("api-1.shop"), noSuchName);
-  const { lines } = await host.clock.run(agent.useCases.why("shop", "default"));
+  const { lines } = await host.clock.run(agent.handlers.why("shop", "default"));
   assert.equal(lines.at(-1), 'Nodes "api_1" and "api.1" would share the DNS name "api-1"');
   await stop();
   assert.equal(isListening(), false);
 });
 
-async function deploy(host: SimulatedHost, { useCases }: Agent): Promise<DeployAnswer> {
+async function deploy(host: SimulatedHost, { handlers }: Agent): Promise<DeployAnswer> {
   const ref = { namespace: "default", service: "shop" };
   const template = { upload: uploadOf({ "service.yaml": shop }) };
   const answer = await host.clock.run(
-    useCases.services.deploy({ ref, template, scale: { web: 2 } }),
+    handlers.services.deploy({ ref, template, scale: { web: 2 } }),
   );
   assert.deepEqual(answer.problems, []);
   await host.clock.advance(10_000);

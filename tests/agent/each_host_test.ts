@@ -12,12 +12,12 @@ const policies = [{
 
 async function everywhere(count: number, options: HelloOptions = {}): Promise<SimulatedCluster> {
   const cluster = await SimulatedCluster.started(count);
-  const { useCases } = cluster.agent("alpha");
+  const { handlers } = cluster.agent("alpha");
   const end = await cluster.clock.run((async () => {
-    const { generation } = await useCases.services.deploy(
+    const { generation } = await handlers.services.deploy(
       helloRequest({ policies, isAlone: true, ...options }),
     );
-    return await follow(useCases, generation);
+    return await follow(handlers, generation);
   })());
   equal(end?.kind, "settled", JSON.stringify(end));
   return cluster;
@@ -38,19 +38,19 @@ Deno.test("an each_host node starts on a host that joins, stops when the host is
   const [before] = cluster.of("alpha").host.machine.running();
   await cluster.add();
   await runsOn(cluster, "alpha", "bravo", "charlie");
-  const { useCases } = cluster.agent("alpha");
-  const { services } = await cluster.clock.run(useCases.hosts.change("bravo", { drained: true }));
+  const { handlers } = cluster.agent("alpha");
+  const { services } = await cluster.clock.run(handlers.hosts.change("bravo", { drained: true }));
   deepEqual(services.map(({ problems }) => problems), [[]]);
   await runsOn(cluster, "alpha", "charlie");
-  await cluster.clock.run(useCases.hosts.change("bravo", { cordoned: false }));
+  await cluster.clock.run(handlers.hosts.change("bravo", { cordoned: false }));
   await runsOn(cluster, "alpha", "bravo", "charlie");
   equal(cluster.of("alpha").host.machine.isRunning(before), true);
-  const [{ eachHost }] = await cluster.clock.run(useCases.services.list());
+  const [{ eachHost }] = await cluster.clock.run(handlers.services.list());
   deepEqual(eachHost, [{ node: "web", ready: 3, wanted: 3 }]);
-  const { lines } = await cluster.clock.run(useCases.why("hello", "default"));
+  const { lines } = await cluster.clock.run(handlers.why("hello", "default"));
   equal(lines[1], "web runs on each host: 3 of 3 ready");
   for (const to of [undefined, "bravo"]) {
-    const moved = useCases.services.move(helloRef, { instance: "web-0", ...(to && { to }) })
+    const moved = handlers.services.move(helloRef, { instance: "web-0", ...(to && { to }) })
       .then(({ problems }) => problems[0], (error) => error.problem);
     const { why, fix } = await cluster.clock.run(moved);
     match(`${why} ${fix}`, /"here" requires one instance on each host .*khutulun host drain/);
@@ -64,12 +64,12 @@ Deno.test("an each_host instance on a dead host is not replaced, and restarts wh
   await runsOn(cluster, "alpha", "charlie");
   await cluster.clock.advance(60_000);
   await runsOn(cluster, "alpha", "charlie");
-  const { useCases } = cluster.agent("alpha");
-  const { generation } = await cluster.clock.run(useCases.services.get(helloRef));
+  const { handlers } = cluster.agent("alpha");
+  const { generation } = await cluster.clock.run(handlers.services.get(helloRef));
   await cluster.clock.advance(60_000);
-  const later = await cluster.clock.run(useCases.services.get(helloRef));
+  const later = await cluster.clock.run(handlers.services.get(helloRef));
   equal(later.generation, generation, "it is not placed again and again");
-  const { lines, fix } = await cluster.clock.run(useCases.why("hello", "default"));
+  const { lines, fix } = await cluster.clock.run(handlers.why("hello", "default"));
   match(lines.join("\n"), /-1 is lost: host "bravo" is down/);
   match(fix!, /^Start host "bravo": .* is for that host only/);
   await cluster.boot("bravo");
@@ -85,21 +85,21 @@ Deno.test("a drained host keeps the data of its each_host instance, even if anot
   const page = `${siteOf("bravo")}/page`;
   disk.append(page, new TextEncoder().encode("bravo's"), 0o644, true);
   disk.syncAll();
-  const { useCases } = cluster.agent("alpha");
-  const { services } = await cluster.clock.run(useCases.hosts.change("bravo", { drained: true }));
+  const { handlers } = cluster.agent("alpha");
+  const { services } = await cluster.clock.run(handlers.hosts.change("bravo", { drained: true }));
   deepEqual(services[0].problems.map(({ severity, what }) => `${severity}: ${what}`), [
     'warning: web-1 leaves host "bravo", and its data stays there',
   ]);
   await runsOn(cluster, "alpha");
   await cluster.add();
   await runsOn(cluster, "alpha", "charlie");
-  const data = await cluster.clock.run(useCases.data.list({}));
+  const data = await cluster.clock.run(handlers.data.list({}));
   deepEqual(data.map(({ directory, host, state }) => `${directory} ${host} ${state}`), [
     "site-0 alpha used",
     "site-1 bravo rest",
     "site-2 charlie used",
   ]);
-  await cluster.clock.run(useCases.hosts.change("bravo", { cordoned: false }));
+  await cluster.clock.run(handlers.hosts.change("bravo", { cordoned: false }));
   await runsOn(cluster, "alpha", "bravo", "charlie");
   equal(`${siteOf("bravo")}/page`, page);
   equal(disk.texts()[page], "bravo's");

@@ -13,10 +13,10 @@ const policies = [{
 /** Starts two hosts that run one web server each. */
 async function served(): Promise<SimulatedCluster> {
   const cluster = await SimulatedCluster.started(2);
-  const { useCases } = cluster.agent("alpha");
+  const { handlers } = cluster.agent("alpha");
   const end = await cluster.clock.run((async () => {
     const request = helloRequest({ policies, isAlone: true });
-    return await follow(useCases, (await useCases.services.deploy(request)).generation);
+    return await follow(handlers, (await handlers.services.deploy(request)).generation);
   })());
   equal(end?.kind, "settled", JSON.stringify(end));
   // Simulated agents supervise processes directly, but only services that run under systemd can be ejected.
@@ -39,12 +39,12 @@ const pids = (cluster: SimulatedCluster) =>
   );
 
 async function isForgotten(cluster: SimulatedCluster): Promise<void> {
-  const { useCases } = cluster.agent("alpha");
+  const { handlers } = cluster.agent("alpha");
   for (let seconds = 0; seconds < 120; seconds += 5) {
-    if ((await cluster.clock.run(useCases.services.list())).length === 0) break;
+    if ((await cluster.clock.run(handlers.services.list())).length === 0) break;
     await cluster.clock.advance(5_000);
   }
-  deepEqual(await cluster.clock.run(useCases.services.list()), []);
+  deepEqual(await cluster.clock.run(handlers.services.list()), []);
   // Wait longer than the delay after which hosts clean up services that are missing from shared storage.
   await cluster.clock.advance(180_000);
 }
@@ -54,8 +54,8 @@ Deno.test("eject leaves the processes running on all hosts, even if an agent is 
     const cluster = await served();
     const before = pids(cluster);
     equal(before.length, 2);
-    const { useCases } = cluster.agent("alpha");
-    const { left } = await cluster.clock.run(useCases.services.eject(helloRef, {}));
+    const { handlers } = cluster.agent("alpha");
+    const { left } = await cluster.clock.run(handlers.services.eject(helloRef, {}));
     deepEqual(left.map(({ host, isAway, ports }) => [host, isAway, ports.length]), [
       ["alpha", false, 1],
       ["bravo", false, 1],
@@ -83,21 +83,21 @@ Deno.test("other hosts complete an eject if the agent that received the request 
   for (let writes = 0, isOver = false; !isOver; writes++) {
     const cluster = await served();
     const before = pids(cluster);
-    const { agent: { useCases }, faults } = cluster.of("alpha").life!;
+    const { agent: { handlers }, faults } = cluster.of("alpha").life!;
     faults.add({
       operations: ["link", "writeNew", "rename"],
       subject: /\/hello/,
       skip: writes,
       fault: { stop: "after" },
     });
-    const ejected = useCases.services.eject(helloRef, {}).then(() => true);
+    const ejected = handlers.services.eject(helloRef, {}).then(() => true);
     isOver = await cluster.clock.run(Promise.race([ejected, faults.stopped().then(() => false)]));
     await cluster.killAgent("alpha");
     await cluster.clock.advance(120_000);
     await cluster.boot("alpha");
     await cluster.clock.advance(30_000);
     change(cluster, "alpha", "systemd: none", "systemd: system");
-    const { services } = cluster.agent("alpha").useCases;
+    const { services } = cluster.agent("alpha").handlers;
     const left = await cluster.clock.run(services.list());
     if (left.length > 0) await cluster.clock.run(services.eject(helloRef, {}));
     await isForgotten(cluster);
@@ -110,11 +110,11 @@ Deno.test("eject waits for a host that is down, which releases the service when 
   const cluster = await served();
   await cluster.killAgent("bravo");
   await cluster.clock.advance(30_000);
-  const { useCases } = cluster.agent("alpha");
-  const { left } = await cluster.clock.run(useCases.services.eject(helloRef, {}));
+  const { handlers } = cluster.agent("alpha");
+  const { left } = await cluster.clock.run(handlers.services.eject(helloRef, {}));
   deepEqual(left.map(({ isAway }) => isAway), [false, true]);
   await cluster.clock.advance(60_000);
-  equal((await cluster.clock.run(useCases.services.list())).length, 1);
+  equal((await cluster.clock.run(handlers.services.list())).length, 1);
   await cluster.boot("bravo");
   await isForgotten(cluster);
   deepEqual(cluster.running("web").sort(), ["alpha", "bravo"]);
@@ -123,8 +123,8 @@ Deno.test("eject waits for a host that is down, which releases the service when 
 
 Deno.test("eject is refused if a host has no systemd, or runs an older agent that would delete the service", async () => {
   const cluster = await served();
-  const { useCases } = cluster.agent("alpha");
-  const eject = () => cluster.clock.run(useCases.services.eject(helloRef, {}));
+  const { handlers } = cluster.agent("alpha");
+  const eject = () => cluster.clock.run(handlers.services.eject(helloRef, {}));
   change(cluster, "bravo", "  ejects: true\n", "");
   await rejects(eject, /AGENT_HOST_OLDER: Cannot eject service "hello"/);
   change(cluster, "bravo", "systemd: system", "systemd: none");

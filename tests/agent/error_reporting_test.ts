@@ -10,11 +10,11 @@ Deno.test("a repeated error is reported once, and disappears after a newer deplo
         : {},
   });
   const life = await host.start();
-  const { useCases } = life.agent;
+  const { handlers } = life.agent;
   const deploy = async (greeting: string) => {
     const { end } = await deployHello(host, life, { isAlone: true, greeting });
     await host.clock.advance(30_000);
-    const { lines, events } = await host.clock.run(useCases.why("hello", "default"));
+    const { lines, events } = await host.clock.run(handlers.why("hello", "default"));
     const all = [...lines, ...events.map(({ message }) => message)].join("\n");
     return { said: end?.problem?.why ?? "", all };
   };

@@ -14,8 +14,8 @@ service_template:
     web: { type: Process, properties: { command: [ web ] }${count} }
 ${policies.replaceAll(/^/gm, "  ")}`;
 
-async function follow({ useCases }: Agent, generation: number): Promise<void> {
-  for await (const _ of useCases.services.follow(ref, generation, new AbortController().signal));
+async function follow({ handlers }: Agent, generation: number): Promise<void> {
+  for await (const _ of handlers.services.follow(ref, generation, new AbortController().signal));
 }
 
 Deno.test("scaling a node with a fixed count fails with a suggested template change that works as written", async () => {
@@ -25,10 +25,10 @@ Deno.test("scaling a node with a fixed count fails with a suggested template cha
   const { agent, stop } = await host.start();
   const deploy = async (text: string) => {
     const upload = uploadOf({ "shop.yaml": text });
-    return await host.clock.run(agent.useCases.services.deploy({ ref, template: { upload } }));
+    return await host.clock.run(agent.handlers.services.deploy({ ref, template: { upload } }));
   };
   const scale = (web: number) =>
-    host.clock.run(agent.useCases.services.deploy({ ref, scale: { web } }));
+    host.clock.run(agent.handlers.services.deploy({ ref, scale: { web } }));
   const settled = async (generation: number) => {
     await host.clock.run(follow(agent, generation));
     return host.machine.running().length;

@@ -17,14 +17,14 @@ Deno.test("deploy() reports a full local disk, and continues automatically when 
   const { end } = await deployHello(host, life);
   assert.equal(end?.kind, "failed", JSON.stringify(end));
   assert.match(end!.problem!.what, /^Cannot update the ledger/);
-  const { useCases } = life.agent;
-  const why = await host.clock.run(useCases.why("hello", "default"));
+  const { handlers } = life.agent;
+  const why = await host.clock.run(handlers.why("hello", "default"));
   assert.match(
     why.lines.join("\n"),
     /-0 is failed: cannot update the ledger.*the file system is full/,
   );
   await host.clock.advance(10 * 60_000);
-  const [{ phase }] = await host.clock.run(useCases.services.list());
+  const [{ phase }] = await host.clock.run(handlers.services.list());
   assert.equal(phase, "ready");
   await life.stop();
 });
@@ -49,7 +49,7 @@ Deno.test("new instances wait while the full disk prevents recording them, and e
   host.machine.exit(host.machine.running().find(({ argv }) => argv[0] === "web")!, 1);
   await host.clock.advance(60_000);
   assert.deepEqual(running(), ["client", "web"]);
-  const why = await host.clock.run(full.agent.useCases.why("hello", "default"));
+  const why = await host.clock.run(full.agent.handlers.why("hello", "default"));
   assert.match(why.lines.join("\n"), /-1 is failed: .*the file system is full/);
   await full.stop();
 

@@ -51,14 +51,14 @@ Deno.test("a hosted program starts after its hosting instance and stops before i
   const together = async (hosts: number) => {
     const [around, inner] = homes();
     deepEqual([around.length, new Set(around).size, inner], [2, hosts, around]);
-    const [{ phase }] = await clock.run(cluster.agent("alpha").useCases.services.list());
+    const [{ phase }] = await clock.run(cluster.agent("alpha").handlers.services.list());
     equal(phase, "ready");
   };
   const deploy = async (version: string) => {
     const template = { upload: uploadOf({ "service.yaml": boxes(version) }) };
-    const { useCases } = cluster.agent("alpha");
-    const { generation } = await useCases.services.deploy({ ref: helloRef, template });
-    return await follow(useCases, generation);
+    const { handlers } = cluster.agent("alpha");
+    const { generation } = await handlers.services.deploy({ ref: helloRef, template });
+    return await follow(handlers, generation);
   };
   for (const version of ["v1", "v2"]) {
     const deployed = deploy(version);
@@ -68,7 +68,7 @@ Deno.test("a hosted program starts after its hosting instance and stops before i
   }
 
   const gone = cluster.running(programs.box).find((host) => host !== "alpha")!;
-  const drained = cluster.agent("alpha").useCases.hosts.change(gone, { drained: true });
+  const drained = cluster.agent("alpha").handlers.hosts.change(gone, { drained: true });
   await pass(60);
   await drained;
   equal(cluster.running(programs.box).includes(gone), false);

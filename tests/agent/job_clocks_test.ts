@@ -15,7 +15,7 @@ const program = () => ({ exitsAfterMs: 2_000 });
 async function started(host: SimulatedHost, schedule: string) {
   await host.clock.advance(hourMs - (host.clock.nowMs() % hourMs) + 15 * minuteMs);
   const life = await host.start();
-  const { services, jobs } = life.agent.useCases;
+  const { services, jobs } = life.agent.handlers;
   const vertex = {
     id: "job",
     name: "job",
@@ -28,7 +28,7 @@ async function started(host: SimulatedHost, schedule: string) {
   const upload = uploadOf({ "service.yaml": JSON.stringify(graph) });
   await host.clock.run((async () => {
     const { generation } = await services.deploy({ ref: helloRef, template: { upload } });
-    await follow(life.agent.useCases, generation);
+    await follow(life.agent.handlers, generation);
   })());
   return {
     life,

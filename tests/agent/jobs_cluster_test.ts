@@ -40,18 +40,18 @@ async function started(
   process: PluginModel = processWithJobs,
 ) {
   const cluster = await SimulatedCluster.started(3, { process }, program);
-  const { useCases } = cluster.agent("alpha");
+  const { handlers } = cluster.agent("alpha");
   await cluster.clock.run((async () => {
-    const { generation } = await useCases.services.deploy(requestOf(schedules));
-    await follow(useCases, generation);
+    const { generation } = await handlers.services.deploy(requestOf(schedules));
+    await follow(handlers, generation);
   })());
-  const [{ host }] = await cluster.clock.run(useCases.jobs.list({}));
+  const [{ host }] = await cluster.clock.run(handlers.jobs.list({}));
   const home = cluster.hosts.find((each) =>
     each.host.options.hostName === host || each.name === host
   )!;
   const witness = cluster.hosts.find((each) => each !== home)!.name;
   const historyOf = (job: string) =>
-    cluster.clock.run(cluster.agent(witness).useCases.jobs.history(helloRef, job));
+    cluster.clock.run(cluster.agent(witness).handlers.jobs.history(helloRef, job));
   return { cluster, home: home.name, witness, historyOf };
 }
 
@@ -96,7 +96,7 @@ Deno.test("runs missed while all hosts were down cause one catch-up run, and a d
 
   await cluster.clock.advance(hourMs - (cluster.clock.nowMs() % hourMs) + 10_000);
   const now = startsOf(cluster, "job").at(-1)!;
-  const { hosts } = cluster.agent(witness).useCases;
+  const { hosts } = cluster.agent(witness).handlers;
   const id = (await cluster.clock.run(hosts.list())).find(({ name }) => name === now)!.id;
   await cluster.clock.run(hosts.change(id, { drained: true }));
   await cluster.clock.advance(30_000);

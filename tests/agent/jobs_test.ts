@@ -43,14 +43,14 @@ function requestOf(job: Properties, web = "first") {
 
 async function deploy(host: SimulatedHost, life: AgentProcess, job: Properties, web?: string) {
   return await host.clock.run((async () => {
-    const { generation, problems } = await life.agent.useCases.services.deploy(requestOf(job, web));
+    const { generation, problems } = await life.agent.handlers.services.deploy(requestOf(job, web));
     assert.deepEqual(problems.filter(({ severity }) => severity === "error"), []);
-    return await follow(life.agent.useCases, generation);
+    return await follow(life.agent.handlers, generation);
   })());
 }
 
 const history = (host: SimulatedHost, life: AgentProcess) =>
-  host.clock.run(life.agent.useCases.jobs.history(helloRef, "job"));
+  host.clock.run(life.agent.handlers.jobs.history(helloRef, "job"));
 
 const inShort = (runs: readonly JobRunView[]) =>
   runs.map(({ number, result, by }) => `${number} ${result} ${by}`);
@@ -67,7 +67,7 @@ Deno.test("jobs on a host with systemd", async (test) => {
     await test.step("setting or changing a job's schedule, or stopping the job, does not trigger a run", async () => {
       const host = await seeded(program);
       const life = await host.start();
-      const { useCases } = life.agent;
+      const { handlers } = life.agent;
       const inHours = (hours: number) =>
         `${new Date(host.clock.nowMs() + hours * hourMs).toISOString().slice(11, 16)} UTC`;
       await deploy(host, life, { schedule: "by-hand" });
@@ -77,8 +77,8 @@ Deno.test("jobs on a host with systemd", async (test) => {
       // The new scheduled time is in the past, but after the timer started.
       await host.clock.advance(180_000);
       assert.equal((await deploy(host, life, { schedule: inHours(-1 / 60) }))?.kind, "settled");
-      const { generation } = await host.clock.run(useCases.services.stop(helloRef, {}));
-      assert.equal((await host.clock.run(follow(useCases, generation)))?.kind, "settled");
+      const { generation } = await host.clock.run(handlers.services.stop(helloRef, {}));
+      assert.equal((await host.clock.run(follow(handlers, generation)))?.kind, "settled");
       assert.equal(starts(host, "job"), 0);
       await life.stop();
     });
@@ -102,7 +102,7 @@ Deno.test("jobs on a host with systemd", async (test) => {
       life = await host.start();
       await host.clock.advance(300_000);
       assert.equal(starts(host, "job"), 1);
-      const { phase } = await host.clock.run(life.agent.useCases.services.get(helloRef));
+      const { phase } = await host.clock.run(life.agent.handlers.services.get(helloRef));
       assert.equal(phase, "ready");
 
       const changed = { schedule: "once", environment: { VERSION: "2" } };
@@ -121,7 +121,7 @@ Deno.test("jobs on a host with systemd", async (test) => {
       assert.deepEqual([run.result, run.exit], ["failed", 3]);
       await host.clock.advance(120_000);
       assert.equal(starts(host, "job"), 1);
-      const why = await host.clock.run(life.agent.useCases.why("hello", "default"));
+      const why = await host.clock.run(life.agent.handlers.why("hello", "default"));
       assert.match(why.lines.join("\n"), /exit code 3/);
       assert.match(why.fix ?? "", /khutulun job run hello job-0/);
       await life.stop();
@@ -167,7 +167,7 @@ Deno.test("jobs on a host with systemd", async (test) => {
     await test.step("a manual job runs on request, never concurrently with itself, and can be cancelled", async () => {
       const host = await seeded(program);
       const life = await host.start();
-      const { jobs } = life.agent.useCases;
+      const { jobs } = life.agent.handlers;
       await deploy(host, life, { schedule: "by-hand" });
       assert.equal(starts(host, "job"), 0);
       await host.clock.run(jobs.run(helloRef, "job", "admin:eva"));
@@ -195,7 +195,7 @@ Deno.test("jobs on a host with systemd", async (test) => {
       const host = await seeded(program);
       const life = await host.start();
       await deploy(host, life, { schedule: "minutely" });
-      await host.clock.run(life.agent.useCases.jobs.run(helloRef, "job", "admin:eva"));
+      await host.clock.run(life.agent.handlers.jobs.run(helloRef, "job", "admin:eva"));
       await host.clock.advance(55 * 60_000);
       const runs = await history(host, life);
       assert.equal(runs.length, 50);
@@ -219,9 +219,9 @@ Deno.test("jobs on a host with systemd", async (test) => {
       const life = await host.start();
       const job = { schedule: "by-hand", environment: { EXIT: "1" } };
       await deploy(host, life, job);
-      await host.clock.run(life.agent.useCases.jobs.run(helloRef, "job", "admin:eva"));
+      await host.clock.run(life.agent.handlers.jobs.run(helloRef, "job", "admin:eva"));
       await host.clock.advance(10_000);
-      const { phase } = await host.clock.run(life.agent.useCases.services.get(helloRef));
+      const { phase } = await host.clock.run(life.agent.handlers.services.get(helloRef));
       assert.equal(phase, "degraded");
       assert.equal((await deploy(host, life, job, "second"))?.kind, "settled");
       assert.equal(starts(host, "web"), 2);

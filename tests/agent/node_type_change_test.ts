@@ -22,9 +22,9 @@ reads: [ "{runtime}/*.pid", "/proc/*/stat", "/images/*" ]
 writes: [ "{data}/**", "{runtime}/*.pid", "{logs}/*.log" ]
 `;
 
-function register({ useCases }: Agent) {
+function register({ handlers }: Agent) {
   const files = uploadOf({ "plugin.yaml": manifest, "plugin.wasm": "boxes" });
-  return useCases.packages.register("plugin", files, { namespace: "common" });
+  return handlers.packages.register("plugin", files, { namespace: "common" });
 }
 
 function requestOf(type: string, properties: JsonObject = {}): DeployRequest {
@@ -44,7 +44,7 @@ Deno.test("if a node's type changes, the plugin that created the old instance re
   const host = new SimulatedHost({}, { process: noting("process"), boxes: noting("boxes") });
   await host.seed();
   const life = await host.start();
-  const { services } = life.agent.useCases;
+  const { services } = life.agent.handlers;
   await host.clock.run(register(life.agent));
   const deploy = async (type: string) => {
     await host.clock.run(services.deploy(requestOf(type)));
@@ -78,7 +78,7 @@ Deno.test("if a node's type changes, the old instance keeps running until the ne
     host.surroundings = { commands: { pull: pulling([], { exit, forMs: 60_000 }) } };
     await host.seed();
     const life = await host.start();
-    const { services } = life.agent.useCases;
+    const { services } = life.agent.handlers;
     await host.clock.run(register(life.agent));
     await host.clock.run(services.deploy(requestOf("Process")));
     await host.clock.advance(20_000);
@@ -88,7 +88,7 @@ Deno.test("if a node's type changes, the old instance keeps running until the ne
       services.deploy(requestOf("Box", { image: "box" })),
     );
     deepEqual(problems, []);
-    const followed = follow(life.agent.useCases, generation);
+    const followed = follow(life.agent.handlers, generation);
     await host.clock.advance(50_000);
     deepEqual(host.machine.running(), before);
     await host.clock.advance(30_000);

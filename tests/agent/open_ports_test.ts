@@ -67,22 +67,22 @@ Deno.test("a port is opened to a client's host before the client starts, and sta
 Deno.test("a program waits until its target port is open to its host, and the wait names the port", async () => {
   const { cluster, firewall } = await threeHosts();
   const { clock } = cluster;
-  const { useCases } = cluster.agent("charlie");
+  const { handlers } = cluster.agent("charlie");
   const alone = { port, isAlone: true, policies: [place("web", "alpha")] };
   await clock.run(deployAndFollow(cluster.agent("alpha"), alone));
   firewall.isStuck = true;
-  const { plan } = await clock.run(useCases.services.deploy(helloRequest(on("bravo"))));
+  const { plan } = await clock.run(handlers.services.deploy(helloRequest(on("bravo"))));
   const waits = plan!.hosts.flatMap((each) => each.waits).filter(({ item }) => item === "client-0");
   assert.deepEqual(waits.flatMap((each) => each.for), ["web-0", "client-0.connection.0", "http-0"]);
   await clock.advance(10_000);
   assert.deepEqual(cluster.running("client"), []);
   const why = /^host "alpha" has not opened port \d+ for 10\.0\.0\.2 yet: it has no rules yet$/;
-  const [connection] = (await clock.run(useCases.services.connections({})))
+  const [connection] = (await clock.run(handlers.services.connections({})))
     .filter(({ source }) => source === "client-0");
   assert.equal(connection.phase, "pending");
   assert.match(connection.why!, why);
   for (const name of ["client-0", "client-0.connection"]) {
-    const { lines } = await clock.run(useCases.why(name, "default"));
+    const { lines } = await clock.run(handlers.why(name, "default"));
     assert.match(lines.at(-1)!, why);
   }
   firewall.isStuck = false;
@@ -94,7 +94,7 @@ Deno.test("a program waits until its target port is open to its host, and the wa
 Deno.test("a port is open to the hosts of clients in other services", async () => {
   const { cluster, firewall } = await threeHosts();
   const { clock } = cluster;
-  const { services } = cluster.agent("charlie").useCases;
+  const { services } = cluster.agent("charlie").handlers;
   const deploy = async (service: string, graph: string) => {
     const files = { "service.yaml": graph, "serve.sh": "" };
     const ref = { namespace: "default", service };
@@ -134,7 +134,7 @@ Deno.test("a port is open to the hosts of clients in other services", async () =
   firewall.isStuck = true;
   await deploy("shop", shop("bravo", [{ ...edge, types }]));
   assert.deepEqual(cluster.running("client"), [], "the port is not open yet");
-  const { lines } = await clock.run(cluster.agent("charlie").useCases.why("shop", "default"));
+  const { lines } = await clock.run(cluster.agent("charlie").handlers.why("shop", "default"));
   assert.match(lines.at(-1)!, /^client-0 waits for "hello\/http-0": host "alpha" has not opened/);
   firewall.isStuck = false;
   await clock.advance(70_000);

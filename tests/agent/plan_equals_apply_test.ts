@@ -38,9 +38,9 @@ async function check(
   life: AgentProcess,
   options: HelloOptions,
 ): Promise<string[]> {
-  const { useCases } = life.agent;
+  const { handlers } = life.agent;
   const before = life.faults.effects.length;
-  const plan = await host.clock.run(useCases.services.plan(helloRequest(options)));
+  const plan = await host.clock.run(handlers.services.plan(helloRequest(options)));
   const onHost = life.faults.effects.slice(before).filter((line) => !line.includes("/state/"));
   assert.deepEqual(onHost, [], "a plan changes nothing");
   const planned = plan.hosts.flatMap(({ steps }) => steps.map(formatStep));

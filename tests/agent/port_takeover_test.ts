@@ -46,20 +46,20 @@ Deno.test("a process takes over the port of the service that it replaces on the 
     machine.disk.writeNew(`${unitDirectory}/nginx.service`, new TextEncoder().encode(nginx), 0o644);
     byHand("enable", "--now");
     const life = await host.start();
-    const { useCases } = life.agent;
-    const { services } = useCases;
+    const { handlers } = life.agent;
+    const { services } = handlers;
 
     const refused = await clock.run(services.deploy(requestOf({})));
     assert.match(refused.problems[0].fix!, /"replaces"/);
     const { generation } = await clock.run(services.deploy(requestOf({ replaces: "nginx" })));
-    const end = await clock.run(follow(useCases, generation));
+    const end = await clock.run(follow(handlers, generation));
     assert.deepEqual([end?.kind, running()], ["settled", ["/bin/serve"]], end?.problem?.why);
 
     const stopped = await clock.run(services.stop(helloRef, {}));
-    await clock.run(follow(useCases, stopped.generation));
+    await clock.run(follow(handlers, stopped.generation));
     byHand("start");
     const started = await clock.run(services.start(helloRef, {}));
-    const held = await clock.run(follow(useCases, started.generation));
+    const held = await clock.run(follow(handlers, started.generation));
     assert.deepEqual([held?.kind, running()], ["failed", ["nginx"]]);
     assert.match(held?.problem?.why ?? "", /Port 80 is held by nginx/);
     await life.stop();

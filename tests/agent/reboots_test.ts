@@ -1,6 +1,6 @@
 /** Tests of rolling reboots in a simulated cluster. */
 import { deepEqual, equal, match, ok, rejects } from "node:assert/strict";
-import type { UseCases } from "../../core/agent/mod.ts";
+import type { ApiHandlers } from "../../core/agent/mod.ts";
 import { SimulatedCluster } from "../support/simulation/simulated_cluster.ts";
 import type { HelloOptions } from "../support/fixtures/hello_graph.ts";
 import { deployAndFollow, helloRef } from "../support/simulation/simulated_service.ts";
@@ -47,8 +47,8 @@ async function started(
   for (let count = 0; count < 3; count++) await cluster.add();
   await clock.advance(15_000);
   await clock.run(deployAndFollow(cluster.agent("alpha"), service));
-  const ask = <T>(question: (agent: UseCases) => Promise<T>) =>
-    clock.run(question(cluster.agent("alpha").useCases));
+  const ask = <T>(question: (agent: ApiHandlers) => Promise<T>) =>
+    clock.run(question(cluster.agent("alpha").handlers));
   /**
    * Advances time until the rolling reboot ends, asserting that three replicas always run and at most one host is down.
    */

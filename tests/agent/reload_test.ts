@@ -54,9 +54,9 @@ Deno.test("replicas restart one at a time, each after the load balancer has relo
     const host = await seeded();
     host.surroundings = { renderer };
     const { agent, processes, stop } = await host.start();
-    const { services } = agent.useCases;
+    const { services } = agent.handlers;
     const { generation } = await host.clock.run(services.deploy(requestOf(3)));
-    await host.clock.run(follow(agent.useCases, generation));
+    await host.clock.run(follow(agent.handlers, generation));
     await host.clock.advance(60_000);
     const file = () =>
       Object.entries(host.files()).find(([path]) => path.endsWith("balancer-0/web.cfg"))![1];
@@ -93,8 +93,8 @@ Deno.test("a load balancer receives two reload signals for each change of its fi
     host.surroundings = { renderer };
     const { agent, processes, stop } = await host.start();
     const deploy = async (count: number) => {
-      const { generation } = await agent.useCases.services.deploy(requestOf(count));
-      return (await follow(agent.useCases, generation))?.kind;
+      const { generation } = await agent.handlers.services.deploy(requestOf(count));
+      return (await follow(agent.handlers, generation))?.kind;
     };
     const file = () =>
       Object.entries(host.files()).find(([path]) => path.endsWith("balancer-0/web.cfg"))?.[1];
@@ -118,14 +118,14 @@ Deno.test("a replica with an open connection keeps running and keeps its port un
   await IncludedPluginsHost.with(async (seeded) => {
     const host = await seeded();
     host.surroundings = { renderer };
-    const { agent: { useCases }, stop } = await host.start();
+    const { agent: { handlers }, stop } = await host.start();
     const deploy = async (count: number) => {
-      const { generation } = await useCases.services.deploy(
+      const { generation } = await handlers.services.deploy(
         requestOf(count, { drain_timeout: "1m" }),
       );
       return generation;
     };
-    await host.clock.run(follow(useCases, await host.clock.run(deploy(2))));
+    await host.clock.run(follow(handlers, await host.clock.run(deploy(2))));
     const open = Array.from({ length: 10 }, (_, index) => {
       const port = (20_000 + index).toString(16);
       return `\n${index}: 0:${port} 0:C001 01 0`;
@@ -133,7 +133,7 @@ Deno.test("a replica with an open connection keeps running and keeps its port un
     host.machine.disk.makeDirectory("/proc/net", 0o755, true);
     host.machine.disk.writeNew("/proc/net/tcp", new TextEncoder().encode(open.join("")), 0o444);
     const left = async () => {
-      const events = await host.clock.run(useCases.events({ ref: helloRef, limit: 100 }));
+      const events = await host.clock.run(handlers.events({ ref: helloRef, limit: 100 }));
       const removed = events.filter(({ type }) => type === "removed").map(({ item }) => item);
       return [host.machine.running().length, removed.sort()];
     };

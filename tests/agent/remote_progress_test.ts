@@ -41,13 +41,13 @@ Deno.test("follow() reports that another host rolled back an update, as well as 
     (argv, env) =>
       argv[0] === "web" && env.GREETING === "bad" ? { exitsAfterMs: 50, exitCode: 1 } : {},
   );
-  const { useCases } = cluster.agent("alpha");
+  const { handlers } = cluster.agent("alpha");
   const hello = { isAlone: true, policies: onHost("bravo") };
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), hello));
   const end = await cluster.clock.run((async () => {
     const request = helloRequest({ ...hello, greeting: "bad" });
-    const { generation } = await useCases.services.deploy({ ...request, update: {} });
-    return await follow(useCases, generation);
+    const { generation } = await handlers.services.deploy({ ...request, update: {} });
+    return await follow(handlers, generation);
   })());
   assert.equal(end?.problem?.code, "AGENT_ROLLED_BACK");
   await cluster.close();
@@ -63,7 +63,7 @@ Deno.test("follow() reports the progress of instances on other hosts", async () 
       },
     };
   });
-  const { useCases } = cluster.agent("alpha");
+  const { handlers } = cluster.agent("alpha");
   const answers = {
     name: "answers",
     types: ["org.khutulun:1.0::HealthCheck"],
@@ -74,10 +74,10 @@ Deno.test("follow() reports the progress of instances on other hosts", async () 
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), hello));
   const said = await cluster.clock.run((async () => {
     const request = helloRequest({ ...hello, greeting: "hi" });
-    const { generation } = await useCases.services.deploy({ ...request, update: {} });
+    const { generation } = await handlers.services.deploy({ ...request, update: {} });
     const messages: string[] = [];
     const never = new AbortController().signal;
-    for await (const each of useCases.services.follow(helloRef, generation, never)) {
+    for await (const each of handlers.services.follow(helloRef, generation, never)) {
       messages.push(each.message);
     }
     return messages;
@@ -92,7 +92,7 @@ Deno.test("watchEvents() delivers the events of all hosts, each exactly once", a
   const stop = new AbortController();
   const seen: string[] = [];
   const watching = (async () => {
-    const events = cluster.agent("alpha").useCases.watchEvents({}, stop.signal);
+    const events = cluster.agent("alpha").handlers.watchEvents({}, stop.signal);
     for await (const { host, id } of events) seen.push(`${host} ${id}`);
   })();
   await cluster.clock.run(
@@ -104,15 +104,15 @@ Deno.test("watchEvents() delivers the events of all hosts, each exactly once", a
   assert.ok(seen.some((each) => each.startsWith("alpha ")));
   assert.ok(seen.some((each) => each.startsWith("bravo ")));
   assert.equal(new Set(seen).size, seen.length);
-  const all = await cluster.clock.run(cluster.agent("bravo").useCases.events({ ref: helloRef }));
+  const all = await cluster.clock.run(cluster.agent("bravo").handlers.events({ ref: helloRef }));
   for (const { host, id } of all) assert.ok(seen.includes(`${host} ${id}`), `${host} ${id}`);
 
-  const every = await cluster.clock.run(cluster.agent("bravo").useCases.events({ limit: 1_000 }));
+  const every = await cluster.clock.run(cluster.agent("bravo").handlers.events({ limit: 1_000 }));
   const missed: string[] = [];
   const after = every[1].id;
   const leave = new AbortController();
   const again = (async () => {
-    const events = cluster.agent("alpha").useCases.watchEvents({ after }, leave.signal);
+    const events = cluster.agent("alpha").handlers.watchEvents({ after }, leave.signal);
     for await (const { id } of events) missed.push(id);
   })();
   await cluster.clock.advance(10_000);

@@ -33,9 +33,9 @@ service_template:
 `;
 
 /** Waits for a deploy to finish, and returns its progress messages as JSON. */
-async function follow({ useCases }: Agent, generation: number): Promise<string> {
+async function follow({ handlers }: Agent, generation: number): Promise<string> {
   const { signal } = new AbortController();
-  return JSON.stringify(await Array.fromAsync(useCases.services.follow(ref, generation, signal)));
+  return JSON.stringify(await Array.fromAsync(handlers.services.follow(ref, generation, signal)));
 }
 
 /** Runs an agent with the real Jinja renderer. Virtual time is paused during rendering. */
@@ -69,7 +69,7 @@ async function withAgent(
 
 Deno.test("a rendered file lists the current replicas, and its program restarts when the replicas change", () =>
   withAgent(async (host, { agent }) => {
-    const { deploy } = agent.useCases.services;
+    const { deploy } = agent.handlers.services;
     const upload = (text: string) => uploadOf({ "shop.yaml": template, "web.cfg.j2": text });
     const text = "{% for each in to.web %}\n{{ each.instance }}:{{ each.port }}\n{% endfor %}\n";
     const first = await host.clock.run(
@@ -110,7 +110,7 @@ Deno.test("a rendered file lists the current replicas, and its program restarts 
 
 Deno.test("a file that refers to a removed replica does not fail the plan, but the change is rolled back", () =>
   withAgent(async (host, { agent }) => {
-    const { deploy } = agent.useCases.services;
+    const { deploy } = agent.handlers.services;
     const files = { "shop.yaml": template, "web.cfg.j2": "{{ all.web[1].instance }}" };
     const request = { ref, template: { upload: uploadOf(files) }, scale: { web: 2 } };
     const first = await host.clock.run(deploy(request));

@@ -26,21 +26,21 @@ const starts = (host: SimulatedHost) =>
 Deno.test("a Restart policy limits the number of restarts until a user requests a restart", async () => {
   const host = await crashingHost();
   const life = await host.start();
-  const { useCases } = life.agent;
+  const { handlers } = life.agent;
   await deployHello(host, life, {
     isAlone: true,
     policies: policy("Restart", { limit: 3, within: "1 h" }),
   });
   await host.clock.advance(600_000);
   assert.equal(starts(host), 3);
-  const why = await host.clock.run(useCases.why("web-0", "default"));
+  const why = await host.clock.run(handlers.why("web-0", "default"));
   assert.match(
     why.lines[0],
     /web-0 is failed.*not started again: policy "calm" allows 3 starts within 1h/,
   );
   await host.clock.run((async () => {
-    const { generation } = await useCases.services.restart(helloRef, ["web-0"]);
-    await follow(useCases, generation);
+    const { generation } = await handlers.services.restart(helloRef, ["web-0"]);
+    await follow(handlers, generation);
   })());
   await host.clock.advance(600_000);
   assert.equal(starts(host), 6);

@@ -68,10 +68,10 @@ async function fewest<T>(
   return [least, await end];
 }
 
-async function update({ agent: { useCases } }: AgentProcess, greeting: string) {
+async function update({ agent: { handlers } }: AgentProcess, greeting: string) {
   const { template, inputs } = helloRequest({ greeting, policies: policies({}) });
-  const answer = await useCases.services.deploy({ ref: helloRef, template, inputs, update: {} });
-  return await follow(useCases, answer.generation);
+  const answer = await handlers.services.deploy({ ref: helloRef, template, inputs, update: {} });
+  return await follow(handlers, answer.generation);
 }
 
 Deno.test("deploy() follows the rolling update policy and keeps the minimum number of instances available", async () => {
@@ -83,9 +83,9 @@ Deno.test("deploy() follows the rolling update policy and keeps the minimum numb
   assert.equal(end?.kind, "settled", JSON.stringify(end));
   assert.equal(least, 2);
   assert.deepEqual(greetings(host), ["hi", "hi", "hi"]);
-  const instances = await host.clock.run(life.agent.useCases.services.instances({}));
+  const instances = await host.clock.run(life.agent.handlers.services.instances({}));
   assert.deepEqual([...new Set(instances.map(({ phase }) => phase))], ["ready"]);
-  const events = await host.clock.run(life.agent.useCases.events({}));
+  const events = await host.clock.run(life.agent.handlers.events({}));
   const trouble = ["restarted", "repaired", "failed"];
   assert.deepEqual(events.filter(({ type }) => trouble.includes(type)), []);
   await life.stop();
@@ -94,7 +94,7 @@ Deno.test("deploy() follows the rolling update policy and keeps the minimum numb
 Deno.test("deploy() rolls back a failed update and reports the cause", async () => {
   const host = await hostWithWebServers();
   const life = await host.start();
-  const { useCases } = life.agent;
+  const { handlers } = life.agent;
   await deployHello(host, life, { policies: policies({}) });
   const [least, end] = await fewest(host, () => update(life, "bad"));
   assert.equal(end?.kind, "failed");
@@ -103,17 +103,17 @@ Deno.test("deploy() rolls back a failed update and reports the cause", async () 
   assert.equal(least, 2);
   await host.clock.advance(30_000);
   assert.deepEqual(greetings(host), ["hello", "hello", "hello"]);
-  const why = await host.clock.run(useCases.why("hello", "default"));
+  const why = await host.clock.run(handlers.why("hello", "default"));
   assert.match(why.lines.join("\n"), /failed and was rolled back\n.*connection refused/);
-  assert.equal((await host.clock.run(useCases.services.list()))[0].phase, "ready");
-  const events = await host.clock.run(useCases.events({}));
+  assert.equal((await host.clock.run(handlers.services.list()))[0].phase, "ready");
+  const events = await host.clock.run(handlers.events({}));
   assert.equal(events.filter(({ type }) => type === "rolled-back").length, 1);
 
   const [, again] = await fewest(host, () => update(life, "good evening"));
   assert.equal(again?.kind, "settled", JSON.stringify(again));
   assert.deepEqual(greetings(host), Array(3).fill("good evening"));
   assert.match(
-    (await host.clock.run(useCases.why("hello", "default"))).lines[0],
+    (await host.clock.run(handlers.why("hello", "default"))).lines[0],
     /up to date/,
   );
   await life.stop();
@@ -134,13 +134,13 @@ Deno.test("deploy() rolls back an update whose first instance is ready only brie
     },
   });
   const life = await host.start();
-  const { useCases } = life.agent;
+  const { handlers } = life.agent;
   const rules = policies({ pause: "20 s" });
   await deployHello(host, life, { policies: rules });
   const { template } = helloRequest({ greeting: "weak", policies: rules });
   const begin = async () => {
-    const { generation } = await useCases.services.deploy({ ref: helloRef, template });
-    return await follow(useCases, generation);
+    const { generation } = await handlers.services.deploy({ ref: helloRef, template });
+    return await follow(handlers, generation);
   };
   const [least, end] = await fewest(host, begin);
   assert.equal(end?.problem?.code, "AGENT_ROLLED_BACK");
@@ -156,10 +156,10 @@ Deno.test("deploy() resumes a rolling update after the agent restarts", async ()
   const first = await host.start();
   await deployHello(host, first, { policies: policies({ pause: "10 s" }) });
   const { template } = helloRequest({ greeting: "hi", policies: policies({ pause: "10 s" }) });
-  await host.clock.run(first.agent.useCases.services.deploy({ ref: helloRef, template }));
+  await host.clock.run(first.agent.handlers.services.deploy({ ref: helloRef, template }));
   await host.clock.advance(2_000);
   assert.deepEqual(greetings(host), ["hello", "hello", "hi"]);
-  const why = await host.clock.run(first.agent.useCases.why("web-1", "default"));
+  const why = await host.clock.run(first.agent.handlers.why("web-1", "default"));
   assert.match(
     why.lines[0],
     /web-1 is ready in its previous version: it waits for its turn: web-0/,
@@ -168,7 +168,7 @@ Deno.test("deploy() resumes a rolling update after the agent restarts", async ()
   const second = await host.start();
   const [least] = await fewest(
     host,
-    () => second.agent.useCases.status().then(() => host.clock.sleep(60_000)),
+    () => second.agent.handlers.status().then(() => host.clock.sleep(60_000)),
   );
   assert.equal(least, 2);
   assert.deepEqual(greetings(host), ["hi", "hi", "hi"]);
@@ -178,12 +178,12 @@ Deno.test("deploy() resumes a rolling update after the agent restarts", async ()
 Deno.test("restart() restarts the instances of a node one at a time", async () => {
   const host = await hostWithWebServers();
   const life = await host.start();
-  const { useCases } = life.agent;
+  const { handlers } = life.agent;
   await deployHello(host, life, { policies: policies() });
   const before = host.machine.running();
   const restart = async (instances: string[]) => {
-    const answer = await useCases.services.restart(helloRef, instances);
-    return await follow(useCases, answer.generation);
+    const answer = await handlers.services.restart(helloRef, instances);
+    return await follow(handlers, answer.generation);
   };
   const [, one] = await fewest(host, () => restart(["web-1"]));
   assert.equal(one?.kind, "settled");
@@ -192,7 +192,7 @@ Deno.test("restart() restarts the instances of a node one at a time", async () =
   assert.equal(all?.kind, "settled");
   assert.equal(least, 2);
   assert.deepEqual(before.filter((each) => host.machine.isRunning(each)), []);
-  await assert.rejects(host.clock.run(useCases.services.restart(helloRef, ["web-9"])), /web-9/);
+  await assert.rejects(host.clock.run(handlers.services.restart(helloRef, ["web-9"])), /web-9/);
   await life.stop();
 });
 
@@ -222,9 +222,9 @@ async function fewestRunning<T>(
   return [least, result];
 }
 
-async function ask({ agent: { useCases } }: AgentProcess, request: Partial<DeployRequest>) {
-  const answer = await useCases.services.deploy({ ref: helloRef, ...request });
-  return await follow(useCases, answer.generation);
+async function ask({ agent: { handlers } }: AgentProcess, request: Partial<DeployRequest>) {
+  const answer = await handlers.services.deploy({ ref: helloRef, ...request });
+  return await follow(handlers, answer.generation);
 }
 
 Deno.test("deploy() stops and rolls back at the first replica that does not stay up, even without an update policy", async () => {
@@ -315,7 +315,7 @@ Deno.test("a completed update is not rolled back by later failures", async () =>
   isCrashing = true;
   for (const each of host.machine.running()) if (each.argv[0] === "web") host.machine.exit(each, 1);
   await host.clock.advance(60_000);
-  assert.equal((await host.clock.run(life.agent.useCases.services.list()))[0].phase, "failed");
+  assert.equal((await host.clock.run(life.agent.handlers.services.list()))[0].phase, "failed");
   isCrashing = false;
   await host.clock.advance(120_000);
   assert.deepEqual(greetings(host), ["hi", "hi", "hi"]);
@@ -326,13 +326,13 @@ Deno.test("restart() stops at the first failing replica, and does not continue a
   let isCrashing = false;
   const host = await hostWithCrashingServers(() => isCrashing);
   const life = await host.start();
-  const { useCases } = life.agent;
+  const { handlers } = life.agent;
   await deployHello(host, life, { policies: three });
   const before = host.machine.running().filter(({ argv }) => argv[0] === "web");
   isCrashing = true;
   const [least, end] = await fewestRunning(host, async () => {
-    const { generation } = await useCases.services.restart(helloRef, []);
-    return await follow(useCases, generation);
+    const { generation } = await handlers.services.restart(helloRef, []);
+    return await follow(handlers, generation);
   });
   assert.equal(end?.problem?.code, "AGENT_ROLLED_BACK");
   assert.match(end!.problem!.what, /restart of "hello" failed and was stopped/);
@@ -341,7 +341,7 @@ Deno.test("restart() stops at the first failing replica, and does not continue a
   await host.clock.advance(120_000);
   assert.equal(greetings(host).length, 3);
   assert.equal(before.filter((each) => host.machine.isRunning(each)).length, 2);
-  assert.equal((await host.clock.run(useCases.services.list()))[0].phase, "ready");
+  assert.equal((await host.clock.run(handlers.services.list()))[0].phase, "ready");
   await life.stop();
 });
 
@@ -350,7 +350,7 @@ Deno.test("plan() warns of downtime when the only replica restarts", async () =>
   const life = await host.start();
   await deployHello(host, life);
   const plan = await host.clock.run(
-    life.agent.useCases.services.plan(helloRequest({ greeting: "hi" })),
+    life.agent.handlers.services.plan(helloRequest({ greeting: "hi" })),
   );
   const away = plan.service.changes.filter((each) => each.away).map(({ id, away }) => [id, away]);
   assert.deepEqual(away, [["web-0", "only"]]);
@@ -360,12 +360,12 @@ Deno.test("plan() warns of downtime when the only replica restarts", async () =>
 Deno.test("deploy() keeps manually scaled counts until another template is deployed", async () => {
   const host = await hostWithWebServers();
   const life = await host.start();
-  const { useCases } = life.agent;
+  const { handlers } = life.agent;
   await deployHello(host, life, { policies: policies() });
   const scale = async (count: number) => {
-    const answer = await useCases.services.deploy({ ref: helloRef, scale: { web: count } });
+    const answer = await handlers.services.deploy({ ref: helloRef, scale: { web: count } });
     if (answer.problems.length > 0) return answer.problems[0].code;
-    return (await follow(useCases, answer.generation))?.kind;
+    return (await follow(handlers, answer.generation))?.kind;
   };
   assert.equal(await host.clock.run(scale(5)), "settled");
   assert.equal(greetings(host).length, 5);
@@ -380,7 +380,7 @@ Deno.test("deploy() keeps manually scaled counts until another template is deplo
 Deno.test("why() explains why a desired instance cannot be placed", async () => {
   const host = await hostWithWebServers();
   const life = await host.start();
-  const { useCases } = life.agent;
+  const { handlers } = life.agent;
   const apart = {
     name: "apart",
     types: [typed("Scattering")],
@@ -390,16 +390,16 @@ Deno.test("why() explains why a desired instance cannot be placed", async () => 
   const many = { ...policies()[0], properties: { min: 1, max: 2 } };
   const { answer } = await deployHello(host, life, { policies: [many, apart] });
   assert.equal(answer.problems[0].severity, "warning");
-  const one = await host.clock.run(useCases.why("web-1", "default"));
+  const one = await host.clock.run(handlers.why("web-1", "default"));
   assert.deepEqual([one.subject, one.phase, one.lines[0]], [
     "hello/web-1",
     "pending",
     "web-1 has no host: none can run it",
   ]);
   assert.match(one.lines[1], /policy "apart" keeps it apart from "web-0"/i);
-  const all = await host.clock.run(useCases.why("hello", "default"));
+  const all = await host.clock.run(handlers.why("hello", "default"));
   assert.match(all.lines.at(-1)!, /Cannot place .*"web-1".*policy "apart"/i);
-  await assert.rejects(host.clock.run(useCases.why("web-2", "default")), /no service or instance/);
+  await assert.rejects(host.clock.run(handlers.why("web-2", "default")), /no service or instance/);
   await life.stop();
 });
 
@@ -410,7 +410,7 @@ Deno.test("deploy() rolls back an update that never becomes ready, even if the a
     const rules = [policies()[1]];
     await deployHello(host, life, { policies: rules });
     const { template } = helloRequest({ greeting: "bad", policies: rules });
-    await host.clock.run(life.agent.useCases.services.deploy({ ref: helloRef, template }));
+    await host.clock.run(life.agent.handlers.services.deploy({ ref: helloRef, template }));
     await host.clock.advance(afterMs);
     life.faults.stop(); // like kill -9
     const next = await host.start();

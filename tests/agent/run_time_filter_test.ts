@@ -20,9 +20,9 @@ service_template:
         - port: { node_filter: { $greater_than: [ { $get_attribute: [ SELF, TARGET, port ] }, ${limit} ] } }
 `;
 
-async function follow({ useCases }: Agent, generation: number): Promise<void> {
+async function follow({ handlers }: Agent, generation: number): Promise<void> {
   const never = new AbortController().signal;
-  for await (const _ of useCases.services.follow(ref, generation, never));
+  for await (const _ of handlers.services.follow(ref, generation, never));
 }
 
 Deno.test("services.get() reports targets that violate a node filter once the filtered value is known", async () => {
@@ -30,16 +30,16 @@ Deno.test("services.get() reports targets that violate a node filter once the fi
   const host = await SimulatedHost.seeded({}, {}, new Map([["org.khutulun:1.0", files]]));
   host.language = toscaLanguage();
   const { agent, stop } = await host.start();
-  const { useCases } = agent;
+  const { handlers } = agent;
   const seen: string[][] = [];
   for (const limit of [70_000, 1]) {
     const upload = uploadOf({ "shop.yaml": template(limit) });
-    const answer = await host.clock.run(useCases.services.deploy({ ref, template: { upload } }));
+    const answer = await host.clock.run(handlers.services.deploy({ ref, template: { upload } }));
     deepEqual(answer.problems.map(({ code, severity }) => [code, severity]), [
       ["TOSCA_FILTER_WAITS", "warning"],
     ]);
     await host.clock.run(follow(agent, answer.generation));
-    const view = await host.clock.run(useCases.services.get(ref));
+    const view = await host.clock.run(handlers.services.get(ref));
     seen.push(view.problems.map(({ code }) => code));
   }
   deepEqual(seen, [["AGENT_FILTER_NOT_TRUE"], []]);

@@ -45,12 +45,12 @@ Deno.test("a host abandons its interrupted task for an instance that moved to an
   const { clock } = cluster;
   const deploy = async (name: string, version: string) => {
     const text = JSON.stringify(graphOf(version));
-    const { useCases } = cluster.agent(name);
-    const { generation } = await useCases.services.deploy({
+    const { handlers } = cluster.agent(name);
+    const { generation } = await handlers.services.deploy({
       ref: helloRef,
       template: { upload: uploadOf({ "service.yaml": text }) },
     });
-    await follow(useCases, generation);
+    await follow(handlers, generation);
   };
   await clock.run(deploy("alpha", "1"));
   const [home] = cluster.running("client");
@@ -87,7 +87,7 @@ Deno.test("a host abandons its interrupted task for an instance that moved to an
 
   // After this deploy, the service no longer refers to the instance's former host.
   await clock.run(deploy(other, "2"));
-  const run = () => clock.run(cluster.agent(other).useCases.services.runOf(helloRef, "abc"));
+  const run = () => clock.run(cluster.agent(other).handlers.services.runOf(helloRef, "abc"));
   assert.equal((await run()).state, "running");
   await cluster.boot(home);
   await clock.advance(300_000);

@@ -1,6 +1,6 @@
 /** Tests of saved plans on simulated hosts: a saved plan is either applied exactly as shown or rejected. */
 import { deepEqual, equal, ok, rejects } from "node:assert/strict";
-import type { DeployAnswer, PlannedChange, PlanView, UseCases } from "../../core/agent/mod.ts";
+import type { ApiHandlers, DeployAnswer, PlannedChange, PlanView } from "../../core/agent/mod.ts";
 import { SimulatedCluster } from "../support/simulation/simulated_cluster.ts";
 import {
   deployAndFollow,
@@ -24,13 +24,13 @@ function wantedBy({ service }: PlanView): string[] {
 Deno.test("planning any service change has no side effects, and the plan can be applied exactly once, as shown", async () => {
   const cluster = await SimulatedCluster.started(3);
   const { clock } = cluster;
-  const { useCases } = cluster.agent("alpha");
-  const { services } = useCases;
+  const { handlers } = cluster.agent("alpha");
+  const { services } = handlers;
   await clock.run(deployAndFollow(cluster.agent("alpha")));
   const { generation: second } = await clock.run(
     services.deploy(helloRequest({ greeting: "hi" })),
   );
-  await clock.run(follow(useCases, second));
+  await clock.run(follow(handlers, second));
   const changes: readonly (readonly [string, (planned: PlannedChange) => Promise<DeployAnswer>])[] =
     [
       ["restart", (planned) => services.restart(helloRef, ["web-0"], planned)],
@@ -51,7 +51,7 @@ Deno.test("planning any service change has no side effects, and the plan can be 
     const answer = await clock.run(change({ plan: saved }));
     deepEqual([answer.changed, wantedBy(answer.plan!)], [true, wantedBy(plan!)], name);
     await rejects(clock.run(change({ plan: saved })), isStale, `${name} again`);
-    await clock.run(follow(useCases, answer.generation));
+    await clock.run(follow(handlers, answer.generation));
     await clock.advance(5_000);
   }
   await cluster.close();
@@ -60,7 +60,7 @@ Deno.test("planning any service change has no side effects, and the plan can be 
 Deno.test("a saved plan is rejected for a different operation, or after the service has changed", async () => {
   const cluster = await SimulatedCluster.started(1);
   const { clock } = cluster;
-  const { services } = cluster.agent("alpha").useCases;
+  const { services } = cluster.agent("alpha").handlers;
   await clock.run(deployAndFollow(cluster.agent("alpha")));
   const { plan } = await clock.run(services.restart(helloRef, ["web-0"], { dryRun: true }));
   const { saved } = plan!;
@@ -78,7 +78,7 @@ Deno.test("a saved plan is rejected for a different operation, or after the serv
 
 /** Deploys a service under several names. */
 async function deployAll(cluster: SimulatedCluster, names: readonly string[]): Promise<void> {
-  const { services } = cluster.agent("alpha").useCases;
+  const { services } = cluster.agent("alpha").handlers;
   for (const service of names) {
     const request = helloRequest({ isAlone: true });
     await cluster.clock.run(services.deploy({ ...request, ref: { ...helloRef, service } }));
@@ -87,7 +87,7 @@ async function deployAll(cluster: SimulatedCluster, names: readonly string[]): P
 }
 
 async function instancesOf(cluster: SimulatedCluster): Promise<string[]> {
-  const { services } = cluster.agent("alpha").useCases;
+  const { services } = cluster.agent("alpha").handlers;
   return (await cluster.clock.run(services.instances({}))).filter(({ want }) => want !== "absent")
     .map(({ ref, id, host, claims }) => `${ref.service} ${id} ${host} ${claims}`).sort();
 }
@@ -95,7 +95,7 @@ async function instancesOf(cluster: SimulatedCluster): Promise<string[]> {
 Deno.test("a drain plan places services one after the other, and matches the actual placement", async () => {
   const cluster = await SimulatedCluster.started(1);
   const { clock } = cluster;
-  const { hosts } = cluster.agent("alpha").useCases;
+  const { hosts } = cluster.agent("alpha").handlers;
   await deployAll(cluster, ["one", "two", "three"]);
   await cluster.add();
   await cluster.add();
@@ -125,7 +125,7 @@ Deno.test("a drain plan places services one after the other, and matches the act
 Deno.test("the plans for cordoning and uncordoning a host include each_host nodes", async () => {
   const cluster = await SimulatedCluster.started(2);
   const { clock } = cluster;
-  const { hosts, services }: UseCases = cluster.agent("alpha").useCases;
+  const { hosts, services }: ApiHandlers = cluster.agent("alpha").handlers;
   await clock.run(hosts.change("bravo", { cordoned: true }));
   const types = ["org.khutulun:1.0::Placement"];
   const policies = [{ name: "all", types, properties: { each_host: true }, targets: ["web"] }];
@@ -156,7 +156,7 @@ Deno.test("the plans for cordoning and uncordoning a host include each_host node
 Deno.test("a drain plan shows which data stays on the host and which data is moved first", async () => {
   const cluster = await SimulatedCluster.started(1);
   const { clock } = cluster;
-  const { hosts } = cluster.agent("alpha").useCases;
+  const { hosts } = cluster.agent("alpha").handlers;
   await clock.run(deployAndFollow(cluster.agent("alpha"), { content: "data", isAlone: true }));
   await cluster.add();
   await clock.advance(15_000);

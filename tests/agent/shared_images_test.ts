@@ -48,7 +48,7 @@ Deno.test("an image is removed when the last item that uses it, in any service, 
   };
   await host.seed();
   const life = await host.start();
-  const { packages, services } = life.agent.useCases;
+  const { packages, services } = life.agent.handlers;
   const files = uploadOf({ "plugin.yaml": manifest, "plugin.wasm": "shares" });
   await host.clock.run(packages.register("plugin", files, { namespace: "common" }));
   const other = { ...helloRef, service: "other" };

@@ -35,7 +35,7 @@ Deno.test("an item's files in shared storage are deleted when the item is remove
   const host = await SimulatedHost.seeded({}, { process: noting });
   const life = await host.start();
   const files = uploadOf({ "plugin.yaml": manifest, "plugin.wasm": "notes" });
-  const { packages } = life.agent.useCases;
+  const { packages } = life.agent.handlers;
   await host.clock.run(packages.register("plugin", files, { namespace: "common" }));
   const kept = () =>
     Object.keys(host.files()).filter((path) => path.includes("/kept/"))

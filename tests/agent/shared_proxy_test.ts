@@ -9,7 +9,7 @@ import {
 } from "../support/simulation/web_cluster.ts";
 
 async function drain(web: WebCluster, host: string): Promise<void> {
-  await web.run(web.useCases.hosts.change(host, { drained: true }));
+  await web.run(web.handlers.hosts.change(host, { drained: true }));
   await web.cluster.clock.advance(30_000);
   deepEqual([...web.servers().values()].filter((each) => each.host === host), []);
 }
@@ -20,7 +20,7 @@ async function withSlowReplica(template: string): Promise<WebCluster> {
   await web.deploy("shop", template);
   if (web.hostsOfServers()[0] === "alpha") {
     const { generation } = await web.run(
-      web.useCases.services.move(refOf("shop"), { instance: "web-0", to: "bravo" }),
+      web.handlers.services.move(refOf("shop"), { instance: "web-0", to: "bravo" }),
     );
     await web.follow("shop", generation);
   }
@@ -78,7 +78,7 @@ Deno.test("a replica is removed only after the proxy in another service has stop
   await web.deploy("front", frontTemplate("shop"));
   const lost = web.watchRequests(() => web.backends("front", "shop"));
   const scale = { ref: refOf("shop"), scale: { web: 1 } };
-  const { generation, plan } = await web.run(web.useCases.services.deploy(scale));
+  const { generation, plan } = await web.run(web.handlers.services.deploy(scale));
   equal(
     plan!.hosts.flatMap(({ steps }) => steps).find(({ item }) => item === "web-1")?.why,
     "stop web-1 once front/proxy-0 no longer uses it",
@@ -121,20 +121,20 @@ Deno.test("a service that is missing has no replicas, and does not freeze the pr
   await web.cluster.clock.advance(5_000);
   equal(web.backends("front", "wiki").length, 1);
 
-  await web.run(web.useCases.services.delete(refOf("wiki"), { confirm: true }));
+  await web.run(web.handlers.services.delete(refOf("wiki"), { confirm: true }));
   await web.cluster.clock.advance(10_000);
   const before = web.backends("front", "shop");
   await web.deploy("shop", appTemplate(2));
   await web.cluster.clock.advance(5_000);
   notDeepEqual(web.backends("front", "shop"), before);
   deepEqual(web.backends("front", "wiki"), []);
-  equal((await web.run(web.useCases.why("front", "default"))).phase, "ready");
+  equal((await web.run(web.handlers.why("front", "default"))).phase, "ready");
 
-  const { phase, lines } = await web.run(web.useCases.why("report", "default"));
+  const { phase, lines } = await web.run(web.handlers.why("report", "default"));
   equal(phase, "degraded", "its variable names a replica that is gone");
   match(lines.at(-1)!, /configuration cannot be updated: .* "wiki": there is no such service$/);
   await web.deploy("wiki", appTemplate(1));
   await web.cluster.clock.advance(5_000);
-  equal((await web.run(web.useCases.why("report", "default"))).phase, "ready");
+  equal((await web.run(web.handlers.why("report", "default"))).phase, "ready");
   await web.cluster.close();
 });

@@ -36,10 +36,10 @@ const request = {
   template: { upload: uploadOf({ "service.yaml": graph }) },
 };
 
-async function deploy({ useCases }: Agent): Promise<void> {
-  const { generation, problems } = await useCases.services.deploy(request);
+async function deploy({ handlers }: Agent): Promise<void> {
+  const { generation, problems } = await handlers.services.deploy(request);
   assert.deepEqual(problems, []);
-  assert.equal((await follow(useCases, generation))?.kind, "settled");
+  assert.equal((await follow(handlers, generation))?.kind, "settled");
 }
 
 Deno.test("deploying many processes batches the systemctl commands and the ledger writes", async () => {

@@ -20,11 +20,11 @@ Deno.test("a stuck service deletion reports which plugin fails to remove its ite
   assert.deepEqual([end!.kind, problem?.code], ["failed", "AGENT_NEVER_DONE"]);
   assert.match(problem!.what, /^Plugin "directory" does not finish the removal of "site-0"$/);
   assert.match(problem!.why!, /phase is "stopped" and that "site-0" still has directory:\/site$/);
-  const { lines } = await host.clock.run(life.agent.useCases.why("hello", "default"));
+  const { lines } = await host.clock.run(life.agent.handlers.why("hello", "default"));
   assert.match(lines.join("\n"), /not removed .*: plugin "directory" does not finish/);
   // Once fixed, the plugin completes the removal.
   answer = { phase: "absent" };
   await host.clock.advance(15 * 60_000);
-  assert.deepEqual(await host.clock.run(life.agent.useCases.services.list()), []);
+  assert.deepEqual(await host.clock.run(life.agent.handlers.services.list()), []);
   await life.stop();
 });

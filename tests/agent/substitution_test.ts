@@ -75,10 +75,10 @@ service_template:
       - storage: [ web, directory ]
 `;
 
-async function follow({ useCases }: Agent, generation: number): Promise<string | undefined> {
+async function follow({ handlers }: Agent, generation: number): Promise<string | undefined> {
   let last: string | undefined;
   const never = new AbortController().signal;
-  for await (const each of useCases.services.follow(ref, generation, never)) last = each.kind;
+  for await (const each of handlers.services.follow(ref, generation, never)) last = each.kind;
   return last;
 }
 
@@ -88,17 +88,17 @@ async function shopHost() {
   const host = await SimulatedHost.seeded({}, {}, profiles);
   host.language = toscaLanguage();
   const life = await host.start();
-  const { useCases } = life.agent;
+  const { handlers } = life.agent;
   const where = { namespace: "default" };
   await host.clock.run(
-    useCases.packages.register("profile", uploadOf({ "profile.yaml": profile }), where),
+    handlers.packages.register("profile", uploadOf({ "profile.yaml": profile }), where),
   );
-  return { host, life, useCases, where };
+  return { host, life, handlers, where };
 }
 
 Deno.test("deploy() runs the nodes of a substituting template, and a delete removes them", async () => {
-  const { host, life, useCases, where } = await shopHost();
-  const registered = await host.clock.run(useCases.packages.register(
+  const { host, life, handlers, where } = await shopHost();
+  const registered = await host.clock.run(handlers.packages.register(
     "template",
     uploadOf({ "machine.yaml": machine, "serve.sh": "#!/bin/sh\n" }),
     { ...where, name: "machine" },
@@ -106,10 +106,10 @@ Deno.test("deploy() runs the nodes of a substituting template, and a delete remo
   deepEqual(registered.problems.filter((each) => each.severity === "error"), []);
   const before = traces(host);
   const upload = uploadOf({ "shop.yaml": shop });
-  const answer = await host.clock.run(useCases.services.deploy({ ref, template: { upload } }));
+  const answer = await host.clock.run(handlers.services.deploy({ ref, template: { upload } }));
   deepEqual(answer.problems.filter((each) => each.severity === "error"), []);
   equal(await host.clock.run(follow(life.agent, answer.generation)), "settled");
-  const views = await host.clock.run(useCases.services.instances({}));
+  const views = await host.clock.run(handlers.services.instances({}));
   deepEqual(views.map(({ id, type, phase }) => [id, type, phase]), [
     ["backend.http-0", "Port", "ready"],
     ["backend.web-0", "Process", "ready"],
@@ -124,11 +124,11 @@ Deno.test("deploy() runs the nodes of a substituting template, and a delete remo
   ]);
   const [web] = host.machine.running();
   equal(host.files()[web.argv[1]], "#!/bin/sh\n");
-  deepEqual(await host.clock.run(useCases.services.outputs(ref)), { port: Number(port) });
-  const again = await host.clock.run(useCases.services.deploy({ ref, template: { upload } }));
+  deepEqual(await host.clock.run(handlers.services.outputs(ref)), { port: Number(port) });
+  const again = await host.clock.run(handlers.services.deploy({ ref, template: { upload } }));
   equal(again.changed, false);
 
-  const gone = await host.clock.run(useCases.services.delete(ref, {}));
+  const gone = await host.clock.run(handlers.services.delete(ref, {}));
   equal(await host.clock.run(follow(life.agent, gone.generation)), "settled");
   deepEqual(host.machine.running(), []);
   await life.stop();
@@ -136,15 +136,15 @@ Deno.test("deploy() runs the nodes of a substituting template, and a delete remo
 });
 
 Deno.test("deploy() fails with TOSCA_SUBSTITUTE if no template substitutes for an abstract node", async () => {
-  const { host, life, useCases } = await shopHost();
+  const { host, life, handlers } = await shopHost();
   const upload = uploadOf({ "shop.yaml": shop });
-  const answer = await host.clock.run(useCases.services.deploy({ ref, template: { upload } }));
+  const answer = await host.clock.run(handlers.services.deploy({ ref, template: { upload } }));
   deepEqual(answer.problems.map(({ code }) => code), ["TOSCA_SUBSTITUTE"]);
   await life.stop();
 });
 
 Deno.test("deploy() finds substituting templates in the same package if TOSCA.meta lists them", async () => {
-  const { host, life, useCases } = await shopHost();
+  const { host, life, handlers } = await shopHost();
   const upload = uploadOf({
     "TOSCA.meta":
       "CSAR-Version: 2.0\nCreated-By: us\nEntry-Definitions: shop.yaml\nOther-Definitions: subs/machine.yaml\n",
@@ -152,7 +152,7 @@ Deno.test("deploy() finds substituting templates in the same package if TOSCA.me
     "subs/machine.yaml": machine,
     "subs/serve.sh": "#!/bin/sh\n",
   });
-  const answer = await host.clock.run(useCases.services.deploy({ ref, template: { upload } }));
+  const answer = await host.clock.run(handlers.services.deploy({ ref, template: { upload } }));
   deepEqual(answer.problems.filter((each) => each.severity === "error"), []);
   equal(await host.clock.run(follow(life.agent, answer.generation)), "settled");
   deepEqual(host.machine.running().map(({ argv }) => argv[0]), ["web", "client"]);

@@ -15,18 +15,18 @@ async function startHost() {
   const host = await SimulatedHost.seeded({}, {}, new Map([["org.khutulun:1.0", files]]));
   host.language = toscaLanguage();
   const life = await host.start();
-  const { useCases } = life.agent;
+  const { handlers } = life.agent;
   const deploy = async (files: Record<string, string>): Promise<void> => {
     const request = { ref, template: { upload: uploadOf(files) } };
-    const { problems, generation } = await host.clock.run(useCases.services.deploy(request));
+    const { problems, generation } = await host.clock.run(handlers.services.deploy(request));
     deepEqual(problems, []);
-    equal((await host.clock.run(follow(useCases, generation)))?.kind, "settled");
+    equal((await host.clock.run(follow(handlers, generation)))?.kind, "settled");
   };
-  return { host, life, useCases, deploy };
+  return { host, life, handlers, deploy };
 }
 
 Deno.test("deploy() copies the artifacts of a registered profile's types to the host", async () => {
-  const { host, life, useCases, deploy } = await startHost();
+  const { host, life, handlers, deploy } = await startHost();
   const profile = `${head}profile: web:1.0
 node_types:
   Web:
@@ -38,7 +38,7 @@ node_types:
 `;
   const files = { "profile.yaml": profile, "files/serve.sh": "serve", "files/web.conf.j2": "conf" };
   const where = { namespace: "default" };
-  await host.clock.run(useCases.packages.register("profile", uploadOf(files), where));
+  await host.clock.run(handlers.packages.register("profile", uploadOf(files), where));
   await deploy({
     "page.html": "of the template",
     "service.yaml": `${version}imports: [ profile: "web:1.0" ]

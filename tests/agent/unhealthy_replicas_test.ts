@@ -11,7 +11,7 @@ Deno.test("one deploy repairs replicas that are unhealthy on all hosts", async (
   await web.deploy("shop", appTemplate(3));
   web.passwords = ["new"];
   await web.cluster.clock.advance(5_000);
-  equal((await web.run(web.useCases.why("shop", "default"))).phase, "degraded");
+  equal((await web.run(web.handlers.why("shop", "default"))).phase, "degraded");
   equal((await web.deploy("shop", { password: "new" })).at(-1)?.kind, "settled");
   deepEqual(passwords(web), ["new", "new", "new"]);
   await web.cluster.close();
@@ -21,7 +21,7 @@ Deno.test("replicas that become unhealthy during a rolling update do not wait fo
   const web = await WebCluster.started(3);
   await web.deploy("shop", appTemplate(3));
   const request = { ref: refOf("shop"), inputs: { password: "new" } };
-  const { generation } = await web.run(web.useCases.services.deploy(request));
+  const { generation } = await web.run(web.handlers.services.deploy(request));
   await web.cluster.clock.advance(5_000);
   deepEqual(passwords(web).sort(), ["new", "old", "old"]);
   web.passwords = ["new"];
@@ -36,12 +36,12 @@ Deno.test("the restart command that `why` suggests restarts an unhealthy replica
   await web.deploy("shop", appTemplate(2));
   web.passwords = [];
   await web.cluster.clock.advance(5_000);
-  const { fix } = await web.run(web.useCases.why("shop", "default"));
+  const { fix } = await web.run(web.handlers.why("shop", "default"));
   match(fix!, /khutulun service restart shop web-\d$/);
   const instance = fix!.split(" ").at(-1)!;
   const pid = () => [...web.servers().values()].find(({ unit }) => unit?.endsWith(instance))!.pid;
   const before = pid();
-  await web.run(web.useCases.services.restart(refOf("shop"), [instance]));
+  await web.run(web.handlers.services.restart(refOf("shop"), [instance]));
   await web.cluster.clock.advance(3_000);
   equal(pid() === before, false);
   await web.cluster.close();
@@ -55,7 +55,7 @@ Deno.test("a proxy restarts while one of its backends is unhealthy", async () =>
   const pid = () =>
     web.cluster.of("alpha").host.machine.running().find(({ argv }) => argv[0] === "client")?.pid;
   const before = pid();
-  await web.run(web.useCases.services.restart(refOf("shop"), ["proxy-0"]));
+  await web.run(web.handlers.services.restart(refOf("shop"), ["proxy-0"]));
   await web.cluster.clock.advance(5_000);
   equal(pid() !== undefined && pid() !== before, true);
   await web.cluster.close();
@@ -76,7 +76,7 @@ Deno.test("a bad update reports the failing check and the waiting replica at onc
   await web.cluster.clock.advance(10_000);
   deepEqual(passwords(web), ["good", "good"]);
 
-  const { generation } = await web.run(web.useCases.services.rollback(refOf("shop"), {}));
+  const { generation } = await web.run(web.handlers.services.rollback(refOf("shop"), {}));
   await web.follow("shop", generation);
   deepEqual(passwords(web), ["old", "old"]);
   await web.cluster.close();
@@ -88,7 +88,7 @@ Deno.test("a health check that a newer change interrupts does not make a replica
   web.checkMs = 500;
   const phases = new Set<string>();
   for (let change = 0; change < 4; change++) {
-    const { services } = web.useCases;
+    const { services } = web.handlers;
     await web.run((change % 2 ? services.start : services.stop)(refOf("shop"), {
       instances: ["proxy-0"],
     }));

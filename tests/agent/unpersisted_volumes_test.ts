@@ -30,7 +30,7 @@ Deno.test("a deploy warns of an image volume that no Directory persists, immedia
       if (isThere) podman.images.add(image);
       const host = await seeded(undefined, { podman: podman.run });
       const life = await host.start();
-      const { services } = life.agent.useCases;
+      const { services } = life.agent.handlers;
       const upload = uploadOf({ "service.yaml": JSON.stringify(graph) });
       const { atOnce, later } = await host.clock.run((async () => {
         const { problems, generation } = await services.deploy({

@@ -43,10 +43,10 @@ Deno.test("a restart that was blocked by a failed dependency happens once the de
       WORD === "broken" ? { exitsAfterMs: 10, exitCode: 1 } : {}
     );
     const life = await host.start();
-    const { useCases } = life.agent;
+    const { handlers } = life.agent;
     const deploy = async (words: Parameters<typeof requestOf>[0]) => {
-      const { generation } = await useCases.services.deploy(requestOf(words));
-      return (await follow(useCases, generation))?.kind;
+      const { generation } = await handlers.services.deploy(requestOf(words));
+      return (await follow(handlers, generation))?.kind;
     };
     const words = () => host.machine.running().map(({ env }) => env.WORD).sort();
     assert.equal(await host.clock.run(deploy({ db: "old", web: "old" })), "settled");

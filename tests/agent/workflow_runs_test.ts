@@ -82,16 +82,16 @@ class WorkflowCluster {
 
   async deploy(options: GraphOptions): Promise<void> {
     const files = { "service.yaml": graph(options), "save.sh": "#!/bin/sh\n" };
-    const { useCases } = this.cluster.agent("alpha");
+    const { handlers } = this.cluster.agent("alpha");
     const answer = await this.cluster.clock.run(
-      useCases.services.deploy({ ref: helloRef, template: { upload: uploadOf(files) } }),
+      handlers.services.deploy({ ref: helloRef, template: { upload: uploadOf(files) } }),
     );
     assert.deepEqual(answer.problems.filter(({ severity }) => severity === "error"), []);
-    await this.cluster.clock.run(follow(useCases, answer.generation));
+    await this.cluster.clock.run(follow(handlers, answer.generation));
   }
 
   async hostOf(instance: string): Promise<string> {
-    const { services } = this.cluster.agent("alpha").useCases;
+    const { services } = this.cluster.agent("alpha").handlers;
     const all = await this.cluster.clock.run(services.instances({}));
     return all.find(({ id, want }) => id === instance && want !== "absent")!.host;
   }
@@ -113,12 +113,12 @@ class WorkflowCluster {
   }
 
   async run(name: string, from = "alpha", more: object = {}) {
-    const { services } = this.cluster.agent(from).useCases;
+    const { services } = this.cluster.agent(from).handlers;
     return await this.cluster.clock.run(services.run(helloRef, { name, ...more }));
   }
 
   async state(id: string, from = "alpha") {
-    const { services } = this.cluster.agent(from).useCases;
+    const { services } = this.cluster.agent(from).handlers;
     return await this.cluster.clock.run(services.runOf(helloRef, id));
   }
 }
@@ -187,7 +187,7 @@ Deno.test("the tasks of a lost host are skipped at the user's request", async ()
   const { id } = await fixture.run("all");
   await cluster.clock.advance(60_000);
   assert.equal((await fixture.state(id)).state, "running");
-  const { services, why } = cluster.agent("charlie").useCases;
+  const { services, why } = cluster.agent("charlie").handlers;
   const { lines, fix } = await cluster.clock.run(why("hello", "default"));
   const waits = `"all", which alpha asked for (run ${id}), waits for host "bravo", which is down`;
   assert.ok(lines.includes(waits), lines.join("\n"));
@@ -253,7 +253,7 @@ Deno.test("a cancelled run starts no more tasks", async () => {
   const fixture = await WorkflowCluster.started();
   const { id } = await fixture.run("all");
   await fixture.cluster.clock.advance(scriptMs / 2);
-  const { services } = fixture.cluster.agent("bravo").useCases;
+  const { services } = fixture.cluster.agent("bravo").handlers;
   await fixture.cluster.clock.run(services.changeRun(helloRef, id, { cancel: true }));
   await fixture.cluster.clock.advance(4 * scriptMs);
   assert.deepEqual([(await fixture.state(id)).state, fixture.log], [
@@ -270,14 +270,14 @@ Deno.test("a trigger fires once per event across all hosts, and repeated firing 
   const { cluster } = fixture;
   await cluster.clock.advance(scriptMs + 5_000);
   assert.deepEqual(fixture.log, ["bravo begins two-0", "bravo ends two-0"]);
-  const { services } = cluster.agent("alpha").useCases;
+  const { services } = cluster.agent("alpha").handlers;
   for (let time = 0; time < 8; time++) {
     await cluster.clock.run(services.restart(helloRef, ["two-0"]));
     await cluster.clock.advance(60_000);
   }
   assert.equal(fixture.log.length, 2 * 5);
   const events = await cluster.clock.run(
-    cluster.agent("alpha").useCases.events({ ref: helloRef, limit: 200 }),
+    cluster.agent("alpha").handlers.events({ ref: helloRef, limit: 200 }),
   );
   assert.equal(events.filter(({ type }) => type === "trigger-held").length, 1);
   await cluster.close();
@@ -304,7 +304,7 @@ for (const how of ["moves", "is taken over"]) {
     const { id } = await fixture.run("all", asked);
     await cluster.clock.advance(1_000);
     if (how === "moves") {
-      const { services } = cluster.agent(asked).useCases;
+      const { services } = cluster.agent(asked).handlers;
       const to = ["alpha", "bravo", "charlie"].find((each) => each !== before)!;
       await cluster.clock.run(services.move(helloRef, { instance: "two-0", to }));
     } else {

@@ -1,6 +1,6 @@
 /** Tests streaming data copies between agents over TLS. */
 import assert from "node:assert/strict";
-import type { CopyRequest, HostTrust, PeerUseCases } from "../../core/agent/mod.ts";
+import type { CopyRequest, HostTrust, PeerHandlers } from "../../core/agent/mod.ts";
 import { ApiServer } from "../../core/api/server/mod.ts";
 import { ProblemError } from "../../core/base/mod.ts";
 import { type CopyProgress, IncomingCopy } from "../../core/copy/mod.ts";
@@ -13,7 +13,7 @@ import { cluster, createTestAuthority, credentialsOf } from "../support/fixtures
 
 const chunkBytes = 64 * 1024;
 
-type CopyData = PeerUseCases["copyData"];
+type CopyData = PeerHandlers["copyData"];
 
 /** The progress of a peer's endless response. */
 interface Sent {
@@ -43,11 +43,11 @@ function endless(): { readonly sent: Sent; readonly copyData: CopyData } {
 /** Runs a test against a peer agent that is served over TLS. */
 async function withPeer(
   copyData: CopyData,
-  test: (peer: PeerUseCases, server: TlsServer) => Promise<void>,
+  test: (peer: PeerHandlers, server: TlsServer) => Promise<void>,
 ): Promise<void> {
   const api = new ApiServer({
     agent: fakeAgent(),
-    peer: { copyData } as unknown as PeerUseCases,
+    peer: { copyData } as unknown as PeerHandlers,
     attach: () => assert.fail("nothing is attached"),
     upgrade: (request) => upgradeTlsRequest(request)!,
     version: "0.1.0",
@@ -127,7 +127,7 @@ Deno.test("IncomingCopy resumes over TLS after a lost connection", async () => {
       await Deno.writeFile(`${from}/${at}`, crypto.getRandomValues(new Uint8Array(60_000)));
     }
     const copyData: CopyData = (id, request) => source.answer(id, request);
-    const openBy = (peer: PeerUseCases) =>
+    const openBy = (peer: PeerHandlers) =>
       new IncomingCopy({
         ...localParts(`${to}.run`),
         ask: (request) => peer.copyData("7f3c", request),

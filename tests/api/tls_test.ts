@@ -15,7 +15,7 @@ import {
   upgradeTlsRequest,
 } from "../../core/platform/tls/mod.ts";
 import { fingerprintOf, hostServerName } from "../../core/trust/mod.ts";
-import type { UseCases } from "../../core/agent/mod.ts";
+import type { ApiHandlers } from "../../core/agent/mod.ts";
 import { eventually } from "../support/eventually.ts";
 import { fakeAgent, type FakeAnswers, silent } from "../support/fake_agent.ts";
 import {
@@ -163,7 +163,7 @@ Deno.test("Client.stream() receives events over TLS immediately, and the agent d
       }
     });
     await eventually(() => isGone, 30_000);
-  }, { services: { follow: follow as UseCases["services"]["follow"] } });
+  }, { services: { follow: follow as ApiHandlers["services"]["follow"] } });
 });
 
 Deno.test("Client.exec() forwards streams and the exit code over TLS, and reports a rejection", async () => {

@@ -22,7 +22,7 @@ Deno.test("import: the built-in plugins can plan the templates generated from th
       const upload = uploadOf({ ...files, "service.yaml": JSON.stringify(cloutToJson(clout)) });
       const ref = { namespace: "default", service: name.replaceAll("_", "-") };
       const plan = await host.clock.run(
-        life.agent.useCases.services.plan({ ref, template: { upload } }),
+        life.agent.handlers.services.plan({ ref, template: { upload } }),
       ).catch((error) => ({ problems: [error.problem ?? error] }));
       for (const each of plan.problems) {
         refused.push(`${name}: ${each.code} ${each.what}; ${each.why}`);

@@ -50,24 +50,24 @@ Deno.test("the built-in plugins run a service from deploy to delete without syst
 
     await settled(
       agent,
-      (await agent.useCases.services.deploy(request("hello"))).generation,
+      (await agent.handlers.services.deploy(request("hello"))).generation,
       lines,
     );
-    const port = String((await agent.useCases.services.outputs(ref)).url);
+    const port = String((await agent.handlers.services.outputs(ref)).url);
     const said = await textOf(`${root}/log/khutulun.hello.web-0.log`, (text) => text.endsWith("|"));
     assert.equal(said, `hello|${port}|${awkward}|`);
     const first = await pids(agent);
 
-    const again = await agent.useCases.services.deploy(request("hello"));
+    const again = await agent.handlers.services.deploy(request("hello"));
     assert.equal(again.changed, false);
-    const answer = await agent.useCases.services.deploy(request("good bye"));
+    const answer = await agent.handlers.services.deploy(request("good bye"));
     assert.deepEqual([...new Set(answer.plan!.hosts[0].steps.map((step) => step.item))], ["web-0"]);
     await settled(agent, answer.generation, lines);
     const second = await pids(agent);
     assert.notEqual(second["web-0"], first["web-0"]);
     assert.equal(second["client-0"], first["client-0"]);
 
-    await settled(agent, (await agent.useCases.services.delete(ref, {})).generation, lines);
+    await settled(agent, (await agent.handlers.services.delete(ref, {})).generation, lines);
     const left = [...walk(root)].filter((path) => /^(data|run|log|units)\//.test(path));
     assert.deepEqual(left, []);
     ended.abort();
@@ -108,16 +108,16 @@ async function embedded() {
   return { profiles: new Map(), plugins };
 }
 
-async function settled({ useCases }: Agent, generation: number, log: string[]): Promise<void> {
+async function settled({ handlers }: Agent, generation: number, log: string[]): Promise<void> {
   let last;
-  for await (const each of useCases.services.follow(ref, generation, AbortSignal.timeout(60_000))) {
+  for await (const each of handlers.services.follow(ref, generation, AbortSignal.timeout(60_000))) {
     last = each;
   }
   assert.equal(last?.kind, "settled", `${JSON.stringify(last)}\n${log.join("")}`);
 }
 
-async function pids({ useCases }: Agent): Promise<Record<string, unknown>> {
-  const views = await useCases.services.instances({});
+async function pids({ handlers }: Agent): Promise<Record<string, unknown>> {
+  const views = await handlers.services.instances({});
   return Object.fromEntries(
     views.map(({ id, attributes }) => [id, (attributes as JsonObject).pid]),
   );

@@ -31,9 +31,9 @@ async function watched(parts: ServiceParts = {}) {
   const client = new DataClient(cluster);
   await cluster.start();
   await cluster.clock.advance(5_000);
-  const { useCases } = cluster.hosts[0].agentProcess!.agent!;
+  const { handlers } = cluster.hosts[0].agentProcess!.agent!;
   const request = fullDeployRequest("alpha", { version: "v1", count: 2 }, parts);
-  await cluster.clock.run(useCases.services.deploy(request));
+  await cluster.clock.run(handlers.services.deploy(request));
   await cluster.clock.advance(20_000);
   return { cluster, witness, processes, incarnations, client };
 }

@@ -38,7 +38,7 @@ Deno.test("changes in the fault-free phase wait for hosts that are slow to detec
 Deno.test("changes that are rejected in the fault-free phase are dropped from the change history", async () => {
   const meshed = await MeshedCluster.started(1, {}, 2);
   for (const name of ["h1", "h2"]) {
-    await meshed.ask(({ useCases }) => useCases.hosts.change(name, { cordoned: true }));
+    await meshed.ask(({ handlers }) => handlers.hosts.change(name, { cordoned: true }));
   }
   const [more] = await runFaultFreePhase(meshed);
   assert.match(more, /"count":3.* is refused: Cannot place/);

@@ -20,8 +20,8 @@ async function clusterOf(hosts: number): Promise<SimulatedCluster> {
   return cluster;
 }
 
-function useCases(cluster: SimulatedCluster, host: number) {
-  return cluster.hosts[host].agentProcess!.agent!.useCases;
+function handlers(cluster: SimulatedCluster, host: number) {
+  return cluster.hosts[host].agentProcess!.agent!.handlers;
 }
 
 function claimsIn(cluster: SimulatedCluster): string[] {
@@ -33,7 +33,7 @@ function claimsIn(cluster: SimulatedCluster): string[] {
 Deno.test("a claim leaked by a deploy is released on a host that never ran the service", async () => {
   const cluster = await clusterOf(2);
   await cluster.clock.run(
-    useCases(cluster, 0).services.deploy(fullDeployRequest("alpha", { version: "v1", count: 1 })),
+    handlers(cluster, 0).services.deploy(fullDeployRequest("alpha", { version: "v1", count: 1 })),
   );
   await cluster.clock.advance(10_000);
   const [held] = claimsIn(cluster);
@@ -54,7 +54,7 @@ Deno.test("a service that is deleted between writing its first desired state and
   const cluster = await clusterOf(2);
   const directory = "/namespaces/default/service/alpha";
   const lift = cluster.hosts[0].injectFault({ subject: /\/state/, fault: { delayMs: 400 } });
-  const deployed = useCases(cluster, 0).services.deploy(
+  const deployed = handlers(cluster, 0).services.deploy(
     fullDeployRequest("alpha", { version: "v1", count: 2 }),
   );
   for (let look = 0; look < 600 && !cluster.shared.find(`${directory}/service.1`); look++) {
@@ -62,7 +62,7 @@ Deno.test("a service that is deleted between writing its first desired state and
   }
   await cluster.clock.advance(4_000); // the deploy has reread the state and is acquiring its claims
   assert.equal(cluster.shared.find(`${directory}/clout.1`), undefined);
-  await cluster.clock.run(useCases(cluster, 1).services.delete(refOf("alpha"), {}));
+  await cluster.clock.run(handlers(cluster, 1).services.delete(refOf("alpha"), {}));
   const { generation } = await cluster.clock.run(deployed);
   lift();
   assert.ok(cluster.shared.find(`${directory}/clout.${generation}`));
@@ -75,7 +75,7 @@ Deno.test("a service that is deleted between writing its first desired state and
 Deno.test("a host with a stale directory listing does not release the claims of a graph that it cannot see yet", async () => {
   const cluster = await clusterOf(2);
   const deploy = (host: number, inputs: { readonly version: string; readonly count: number }) =>
-    cluster.clock.run(useCases(cluster, host).services.deploy(fullDeployRequest("alpha", inputs)));
+    cluster.clock.run(handlers(cluster, host).services.deploy(fullDeployRequest("alpha", inputs)));
   await deploy(0, { version: "v1", count: 1 });
   await cluster.clock.advance(10_000);
   const lift = cluster.hosts[1].injectFault({
@@ -99,7 +99,7 @@ Deno.test("a host that aborts a deploy does not release the claims of another ho
   const cluster = await clusterOf(2);
   const graph = /\/service\/alpha\/\.?clout\.1/;
   const deploy = (host: number) =>
-    useCases(cluster, host).services.deploy(
+    handlers(cluster, host).services.deploy(
       fullDeployRequest("alpha", { version: "v1", count: 1 }),
     );
   const rules = [
@@ -127,7 +127,7 @@ Deno.test("a host that aborts a deploy does not release the claims of another ho
 Deno.test("a host that sees a new graph but only an old desired state does not reapply the old desired state", async () => {
   const cluster = await clusterOf(3);
   const deploy = (host: number, inputs: { readonly version: string; readonly count: number }) =>
-    cluster.clock.run(useCases(cluster, host).services.deploy(fullDeployRequest("alpha", inputs)));
+    cluster.clock.run(handlers(cluster, host).services.deploy(fullDeployRequest("alpha", inputs)));
   await deploy(0, { version: "v1", count: 3 });
   await cluster.clock.advance(10_000);
   const directory = "/namespaces/default/service/alpha";
@@ -140,7 +140,7 @@ Deno.test("a host that sees a new graph but only an old desired state does not r
   await cluster.clock.advance(60_000);
   await deploy(0, { version: "v2", count: 3 });
   await cluster.clock.advance(10_000);
-  await cluster.clock.run(useCases(cluster, 1).services.restart(refOf("alpha"), ["web-0"]));
+  await cluster.clock.run(handlers(cluster, 1).services.restart(refOf("alpha"), ["web-0"]));
   const names = cluster.shared.list(directory).filter((name) => /^clout\.\d+$/.test(name));
   const last = Math.max(...names.map((name) => Number(name.slice("clout.".length))));
   assert.match(cluster.shared.text(`${directory}/clout.${last}`)!, /serviceGeneration: 2/);
@@ -149,7 +149,7 @@ Deno.test("a host that sees a new graph but only an old desired state does not r
 Deno.test("a dead host's instances restart on other hosts without waiting for a reply from the dead host", async () => {
   const cluster = await clusterOf(4);
   await cluster.clock.run(
-    useCases(cluster, 0).services.deploy(fullDeployRequest("alpha", { version: "v1", count: 4 })),
+    handlers(cluster, 0).services.deploy(fullDeployRequest("alpha", { version: "v1", count: 4 })),
   );
   await cluster.clock.advance(20_000);
   const running = () => cluster.hosts.flatMap(({ machine }) => machine.running()).length;
@@ -173,7 +173,7 @@ Deno.test("a host joins a large cluster by contacting only a few members", async
 Deno.test("a host with a stale directory listing does not report a reopened host as already drained", async () => {
   const cluster = await clusterOf(3);
   const change = (host: number, wish: HostChange) =>
-    cluster.clock.run(useCases(cluster, host).hosts.change("h3", wish));
+    cluster.clock.run(handlers(cluster, host).hosts.change("h3", wish));
   await change(0, { drained: true });
   await cluster.clock.advance(10_000);
   await change(1, { cordoned: true }); // a no-op, which makes this host read the drained state
@@ -194,13 +194,13 @@ Deno.test("a host with a stale directory listing does not report a reopened host
 Deno.test("a deletion that was interrupted before its graph does not prevent a failover", async () => {
   const cluster = await clusterOf(3);
   await cluster.clock.run(
-    useCases(cluster, 0).services.deploy(fullDeployRequest("alpha", { version: "v1", count: 3 })),
+    handlers(cluster, 0).services.deploy(fullDeployRequest("alpha", { version: "v1", count: 3 })),
   );
   await cluster.clock.advance(10_000);
   const [, , asked] = cluster.hosts;
   const stop = { operations: ["link"], subject: /clout\.2$/, fault: { stop: "before" } } as const;
   asked.agentProcess!.faults.add(stop);
-  void useCases(cluster, 2).services.delete(refOf("alpha"), {});
+  void handlers(cluster, 2).services.delete(refOf("alpha"), {});
   await cluster.clock.advance(2_000);
   const directory = "/namespaces/default/service/alpha";
   assert.ok(cluster.shared.find(`${directory}/service.2`), "the wish was written");
@@ -215,7 +215,7 @@ Deno.test("a host with a stale directory listing does not report a deploy as a n
   const cluster = await clusterOf(2);
   const deploy = (host: number, version: string) =>
     cluster.clock.run(
-      useCases(cluster, host).services.deploy(fullDeployRequest("alpha", { version, count: 1 })),
+      handlers(cluster, host).services.deploy(fullDeployRequest("alpha", { version, count: 1 })),
     );
   await deploy(1, "v1");
   await cluster.clock.advance(10_000);
@@ -240,19 +240,19 @@ Deno.test("an exclusive instance is not taken over while a host that was frozen 
     const watch = new ProcessChecker(cluster);
     const [still, ...others] = cluster.hosts;
     for (const { name } of others) {
-      await cluster.clock.run(useCases(cluster, 0).hosts.change(name, { cordoned: true }));
+      await cluster.clock.run(handlers(cluster, 0).hosts.change(name, { cordoned: true }));
     }
     // Block the host's gossip too, so that only its heartbeat shows that it is alive.
     cluster.network.cut({ what: "all", stops: (...hosts) => hosts.includes(still.name) });
     still.clock.freeze();
-    const deployed = useCases(cluster, 0).services.deploy(
+    const deployed = handlers(cluster, 0).services.deploy(
       fullDeployRequest("only-one", { version: "v1", count: 1 }),
     );
     await cluster.clock.advance(150_000 + thawMs);
     still.clock.thaw();
     await cluster.clock.run(deployed);
     for (const { name } of others) {
-      await cluster.clock.run(useCases(cluster, 1).hosts.change(name, { cordoned: false }));
+      await cluster.clock.run(handlers(cluster, 1).hosts.change(name, { cordoned: false }));
     }
     await cluster.clock.advance(120_000);
     assert.deepEqual(watch.findings, [], `thawed ${thawMs} ms later`);
@@ -283,13 +283,13 @@ Deno.test("a heartbeat check returns a current result even if other checks run c
 Deno.test("a deletion completes if the last hosts acknowledge it simultaneously and receive no gossip from each other", async () => {
   const cluster = await clusterOf(3);
   await cluster.clock.run(
-    useCases(cluster, 0).services.deploy(fullDeployRequest("alpha", { version: "v1", count: 3 })),
+    handlers(cluster, 0).services.deploy(fullDeployRequest("alpha", { version: "v1", count: 3 })),
   );
   await cluster.clock.advance(20_000);
   const [first, ...others] = cluster.hosts;
   assert.deepEqual(cluster.hosts.map(({ machine }) => machine.running().length), [1, 1, 1]);
   for (const host of others) host.powerOff();
-  await cluster.clock.run(useCases(cluster, 0).services.delete(refOf("alpha"), {}));
+  await cluster.clock.run(handlers(cluster, 0).services.delete(refOf("alpha"), {}));
   await cluster.clock.advance(20_000);
   for (const { name } of cluster.hosts) cluster.network.cut(partition([name]));
   first.powerOff();
@@ -310,7 +310,7 @@ Deno.test("a deleted and recreated service is started by a host that was notifie
   const cluster = await clusterOf(2);
   const deploy = (at: number) =>
     cluster.clock.run(
-      useCases(cluster, at).services.deploy(
+      handlers(cluster, at).services.deploy(
         fullDeployRequest("alpha", { version: "v1", count: 1 }),
       ),
     );
@@ -320,8 +320,8 @@ Deno.test("a deleted and recreated service is started by a host that was notifie
   const at = cluster.hosts.findIndex(isRunningOn);
   const [here, other] = [cluster.hosts[at], cluster.hosts[1 - at]];
   const lift = cluster.network.cut(partition([other.name]));
-  await cluster.clock.run(useCases(cluster, at).services.delete(refOf("alpha"), {}));
-  await cluster.clock.run(useCases(cluster, at).hosts.change(here.name, { cordoned: true }));
+  await cluster.clock.run(handlers(cluster, at).services.delete(refOf("alpha"), {}));
+  await cluster.clock.run(handlers(cluster, at).hosts.change(here.name, { cordoned: true }));
   await cluster.clock.advance(3_000);
   assert.ok(!cluster.shared.find("/namespaces/default/service/alpha"));
   lift();

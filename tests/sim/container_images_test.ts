@@ -17,7 +17,7 @@ Deno.test("an image that a user loads after a failed pull is used, and survives 
       }
       await host.clock.sleep(1_000);
       podman.images.add("h1:5000/web:one");
-      assert.equal((await follow(agent.useCases, generation))?.kind, "settled");
+      assert.equal((await follow(agent.handlers, generation))?.kind, "settled");
       container.checkRunning();
       await container.delete(agent);
     });
@@ -59,8 +59,8 @@ Deno.test("pulling an image on every restart leaves no dangling images", async (
       await container.deploy(agent, { pull: "always" });
       for (const version of ["2", "2", "3"]) {
         podman.registry.set("h1:5000/web:one", `version ${version}`);
-        const { generation } = await agent.useCases.services.restart(helloRef, []);
-        assert.equal((await follow(agent.useCases, generation))?.kind, "settled");
+        const { generation } = await agent.handlers.services.restart(helloRef, []);
+        assert.equal((await follow(agent.handlers, generation))?.kind, "settled");
         assert.equal(podman.contents.get("h1:5000/web:one"), `version ${version}`);
         assert.deepEqual([...podman.unnamed], []);
         assert.ok(podman.images.size <= 2, [...podman.images].join());

@@ -43,13 +43,13 @@ Deno.test("a crashing version is rolled back at its first replica, and a deploy 
       assert.deepEqual(greetings(host), ["hello", "hello", "hello"], greeting);
     }
 
-    await host.clock.run(life.agent.useCases.services.delete(helloRef, {}));
+    await host.clock.run(life.agent.handlers.services.delete(helloRef, {}));
     await host.clock.advance(10_000);
     const { end } = await deployHello(host, life, { greeting: "dies after 200" });
     assert.equal(end?.problem?.code, "AGENT_PROCESS_DIED", JSON.stringify(end));
     await host.clock.advance(30_000);
     for (let tick = 0; tick < 20; tick++) {
-      const [service] = await host.clock.run(life.agent.useCases.services.list());
+      const [service] = await host.clock.run(life.agent.handlers.services.list());
       assert.equal(service.phase, "failed", "also while it runs for the moment");
       await host.clock.advance(170);
     }

@@ -26,13 +26,13 @@ function withoutSite(policies: Json = []) {
   return { ref: helloRef, template: { upload: uploadOf(files) } };
 }
 
-async function drop({ useCases }: Agent): Promise<void> {
-  const { generation, problems } = await useCases.services.deploy({
+async function drop({ handlers }: Agent): Promise<void> {
+  const { generation, problems } = await handlers.services.deploy({
     ...withoutSite(),
     confirm: true,
   });
   assert.deepEqual(problems.filter(({ code }) => code !== "PLAN_DATA_EMPTY"), []);
-  const end = await follow(useCases, generation);
+  const end = await follow(handlers, generation);
   assert.equal(end?.kind, "settled", JSON.stringify(end));
 }
 
@@ -107,7 +107,7 @@ Deno.test("a dropped directory stays until the last replica that uses it has res
     deployAndFollow(life.agent, { isAlone: true, content: "data", policies }),
   );
   await host.clock.run(
-    life.agent.useCases.services.deploy({ ...withoutSite(policies), confirm: true }),
+    life.agent.handlers.services.deploy({ ...withoutSite(policies), confirm: true }),
   );
   const seen = new Set<number>();
   const using = () => host.machine.running().filter(({ env }) => env.SITE !== undefined).length;

@@ -10,7 +10,7 @@ async function started(nfs?: NfsVersion) {
   const { clock, hosts } = cluster;
   await cluster.start();
   await clock.advance(5_000);
-  const useCases = (index: number) => hosts[index].agentProcess!.agent!.useCases;
+  const handlers = (index: number) => hosts[index].agentProcess!.agent!.handlers;
   const versions = (service: string) =>
     hosts.flatMap(({ machine }) => machine.running())
       .filter(({ env }) => env.SERVICE === service).map(({ env }) => env.VERSION);
@@ -20,26 +20,26 @@ async function started(nfs?: NfsVersion) {
     return clock.monotonicMs() - startMs;
   };
   const deploy = async (service: string, version: string, count: number) => {
-    await clock.run(useCases(0).services.deploy(fullDeployRequest(service, { version, count })));
+    await clock.run(handlers(0).services.deploy(fullDeployRequest(service, { version, count })));
     return await timeUntil(() => versions(service).filter((v) => v === version).length === count);
   };
-  const events = async (index = 0) => await clock.run(useCases(index).events({ limit: 1_000 }));
+  const events = async (index = 0) => await clock.run(handlers(index).events({ limit: 1_000 }));
   const isolated = () =>
     hosts.filter(({ agentProcess: life }) =>
       life?.logger.text().includes("The shared state does not answer")
     )
       .map(({ name }) => name);
-  return { cluster, clock, hosts, useCases, versions, timeUntil, deploy, events, isolated };
+  return { cluster, clock, hosts, handlers, versions, timeUntil, deploy, events, isolated };
 }
 
 /** Cuts the power of a host that has read the files of the other hosts, and returns the time until its replica runs elsewhere. */
 async function failOver(nfs: NfsVersion | undefined, { byHand = false } = {}) {
   const run = await started(nfs);
-  const { cluster, clock, hosts, useCases, versions } = run;
+  const { cluster, clock, hosts, handlers, versions } = run;
   await run.deploy("alpha", "v1", 3);
   await clock.advance(10_000);
   await run.events(2);
-  await clock.run(useCases(2).services.list());
+  await clock.run(handlers(2).services.list());
   const paths = Object.keys(cluster.shared.texts()).filter((path) => !path.endsWith("/heartbeat"));
   if (byHand) { for (const path of paths) hosts[2].nfs!.readByHand(`/state${path}`); }
   hosts[2].powerOff();
@@ -50,14 +50,14 @@ Deno.test("the delegations of a dead host isolate no other host, and do not dela
   const { tookMs: controlMs } = await failOver(undefined);
   const cases = [["3", false], ["4.0", false], ["4.2", false], ["4.2", true]] as const;
   for (const [version, byHand] of cases) {
-    const { clock, events, isolated, tookMs, useCases } = await failOver(version, { byHand });
+    const { clock, events, isolated, tookMs, handlers } = await failOver(version, { byHand });
     ok(tookMs <= controlMs + 5_000, `NFS ${version}: ${tookMs} ms instead of ${controlMs} ms`);
     await clock.advance(180_000);
     deepEqual(isolated(), [], `NFS ${version}`);
     const types = (await events()).map(({ type }) => type);
     const once = types.filter((type) => type === "host-dead" || type === "failed-over").sort();
     deepEqual(once, ["failed-over", "host-dead"], "events are late, but not lost or repeated");
-    equal((await clock.run(useCases(1).services.list()))[0].phase, "ready");
+    equal((await clock.run(handlers(1).services.list()))[0].phase, "ready");
   }
 });
 

@@ -9,7 +9,7 @@ import { follow, helloRef as ref } from "../support/simulation/simulated_service
 const type = (name: string) => `org.khutulun:1.0::${name}`;
 
 /** Deploys a container with the given name and a fixed port. Returns the generation to follow. */
-async function deploy({ useCases }: Agent, name: string): Promise<number> {
+async function deploy({ handlers }: Agent, name: string): Promise<number> {
   const node = (id: string) => ({ id, name: id, index: 0, count: 1 });
   const port = { name: "port", index: 0, target: "http", capability: "reservable" };
   const vertexes = [{
@@ -25,7 +25,7 @@ async function deploy({ useCases }: Agent, name: string): Promise<number> {
   }];
   const graph = JSON.stringify({ format: 1, policies: [], outputs: {}, vertexes });
   const template = { upload: uploadOf({ "service.yaml": graph }) };
-  const answer = await useCases.services.deploy({ ref, template, turns: { rollback: false } });
+  const answer = await handlers.services.deploy({ ref, template, turns: { rollback: false } });
   deepEqual(answer.problems, []);
   return answer.generation;
 }
@@ -37,7 +37,7 @@ Deno.test("after a container is renamed, the old container is stopped only once 
     const units = () => host.machine.running().map(({ unit }) => unit);
     await container.runAgent(async (agent) => {
       const settled = async (generation: number) =>
-        equal((await follow(agent.useCases, generation))?.kind, "settled");
+        equal((await follow(agent.handlers, generation))?.kind, "settled");
       await settled(await deploy(agent, "web"));
       const before = host.machine.running();
       container.podman.isOffline = true;

@@ -19,15 +19,15 @@ async function started(seed = 1) {
   const watch = new ProcessChecker(cluster);
   await cluster.start();
   await clock.advance(5_000);
-  const useCases = () =>
-    hosts.find(({ agentProcess: life }) => life?.agent)!.agentProcess!.agent!.useCases;
+  const handlers = () =>
+    hosts.find(({ agentProcess: life }) => life?.agent)!.agentProcess!.agent!.handlers;
   const settle = async (change: Promise<unknown>) => {
     await clock.run(change);
     await clock.advance(40_000);
   };
   const deploy = (service: string, version: string, count: number, parts?: ServiceParts) =>
-    settle(useCases().services.deploy(fullDeployRequest(service, { version, count }, parts)));
-  const remove = (service: string) => settle(useCases().services.delete(refOf(service), {}));
+    settle(handlers().services.deploy(fullDeployRequest(service, { version, count }, parts)));
+  const remove = (service: string) => settle(handlers().services.delete(refOf(service), {}));
   const running = () =>
     hosts.flatMap(({ name, machine }) =>
       machine.running().filter(({ unit }) => unit !== guardName).map((process) => ({
@@ -43,9 +43,9 @@ async function started(seed = 1) {
     processes: running().map(({ name, process: { unit, env, pid } }) =>
       `${name} ${unit} ${env.VERSION} ${env.SERVICE?.startsWith("only") ? "" : pid}`
     ).sort(),
-    services: (await clock.run(useCases().services.list()))
+    services: (await clock.run(handlers().services.list()))
       .map(({ ref, phase, generation }) => `${ref.service} ${phase} ${generation}`),
-    data: await clock.run(useCases().data.list({})).then((all) =>
+    data: await clock.run(handlers().data.list({})).then((all) =>
       JSON.stringify(all, (key, value) => key === "ageHours" ? undefined : value)
     ),
     claims: Object.entries(cluster.shared.texts())
@@ -61,13 +61,13 @@ async function started(seed = 1) {
     await restoreState(cluster, backup, given);
     return mounts;
   };
-  return { cluster, clock, hosts, useCases, settle, deploy, remove, hostOf, facts, lose };
+  return { cluster, clock, hosts, handlers, settle, deploy, remove, hostOf, facts, lose };
 }
 
 /** Returns a cluster with a backup, after which every kind of change has been made. */
 async function changedSinceBackup() {
   const run = await started();
-  const { cluster, deploy, remove, useCases, hostOf, settle } = run;
+  const { cluster, deploy, remove, handlers, hostOf, settle } = run;
   await deploy("same", "v1", 2);
   await deploy("updated", "v1", 1, { isBackend: true });
   await deploy("front", "v1", 1, { proxyOf: "updated" });
@@ -83,7 +83,7 @@ async function changedSinceBackup() {
   await deploy("only-new", "v1", 1);
   const from = hostOf("moved").name;
   await settle(
-    useCases().services.move(refOf("moved"), {
+    handlers().services.move(refOf("moved"), {
       instance: "web-0",
       to: from === "h1" ? "h2" : "h1",
     }),
@@ -93,11 +93,11 @@ async function changedSinceBackup() {
 }
 
 Deno.test("after a restore, the hosts add their changes since the backup and touch no service", async () => {
-  const { backup, before, clock, deploy, facts, lose, useCases } = await changedSinceBackup();
+  const { backup, before, clock, deploy, facts, lose, handlers } = await changedSinceBackup();
   for (const mount of await lose(backup)) mount();
   await clock.advance(300_000);
   deepEqual(await facts(), before);
-  const events = await clock.run(useCases().events({ limit: 1_000 }));
+  const events = await clock.run(handlers().events({ limit: 1_000 }));
   const restored = events.filter(({ type }) => type === "state-restored");
   deepEqual(restored.map(({ host }) => host).sort(), ["h1", "h2", "h3", "h4"]);
   deepEqual(
@@ -109,11 +109,11 @@ Deno.test("after a restore, the hosts add their changes since the backup and tou
 });
 
 Deno.test("a restore waits for a live host that has not mounted the new share, and names it", async () => {
-  const { backup, before, clock, facts, lose, useCases } = await changedSinceBackup();
+  const { backup, before, clock, facts, lose, handlers } = await changedSinceBackup();
   const mounts = await lose(backup);
   for (const mount of mounts.slice(0, -1)) mount();
   await clock.advance(300_000);
-  await rejects(clock.run(useCases().services.list()), ({ problem }) => {
+  await rejects(clock.run(handlers().services.list()), ({ problem }) => {
     match(`${problem.code} ${problem.why}`, /^AGENT_ISOLATED Host "h4" has not added/);
     return true;
   });

@@ -2,6 +2,7 @@
 import type { Connection } from "../../core/api/mod.ts";
 import { ApiServer, type ApiServerOptions, type Caller } from "../../core/api/server/mod.ts";
 import type {
+  ApiHandlers,
   AuditEntry,
   DataView,
   DeployAnswer,
@@ -12,7 +13,6 @@ import type {
   RunView,
   TokenView,
   TypeDetail,
-  UseCases,
 } from "../../core/agent/mod.ts";
 import { fail, problem } from "../../core/base/mod.ts";
 import type { AttachedProcess, Logger } from "../../core/ports/mod.ts";
@@ -21,7 +21,7 @@ const ref = { namespace: "default", service: "hello" };
 const at = "2026-01-02T03:04:05.000Z";
 
 /** A host plan with one step of each kind. */
-export const plan: Awaited<ReturnType<UseCases["services"]["plan"]>> = {
+export const plan: Awaited<ReturnType<ApiHandlers["services"]["plan"]>> = {
   service: {
     ref,
     baseGeneration: 0,
@@ -212,9 +212,9 @@ function changeTo(generation: number, { dryRun = false }: PlannedChange = {}): D
 
 /** What a test has a fake answer: all of a use case's own, or some of a noun's. */
 export type FakeAnswers = {
-  readonly [Name in keyof UseCases]?: UseCases[Name] extends (...args: never) => unknown
-    ? UseCases[Name]
-    : Partial<UseCases[Name]>;
+  readonly [Name in keyof ApiHandlers]?: ApiHandlers[Name] extends (...args: never) => unknown
+    ? ApiHandlers[Name]
+    : Partial<ApiHandlers[Name]>;
 };
 
 export const round = {
@@ -226,7 +226,7 @@ export const round = {
 /** Makes a fake; what `overrides` has wins. `calls` lists what was asked, in order: `services.deploy`. */
 export function fakeAgent(
   overrides: FakeAnswers = {},
-): UseCases & { readonly calls: unknown[][] } {
+): ApiHandlers & { readonly calls: unknown[][] } {
   const calls: unknown[][] = [];
   const service = {
     ref,
@@ -261,7 +261,7 @@ export function fakeAgent(
     type: "ready",
     message: "web-0 is ready",
   };
-  const host: Awaited<ReturnType<UseCases["hosts"]["list"]>>[number] = {
+  const host: Awaited<ReturnType<ApiHandlers["hosts"]["list"]>>[number] = {
     id: "h1",
     name: "alpha",
     gossip: "",
@@ -618,7 +618,7 @@ export function fakeAgent(
     packages: record({ ...answers.packages, ...packages }, "packages."),
     trust: { ...answers.trust, ...trust },
     calls,
-  } as UseCases & { readonly calls: unknown[][] };
+  } as ApiHandlers & { readonly calls: unknown[][] };
 }
 
 /** Leaves out who asks where that is whoever is on the host: it is so in nearly all tests. */
@@ -629,7 +629,7 @@ function withoutLocal(arg: unknown): unknown {
 }
 
 /** Answers for who may speak; `audited` gives what was written to the log. */
-function fakeTrust(): Partial<UseCases["trust"]> {
+function fakeTrust(): Partial<ApiHandlers["trust"]> {
   const entries: AuditEntry[] = [];
   const token: TokenView = {
     id: "ab12cd34",
@@ -715,7 +715,7 @@ export const silent: Logger = { log() {} };
 
 /** Serves a fake agent in memory. */
 export function serveInMemory(
-  agent: UseCases,
+  agent: ApiHandlers,
   options: {
     readonly bodyBytesMax?: number;
     readonly caller?: Caller;

@@ -1,6 +1,6 @@
 import type { MetricFamily } from "../runtime/context/metric_family.ts";
 import type { AnyController } from "../runtime/controllers/controller.ts";
-import type { PeerUseCases } from "../runtime/members/peers.ts";
+import type { PeerHandlers } from "../runtime/members/peers.ts";
 import type { UpkeepAnswer, UpkeepRequest } from "../runtime/members/upkeep_requests.ts";
 import type { DoctorFinding } from "../services/overview/views.ts";
 import type { ServiceState } from "../services/state/service_state.ts";
@@ -13,8 +13,8 @@ export interface Feature {
   readonly hooks?: ReconcileHooks;
   /** The feature's part of `UseCases`. */
   readonly handlers?: object;
-  /** The feature's part of `PeerUseCases`. */
-  readonly peerHandlers?: Partial<PeerUseCases>;
+  /** The feature's part of `PeerHandlers`. */
+  readonly peerHandlers?: Partial<PeerHandlers>;
   /** Handlers for the `upkeep` peer operation, by request kind. Several features may handle `look`. */
   readonly peerRequests?: PeerRequestHandlers;
   readonly status?: StatusSource;

@@ -29,7 +29,7 @@ export interface BrowserProxyOptions {
 }
 
 /** An authenticating proxy: signs a browser in with a one-time token, then forwards its requests to the agent. */
-export class BrowserDoor {
+export class BrowserProxy {
   readonly #options: BrowserProxyOptions;
   readonly #cookie: { readonly name: string; readonly value: string; readonly rest: string };
   /** The currently valid sign-in token. */

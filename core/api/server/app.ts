@@ -3,10 +3,10 @@ import type { Context } from "hono";
 import type { z } from "zod";
 import {
   type AnyOperation,
+  type ApiHandlers,
   declarations,
-  type PeerUseCases,
+  type PeerHandlers,
   refOf,
-  type UseCases,
 } from "../../agent/mod.ts";
 import { fail, hasErrors, type Problem, problem } from "../../base/mod.ts";
 import type { AttachedProcess, Logger, TerminalOptions } from "../../ports/mod.ts";
@@ -45,9 +45,9 @@ const copyWindowBytes = 16 * 1024 * 1024;
 const subjectCharactersMax = 200;
 
 export interface ApiServerOptions {
-  readonly agent: UseCases;
+  readonly agent: ApiHandlers;
   /** Handles requests from the agents of other hosts. */
-  readonly peer?: PeerUseCases;
+  readonly peer?: PeerHandlers;
   readonly attach: Attach;
   /** Upgrades a request to a WebSocket. */
   readonly upgrade: (
@@ -215,7 +215,7 @@ export class ApiServer {
     return name === "watchEvents" ? withEventIds(open() as AsyncIterable<{ id: string }>) : open();
   }
 
-  #peer(): PeerUseCases {
+  #peer(): PeerHandlers {
     return this.#options.peer ??
       fail("API_NOT_FOUND", { what: "This agent does not answer requests of other agents" });
   }

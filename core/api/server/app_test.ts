@@ -165,7 +165,7 @@ async function callSimulatedAgent(name: OperationName): Promise<unknown> {
     await deployHello(host, life);
     const caller = { role: "host", name: "beta", from: "10.0.0.2" } as const;
     const client = new Client(
-      serveInMemory(life.agent.useCases, { caller, peer: life.agent.peer }),
+      serveInMemory(life.agent.handlers, { caller, peer: life.agent.peer }),
     );
     return await host.clock.run(client.call(name as "status", exampleRequest(name)));
   } finally {

@@ -1,4 +1,4 @@
-import { type CopyRequest, copyRequest, type PeerUseCases } from "../../agent/mod.ts";
+import { type CopyRequest, copyRequest, type PeerHandlers } from "../../agent/mod.ts";
 import { fail } from "../../base/mod.ts";
 import type { AttachedProcess } from "../../ports/mod.ts";
 
@@ -6,7 +6,7 @@ import type { AttachedProcess } from "../../ports/mod.ts";
 const requestBytesMax = 64 * 1024 * 1024;
 
 /** Adapts a peer's copy request to a process: the request is stdin, and the data is stdout. */
-export function copyProcess(peer: PeerUseCases, id: string): AttachedProcess {
+export function copyProcess(peer: PeerHandlers, id: string): AttachedProcess {
   const input = new TransformStream<Uint8Array, Uint8Array>();
   const ended = Promise.withResolvers<number>();
   let reader: ReadableStreamDefaultReader<Uint8Array> | undefined;

@@ -1,12 +1,16 @@
-import type { UseCases } from "../../agent/mod.ts";
+import type { ApiHandlers } from "../../agent/mod.ts";
 import type { ServiceRef } from "../../base/mod.ts";
 import type { AttachedProcess } from "../../ports/mod.ts";
 import { Output } from "../output.ts";
 
-type Options = Omit<Parameters<UseCases["data"]["export"]>[1], "tell">;
+type Options = Omit<Parameters<ApiHandlers["data"]["export"]>[1], "tell">;
 
 /** Adapts an export to a process: the archive is stdout, and progress is stderr. */
-export function exportProcess(agent: UseCases, ref: ServiceRef, options: Options): AttachedProcess {
+export function exportProcess(
+  agent: ApiHandlers,
+  ref: ServiceRef,
+  options: Options,
+): AttachedProcess {
   const stop = new AbortController();
   const words = new Output();
   const tell = (line: string) => void words.write(encoder.encode(`${line}\n`));

@@ -1,4 +1,4 @@
-import type { AttachCommand, LogPlace } from "../../agent/mod.ts";
+import type { AttachCommand, LogPosition } from "../../agent/mod.ts";
 import type { AttachedProcess, TerminalOptions } from "../../ports/mod.ts";
 import type { LogLine } from "../views.ts";
 import { type LogCursor, LogResumeFilter } from "../log_places.ts";
@@ -30,7 +30,7 @@ interface PlacedLine {
   readonly at?: string;
   readonly line: LogLine;
   /** The log's name and the position after this line. */
-  readonly after?: readonly [string, LogPlace];
+  readonly after?: readonly [string, LogPosition];
 }
 
 /** Runs the commands that show logs and yields their lines by time as they come, until all end or the signal fires. */

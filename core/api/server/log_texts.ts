@@ -1,4 +1,4 @@
-import type { AttachCommand, LogPlace } from "../../agent/mod.ts";
+import type { AttachCommand, LogPosition } from "../../agent/mod.ts";
 import { readLogPlace } from "../log_places.ts";
 
 /** Longer lines are split. */
@@ -14,7 +14,7 @@ export interface LogText {
   readonly atUs?: number;
   readonly text: string;
   /** The log position after this line, if the source supplied it. */
-  readonly place?: LogPlace;
+  readonly place?: LogPosition;
 }
 
 /** Parses the output of a log command. Splits lines longer than `lineCharactersMax`. */

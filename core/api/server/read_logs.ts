@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { AttachCommand, LogPlaces, UseCases } from "../../agent/mod.ts";
+import type { ApiHandlers, AttachCommand, LogPositions } from "../../agent/mod.ts";
 import type { ServiceRef } from "../../base/mod.ts";
 import { formatLogPlaces, LogCursor, readLogPlaces } from "../log_places.ts";
 import type { LogLine } from "../views.ts";
@@ -20,7 +20,7 @@ type Query = InputOf<"logs">["query"];
  * continues across moves and agent restarts.
  */
 export async function* readLogs(
-  agent: UseCases,
+  agent: ApiHandlers,
   ref: ServiceRef,
   query: Query,
   attach: Attach,
@@ -28,7 +28,7 @@ export async function* readLogs(
 ): AsyncGenerator<LogLine | WithId<LogLine>> {
   const { follow = false, since } = query;
   let askedMs = 0;
-  const find = (after?: LogPlaces) => {
+  const find = (after?: LogPositions) => {
     askedMs = Date.now();
     return findCommands(agent, ref, query, after);
   };
@@ -60,10 +60,10 @@ export async function* readLogs(
 }
 
 function findCommands(
-  agent: UseCases,
+  agent: ApiHandlers,
   ref: ServiceRef,
   { instance, lines, since, follow = false, run, here }: Query,
-  after: LogPlaces | undefined,
+  after: LogPositions | undefined,
 ): Promise<AttachCommand[]> {
   return agent.services.logs(ref, instance, {
     lines,

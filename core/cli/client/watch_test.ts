@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { fail } from "../../base/mod.ts";
 import type { Connection } from "../../api/mod.ts";
-import type { ServiceView, UseCases } from "../../agent/mod.ts";
+import type { ApiHandlers, ServiceView } from "../../agent/mod.ts";
 import type { AttachedProcess } from "../../ports/mod.ts";
 import {
   fakeAgent,
@@ -214,7 +214,7 @@ Deno.test("event list --summary --watch shows the newest summaries, and marks no
 Deno.test("service logs --follow resumes at the same position after an agent restart", async () => {
   const lines = ["01.000Z a", "02.000Z b", "03.000Z c"].map((each) => `2026-01-02T03:00:${each}\n`);
   const asked: unknown[] = [];
-  const logs: UseCases["services"]["logs"] = (_ref, _instance, options) => {
+  const logs: ApiHandlers["services"]["logs"] = (_ref, _instance, options) => {
     asked.push(options.since);
     return Promise.resolve([{ instance: "web-0", argv: [], env: {}, lines: "timed" }]);
   };

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { UseCases } from "../../agent/mod.ts";
+import type { ApiHandlers } from "../../agent/mod.ts";
 import {
   asideData,
   fakeAgent,
@@ -49,7 +49,7 @@ Deno.test("completion proposes names fetched from the agent", async () => {
 
 Deno.test("completion for data commands proposes services, set-aside directories and copy ids", async () => {
   const gone = { ...asideData, ref: { namespace: "default", service: "gone" } };
-  const list: UseCases["data"]["list"] = ({ service }) =>
+  const list: ApiHandlers["data"]["list"] = ({ service }) =>
     Promise.resolve(
       [usedData, { ...usedData, directory: "data-1" }, asideData, gone].filter(({ ref }) =>
         service === undefined || ref.service === service
@@ -72,7 +72,7 @@ Deno.test("completion for data commands proposes services, set-aside directories
 
 Deno.test("completion queries the namespace and service that are on the command line", async () => {
   const asked: unknown[] = [];
-  const instances: UseCases["services"]["instances"] = (filter) => {
+  const instances: ApiHandlers["services"]["instances"] = (filter) => {
     asked.push(filter);
     return Promise.resolve([]);
   };

@@ -1,5 +1,5 @@
 import { type Problem, problem, ProblemError, toProblem } from "../../base/mod.ts";
-import type { PeerAddress, Peers, PeerUseCases } from "../../agent/mod.ts";
+import type { PeerAddress, PeerHandlers, Peers } from "../../agent/mod.ts";
 import type { Clock, Connection, Transport } from "../../ports/mod.ts";
 
 /** Timeouts for connecting to another agent and for receiving its response. */
@@ -18,7 +18,7 @@ type Answer =
 export function simPeers(transport: () => Transport | undefined, clock: Clock): Peers {
   return {
     of: (address) =>
-      new Proxy({} as PeerUseCases, {
+      new Proxy({} as PeerHandlers, {
         // The proxy must have no `then` method, or an async function that returns it would treat it as a promise.
         get: (_target, name) =>
           name === "then"
@@ -60,10 +60,10 @@ async function callPeer(
 }
 
 /** Handles one peer API request on a connection. */
-export async function servePeer(connection: Connection, peer: PeerUseCases): Promise<void> {
+export async function servePeer(connection: Connection, peer: PeerHandlers): Promise<void> {
   try {
     const { name, request } = JSON.parse((await readLine(connection)).line);
-    const method = peer[name as keyof PeerUseCases] as (...request: unknown[]) => Promise<unknown>;
+    const method = peer[name as keyof PeerHandlers] as (...request: unknown[]) => Promise<unknown>;
     let bytes: ReadableStream<Uint8Array> | undefined;
     const answer: Answer = await method.apply(peer, request).then(
       (value) => {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { PeerUseCases } from "../../agent/mod.ts";
+import type { PeerHandlers } from "../../agent/mod.ts";
 import type { Transport } from "../../ports/mod.ts";
 import { Faults } from "../faults.ts";
 import { SeededRandom } from "../seeded_random.ts";
@@ -27,7 +27,7 @@ async function reading(chunks: readonly string[]) {
         }, { highWaterMark: 0 }),
       );
     },
-  } as unknown as PeerUseCases;
+  } as unknown as PeerHandlers;
   const listen = async (number: number): Promise<[Transport, Faults]> => {
     const address = `10.0.0.${number}`;
     const host = { name: `h${number}`, address, clock: new HostClock(clock), isPowered: true };

@@ -23,7 +23,7 @@ Deno.test("cancelCrashes() cancels a pending crash of the agent, but not a crash
   await cluster.clock.advance(5_000);
   const [host] = cluster.hosts;
   const { agentProcess: life } = host;
-  const cordon = (cordoned: boolean) => life!.agent!.useCases.hosts.change("h1", { cordoned });
+  const cordon = (cordoned: boolean) => life!.agent!.handlers.hosts.change("h1", { cordoned });
   host.crashAt(0, "before");
   host.cancelCrashes();
   await cluster.clock.run(cordon(true));

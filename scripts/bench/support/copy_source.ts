@@ -2,7 +2,7 @@
  * The server that the copy benchmark copies from. Serves the directory in its first argument, and prints its address
  * and the client's credentials as JSON.
  */
-import type { PeerUseCases } from "../../../core/agent/mod.ts";
+import type { PeerHandlers } from "../../../core/agent/mod.ts";
 import { ApiServer } from "../../../core/api/server/mod.ts";
 import { CopySource } from "../../../core/copy/mod.ts";
 import { serveByTls, upgradeTlsRequest } from "../../../core/platform/tls/mod.ts";
@@ -15,10 +15,10 @@ import {
 
 const [directory] = Deno.args;
 const source = new CopySource(localParts("/tmp"), () => Promise.resolve({ path: directory }));
-const copyData: PeerUseCases["copyData"] = (id, request) => source.answer(id, request);
+const copyData: PeerHandlers["copyData"] = (id, request) => source.answer(id, request);
 const api = new ApiServer({
   agent: fakeAgent(),
-  peer: { copyData } as PeerUseCases,
+  peer: { copyData } as PeerHandlers,
   attach: () => {
     throw new Error("Only directories are served here");
   },

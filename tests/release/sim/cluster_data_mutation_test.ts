@@ -72,7 +72,7 @@ async function findingsAfter(
 }
 
 function agentOf({ agentProcess: life }: ClusterHost) {
-  return life!.agent!.useCases;
+  return life!.agent!.handlers;
 }
 
 const move = async ({ cluster, others: [to] }: Scene) => {

@@ -107,7 +107,7 @@ Deno.test("the checkers detect a client whose mesh view still lists a stopped re
     const { agent } = cluster.hosts.find((each) => each !== meshed.hostOf("client-0"))!
       .agentProcess!;
     const request = { ref: refOf(service), inputs: { count: 2 } };
-    await cluster.clock.run(agent!.useCases.services.deploy(request));
+    await cluster.clock.run(agent!.handlers.services.deploy(request));
     await cluster.clock.advance(30_000);
     return (await cluster.clock.run(viewFindings(cluster, service))).join("\n");
   };
@@ -174,7 +174,7 @@ Deno.test("mutation: the checkers detect a script that runs again after it succe
     });
     const { scripts, cluster, service } = await MeshedCluster.started(1, { wrapPorts: unnoted });
     const { agent } = cluster.hosts[0].agentProcess!;
-    await cluster.clock.run(agent!.useCases.services.run(refOf(service), { name: "admin.save" }));
+    await cluster.clock.run(agent!.handlers.services.run(refOf(service), { name: "admin.save" }));
     await cluster.clock.advance(10_000);
     for (const host of cluster.hosts) host.crash();
     isFailing = false;
@@ -236,7 +236,7 @@ Deno.test("mutation: the checkers detect a child service that outlives its paren
     const request = { template: childTemplate, inputs, why: "a customer" };
     await cluster.clock.run(agent!.mesh.deployService(who, "tenant-ada", request));
     await cluster.clock.advance(10_000);
-    await meshed.ask(({ useCases }) => useCases.services.delete(refOf(service), {}));
+    await meshed.ask(({ handlers }) => handlers.services.delete(refOf(service), {}));
     await cluster.clock.advance(60_000);
     return childFindings(witness, service).join("\n");
   };

@@ -232,9 +232,9 @@ Deno.test("mutation: without refutation, a resumed host is never considered aliv
  */
 async function movesWhileCut(bend?: Mutation): Promise<number> {
   const cluster = await clusterOf(5, () => bend);
-  const { useCases } = cluster.hosts[0].agentProcess!.agent!;
+  const { handlers } = cluster.hosts[0].agentProcess!.agent!;
   const request = fullDeployRequest("alpha", { version: "v1", count: 4 });
-  await cluster.clock.run(useCases.services.deploy(request));
+  await cluster.clock.run(handlers.services.deploy(request));
   await cluster.clock.advance(20_000);
   for (const host of cluster.hosts.slice(0, 3)) host.clock.stepWall(400_000);
   const before = generations(cluster);
@@ -272,9 +272,9 @@ Deno.test("mutation: judging heartbeats by their timestamps causes needless move
 async function exclusiveFindings(bend?: Mutation): Promise<readonly string[]> {
   const cluster = await clusterOf(4, () => bend);
   const watch = new ProcessChecker(cluster);
-  const { useCases } = cluster.hosts[0].agentProcess!.agent!;
+  const { handlers } = cluster.hosts[0].agentProcess!.agent!;
   await cluster.clock.run(
-    useCases.services.deploy(fullDeployRequest("only-one", { version: "v1", count: 1 })),
+    handlers.services.deploy(fullDeployRequest("only-one", { version: "v1", count: 1 })),
   );
   await cluster.clock.advance(20_000);
   const runningOn = () =>

@@ -18,7 +18,7 @@ async function lifecycleFindings(bend?: Mutation): Promise<string> {
   const { cluster, scripts: { operations }, service } = meshed;
   const ref = { namespace: "default", service };
   const { agent } = cluster.hosts[0].agentProcess!;
-  const { services } = agent!.useCases;
+  const { services } = agent!.handlers;
   await cluster.clock.run(services.deploy({ ref, inputs: { version: "v2" } }));
   await cluster.clock.advance(30_000);
   const zone = `khutulun.${service}.zone-0`;
@@ -64,7 +64,7 @@ Deno.test("a relationship's script folder is removed from a host after the targe
     const left = () =>
       from.machine.disk.list("/own/data").filter((name) => /zonefile.*target$/.test(name));
     assert.equal(left().length, 1);
-    const { services } = from.agentProcess!.agent!.useCases;
+    const { services } = from.agentProcess!.agent!.handlers;
     const ref = { namespace: "default", service };
     await cluster.clock.run(services.move(ref, { instance: "zone-0", to: to.name }));
     await cluster.clock.advance(1_000);

@@ -4,7 +4,7 @@
  * limit.
  */
 import { ProblemError } from "../../../core/base/mod.ts";
-import type { UseCases } from "../../../core/agent/mod.ts";
+import type { ApiHandlers } from "../../../core/agent/mod.ts";
 import { type NfsVersion, SeededRandom } from "../../../core/sim/mod.ts";
 import { type ClusterParts, SimulatedCluster } from "../../../core/sim/cluster/mod.ts";
 import {
@@ -342,7 +342,7 @@ class ClusterSimulation {
     const name = `${change.host} ${JSON.stringify(change.wish)}`;
     this.#log(`${host.name} is asked to make ${name}`);
     try {
-      await host.agentProcess!.agent!.useCases.hosts.change(change.host, change.wish);
+      await host.agentProcess!.agent!.handlers.hosts.change(change.host, change.wish);
       change.end(true);
       this.#log(`${name} is acknowledged`);
     } catch (error) {
@@ -368,7 +368,7 @@ class ClusterSimulation {
     const host = this.#random.pick(able);
     this.#log(`${host.name} is asked ${wish.what}`);
     try {
-      this.#log(`${wish.what}: ${await wish.ask(host.agentProcess!.agent!.useCases)}`);
+      this.#log(`${wish.what}: ${await wish.ask(host.agentProcess!.agent!.handlers)}`);
     } catch (error) {
       this.#recordBug(wish.what, error);
     }
@@ -391,7 +391,7 @@ class ClusterSimulation {
     const { agentProcess: life } = host;
     this.#unanswered.set(change, () => host.agentProcess === life);
     try {
-      const answer = await this.#send(life!.agent!.useCases, change);
+      const answer = await this.#send(life!.agent!.handlers, change);
       const refused = answer.problems.find(({ severity }) => severity === "error");
       if (refused) return this.#log(`#${change.id} is refused: ${refused.what}`);
       const { generation, changed } = answer;
@@ -436,19 +436,19 @@ class ClusterSimulation {
       : { part: { count } };
   }
 
-  async #send(useCases: UseCases, { service, change }: Change) {
+  async #send(handlers: ApiHandlers, { service, change }: Change) {
     if (change === "delete") {
       this.#history.recordReplacement(service);
-      return await useCases.services.delete(refOf(service), {});
+      return await handlers.services.delete(refOf(service), {});
     }
     return "whole" in change
-      ? await useCases.services.deploy(fullDeployRequest(service, change.whole, {
+      ? await handlers.services.deploy(fullDeployRequest(service, change.whole, {
         ...(service === boundService && this.#boundTo && { boundTo: this.#boundTo }),
         isEachHost: this.#isEachHost && service === eachHostService,
         content: this.#contents.get(service),
         isMeshed: service === this.#meshed,
       }))
-      : await useCases.services.deploy(changeRequest(service, change.part));
+      : await handlers.services.deploy(changeRequest(service, change.part));
   }
 
   /** Waits until the cluster has converged, and returns the elapsed time. */
@@ -482,7 +482,7 @@ class ClusterSimulation {
     const { agent } = this.#cluster.hosts.find(({ agentProcess: life }) => life?.agent)!
       .agentProcess!;
     try {
-      return this.#history.settled(await this.#cluster.clock.run(agent!.useCases.data.list({})));
+      return this.#history.settled(await this.#cluster.clock.run(agent!.handlers.data.list({})));
     } catch (error) {
       if (error instanceof ProblemError) return [`the data cannot be listed: ${error.message}`];
       throw error;

@@ -1,5 +1,5 @@
 /** Random user requests about service data during the fault phase: move, start empty, restore and purge. */
-import type { UseCases } from "../../../core/agent/mod.ts";
+import type { ApiHandlers } from "../../../core/agent/mod.ts";
 import { hasErrors } from "../../../core/base/mod.ts";
 import type { SimulatedCluster } from "../../../core/sim/cluster/mod.ts";
 import type { SeededRandom } from "../../../core/sim/mod.ts";
@@ -11,7 +11,7 @@ import type { StateWitness } from "./state_witness.ts";
 export interface DataRequest {
   readonly what: string;
   /** Sends the request, and returns a description of the outcome. */
-  ask(useCases: UseCases): Promise<string>;
+  ask(handlers: ApiHandlers): Promise<string>;
 }
 
 export class DataRequests {
@@ -47,8 +47,8 @@ export class DataRequests {
   #move(service: string, instance: string, to: string): DataRequest {
     return {
       what: `to move ${service}/${instance} to ${to}`,
-      ask: async (useCases) => {
-        const { changed, problems } = await useCases.services.move(refOf(service), {
+      ask: async (handlers) => {
+        const { changed, problems } = await handlers.services.move(refOf(service), {
           instance,
           to,
         });
@@ -60,11 +60,11 @@ export class DataRequests {
   #beginEmpty(service: string, directory: string, to: string): DataRequest {
     return {
       what: `to begin ${directory} of ${service} without data on ${to}`,
-      ask: (useCases) =>
+      ask: (handlers) =>
         this.#chosen(
           service,
           directory,
-          () => useCases.data.restore(refOf(service), { directory, empty: true, to }),
+          () => handlers.data.restore(refOf(service), { directory, empty: true, to }),
         ),
     };
   }
@@ -73,8 +73,8 @@ export class DataRequests {
   #restore(service: string, random: SeededRandom): DataRequest {
     return {
       what: `to restore data of ${service}`,
-      ask: async (useCases) => {
-        const copies = (await useCases.data.list({ service })).filter(({ state }) =>
+      ask: async (handlers) => {
+        const copies = (await handlers.data.list({ service })).filter(({ state }) =>
           state === "aside"
         );
         if (copies.length === 0) return "is not done: nothing is set aside";
@@ -82,7 +82,7 @@ export class DataRequests {
         const answer = await this.#chosen(
           service,
           directory,
-          () => useCases.data.restore(refOf(service), { directory, copy }),
+          () => handlers.data.restore(refOf(service), { directory, copy }),
         );
         return `(${directory} from copy ${copy} on ${host}) ${answer}`;
       },
@@ -92,9 +92,9 @@ export class DataRequests {
   #purge(service: string): DataRequest {
     return {
       what: `to purge the set-aside data of ${service}`,
-      ask: async (useCases) => {
+      ask: async (handlers) => {
         const end = this.#history.recordPurge(service);
-        const { purged } = await useCases.data.purge({ service });
+        const { purged } = await handlers.data.purge({ service });
         end();
         return `deletes ${purged.length} copies`;
       },
@@ -105,7 +105,7 @@ export class DataRequests {
   async #chosen(
     service: string,
     directory: string,
-    ask: () => ReturnType<UseCases["data"]["restore"]>,
+    ask: () => ReturnType<ApiHandlers["data"]["restore"]>,
   ): Promise<string> {
     const takeBack = this.#history.recordReplacement(service, directory);
     const { changed, problems } = await ask();

@@ -146,7 +146,7 @@ export class DependentServices {
     const name = `#${change.id} ${service} ${JSON.stringify(inputs)} on ${host.name}`;
     try {
       const request = fullDeployRequest(service, inputs, parts[service]);
-      const { generation, changed, problems } = await host.agentProcess!.agent!.useCases.services
+      const { generation, changed, problems } = await host.agentProcess!.agent!.handlers.services
         .deploy(
           request,
         );

@@ -40,7 +40,7 @@ export class MeshPrograms {
 
   /** Registers the template for child services, and starts the programs. */
   async begin(): Promise<void> {
-    const { packages } = this.#cluster.hosts[0].agentProcess!.agent!.useCases;
+    const { packages } = this.#cluster.hosts[0].agentProcess!.agent!.handlers;
     const files = uploadOf({ "service.yaml": templateOf(childTemplate, {}) });
     const place = { namespace: "default", name: childTemplate };
     await this.#cluster.clock.run(packages.register("template", files, place));

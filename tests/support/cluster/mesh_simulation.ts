@@ -2,7 +2,7 @@
  * The part of a simulation run that exercises a self-modifying service, with connections, scripts, jobs and child
  * services.
  */
-import type { DeployAnswer, UseCases } from "../../../core/agent/mod.ts";
+import type { ApiHandlers, DeployAnswer } from "../../../core/agent/mod.ts";
 import { ProblemError } from "../../../core/base/mod.ts";
 import type { SeededRandom } from "../../../core/sim/mod.ts";
 import type { SimulatedCluster } from "../../../core/sim/cluster/mod.ts";
@@ -126,7 +126,7 @@ export class MeshSimulation {
     for (let second = 0;; second++) {
       try {
         const inputs = { ...part };
-        return await this.#useCases()!.services.deploy({ ref: refOf(this.service), inputs });
+        return await this.#handlers()!.services.deploy({ ref: refOf(this.service), inputs });
       } catch (error) {
         const isIsolated = error instanceof ProblemError && error.problem.code === "AGENT_ISOLATED";
         if (!isIsolated || second >= isolatedSecondsMax) throw error;
@@ -156,7 +156,7 @@ export class MeshSimulation {
 
   async #run(): Promise<void> {
     const name = this.#random.pick(runs);
-    const services = this.#useCases()?.services;
+    const services = this.#handlers()?.services;
     if (services === undefined) return;
     try {
       const { id } = await services.run(refOf(this.service), { name });
@@ -189,7 +189,7 @@ export class MeshSimulation {
   /** Reports unfinished runs, unless `why` shows that the run waits for a permanently lost host. */
   async #openRuns(): Promise<string[]> {
     const { clock } = this.#cluster;
-    const { services, why } = this.#useCases()!;
+    const { services, why } = this.#handlers()!;
     const ref = refOf(this.service);
     try {
       const open = (await clock.run(services.runs(ref))).filter(({ state }) => state === "running");
@@ -204,8 +204,8 @@ export class MeshSimulation {
     }
   }
 
-  #useCases(): UseCases | undefined {
+  #handlers(): ApiHandlers | undefined {
     const able = this.#cluster.hosts.filter(({ agentProcess: life }) => life?.agent);
-    return able.length > 0 ? this.#random.pick(able).agentProcess!.agent!.useCases : undefined;
+    return able.length > 0 ? this.#random.pick(able).agentProcess!.agent!.handlers : undefined;
   }
 }

@@ -38,7 +38,7 @@ export class MeshedCluster {
     const inputs = { version: "v1", count };
     meshed.note({ service: meshed.service, change: { whole: inputs } });
     const request = fullDeployRequest(meshed.service, inputs, { isMeshed: true });
-    await meshed.ask(({ useCases }) => useCases.services.deploy(request));
+    await meshed.ask(({ handlers }) => handlers.services.deploy(request));
     await cluster.clock.advance(30_000);
     return meshed;
   }
@@ -59,7 +59,7 @@ export class MeshedCluster {
 
   async scale(count: number): Promise<void> {
     const request = { ref: refOf(this.service), inputs: { count } };
-    await this.ask(({ useCases }) => useCases.services.deploy(request));
+    await this.ask(({ handlers }) => handlers.services.deploy(request));
   }
 
   /** Runs the service's competing programs for `forMs`. */

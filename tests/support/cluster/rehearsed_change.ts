@@ -36,18 +36,18 @@ export async function rehearseAndChange(
   const random = new SeededRandom(seed);
   const cluster = await SimulatedCluster.started(random.integer(3, 5));
   await assignCapacity(cluster, random);
-  const { useCases } = cluster.agent("alpha");
+  const { handlers } = cluster.agent("alpha");
   const count = random.integer(4, 7);
   for (let index = 0; index < count; index++) {
     const request = randomService(`s${index}`, random, cluster.hosts.map(({ name }) => name));
-    await cluster.clock.run(useCases.services.deploy(request));
+    await cluster.clock.run(handlers.services.deploy(request));
     await cluster.clock.advance(2_000);
   }
   await cluster.clock.advance(30_000);
   const names = cluster.hosts.map(({ name }) => name);
   const host = names[random.integer(0, names.length - 1)];
   const [asked] = names.filter((name) => name !== host);
-  const agent = cluster.agent(asked).useCases;
+  const agent = cluster.agent(asked).handlers;
   const view = await cluster.clock.run(agent.hosts.rehearse({ [change]: [host] }));
   if (change === "lose") await cluster.powerOff(host);
   else await cluster.clock.run(agent.hosts.change(host, { drained: true }));

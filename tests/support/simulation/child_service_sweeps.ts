@@ -49,7 +49,7 @@ export const childServiceSweeps = {
       stride,
       async ({ agent }, host) => {
         await host.clock.run(deployParent(agent));
-        await host.clock.run(agent.useCases.services.delete(eve, {}).catch(() => {}));
+        await host.clock.run(agent.handlers.services.delete(eve, {}).catch(() => {}));
         await host.clock.advance(20_000);
         assert.deepEqual(greetings(host), ["hello"]);
       },
@@ -75,9 +75,9 @@ export const childServiceSweeps = {
         await host.clock.run(agent.mesh.deployService(client, "tenant-eve", site("eve")));
         await host.clock.advance(20_000);
         assert.deepEqual(greetings(host), ["eve", "hello"]);
-      }, ({ useCases }) =>
-        useCases.services.delete(helloRef, {}), async ({ agent: { useCases } }, host, where) => {
-        const all = (await host.clock.run(useCases.services.list())).map(({ ref }) =>
+      }, ({ handlers }) =>
+        handlers.services.delete(helloRef, {}), async ({ agent: { handlers } }, host, where) => {
+        const all = (await host.clock.run(handlers.services.list())).map(({ ref }) =>
           ref.service
         );
         const isKept = all.length > 0 && !where.endsWith(", answered");

@@ -50,13 +50,13 @@ export class ContainerLifecycle {
 
   /** Deploys the container with additional properties, and waits until it is ready. */
   async deploy(agent: Agent, more: JsonObject = {}): Promise<void> {
-    const { useCases } = agent;
-    const end = await follow(useCases, await this.ask(agent, more));
+    const { handlers } = agent;
+    const end = await follow(handlers, await this.ask(agent, more));
     assert.equal(end?.kind, "settled", JSON.stringify(end));
   }
 
   /** Requests the deploy without waiting. Returns the generation to follow. */
-  async ask({ useCases }: Agent, more: JsonObject = {}): Promise<number> {
+  async ask({ handlers }: Agent, more: JsonObject = {}): Promise<number> {
     const { files, properties } = imageSources[this.#way];
     const artifacts = Object.fromEntries(
       Object.entries(files).map(([name, file]) => [name, { types: [type("File")], file }]),
@@ -66,18 +66,18 @@ export class ContainerLifecycle {
     const graph = JSON.stringify({ format: 1, policies: [], outputs: {}, vertexes });
     const texts = Object.fromEntries(Object.values(files).map((file) => [file, file]));
     const template = { upload: uploadOf({ "service.yaml": graph, ...texts }) };
-    const answer = await useCases.services.deploy({ ref, template, turns: { rollback: false } });
+    const answer = await handlers.services.deploy({ ref, template, turns: { rollback: false } });
     assert.deepEqual(answer.problems, []);
     return answer.generation;
   }
 
-  async delete({ useCases }: Agent): Promise<void> {
+  async delete({ handlers }: Agent): Promise<void> {
     // If the previous agent was killed during the deletion, the new agent removes the leftovers in the background.
-    if ((await useCases.services.list()).length === 0) {
+    if ((await handlers.services.list()).length === 0) {
       return await this.#host.clock.sleep(aloneMs);
     }
-    const { generation } = await useCases.services.delete(ref, {});
-    assert.equal((await follow(useCases, generation))?.kind, "settled");
+    const { generation } = await handlers.services.delete(ref, {});
+    assert.equal((await follow(handlers, generation))?.kind, "settled");
   }
 
   checkRunning(where = ""): void {

@@ -1,4 +1,4 @@
-import { Tallies } from "../../../core/agent/runtime/context/tallies.ts";
+import { Counters } from "../../../core/agent/runtime/context/tallies.ts";
 import type { AnyController } from "../../../core/agent/runtime/controllers/controller.ts";
 import { ControllerRunner } from "../../../core/agent/runtime/controllers/controller_runner.ts";
 import { Isolation } from "../../../core/agent/runtime/fencing/isolation.ts";
@@ -17,7 +17,7 @@ export function runController(
     clock,
     logger,
     random: new SeededRandom(1),
-    tallies: new Tallies(),
+    tallies: new Counters(),
     isolation: new Isolation(logger),
   };
   return new ControllerRunner({ ...parts, heartbeat: { onBeat: () => () => {} } }).run(

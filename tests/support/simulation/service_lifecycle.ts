@@ -75,7 +75,7 @@ export class LifecycleAgent {
     if (generation === undefined) return;
     const never = new AbortController().signal;
     let last;
-    for await (const each of this.#agent!.useCases.services.follow(ref, generation, never)) {
+    for await (const each of this.#agent!.handlers.services.follow(ref, generation, never)) {
       last = each;
     }
     assert.equal(last?.kind, "settled", `${JSON.stringify(wanted)}: ${JSON.stringify(last)}`);
@@ -86,13 +86,13 @@ export class LifecycleAgent {
    * one.
    */
   async ask(wanted: DesiredState): Promise<number | undefined> {
-    const { useCases } = this.#agent!;
-    const services = await useCases.services.list();
+    const { handlers } = this.#agent!;
+    const services = await handlers.services.list();
     const isThere = services.some(({ ref: { service } }) => service === ref.service);
     if (wanted === "gone" && !isThere) return undefined;
     const answer = wanted === "gone"
-      ? await useCases.services.delete(ref, {})
-      : await useCases.services.deploy(requestFor(wanted));
+      ? await handlers.services.delete(ref, {})
+      : await handlers.services.deploy(requestFor(wanted));
     // The timers of a killed agent still fire on the host's clock, but a dead process sends no answer.
     if (this.faults.isStopped) await new Promise(() => {});
     assert.deepEqual(answer.problems, []);

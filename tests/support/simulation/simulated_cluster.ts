@@ -13,8 +13,8 @@ import {
   type Embedded,
   joinCluster,
   type Language,
+  type PeerHandlers,
   type Peers,
-  type PeerUseCases,
 } from "../../../core/agent/mod.ts";
 import type { PluginModel, Program } from "../../../core/sim/mod.ts";
 import { MemoryDisk, MemoryFiles, VirtualClock } from "../../../core/sim/mod.ts";
@@ -275,9 +275,9 @@ export class SimulatedCluster {
   #peersOf(from: ClusterHost): Peers {
     return {
       of: ({ id }) => {
-        const ask = <T>(question: (peer: PeerUseCases) => Promise<T>): Promise<T> => {
+        const ask = <T>(question: (peer: PeerHandlers) => Promise<T>): Promise<T> => {
           const to = this.of(id);
-          const peer: PeerUseCases | undefined = to.life?.agent.peer;
+          const peer: PeerHandlers | undefined = to.life?.agent.peer;
           const isReached = peer && this.network.passes(from.address, to.address);
           return isReached ? question(peer) : Promise.reject(unreachable(id));
         };

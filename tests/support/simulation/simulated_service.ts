@@ -1,5 +1,5 @@
 /** Helpers that deploy and inspect the hello service on a simulated host. */
-import type { Agent, DeployRequest, Progress, UseCases } from "../../../core/agent/mod.ts";
+import type { Agent, ApiHandlers, DeployRequest, Progress } from "../../../core/agent/mod.ts";
 import { helloGraph, type HelloOptions } from "../fixtures/hello_graph.ts";
 import { type AgentProcess, type SimulatedHost, uploadOf } from "./simulated_host.ts";
 
@@ -11,24 +11,24 @@ export function helloRequest(options: HelloOptions = {}): DeployRequest {
 }
 
 /** Deploys, and waits until the generation has settled or failed. The caller must advance the clock. */
-export async function deployAndFollow({ useCases }: Agent, options: HelloOptions = {}) {
-  const answer = await useCases.services.deploy(helloRequest(options));
+export async function deployAndFollow({ handlers }: Agent, options: HelloOptions = {}) {
+  const answer = await handlers.services.deploy(helloRequest(options));
   if (answer.problems.some((each) => each.severity === "error")) return { answer };
-  return { answer, end: await follow(useCases, answer.generation) };
+  return { answer, end: await follow(handlers, answer.generation) };
 }
 
-export async function deleteAndFollow({ useCases }: Agent) {
-  const answer = await useCases.services.delete(helloRef, {});
-  return { answer, end: await follow(useCases, answer.generation) };
+export async function deleteAndFollow({ handlers }: Agent) {
+  const answer = await handlers.services.delete(helloRef, {});
+  return { answer, end: await follow(handlers, answer.generation) };
 }
 
 export async function follow(
-  useCases: UseCases,
+  handlers: ApiHandlers,
   generation: number,
 ): Promise<Progress | undefined> {
   let last: Progress | undefined;
   const never = new AbortController().signal;
-  for await (const each of useCases.services.follow(helloRef, generation, never)) last = each;
+  for await (const each of handlers.services.follow(helloRef, generation, never)) last = each;
   return last;
 }
 

@@ -20,16 +20,16 @@ export async function stateReadsPerSecond(
   let count = 0;
   host.surroundings = { stateFiles: (files) => counting(files, () => count++) };
   const life = await host.start();
-  const { useCases } = life.agent;
+  const { handlers } = life.agent;
   for (let index = 0; index < services; index++) {
     const ref = { namespace: "default", service: `s${index}` };
     const request = { ...helloRequest({ isAlone: true, port: { port: 10_000 + index } }), ref };
-    const { problems } = await host.clock.run(useCases.services.deploy(request));
+    const { problems } = await host.clock.run(handlers.services.deploy(request));
     assert.deepEqual(problems, []);
   }
   // Skip the extra reads that follow shortly after each deploy.
   await host.clock.advance(600_000);
-  const views = await host.clock.run(useCases.services.list());
+  const views = await host.clock.run(handlers.services.list());
   assert.deepEqual(views.map(({ phase }) => phase), Array(services).fill("ready"));
   count = 0;
   await host.clock.advance(seconds * 1_000);

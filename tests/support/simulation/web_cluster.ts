@@ -119,8 +119,8 @@ export class WebCluster {
     return web;
   }
 
-  get useCases() {
-    return this.cluster.agent("alpha").useCases;
+  get handlers() {
+    return this.cluster.agent("alpha").handlers;
   }
 
   run<T>(work: Promise<T>): Promise<T> {
@@ -134,7 +134,7 @@ export class WebCluster {
       ? { template: { upload: uploadOf(files) } }
       : { inputs: request };
     const answer = await this.run(
-      this.useCases.services.deploy({ ref: refOf(service), ...change }),
+      this.handlers.services.deploy({ ref: refOf(service), ...change }),
     );
     deepEqual(answer.problems.filter(({ severity }) => severity === "error"), []);
     return await this.follow(service, answer.generation);
@@ -144,7 +144,7 @@ export class WebCluster {
   follow(service: string, generation: number): Promise<Progress[]> {
     const timeout = new AbortController();
     this.cluster.clock.schedule(300_000, () => timeout.abort());
-    const progress = this.useCases.services.follow(refOf(service), generation, timeout.signal);
+    const progress = this.handlers.services.follow(refOf(service), generation, timeout.signal);
     return this.run(Array.fromAsync(progress));
   }
 

@@ -1,7 +1,7 @@
 /** Validates the agent's metrics, and the manual's page about them, with Prometheus's promtool. */
 import assert from "node:assert/strict";
 import type { MetricFamily } from "../../../core/agent/mod.ts";
-import { Tallies } from "../../../core/agent/runtime/context/tallies.ts";
+import { Counters } from "../../../core/agent/runtime/context/tallies.ts";
 import { localMetrics } from "../../../core/agent/features/status/metrics/local_metrics.ts";
 import { writeMetrics } from "../../../core/api/server/metrics_text.ts";
 import { systemGauges } from "../../../core/platform/gauges.ts";
@@ -16,12 +16,12 @@ async function allMetrics(): Promise<MetricFamily[]> {
   const host = await SimulatedHost.seeded();
   const life = await host.start();
   await deployHello(host, life);
-  const told = await host.clock.run(life.agent.useCases.metrics({ services: true }));
+  const told = await host.clock.run(life.agent.handlers.metrics({ services: true }));
   await life.stop();
   const own = localMetrics({
     version: 'a "b"',
     isIsolated: false,
-    tallies: new Tallies(),
+    tallies: new Counters(),
     load: { cpu: 0.5, memory: 1, disk: 0 },
     gauges: systemGauges,
   });

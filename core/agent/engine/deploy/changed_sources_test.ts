@@ -12,7 +12,7 @@ Deno.test("deploy() refuses to change a directory's disk while programs write to
   const host = await SimulatedHost.seeded();
   const life = await host.start();
   const { clock, machine } = host;
-  const { services } = life.agent.useCases;
+  const { services } = life.agent.handlers;
   await deployHello(host, life, { ...options, disk: "/dev/sdb1" });
   const running = machine.running();
   equal(running.length, 1);
@@ -31,7 +31,7 @@ Deno.test("deploy() refuses to unmount a disk while programs write to it", async
   const host = await SimulatedHost.seeded();
   const life = await host.start();
   const { clock, machine } = host;
-  const { services } = life.agent.useCases;
+  const { services } = life.agent.handlers;
   await deployHello(host, life, { ...options, disk: "/dev/sdb1" });
   const running = machine.running();
   const { changed, problems } = await clock.run(services.deploy(helloRequest(options)));

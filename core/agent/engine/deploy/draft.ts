@@ -18,7 +18,7 @@ import {
   type ServicePlan,
 } from "../../../plan/mod.ts";
 import { packageDigest, type PackageRef, type ServiceSpec } from "../../../store/mod.ts";
-import { askPeer } from "../../runtime/members/ask_peer.ts";
+import { requestHostPlan } from "../../runtime/members/ask_peer.ts";
 import type { HostPlanRequest } from "../../runtime/members/peers.ts";
 import { earlierDataWarnings } from "../../services/data/set_aside.ts";
 import type { ArtifactIndex } from "../../services/items/snapshots.ts";
@@ -279,7 +279,7 @@ export class Drafter {
     return await Promise.all(hosts.map((host) => {
       if (host === this.#context.host) return planLocalHost(this.#context, request, clout);
       json ??= cloutToJson(clout);
-      return askPeer(this.#context, host, { ...request, instances, clout: json });
+      return requestHostPlan(this.#context, host, { ...request, instances, clout: json });
     }));
   }
 }

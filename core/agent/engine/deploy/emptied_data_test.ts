@@ -33,14 +33,14 @@ async function withData(options: HelloOptions = {}) {
   await deployHello(host, life, { ...alone, ...options });
   const site = (): string => host.machine.running()[0].env.SITE;
   host.machine.disk.writeNew(`${site()}/page`, new TextEncoder().encode("rows"), 0o644);
-  const { useCases } = life.agent;
+  const { handlers } = life.agent;
   const deploy = async (request: DeployRequest & { readonly confirm?: boolean }) => {
-    const answer = await host.clock.run(useCases.services.deploy(request));
-    if (answer.changed) await host.clock.run(follow(useCases, answer.generation));
+    const answer = await host.clock.run(handlers.services.deploy(request));
+    if (answer.changed) await host.clock.run(follow(handlers, answer.generation));
     return answer;
   };
   const page = (): string | undefined => host.files()[`${site()}/page`];
-  return { host, life, services: useCases.services, deploy, page };
+  return { host, life, services: handlers.services, deploy, page };
 }
 
 Deno.test("deploy() and rollback() need confirmation to give a program an empty directory", async () => {
@@ -76,7 +76,7 @@ Deno.test("a failover needs no confirmation after a confirmed deploy was interru
   const [lost] = cluster.running("client");
   const { faults, agent } = cluster.of(lost).life!;
   faults.add({ operations: ["link"], subject: /clout\.2$/, fault: { stop: "before" } });
-  void agent.useCases.services.deploy({ ...renamed({ site: "store" }, options), confirm: true });
+  void agent.handlers.services.deploy({ ...renamed({ site: "store" }, options), confirm: true });
   await clock.advance(2_000);
   const has = (name: string) => !!cluster.shared.find(`/namespaces/default/service/hello/${name}`);
   deepEqual([has("service.2"), has("clout.2")], [true, false]);

@@ -28,13 +28,13 @@ function greeting({ machine }: SimulatedHost): string | undefined {
 
 async function rollBack(host: SimulatedHost, { agent }: AgentProcess, to?: number) {
   return await host.clock.run((async () => {
-    const answer = await agent.useCases.services.rollback(helloRef, { to });
-    return { answer, end: await follow(agent.useCases, answer.generation) };
+    const answer = await agent.handlers.services.rollback(helloRef, { to });
+    return { answer, end: await follow(agent.handlers, answer.generation) };
   })());
 }
 
 function history(host: SimulatedHost, { agent }: AgentProcess) {
-  return host.clock.run(agent.useCases.services.history(helloRef));
+  return host.clock.run(agent.handlers.services.history(helloRef));
 }
 
 async function problemOf(host: SimulatedHost, work: Promise<unknown>) {
@@ -56,14 +56,14 @@ Deno.test("history() lists the requests and their changes, and marks the current
 
 Deno.test("events name the remote user who requested a change", async () => {
   const { host, life } = await hostWith("hello");
-  const { useCases } = life.agent;
+  const { handlers } = life.agent;
   const told = async () => {
-    const events = await host.clock.run(useCases.events({ ref: helloRef }));
+    const events = await host.clock.run(handlers.events({ ref: helloRef }));
     return events.filter(({ type }) => type === "changed").map(({ data }) => data?.askedBy);
   };
-  await host.clock.run(useCases.services.restart(helloRef, ["web-0"]));
+  await host.clock.run(handlers.services.restart(helloRef, ["web-0"]));
   assert.deepEqual(await told(), [undefined, undefined], "the event's host tells");
-  await host.clock.run(useCases.services.restart(helloRef, ["web-0"], { by: "admin:ann" }));
+  await host.clock.run(handlers.services.restart(helloRef, ["web-0"], { by: "admin:ann" }));
   assert.deepEqual((await told()).slice(2), ["admin:ann", "admin:ann"]);
   await life.stop();
 });
@@ -89,7 +89,7 @@ Deno.test("a second rollback() goes further back, and never returns to the versi
   assert.equal(greeting(host), "second");
   await rollBack(host, life);
   assert.equal(greeting(host), "first");
-  const { why } = await problemOf(host, life.agent.useCases.services.rollback(helloRef, {}));
+  const { why } = await problemOf(host, life.agent.handlers.services.rollback(helloRef, {}));
   assert.match(why!, /rolled back are skipped, unless you name one with --to/);
   await rollBack(host, life, 3);
   assert.equal(greeting(host), "bad");
@@ -98,18 +98,18 @@ Deno.test("a second rollback() goes further back, and never returns to the versi
 
 Deno.test("a service keeps running and accepts changes after a delete that failed before its graph", async () => {
   const { host, life } = await hostWith("hello", "good evening");
-  const { services, why } = life.agent.useCases;
+  const { services, why } = life.agent.handlers;
   const rule = { operations: ["link"], subject: /\/clout\.\d+\b/, times: 2 };
   life.faults.add({ ...rule, fault: { fail: "EIO" } });
   await problemOf(host, services.delete(helloRef, {}));
   await problemOf(host, services.delete(helloRef, {}));
   assert.equal((await host.clock.run(why("hello", "default"))).phase, "ready");
   const { generation } = await host.clock.run(services.restart(helloRef, []));
-  assert.equal((await host.clock.run(follow(life.agent.useCases, generation)))?.kind, "settled");
+  assert.equal((await host.clock.run(follow(life.agent.handlers, generation)))?.kind, "settled");
   await rollBack(host, life);
   assert.equal(greeting(host), "hello");
   const deleted = await host.clock.run(services.delete(helloRef, {}));
-  await host.clock.run(follow(life.agent.useCases, deleted.generation));
+  await host.clock.run(follow(life.agent.handlers, deleted.generation));
   assert.equal(greeting(host), undefined);
   await life.stop();
 });
@@ -137,7 +137,7 @@ Deno.test("rollback() restores the named generation, and changes nothing if repe
 Deno.test("rollback() only returns the plan in a dry run", async () => {
   const { host, life } = await hostWith("hello", "good evening");
   const answer = await host.clock.run(
-    life.agent.useCases.services.rollback(helloRef, { dryRun: true }),
+    life.agent.handlers.services.rollback(helloRef, { dryRun: true }),
   );
   assert.equal(answer.changed, false);
   assert.deepEqual(
@@ -154,8 +154,8 @@ Deno.test("rollback() restores the plugin versions of the earlier request", asyn
   const { host, life } = await hostWith("hello");
   const manifest = "name: extra\nversion: 1.0.0\ncontract: 1\n";
   const files = uploadOf({ "plugin.yaml": manifest, "plugin.wasm": "code" });
-  const { useCases } = life.agent;
-  await host.clock.run(useCases.packages.register("plugin", files, { namespace: "common" }));
+  const { handlers } = life.agent;
+  await host.clock.run(handlers.packages.register("plugin", files, { namespace: "common" }));
   await deployHello(host, life, { greeting: "good evening" });
   assert.match((await history(host, life))[1].changes.join(), /plugin extra: [0-9a-f]{12}$/);
   await rollBack(host, life);
@@ -165,15 +165,15 @@ Deno.test("rollback() restores the plugin versions of the earlier request", asyn
 
 Deno.test("rollback() reports a generation that does not exist", async () => {
   const { host, life } = await hostWith("hello");
-  const { useCases } = life.agent;
+  const { handlers } = life.agent;
   for (const to of [undefined, 7]) {
-    const problem = await problemOf(host, useCases.services.rollback(helloRef, { to }));
+    const problem = await problemOf(host, handlers.services.rollback(helloRef, { to }));
     assert.equal(problem.code, "AGENT_GENERATION_UNKNOWN");
     assert.match(problem.fix!, /service history hello/);
   }
   const other = { namespace: "default", service: "other" };
   assert.equal(
-    (await problemOf(host, useCases.services.rollback(other, {}))).code,
+    (await problemOf(host, handlers.services.rollback(other, {}))).code,
     "AGENT_SERVICE_UNKNOWN",
   );
   await life.stop();
@@ -181,16 +181,16 @@ Deno.test("rollback() reports a generation that does not exist", async () => {
 
 Deno.test("rollback() reports that the earlier request's template was removed", async () => {
   const { host, life } = await hostWith();
-  const { useCases } = life.agent;
+  const { handlers } = life.agent;
   const run = <T>(work: Promise<T>) => host.clock.run(work);
   const template = uploadOf({ "service.yaml": helloGraph(), "serve.sh": "#!/bin/sh\n" });
   await run(
-    useCases.packages.register("template", template, { namespace: "default", name: "first" }),
+    handlers.packages.register("template", template, { namespace: "default", name: "first" }),
   );
-  await run(useCases.services.deploy({ ref: helloRef, template: { name: "first" } }));
+  await run(handlers.services.deploy({ ref: helloRef, template: { name: "first" } }));
   await deployHello(host, life, { greeting: "good evening" });
-  await run(useCases.packages.remove("template", "first", "default"));
-  const problem = await problemOf(host, useCases.services.rollback(helloRef, {}));
+  await run(handlers.packages.remove("template", "first", "default"));
+  const problem = await problemOf(host, handlers.services.rollback(helloRef, {}));
   assert.equal(problem.code, "AGENT_GENERATION_INCOMPLETE");
   assert.equal(problem.cause?.code, "STATE_PACKAGE_MISSING");
   assert.equal(greeting(host), "good evening");

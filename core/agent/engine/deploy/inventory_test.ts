@@ -8,10 +8,10 @@ Deno.test("takeInventory() counts other services' resource requests against the 
   const host = await SimulatedHost.seeded();
   Object.assign(host.options.facts, { cpus: 2 });
   const life = await host.start();
-  const { useCases } = life.agent;
+  const { handlers } = life.agent;
   const deploy = async (service: string, cpus: number) => {
     const request = helloRequest({ properties: { cpus } });
-    const answer = await useCases.services.deploy({ ...request, ref: { ...helloRef, service } });
+    const answer = await handlers.services.deploy({ ...request, ref: { ...helloRef, service } });
     return answer.problems.map(({ why }) => why);
   };
   assert.deepEqual(await host.clock.run(deploy("one", 1.5)), []);
@@ -29,7 +29,7 @@ Deno.test("plan() scans for listening ports only if the service claims a port", 
   const { commandLines } = life.processes;
   const isLooking = async (request: ReturnType<typeof helloRequest>) => {
     const before = commandLines.length;
-    await host.clock.run(life.agent.useCases.services.plan(request));
+    await host.clock.run(life.agent.handlers.services.plan(request));
     return commandLines.slice(before).some((line) => line.startsWith("ss "));
   };
   const place = { id: "site", name: "site", index: 0, count: 1, types: [directory] };

@@ -7,9 +7,9 @@ import {
 } from "../../../base/mod.ts";
 import type { InstanceChange } from "../../../plan/mod.ts";
 import type { AskedSpec, ParentSpec, ServiceSpec, StateDocument } from "../../../store/mod.ts";
-import { timeText } from "../../runtime/context/agent_context.ts";
+import { formatTimestamp } from "../../runtime/context/agent_context.ts";
 import type { GenerationCause } from "../../runtime/context/happenings.ts";
-import { type Asking, knownAsker } from "../../runtime/context/progress.ts";
+import { type Asking, knownRequester } from "../../runtime/context/progress.ts";
 import { freeTakenClaims } from "../../services/claims/free_claims.ts";
 import { takeClaims } from "../../services/claims/take_claims.ts";
 import { heldData } from "../../services/data/held_data.ts";
@@ -170,7 +170,7 @@ export function askedNow(
   { clock, options }: Pick<EngineContext, "clock" | "options">,
   by?: string,
 ): Pick<AskedSpec, "at" | "by"> {
-  return { at: timeText(clock.nowMs()), by: knownAsker(by) ?? options.hostName };
+  return { at: formatTimestamp(clock.nowMs()), by: knownRequester(by) ?? options.hostName };
 }
 
 /** Limits the `changed` events that one generation records for instances. */
@@ -189,7 +189,7 @@ export async function announceGeneration(
   bus.publish({ kind: "graph", ref });
   membership.hint({ ref, generation });
   const changed = changes.filter(({ change }) => change !== "unchanged").length;
-  const askedBy = knownAsker(by);
+  const askedBy = knownRequester(by);
   const asked = { generation, ...(askedBy !== undefined && { askedBy }) };
   const data = { ...cause, ...asked, changes: changed, instances: changes.length };
   const recorded = [recorder.record({ ref, by, type: typeOf(cause), data })];

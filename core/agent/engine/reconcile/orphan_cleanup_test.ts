@@ -22,9 +22,9 @@ const onCharlie = [{
 
 /** Returns the claims that a host holds for all services. */
 async function owned(cluster: SimulatedCluster, name: string): Promise<string[]> {
-  const { claims } = (await cluster.clock.run(cluster.agent("alpha").useCases.hosts.list()))
+  const { claims } = (await cluster.clock.run(cluster.agent("alpha").handlers.hosts.list()))
     .find(({ id }) => id === name)!;
-  const report = await cluster.clock.run(cluster.agent(name).useCases.doctor());
+  const report = await cluster.clock.run(cluster.agent(name).handlers.doctor());
   const ledger = report.filter(({ check }) => check === "ledger").map(({ status }) => status);
   return [...claims.map(String), ...ledger.filter((status) => status !== "ok")];
 }
@@ -33,17 +33,17 @@ Deno.test("a host that was forgotten during a deletion removes the leftover inst
   const cluster = await SimulatedCluster.started(3);
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), { policies: three }));
   assert.equal(cluster.running("web").length, 3);
-  const { useCases } = cluster.agent("alpha");
-  const there = await cluster.clock.run(useCases.services.instances({}));
+  const { handlers } = cluster.agent("alpha");
+  const there = await cluster.clock.run(handlers.services.instances({}));
   const { id } = there.find((each) => each.host === "charlie" && each.id.startsWith("web"))!;
   const { files } = cluster.of("charlie").host.ports().ports;
   const secrets = `/run/khutulun/secrets/${resourceName(helloRef, id)}`;
   await files.makeDirectory(secrets, { parents: true });
   await files.writeNew(`${secrets}/password`, "tiger");
   await cluster.killAgent("charlie");
-  await cluster.clock.run(useCases.services.delete(helloRef, { forget: ["charlie"] }));
+  await cluster.clock.run(handlers.services.delete(helloRef, { forget: ["charlie"] }));
   await cluster.clock.advance(30_000);
-  assert.deepEqual(await cluster.clock.run(useCases.services.list()), []);
+  assert.deepEqual(await cluster.clock.run(handlers.services.list()), []);
   assert.deepEqual(cluster.running("web"), ["charlie"]);
 
   await cluster.boot("charlie");
@@ -54,7 +54,7 @@ Deno.test("a host that was forgotten during a deletion removes the leftover inst
   assert.deepEqual(cluster.running("client"), []);
   assert.deepEqual(await owned(cluster, "charlie"), []);
   assert.equal(await files.stat(secrets), undefined, "its secrets go with it");
-  const events = await cluster.clock.run(useCases.events({}));
+  const events = await cluster.clock.run(handlers.events({}));
   assert.ok(
     events.some(({ type, message }) => type === "cleaned" && /charlie.*web-/.test(message)),
   );
@@ -68,7 +68,7 @@ Deno.test("a host that was declared lost removes only the instances that have be
   const other = ["alpha", "bravo", "charlie"].find((each) => each !== lost)!;
   await cluster.killAgent(lost);
   await cluster.clock.advance(30_000);
-  await cluster.clock.run(cluster.agent(other).useCases.hosts.lose(lost));
+  await cluster.clock.run(cluster.agent(other).handlers.hosts.lose(lost));
   await cluster.clock.advance(30_000);
   assert.equal(cluster.running("web").length, 2, "the one that was given up still runs");
   await cluster.boot(lost);
@@ -87,18 +87,18 @@ Deno.test("a deletion does not wait for a lost host, whether the host is declare
     assert.deepEqual(cluster.running("web"), ["charlie"]);
     await cluster.powerOff("charlie");
     await cluster.clock.advance(30_000);
-    const { useCases } = cluster.agent("alpha");
+    const { handlers } = cluster.agent("alpha");
     const steps = {
-      delete: () => cluster.clock.run(useCases.services.delete(helloRef, {})),
-      lose: () => cluster.clock.run(useCases.hosts.lose("charlie")),
+      delete: () => cluster.clock.run(handlers.services.delete(helloRef, {})),
+      lose: () => cluster.clock.run(handlers.hosts.lose("charlie")),
     };
     const [first, second] = order.split(", ") as (keyof typeof steps)[];
     await steps[first]();
     await cluster.clock.advance(20_000);
-    assert.equal((await cluster.clock.run(useCases.services.list())).length, 1, order);
+    assert.equal((await cluster.clock.run(handlers.services.list())).length, 1, order);
     await steps[second]();
     await cluster.clock.advance(20_000);
-    assert.deepEqual(await cluster.clock.run(useCases.services.list()), [], order);
+    assert.deepEqual(await cluster.clock.run(handlers.services.list()), [], order);
     assert.deepEqual(cluster.running("web"), [], order);
     await cluster.close();
   }
@@ -111,8 +111,8 @@ Deno.test("a host removes instances started by an interrupted pass if the servic
     await cluster.clock.advance(5);
   }
   await cluster.killAgent("charlie");
-  const { useCases } = cluster.agent("alpha");
-  await cluster.clock.run(useCases.services.delete(helloRef, { forget: ["charlie"] }));
+  const { handlers } = cluster.agent("alpha");
+  await cluster.clock.run(handlers.services.delete(helloRef, { forget: ["charlie"] }));
   await cluster.clock.advance(30_000);
   assert.deepEqual(cluster.running("web"), ["charlie"]);
   await cluster.boot("charlie");

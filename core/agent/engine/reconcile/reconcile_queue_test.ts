@@ -64,7 +64,7 @@ Deno.test("a stopped service is reconciled only once after the agent restarts", 
   const host = await SimulatedHost.seeded();
   const life = await host.start();
   await deployHello(host, life, { isAlone: true });
-  await host.clock.run(life.agent.useCases.services.stop(helloRef, {}));
+  await host.clock.run(life.agent.handlers.services.stop(helloRef, {}));
   await host.clock.advance(10_000);
   await life.stop();
   const next = await host.start();

@@ -18,7 +18,7 @@ async function settled(): Promise<SimulatedCluster> {
   }
   await cluster.clock.advance(80_000);
   for (const { name } of cluster.hosts) {
-    await cluster.clock.run(cluster.agent(name).useCases.services.list());
+    await cluster.clock.run(cluster.agent(name).handlers.services.list());
   }
   return cluster;
 }
@@ -32,14 +32,14 @@ async function deploy(
   const request = helloRequest({ isAlone: true, port: { port }, greeting });
   const ref = { namespace: "default", service };
   const { problems } = await cluster.clock.run(
-    cluster.agent("alpha").useCases.services.deploy({ ...request, ref }),
+    cluster.agent("alpha").handlers.services.deploy({ ...request, ref }),
   );
   assert.deepEqual(problems, []);
   await cluster.clock.advance(5_000);
 }
 
 async function servicesOn(cluster: SimulatedCluster, name: string): Promise<string[]> {
-  const views = await cluster.clock.run(cluster.agent("alpha").useCases.services.instances({}));
+  const views = await cluster.clock.run(cluster.agent("alpha").handlers.services.instances({}));
   return [...new Set(views.filter(({ host }) => host === name).map(({ ref }) => ref.service))]
     .sort();
 }

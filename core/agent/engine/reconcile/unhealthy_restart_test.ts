@@ -22,7 +22,7 @@ async function hanging(properties: JsonObject, others: readonly JsonObject[] = [
   await deployHello(host, life, { policies });
   const restarts = async () => {
     const filter = { ref: helloRef, limit: 100 };
-    const events = await host.clock.run(life.agent.useCases.events(filter));
+    const events = await host.clock.run(life.agent.handlers.events(filter));
     return events.filter(({ type }) => type === "restarted");
   };
   return { host, life, hung, pid, restarts };

@@ -28,7 +28,7 @@ for (
     const life = await host.start();
     await deployHello(host, life, { isAlone: true });
     const phaseNow = async () => {
-      const { services } = life.agent.useCases;
+      const { services } = life.agent.handlers;
       const instances = await host.clock.run(services.instances({ namespace: "default" }));
       return instances.find(({ id }) => id === "http-0")!.phase;
     };

@@ -24,17 +24,17 @@ async function withParent() {
   const run = <T>(work: Promise<T>) => host.clock.run(work);
   await run(deployParent(life.agent));
   await host.clock.advance(30_000);
-  const { mesh, useCases } = life.agent;
+  const { mesh, handlers } = life.agent;
   const put = (service: string, request: ChildRequest, who = client) =>
     run(mesh.deployService(who, service, request));
   const codeOf = (work: Promise<unknown>) =>
     run(work.then(() => undefined, (error) => error.problem?.code ?? error));
-  const services = async () => (await run(useCases.services.list())).map(({ ref }) => ref.service);
-  return { host, life, mesh, useCases, run, put, codeOf, services };
+  const services = async () => (await run(handlers.services.list())).map(({ ref }) => ref.service);
+  return { host, life, mesh, handlers, run, put, codeOf, services };
 }
 
 Deno.test("an instance deploys a child service, and list, why, history, events and audit name the parent", async () => {
-  const { host, life, mesh, useCases, run, put } = await withParent();
+  const { host, life, mesh, handlers, run, put } = await withParent();
   const planned = await run(
     mesh.deployService(client, "tenant-eve", site("eve"), { dryRun: true }),
   );
@@ -47,16 +47,16 @@ Deno.test("an instance deploys a child service, and list, why, history, events a
   assert.deepEqual(await put("tenant-eve", site("eve")), { generation: 1, changes: [] });
 
   const by = "hello/client-0";
-  const [, child] = await run(useCases.services.list());
+  const [, child] = await run(handlers.services.list());
   assert.deepEqual(child.parent, { service: "hello", by });
-  const { lines } = await run(useCases.why("tenant-eve", "default"));
+  const { lines } = await run(handlers.why("tenant-eve", "default"));
   assert.match(
     lines.join("\n"),
     /^It is a child service of "hello": hello\/client-0 has deployed it$/m,
   );
-  const [first] = await run(useCases.services.history(eve));
+  const [first] = await run(handlers.services.history(eve));
   assert.deepEqual([first.by, first.why], [by, "a new customer"]);
-  const events = await run(useCases.events({ ref: eve }));
+  const events = await run(handlers.events({ ref: eve }));
   assert.ok(
     events.some(({ message }) =>
       message.startsWith('hello/client-0 deployed child service "tenant-eve": a new customer')
@@ -76,7 +76,7 @@ Deno.test("an instance deploys a child service, and list, why, history, events a
 });
 
 Deno.test("an instance can deploy only the templates that its policy allows, and cannot change unrelated services", async () => {
-  const { life, mesh, useCases, run, put, codeOf, services } = await withParent();
+  const { life, mesh, handlers, run, put, codeOf, services } = await withParent();
   const asks = (service: string, request: ChildRequest, who = client) =>
     codeOf(mesh.deployService(who, service, request));
   assert.equal(await asks("other", site("eve", { template: "shop" })), "MESH_NOT_ALLOWED");
@@ -84,7 +84,7 @@ Deno.test("an instance can deploy only the templates that its policy allows, and
   assert.equal(await asks("other", site("eve"), web), "MESH_NOT_ALLOWED");
   assert.equal(await asks("Not a name", site("eve")), "AGENT_NAME_INVALID");
   await run(
-    useCases.services.deploy({ ref: { ...helloRef, service: "bank" }, template: { name: "site" } }),
+    handlers.services.deploy({ ref: { ...helloRef, service: "bank" }, template: { name: "site" } }),
   );
   for (const service of ["bank", "hello"]) {
     assert.equal(await asks(service, site("eve")), "MESH_CONFLICT");
@@ -101,16 +101,16 @@ Deno.test("an instance can deploy only the templates that its policy allows, and
 });
 
 Deno.test("repeating a child request does not undo a user's change to the child", async () => {
-  const { host, life, mesh, useCases, run, put, codeOf } = await withParent();
+  const { host, life, mesh, handlers, run, put, codeOf } = await withParent();
   await put("tenant-eve", site("eve"));
   await host.clock.advance(20_000);
-  const inputs = async () => (await run(useCases.services.get(eve))).inputs;
+  const inputs = async () => (await run(handlers.services.get(eve))).inputs;
   const other = { ref: eve, template: { name: "site" }, inputs: { greeting: "mine" } };
   const isWarned = ({ problems }: { readonly problems: readonly Problem[] }) =>
     problems.some(({ code, severity }) => code === "AGENT_CHILD_SERVICE" && severity === "warning");
-  assert.ok(isWarned(await run(useCases.services.plan(other))));
+  assert.ok(isWarned(await run(handlers.services.plan(other))));
   const changed = { ref: eve, inputs: { greeting: "by hand" } };
-  assert.ok(!isWarned(await run(useCases.services.deploy(changed))));
+  assert.ok(!isWarned(await run(handlers.services.deploy(changed))));
   assert.deepEqual(await put("tenant-eve", site("eve")), { generation: 2, changes: [] });
   await put("tenant-eve", site("eve", { inputs: { greeting: "eve", size: "2" } }));
   assert.deepEqual(await inputs(), { greeting: "by hand", size: "2" });
@@ -123,14 +123,14 @@ Deno.test("repeating a child request does not undo a user's change to the child"
   await host.clock.advance(20_000);
   await run(registerSite(life.agent, "second"));
   assert.equal((await put("tenant-eve", site("adam"))).generation, 5);
-  await run(useCases.services.delete(eve, {}));
+  await run(handlers.services.delete(eve, {}));
   await host.clock.advance(20_000);
   assert.deepEqual(greetings(host), ["hello"]);
   await life.stop();
 });
 
 Deno.test("repeating a child request that was rolled back retries it after the rate limit", async () => {
-  const { host, life, mesh, useCases, run, put, codeOf } = await withParent();
+  const { host, life, mesh, handlers, run, put, codeOf } = await withParent();
   await put("tenant-eve", site("eve"));
   await host.clock.advance(30_000);
   await put("tenant-eve", site("adam"));
@@ -139,7 +139,7 @@ Deno.test("repeating a child request that was rolled back retries it after the r
     if (updated) host.machine.exit(updated);
     await host.clock.advance(50);
   }
-  assert.deepEqual((await run(useCases.services.get(eve))).inputs, { greeting: "eve" });
+  assert.deepEqual((await run(handlers.services.get(eve))).inputs, { greeting: "eve" });
   const soon = mesh.deployService(client, "tenant-eve", site("adam"));
   assert.equal(await codeOf(soon), "MESH_TOO_SOON");
   await host.clock.advance(600_000);
@@ -150,11 +150,11 @@ Deno.test("repeating a child request that was rolled back retries it after the r
 });
 
 Deno.test("children are deleted with their parent, and are not restored when the parent is redeployed", async () => {
-  const { host, life, useCases, run, put, services } = await withParent();
+  const { host, life, handlers, run, put, services } = await withParent();
   await put("tenant-eve", site("eve"));
   await put("below", site("below"), clientOf("tenant-eve"));
   await host.clock.advance(20_000);
-  await run(useCases.services.delete(helloRef, {}));
+  await run(handlers.services.delete(helloRef, {}));
   await run(deployParent(life.agent));
   await host.clock.advance(60_000);
   assert.deepEqual(await services(), ["hello"]);
@@ -163,12 +163,12 @@ Deno.test("children are deleted with their parent, and are not restored when the
 });
 
 Deno.test("children are deleted with their parent even if its current template allows no children", async () => {
-  const { host, life, useCases, run, put, services } = await withParent();
+  const { host, life, handlers, run, put, services } = await withParent();
   await put("tenant-eve", site("eve"));
   await host.clock.advance(20_000);
-  await run(useCases.services.deploy(helloRequest()));
+  await run(handlers.services.deploy(helloRequest()));
   await host.clock.advance(20_000);
-  const { problems } = await run(useCases.services.delete(helloRef, {}));
+  const { problems } = await run(handlers.services.delete(helloRef, {}));
   assert.deepEqual(problems.map(({ code }) => code), ["AGENT_CHILDREN_DELETED"]);
   await run(deployParent(life.agent));
   await host.clock.advance(60_000);

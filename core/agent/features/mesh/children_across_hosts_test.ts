@@ -10,10 +10,10 @@ const eve = { namespace: "default", service: "tenant-eve" };
 async function withFamily() {
   const cluster = await SimulatedCluster.started(3);
   const { clock } = cluster;
-  const { useCases } = cluster.agent("charlie");
+  const { handlers } = cluster.agent("charlie");
   const only = async (...hosts: string[]) => {
     for (const host of ["alpha", "bravo", "charlie"]) {
-      await clock.run(useCases.hosts.change(host, { cordoned: !hosts.includes(host) }));
+      await clock.run(handlers.hosts.change(host, { cordoned: !hosts.includes(host) }));
     }
   };
   await only("alpha");
@@ -25,7 +25,7 @@ async function withFamily() {
   assert.deepEqual(cluster.running("web"), ["alpha", "bravo"]);
   await only("alpha", "bravo", "charlie");
   const services = async () =>
-    (await clock.run(cluster.agent("charlie").useCases.services.list())).map(({ ref }) =>
+    (await clock.run(cluster.agent("charlie").handlers.services.list())).map(({ ref }) =>
       ref.service
     );
   return { cluster, clock, services };
@@ -37,7 +37,7 @@ Deno.test("a child is deleted with its parent even if the deleting host crashes 
   // Make the writes that delete the child fail.
   const rule = { operations: ["link"], subject: /tenant-eve\/(service|clout)\.2/ } as const;
   charlie.life!.faults.add({ ...rule, fault: { fail: "EIO" } });
-  await clock.run(cluster.agent("charlie").useCases.services.delete(helloRef, {}));
+  await clock.run(cluster.agent("charlie").handlers.services.delete(helloRef, {}));
   await cluster.powerOff("charlie");
   await clock.advance(60_000);
   assert.deepEqual(cluster.running("web"), []);
@@ -49,10 +49,10 @@ Deno.test("a child is deleted with its parent even if the deleting host crashes 
 
 Deno.test("a child whose host is down is deleted with its parent, and is not adopted by a new parent of the same name", async () => {
   const { cluster, clock, services } = await withFamily();
-  const { useCases } = cluster.agent("charlie");
+  const { handlers } = cluster.agent("charlie");
   await cluster.powerOff("bravo");
   await clock.advance(5_000);
-  await clock.run(useCases.services.delete(helloRef, {}));
+  await clock.run(handlers.services.delete(helloRef, {}));
   await clock.advance(20_000);
   await clock.run(deployParent(cluster.agent("charlie")));
   await clock.advance(60_000);
@@ -76,7 +76,7 @@ Deno.test("a child is deleted if its parent was deleted by an agent without supp
   await clock.advance(900_000);
   assert.deepEqual(await services(), []);
   await clock.run(
-    cluster.agent("charlie").useCases.services.get(eve).then(() => assert.fail(), () => {}),
+    cluster.agent("charlie").handlers.services.get(eve).then(() => assert.fail(), () => {}),
   );
   await cluster.close();
 });

@@ -18,7 +18,7 @@ Deno.test("an instance sees instances on other hosts, and keeps using the mesh a
   const cluster = await SimulatedCluster.started(3);
   const { clock } = cluster;
   const asked = request({}, { policies: [apart] });
-  await clock.run(cluster.agent("alpha").useCases.services.deploy(asked));
+  await clock.run(cluster.agent("alpha").handlers.services.deploy(asked));
   await clock.advance(20_000);
   const [[at], [server]] = [cluster.running("client"), cluster.running("web")];
   assert.notEqual(at, server);
@@ -57,7 +57,7 @@ Deno.test("an instance sees instances on other hosts, and keeps using the mesh a
   await clock.advance(60_000);
   const former = cluster.agent(at).mesh.propose(client, greet("good night", "hello"));
   assert.equal(await codeOf(cluster, former), "MESH_NOT_ALLOWED");
-  const { inputs } = await clock.run(cluster.agent(at).useCases.services.get(helloRef));
+  const { inputs } = await clock.run(cluster.agent(at).handlers.services.get(helloRef));
   assert.equal(inputs.greeting, "good night");
   await cluster.close();
 });

@@ -17,18 +17,18 @@ import { client, greet, request } from "../../../../tests/support/fixtures/self_
 async function deployed(): Promise<{ host: SimulatedHost; life: AgentProcess }> {
   const host = await SimulatedHost.seeded();
   const life = await host.start();
-  await settle(host, life, () => life.agent.useCases.services.deploy(request()));
+  await settle(host, life, () => life.agent.handlers.services.deploy(request()));
   return { host, life };
 }
 
 function settle<T extends { readonly generation: number }>(
   { clock }: SimulatedHost,
-  { agent: { useCases } }: AgentProcess,
+  { agent: { handlers } }: AgentProcess,
   work: () => Promise<T>,
 ): Promise<T> {
   return clock.run((async () => {
     const answer = await work();
-    assert.equal((await follow(useCases, answer.generation))?.kind, "settled");
+    assert.equal((await follow(handlers, answer.generation))?.kind, "settled");
     return answer;
   })());
 }
@@ -46,18 +46,18 @@ async function refusal({ clock }: SimulatedHost, work: Promise<unknown>) {
 
 Deno.test("propose() changes the instance's service, and history and events record the author and reason", async () => {
   const { host, life } = await deployed();
-  const { mesh, useCases } = life.agent;
+  const { mesh, handlers } = life.agent;
   const answer = await settle(host, life, () => mesh.propose(client, greet("hello", "good night")));
   assert.equal(answer.generation, 2);
   assert.match(answer.changes.join("\n"), /^web-0 changes: property "environment\.GREETING"/);
   assert.equal(greeting(host), "good night");
-  const [, request] = await host.clock.run(useCases.services.history(helloRef));
+  const [, request] = await host.clock.run(handlers.services.history(helloRef));
   assert.deepEqual([request.by, request.why, request.changes], [
     "hello/client-0",
     "it is late",
     ['input greeting: "hello" → "good night"'],
   ]);
-  const events = await host.clock.run(useCases.events({ ref: helloRef }));
+  const events = await host.clock.run(handlers.events({ ref: helloRef }));
   const told = events.filter(({ item, type }) => item === undefined && type === "changed");
   assert.deepEqual(told.map(({ message }) => message), [
     'hello/client-0 changed "greeting": it is late (generation 2): changes 1 of 4 instances',
@@ -67,19 +67,19 @@ Deno.test("propose() changes the instance's service, and history and events reco
 
 Deno.test("propose() writes nothing in a dry run or if no value changes", async () => {
   const { host, life } = await deployed();
-  const { mesh, useCases } = life.agent;
+  const { mesh, handlers } = life.agent;
   const run = (proposal: Proposal, dryRun = false) =>
     host.clock.run(mesh.propose(client, proposal, { dryRun }));
   const planned = await run(greet("hello", "good night"), true);
   assert.deepEqual([planned.generation, planned.changes.length], [1, 1]);
   assert.deepEqual(await run(greet("hello", "hello")), { generation: 1, changes: [] });
-  assert.equal((await host.clock.run(useCases.services.history(helloRef))).length, 1);
+  assert.equal((await host.clock.run(handlers.services.history(helloRef))).length, 1);
   await life.stop();
 });
 
 Deno.test("propose() rejects an instance that is unauthorized, stopping or rate-limited", async () => {
   const { host, life } = await deployed();
-  const { mesh, useCases } = life.agent;
+  const { mesh, handlers } = life.agent;
   const refused = (instance: string, proposal: Proposal) =>
     refusal(host, mesh.propose({ ...client, instance }, proposal));
   const late = greet("hello", "good night");
@@ -95,7 +95,7 @@ Deno.test("propose() rejects an instance that is unauthorized, stopping or rate-
   assert.equal(code, "MESH_TOO_SOON");
   await host.clock.advance(retryAfterMs!);
   assert.equal((await settle(host, life, () => mesh.propose(client, again))).generation, 3);
-  await host.clock.run(useCases.services.stop(helloRef, { instances: ["client-0"] }));
+  await host.clock.run(handlers.services.stop(helloRef, { instances: ["client-0"] }));
   await host.clock.advance(60_000);
   assert.deepEqual(await refused("client-0", greet("good morning", "hello")), {
     code: "MESH_NOT_ALLOWED",
@@ -105,26 +105,26 @@ Deno.test("propose() rejects an instance that is unauthorized, stopping or rate-
 
 Deno.test("propose() applies to the newest request, and succeeds despite concurrent writes", async () => {
   const { host, life } = await deployed();
-  const { mesh, useCases } = life.agent;
+  const { mesh, handlers } = life.agent;
   const rule = { operations: ["link"], subject: /\/clout\.2\b/, times: 1 };
   life.faults.add({ ...rule, fault: { fail: "EEXIST" } });
   const [{ generation }] = await host.clock.run(Promise.all([
     mesh.propose(client, greet("hello", "good night")),
-    useCases.services.deploy({ ref: helloRef, inputs: { size: "2" } }),
+    handlers.services.deploy({ ref: helloRef, inputs: { size: "2" } }),
   ]));
   assert.ok(generation > 1);
   await host.clock.advance(30_000);
   assert.equal(greeting(host), "good night");
-  const { inputs } = await host.clock.run(useCases.services.get(helloRef));
+  const { inputs } = await host.clock.run(handlers.services.get(helloRef));
   assert.deepEqual(inputs, { greeting: "good night", size: "2" });
   await life.stop();
 });
 
 Deno.test("propose() is not rate-limited after a user's change", async () => {
   const { host, life } = await deployed();
-  const { mesh, useCases } = life.agent;
+  const { mesh, handlers } = life.agent;
   const asked = { ref: helloRef, inputs: { greeting: "good day" }, by: "admin:ada" };
-  await settle(host, life, () => useCases.services.deploy(asked));
+  await settle(host, life, () => handlers.services.deploy(asked));
   const { code, inputs } = await refusal(host, mesh.propose(client, greet("hello", "good night")));
   assert.deepEqual([code, inputs], ["MESH_CONFLICT", { greeting: "good day" }]);
   await settle(host, life, () => mesh.propose(client, greet("good day", "good night")));
@@ -136,7 +136,7 @@ Deno.test("two competing instances change their service at most 12 times an hour
   const host = await SimulatedHost.seeded();
   let life = await host.start();
   const both = request({}, { targets: ["client", "web"] });
-  await settle(host, life, () => life.agent.useCases.services.deploy(both));
+  await settle(host, life, () => life.agent.handlers.services.deploy(both));
   const changes: number[] = [];
   let now = "hello";
   for (let second = 0; second < 3_600; second += 15) {
@@ -160,14 +160,14 @@ Deno.test("two competing instances change their service at most 12 times an hour
 
 Deno.test("why() names the writers that undo each other's input changes, until the conflict ends", async () => {
   const { host, life } = await deployed();
-  const { mesh, useCases } = life.agent;
+  const { mesh, handlers } = life.agent;
   const lines = async () =>
-    (await host.clock.run(useCases.why("hello", "default"))).lines.join("\n");
+    (await host.clock.run(handlers.why("hello", "default"))).lines.join("\n");
   const ask = (greeting: string) =>
     settle(
       host,
       life,
-      () => useCases.services.deploy({ ref: helloRef, inputs: { greeting }, by: "admin:ada" }),
+      () => handlers.services.deploy({ ref: helloRef, inputs: { greeting }, by: "admin:ada" }),
     );
   for (let round = 0; round < 2; round++) {
     await host.clock.advance(900_000);
@@ -234,7 +234,7 @@ Deno.test("report() publishes an instance's attributes, and they survive an agen
 
 Deno.test("report() writes unchanged attributes again after the service is deleted and redeployed", async () => {
   const { host, life } = await deployed();
-  const { mesh, useCases } = life.agent;
+  const { mesh, handlers } = life.agent;
   const report = async () => {
     await host.clock.run(mesh.report(client, { load: 0 }));
     await host.clock.advance(10_000);
@@ -243,7 +243,7 @@ Deno.test("report() writes unchanged attributes again after the service is delet
   const written = await report();
   assert.equal(written.length, 1);
   await deleteHello(host, life);
-  await settle(host, life, () => useCases.services.deploy(request()));
+  await settle(host, life, () => handlers.services.deploy(request()));
   assert.deepEqual(await report(), written);
   await life.stop();
 });
@@ -290,12 +290,12 @@ Deno.test("an instance that needs a mesh socket receives its path, and the socke
 
 Deno.test("deploy() keeps inputs that an instance has set, unless the user or the template overrides them", async () => {
   const { host, life } = await deployed();
-  const { mesh, useCases } = life.agent;
+  const { mesh, handlers } = life.agent;
   await settle(host, life, () => mesh.propose(client, greet("hello", "good night")));
   const deploy = async (again: ReturnType<typeof request>, greeting?: string) => {
     const { size } = again.inputs;
     const inputs = { size, ...(greeting !== undefined && { greeting }) };
-    const work = () => useCases.services.deploy({ ...again, inputs });
+    const work = () => handlers.services.deploy({ ...again, inputs });
     const { problems } = await settle(host, life, work);
     return problems.filter(({ code }) => code === "PLAN_INPUT_KEPT").map(({ what, why }) =>
       `${what}: ${why}`
@@ -307,7 +307,7 @@ Deno.test("deploy() keeps inputs that an instance has set, unless the user or th
   assert.deepEqual(await deploy(request({ size: "2" })), kept);
   assert.deepEqual(await deploy(request({ size: "2" }, { allowed: [] })), []);
   assert.equal(greeting(host), "");
-  await settle(host, life, () => useCases.services.deploy(request()));
+  await settle(host, life, () => handlers.services.deploy(request()));
   await host.clock.advance(60_000);
   await settle(host, life, () => mesh.propose(client, greet("hello", "good night")));
   assert.deepEqual(await deploy(request(), "good day"), []);
@@ -318,13 +318,13 @@ Deno.test("deploy() keeps inputs that an instance has set, unless the user or th
 
 Deno.test("rollback() undoes user requests, and keeps inputs that an instance has set", async () => {
   const { host, life } = await deployed();
-  const { mesh, useCases } = life.agent;
-  await settle(host, life, () => useCases.services.deploy(request({ size: "2" })));
+  const { mesh, handlers } = life.agent;
+  await settle(host, life, () => handlers.services.deploy(request({ size: "2" })));
   await settle(host, life, () => mesh.propose(client, greet("hello", "good night")));
   for (const to of [undefined, 1, 1]) {
-    const answer = await settle(host, life, () => useCases.services.rollback(helloRef, { to }));
+    const answer = await settle(host, life, () => handlers.services.rollback(helloRef, { to }));
     assert.deepEqual([answer.request, answer.generation], [1, 4]);
-    const { inputs } = await host.clock.run(useCases.services.get(helloRef));
+    const { inputs } = await host.clock.run(handlers.services.get(helloRef));
     assert.deepEqual(inputs, { greeting: "good night", size: "1" });
   }
   await life.stop();
@@ -332,9 +332,9 @@ Deno.test("rollback() undoes user requests, and keeps inputs that an instance ha
 
 Deno.test("rollback() lists the inputs that it keeps if only instances have made changes", async () => {
   const { host, life } = await deployed();
-  const { mesh, useCases } = life.agent;
+  const { mesh, handlers } = life.agent;
   await settle(host, life, () => mesh.propose(client, greet("hello", "good night")));
-  const answer = useCases.services.rollback(helloRef, {}).catch(({ problem }) => problem);
+  const answer = handlers.services.rollback(helloRef, {}).catch(({ problem }) => problem);
   const { why } = await host.clock.run(answer);
   assert.equal(why, 'A rollback keeps the inputs that instances have set: "greeting"');
   await life.stop();

@@ -23,7 +23,7 @@ import {
 import type { AgentContext } from "../../runtime/context/agent_context.ts";
 import type { Controller } from "../../runtime/controllers/controller.ts";
 import { WorkQueue } from "../../runtime/controllers/work_queue.ts";
-import { askToLook } from "../../runtime/members/ask_peer.ts";
+import { notifyMaintenanceChange } from "../../runtime/members/ask_peer.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import type { Mirror } from "./mirror.ts";
 import { outlineOf, replayMirror, retakeClaims } from "./replay_mirror.ts";
@@ -144,7 +144,7 @@ export class RestoreController {
       if (missing === undefined) break;
       // A host that has seen no outage does not check for a restore by itself.
       if (missing !== notified || poll % pollsPerNotification === 0) {
-        askToLook(this.context, [missing]);
+        notifyMaintenanceChange(this.context, [missing]);
       }
       notified = missing;
       isolation.pause(paused(

@@ -2,7 +2,7 @@
 
 import type { z } from "zod";
 import type { ServiceRef } from "../../../base/mod.ts";
-import type { PeerUseCases } from "../members/peers.ts";
+import type { PeerHandlers } from "../members/peers.ts";
 import type { Infer } from "./schemas.ts";
 
 /** Information about the caller, which the API server passes to each handler. */
@@ -15,7 +15,7 @@ export interface CallContext {
   /** Throws if a reader supplies a template or inputs, because the plan could reveal files on hosts. */
   checkPlanAccess(request: { readonly template?: unknown; readonly inputs?: unknown }): void;
   /** Returns the handlers for requests from other agents. */
-  peer(): PeerUseCases;
+  peer(): PeerHandlers;
 }
 
 type Part<Key extends string, Schema> = Schema extends z.ZodType

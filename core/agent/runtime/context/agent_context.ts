@@ -10,7 +10,7 @@ import type { MembersContext } from "../members/members_context.ts";
 import type { AgentOptions, AgentPorts } from "./agent_ports.ts";
 import type { Bus } from "./bus.ts";
 import type { Recorder } from "./recorder.ts";
-import type { Tallies } from "./tallies.ts";
+import type { Counters } from "./tallies.ts";
 
 /** The runtime layer's context, which every part of the agent can use. `ServicesContext` and `EngineContext` extend it. */
 export interface AgentContext extends
@@ -24,7 +24,7 @@ export interface AgentContext extends
   readonly own: LocalStore;
   readonly bus: Bus;
   readonly recorder: Recorder;
-  readonly tallies: Tallies;
+  readonly tallies: Counters;
   readonly fence: Fence;
   readonly heartbeat: Heartbeat;
   readonly isolation: Isolation;
@@ -33,6 +33,6 @@ export interface AgentContext extends
 }
 
 /** Returns a wall time as RFC 3339. */
-export function timeText(nowMs: number): string {
+export function formatTimestamp(nowMs: number): string {
   return new Date(nowMs).toISOString();
 }

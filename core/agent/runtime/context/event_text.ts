@@ -1,10 +1,10 @@
 import { formatBytes, formatDurationMs, formatServiceRef, lowerFirst } from "../../../base/mod.ts";
 import type {
+  AgentEvent,
   EventType,
   EventValues,
   GenerationCause,
   GenerationValues,
-  Happening,
   MoveStage,
   PhaseValues,
 } from "./happenings.ts";
@@ -16,8 +16,8 @@ interface Subject {
 }
 
 /** Formats an event's message. All event messages are built here. */
-export function eventText({ type, data, ref, item = "" }: Happening): string {
-  const tell = texts[type] as (data: Happening["data"], subject: Subject) => string;
+export function formatEvent({ type, data, ref, item = "" }: AgentEvent): string {
+  const tell = texts[type] as (data: AgentEvent["data"], subject: Subject) => string;
   return tell(data, { item, service: ref ? `"${formatServiceRef(ref)}"` : "" });
 }
 

@@ -1,18 +1,18 @@
 import assert from "node:assert/strict";
-import { eventText, eventTypes } from "./event_text.ts";
-import type { Happening } from "./happenings.ts";
+import { eventTypes, formatEvent } from "./event_text.ts";
+import type { AgentEvent } from "./happenings.ts";
 
 const ref = { namespace: "default", service: "shop" };
 
-function check(happening: Happening, expected: string): void {
-  assert.equal(eventText({ ref, item: "web-0", ...happening }), expected);
+function check(happening: AgentEvent, expected: string): void {
+  assert.equal(formatEvent({ ref, item: "web-0", ...happening }), expected);
 }
 
 Deno.test("formatEvent() explains why a service has a new generation", () => {
   const counts = { generation: 3, changes: 1, instances: 2 };
   const says = (type: "changed" | "deployed" | "failed-over", data: object, expected: string) =>
     check(
-      { type, data: { ...counts, ...data } } as Happening,
+      { type, data: { ...counts, ...data } } as AgentEvent,
       `${expected} (generation 3): changes 1 of 2 instances`,
     );
   says("deployed", { action: "deploy" }, 'Deployed "shop"');

@@ -1,6 +1,8 @@
 import type { AgentOptions } from "./agent_ports.ts";
 
 /** Returns the shell command that makes a host forget a cluster whose other hosts are all unreachable. */
-export function forget({ own, config }: Pick<AgentOptions, "own" | "config">): string {
+export function forgetClusterCommand(
+  { own, config }: Pick<AgentOptions, "own" | "config">,
+): string {
   return `rm -rf ${config}/agent.yaml ${own}/trust`;
 }

@@ -117,7 +117,7 @@ export interface EventValues extends Record<Phase, PhaseValues> {
 export type EventType = keyof EventValues;
 
 /** An event to record: its type and values, with the service and item that it concerns. */
-export type Happening =
+export type AgentEvent =
   & {
     readonly ref?: ServiceRef;
     readonly item?: string;

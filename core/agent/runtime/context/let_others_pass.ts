@@ -7,7 +7,7 @@ const passMode = 0o111;
  * Lets other users traverse, but not list, a directory that contains their workloads' files. Ignores a missing
  * directory.
  */
-export async function letOthersPass(files: Files, path: string): Promise<void> {
+export async function allowTraversal(files: Files, path: string): Promise<void> {
   const found = await files.stat(path);
   if (found?.kind !== "directory" || (found.mode & passMode) === passMode) return;
   await files.setMode(path, found.mode | passMode);

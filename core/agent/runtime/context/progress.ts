@@ -23,6 +23,6 @@ export interface Asking {
 export const localRequester = "admin:local";
 
 /** Returns the requester, or `undefined` for an unknown local user. */
-export function knownAsker(by: string | undefined): string | undefined {
+export function knownRequester(by: string | undefined): string | undefined {
   return by === localRequester ? undefined : by;
 }

@@ -2,9 +2,9 @@ import { type JsonObject, waitAtMost } from "../../../base/mod.ts";
 import type { Clock, Logger } from "../../../ports/mod.ts";
 import type { Store } from "../../../store/mod.ts";
 import type { Bus } from "./bus.ts";
-import { eventText } from "./event_text.ts";
-import type { Happening } from "./happenings.ts";
-import type { Tallies } from "./tallies.ts";
+import { formatEvent } from "./event_text.ts";
+import type { AgentEvent } from "./happenings.ts";
+import type { Counters } from "./tallies.ts";
 
 /** A slower write continues in the background, so that the event log cannot delay a failover. */
 const writeWaitMs = 1_000;
@@ -14,7 +14,7 @@ interface RecorderParts {
   readonly store: Pick<Store, "events">;
   readonly bus: Bus;
   readonly logger: Logger;
-  readonly tallies?: Tallies;
+  readonly tallies?: Counters;
 }
 
 /** Writes events to the host's event log, and publishes them to watchers. */
@@ -27,7 +27,7 @@ export class Recorder {
   }
 
   /** Never fails: an event that cannot be written is only logged. */
-  async record(happening: Happening): Promise<void> {
+  async record(happening: AgentEvent): Promise<void> {
     let isWritten = false;
     const writing = this.#write(happening).then(() => {
       isWritten = true;
@@ -38,11 +38,11 @@ export class Recorder {
     this.#isLogSlow = !isWritten;
   }
 
-  async #write(happening: Happening): Promise<void> {
+  async #write(happening: AgentEvent): Promise<void> {
     const { bus, logger, store, tallies } = this.#parts;
     const { ref, item, request, by, type } = happening;
     tallies?.events.add(type);
-    const message = eventText(happening);
+    const message = formatEvent(happening);
     // Omit `why` from the data: the message already contains the reason, which may be a long log excerpt.
     const { why: _, ...values } = happening.data as JsonObject;
     const data = {

@@ -24,7 +24,7 @@ export class Counts {
 }
 
 /** A histogram of durations. */
-export class Durations {
+export class Histogram {
   readonly #counts: number[];
   #sumMs = 0;
 
@@ -50,7 +50,7 @@ export class Durations {
 }
 
 /** The counters behind the agent's metrics. Counting is cheap, so it is always on. */
-export class Tallies {
+export class Counters {
   /** Events that this host has recorded, by type. */
   readonly events = new Counts();
   /** Job runs that finished on this host, by outcome. */
@@ -60,7 +60,7 @@ export class Tallies {
   readonly pluginFailures = new Counts();
   readonly pluginMs = new Counts();
   /** The latency of heartbeat writes, and the number of failed writes. */
-  readonly stateWrites = new Durations([1, 5, 10, 50, 100, 500, 1_000, 5_000, 10_000]);
+  readonly stateWrites = new Histogram([1, 5, 10, 50, 100, 500, 1_000, 5_000, 10_000]);
   stateWritesFailed = 0;
   controllerRuns = 0;
   /** Failed runs by controller. Only the first controllers that fail get a series of their own, to bound the number of series. */

@@ -1,6 +1,6 @@
 import { toProblem } from "../../../base/mod.ts";
 import type { Clock, Logger, Random } from "../../../ports/mod.ts";
-import type { Tallies } from "../context/tallies.ts";
+import type { Counters } from "../context/tallies.ts";
 import type { Heartbeat } from "../fencing/heartbeat.ts";
 import type { Isolation } from "../fencing/isolation.ts";
 import { Backoff } from "./backoff.ts";
@@ -17,7 +17,7 @@ export interface RunnerParts {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  readonly tallies: Tallies;
+  readonly tallies: Counters;
   readonly isolation: Pick<Isolation, "problem" | "onLifted">;
   readonly heartbeat: Pick<Heartbeat, "onBeat">;
 }

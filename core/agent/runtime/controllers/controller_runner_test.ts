@@ -3,7 +3,7 @@ import { problem } from "../../../base/mod.ts";
 import { RecordingLogger } from "../../../sim/recording_logger.ts";
 import { SeededRandom } from "../../../sim/seeded_random.ts";
 import { VirtualClock } from "../../../sim/virtual_clock.ts";
-import { Tallies } from "../context/tallies.ts";
+import { Counters } from "../context/tallies.ts";
 import { Heartbeat } from "../fencing/heartbeat.ts";
 import { Isolation } from "../fencing/isolation.ts";
 import { type Controller, onHeartbeat, onStart } from "./controller.ts";
@@ -13,7 +13,7 @@ import { WorkQueue } from "./work_queue.ts";
 function createRunner() {
   const clock = new VirtualClock();
   const logger = new RecordingLogger();
-  const tallies = new Tallies();
+  const tallies = new Counters();
   const isolation = new Isolation(logger);
   const store = {
     isFull: false,

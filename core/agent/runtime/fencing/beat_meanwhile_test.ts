@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { VirtualClock } from "../../../sim/mod.ts";
 import { announcesRestart } from "../members/heartbeat_words.ts";
 import { stillMsMin } from "../members/liveness.ts";
-import { beatMeanwhile } from "./beat_meanwhile.ts";
+import { heartbeatDuringUpgrade } from "./beat_meanwhile.ts";
 
 /** Heartbeats in memory, of which every third cannot be written. */
 function heartbeatsOf(clock: VirtualClock, first: string | undefined) {
@@ -25,7 +25,7 @@ Deno.test("heartbeatDuringUpgrade() writes heartbeats often enough to prevent fa
   const clock = new VirtualClock();
   const { store, written, last } = heartbeatsOf(clock, "boot.life 7 now");
   const ended = new AbortController();
-  const beating = beatMeanwhile({ clock, store }, "alpha", ended.signal);
+  const beating = heartbeatDuringUpgrade({ clock, store }, "alpha", ended.signal);
   await clock.advance(60_000);
   const pauses = written.map((atMs, at) => atMs - (written[at - 1] ?? 0));
   assert(pauses.length > 10 && Math.max(...pauses) < stillMsMin, pauses.join());
@@ -40,6 +40,6 @@ Deno.test("heartbeatDuringUpgrade() writes heartbeats often enough to prevent fa
 Deno.test("heartbeatDuringUpgrade() does not create a missing heartbeat", async () => {
   const clock = new VirtualClock();
   const { store, written } = heartbeatsOf(clock, undefined);
-  await clock.run(beatMeanwhile({ clock, store }, "alpha", new AbortController().signal));
+  await clock.run(heartbeatDuringUpgrade({ clock, store }, "alpha", new AbortController().signal));
   assert.deepEqual(written, []);
 });

@@ -148,7 +148,7 @@ for (const leftover of ["nothing", "directories of its own"]) {
     if (leftover !== "nothing") disk.makeDirectory(`/state/hosts/${first}`, 0o755, true);
     entry.isUnmounted = true;
     await cluster.clock.advance(5_000);
-    const { isolated } = await cluster.clock.run(cluster.agent(first).useCases.status());
+    const { isolated } = await cluster.clock.run(cluster.agent(first).handlers.status());
     assert.equal(isolated?.code, "AGENT_ISOLATED");
     assert.match(isolated?.why ?? "", /cluster\.yaml" is missing/);
     assert.deepEqual(cluster.running("web"), [first]);
@@ -173,7 +173,7 @@ Deno.test("a redeployed exclusive instance stays on its host, and can be deleted
   assert.equal(end?.kind, "settled");
   assert.deepEqual(cluster.running("web"), [first]);
   await cluster.clock.run(
-    cluster.agent("bravo").useCases.services.delete({ namespace: "default", service: "hello" }, {}),
+    cluster.agent("bravo").handlers.services.delete({ namespace: "default", service: "hello" }, {}),
   );
   await cluster.clock.advance(10_000);
   assert.deepEqual(cluster.running("web"), []);

@@ -1,7 +1,7 @@
 import { type Problem, toProblem } from "../../../base/mod.ts";
 import type { Clock } from "../../../ports/mod.ts";
 import type { Store } from "../../../store/mod.ts";
-import { Tallies } from "../context/tallies.ts";
+import { Counters } from "../context/tallies.ts";
 import { Mutex } from "../controllers/mutex.ts";
 import { restartWord } from "../members/heartbeat_words.ts";
 import { formatLoad, type HostLoad } from "../members/host_load.ts";
@@ -15,7 +15,7 @@ export class Heartbeat {
   readonly #fence: Pick<Fence, "acknowledged">;
   readonly #host: string;
   readonly #meter: Pick<LoadMeter, "now"> | undefined;
-  readonly #tallies: Tallies;
+  readonly #tallies: Counters;
   #beats = 0;
   readonly #mutex = new Mutex();
   #problem: Problem | undefined;
@@ -27,9 +27,9 @@ export class Heartbeat {
     ports: { readonly clock: Pick<Clock, "monotonicMs">; readonly store: Pick<Store, "beat"> },
     fence: Pick<Fence, "acknowledged">,
     host: string,
-    { meter, tallies = new Tallies() }: {
+    { meter, tallies = new Counters() }: {
       readonly meter?: Pick<LoadMeter, "now">;
-      readonly tallies?: Tallies;
+      readonly tallies?: Counters;
     } = {},
   ) {
     this.#clock = ports.clock;

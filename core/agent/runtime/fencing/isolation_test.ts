@@ -20,15 +20,15 @@ Deno.test("an isolated host keeps instances running, starts none, reports the is
   const [web, client] = host.machine.running();
   const lift = life.faults.add(stateAway);
   await host.clock.advance(5_000);
-  const status = await host.clock.run(life.agent.useCases.status());
+  const status = await host.clock.run(life.agent.handlers.status());
   assert.equal(status.isolated?.code, "AGENT_ISOLATED");
-  const { useCases } = life.agent;
+  const { handlers } = life.agent;
   assert.equal(
-    await codeOf(host.clock.run(useCases.services.deploy(helloRequest()))),
+    await codeOf(host.clock.run(handlers.services.deploy(helloRequest()))),
     "AGENT_ISOLATED",
   );
-  assert.equal(await codeOf(host.clock.run(useCases.services.list())), "AGENT_ISOLATED");
-  const findings = await host.clock.run(useCases.doctor());
+  assert.equal(await codeOf(host.clock.run(handlers.services.list())), "AGENT_ISOLATED");
+  const findings = await host.clock.run(handlers.doctor());
   assert(findings.some(({ check, status }) => check === "state" && status === "failed"));
 
   host.machine.exit(web);
@@ -37,7 +37,7 @@ Deno.test("an isolated host keeps instances running, starts none, reports the is
 
   lift();
   await host.clock.advance(10_000);
-  assert.equal((await host.clock.run(useCases.status())).isolated, undefined);
+  assert.equal((await host.clock.run(handlers.status())).isolated, undefined);
   assert.deepEqual(host.machine.running().map(({ argv }) => argv[0]).sort(), ["client", "web"]);
   await life.stop();
 });

@@ -15,7 +15,7 @@ import type { UpkeepAnswer, UpkeepRequest } from "./upkeep_requests.ts";
  * Requests another host's plan. An unreachable host yields only a warning. Dead hosts are skipped, so that failover is
  * not delayed.
  */
-export async function askPeer(
+export async function requestHostPlan(
   { membership, store, peers }: MembersContext,
   host: string,
   request: HostPlanRequest,
@@ -57,7 +57,7 @@ function unknown(ref: ServiceRef, host: string, name: string, why: string): Host
 }
 
 /** Sends a maintenance request without reading shared storage. `doing` completes "Cannot …" in errors. */
-export async function askUpkeep(
+export async function requestMaintenance(
   { membership, peers }: Pick<MembersContext, "membership" | "peers">,
   host: string,
   request: UpkeepRequest,
@@ -91,11 +91,13 @@ export async function askUpkeep(
 }
 
 /** Asks other hosts to reread the maintenance documents. An unreachable host does so at its next poll. */
-export function askToLook(
+export function notifyMaintenanceChange(
   context: Pick<MembersContext, "host" | "membership" | "peers">,
   hosts: readonly string[],
 ): void {
   for (const host of new Set(hosts)) {
-    if (host !== context.host) askUpkeep(context, host, { ask: "look" }, "look").catch(() => {});
+    if (host !== context.host) {
+      requestMaintenance(context, host, { ask: "look" }, "look").catch(() => {});
+    }
   }
 }

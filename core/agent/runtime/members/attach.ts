@@ -11,24 +11,24 @@ export interface LogOptions extends ReachOptions {
   /** Only the lines of this run of a job. */
   readonly run?: number;
   /** Resume after these positions. Overrides the other options. */
-  readonly after?: LogPlaces;
+  readonly after?: LogPositions;
 }
 
 /** The read positions of several instances' logs. */
-export interface LogPlaces {
+export interface LogPositions {
   /**
    * For a log without a position, lines after this time are new. In microseconds since 1970: the newest line's time or
    * the last log lookup, or 0 if there was no line.
    */
   readonly newestUs: number;
   /** By instance and host: `web-0@alpha`. */
-  readonly of: ReadonlyMap<string, LogPlace>;
+  readonly of: ReadonlyMap<string, LogPosition>;
   /** Positions were truncated: an unlisted log may be unread, or read up to `newestUs`. */
   readonly isCut?: boolean;
 }
 
 /** A position in an instance's log. */
-export type LogPlace =
+export type LogPosition =
   /** After `lines` lines with the timestamp `atUs` (microseconds since 1970). 0 if no line was read yet. */
   | { readonly atUs: number; readonly lines: number }
   /** A byte offset, for a log file without timestamps. */
@@ -59,15 +59,15 @@ export interface AttachCommand {
    */
   readonly lines?: TimedLines | "placed";
   /** The log's name (see `logName`) and read position. */
-  readonly log?: { readonly name: string; readonly after?: LogPlace };
+  readonly log?: { readonly name: string; readonly after?: LogPosition };
   /** For a log file: the start offset, and the file size at that time. */
   readonly file?: { readonly fromBytes: number; readonly sizeBytes: number };
   /** Set if the instance is remote. The remote agent builds and runs the command. */
-  readonly elsewhere?: AttachElsewhere;
+  readonly elsewhere?: RemoteAttachRequest;
 }
 
 /** A request to attach to an instance on another host. */
-export interface AttachElsewhere {
+export interface RemoteAttachRequest {
   readonly host: PeerAddress;
   readonly ref: ServiceRef;
   readonly instance: string;

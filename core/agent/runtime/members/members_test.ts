@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { SimulatedCluster } from "../../../../tests/support/simulation/simulated_cluster.ts";
 
 async function livenessOn(cluster: SimulatedCluster, name: string): Promise<string> {
-  const hosts = await cluster.clock.run(cluster.agent(name).useCases.hosts.list());
+  const hosts = await cluster.clock.run(cluster.agent(name).handlers.hosts.list());
   return hosts.map(({ id, liveness }) => `${id} ${liveness}`).join(", ");
 }
 
@@ -42,11 +42,11 @@ Deno.test("a host that announces its departure has the liveness left", async () 
 
 Deno.test("a removed host is forgotten after its gossip entry expires", async () => {
   const cluster = await SimulatedCluster.started(3);
-  const { useCases, membership } = cluster.agent("alpha");
+  const { handlers, membership } = cluster.agent("alpha");
   await cluster.powerOff("bravo");
   await cluster.clock.advance(60_000);
   assert.equal(membership.liveness("bravo"), "dead");
-  await cluster.clock.run(useCases.hosts.remove("bravo"));
+  await cluster.clock.run(handlers.hosts.remove("bravo"));
   await cluster.clock.advance(600_000);
   for (const name of ["alpha", "charlie"]) {
     const ids = cluster.agent(name).membership.list().map(({ id }) => id);

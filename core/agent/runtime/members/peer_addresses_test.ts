@@ -34,10 +34,10 @@ const listing: PluginModel = async (request, host) => {
 
 Deno.test("a contract 2 plugin is called again if a host joins, but not if a host goes down", async () => {
   const cluster = await SimulatedCluster.started(2, { directory: listing });
-  const { useCases } = cluster.agent("alpha");
+  const { handlers } = cluster.agent("alpha");
   const files = uploadOf({ "plugin.yaml": manifest, "plugin.wasm": "lists" });
   const where = { namespace: "common" };
-  await cluster.clock.run(useCases.packages.register("plugin", files, where));
+  await cluster.clock.run(handlers.packages.register("plugin", files, where));
   const there = {
     name: "there",
     types: ["org.khutulun:1.0::Placement"],

@@ -12,21 +12,21 @@ import {
   serviceRef,
   texts,
 } from "../api/schemas.ts";
-import type { AttachElsewhere } from "./attach.ts";
+import type { RemoteAttachRequest } from "./attach.ts";
 import type { PeerAddress } from "./membership.ts";
 import type { UpkeepAnswer, UpkeepRequest } from "./upkeep_requests.ts";
 
 /** Clients for the agents of other hosts. */
 export interface Peers {
-  of(host: PeerAddress): PeerUseCases;
+  of(host: PeerAddress): PeerHandlers;
 }
 
 /** Requests between agents. Connection failures, timeouts and rejections throw a `ProblemError`. */
-export interface PeerUseCases {
+export interface PeerHandlers {
   /** Plans the host's steps for the requested state, without changing anything. */
   hostPlan(request: HostPlanRequest): Promise<HostPlan>;
   /** Runs a command on the instance's host and forwards its streams. If the command cannot start, `exit` rejects. */
-  attach?(request: AttachElsewhere, terminal?: TerminalOptions): AttachedProcess;
+  attach?(request: RemoteAttachRequest, terminal?: TerminalOptions): AttachedProcess;
   /** Deletes set-aside data by its `copy` name. Returns the names that existed. */
   purgeData(copies: readonly string[]): Promise<readonly string[]>;
   /** Streams the requested parts of a directory (see `CopySource`). Cancelling the stream stops the remote read. */

@@ -13,14 +13,14 @@ Deno.test("an instance that starts during a move without data starts on one host
     cluster.of(name).life!.faults.add({ operations: ["writeNew"], subject, fault: { hang: true } });
   const resume = new Map(hosts.map(({ name }) => [name, hang(name, /\/observed\//)]));
   const request = helloRequest({ content: "data", isAlone: true });
-  const { plan } = await clock.run(cluster.agent("alpha").useCases.services.deploy(request));
+  const { plan } = await clock.run(cluster.agent("alpha").handlers.services.deploy(request));
   const first = plan!.service.instances.find(({ id }) => id === "web-0")!.host;
   const other = hosts.find(({ name }) => name !== first)!.name;
   resume.get(other)!();
 
   // The change has found no data, and pauses before it writes its graph. Then the first host continues.
   const resumeChange = hang(other, /clout\.2/);
-  const move = cluster.agent(other).useCases.services
+  const move = cluster.agent(other).handlers.services
     .move(helloRef, { instance: "web-0", to: other }).catch(() => {});
   await clock.advance(500);
   resume.get(first)!();

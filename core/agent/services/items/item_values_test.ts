@@ -32,7 +32,7 @@ Deno.test("a template-defined property reaches the plugin for the custom type, b
     gates: noting("gates"),
   });
   await host.seed();
-  const { agent: { useCases: { packages, services } } } = await host.start();
+  const { agent: { handlers: { packages, services } } } = await host.start();
   const properties = { cpu_limit: 2, greeting: "hello", secret_values: { TOKEN: "no secret" } };
   const text = helloGraph({ isAlone: true, properties }).replace(
     '["org.khutulun:1.0::Process"]',

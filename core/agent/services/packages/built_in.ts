@@ -9,7 +9,7 @@ import {
   type Store,
 } from "../../../store/mod.ts";
 import type { Embedded } from "../../runtime/context/agent_ports.ts";
-import { eventText } from "../../runtime/context/event_text.ts";
+import { formatEvent } from "../../runtime/context/event_text.ts";
 import type { Controller } from "../../runtime/controllers/controller.ts";
 import type { ServicesContext } from "../services_context.ts";
 import { manifestFile, manifestOf } from "./plugin_catalog.ts";
@@ -171,7 +171,7 @@ async function registerIfAllUpgraded(context: ServicesContext): Promise<void> {
   if (changed.length === 0) return;
   const packages = changed.map(({ kind, name }) => ({ kind, name }));
   const event = { type: "registered", data: { version: options.version, packages } } as const;
-  logger.log("info", eventText(event));
+  logger.log("info", formatEvent(event));
   await recorder.record(event);
 }
 

@@ -35,17 +35,17 @@ async function upgrade(cluster: SimulatedCluster, name: string, embedded: Embedd
 }
 
 async function versions(cluster: SimulatedCluster): Promise<Record<string, string>> {
-  const { plugins } = await cluster.clock.run(cluster.agent("alpha").useCases.status());
+  const { plugins } = await cluster.clock.run(cluster.agent("alpha").handlers.status());
   return Object.fromEntries(plugins.map(({ name, version }) => [name, version]));
 }
 
 async function noteOnVersions(cluster: SimulatedCluster): Promise<string> {
-  const { notes } = await cluster.clock.run(cluster.agent("alpha").useCases.cluster());
+  const { notes } = await cluster.clock.run(cluster.agent("alpha").handlers.cluster());
   return notes.filter((note) => note.includes("version")).join();
 }
 
 async function findingOnVersions(cluster: SimulatedCluster): Promise<string | undefined> {
-  const findings = await cluster.clock.run(cluster.agent("alpha").useCases.doctor());
+  const findings = await cluster.clock.run(cluster.agent("alpha").handlers.doctor());
   return findings.find(({ check }) => check === "versions")?.status;
 }
 
@@ -75,17 +75,17 @@ Deno.test("an upgrade registers its plugins once every host is upgraded, and cha
   await cluster.clock.advance(10 * 60_000);
   assert.deepEqual(await versions(cluster), { directory: "0.2.0", process: "0.2.0", tcp: "0.2.0" });
   assert.deepEqual(pids(), before, "nothing was restarted");
-  const { useCases } = cluster.agent("bravo");
-  const [{ usedBy }] = await cluster.clock.run(useCases.packages.list("plugin", "common"));
+  const { handlers } = cluster.agent("bravo");
+  const [{ usedBy }] = await cluster.clock.run(handlers.packages.list("plugin", "common"));
   assert.deepEqual(usedBy, ["hello"]);
-  const plan = await cluster.clock.run(useCases.services.plan({ ref: helloRef }));
+  const plan = await cluster.clock.run(handlers.services.plan({ ref: helloRef }));
   assert.deepEqual(plan.service.changes.map(({ change }) => change), [
     "unchanged",
     "unchanged",
     "unchanged",
     "unchanged",
   ]);
-  const again = await cluster.clock.run(useCases.services.deploy({ ref: helloRef }));
+  const again = await cluster.clock.run(handlers.services.deploy({ ref: helloRef }));
   assert.equal(again.changed, false);
   await cluster.close();
 });
@@ -94,7 +94,7 @@ Deno.test("an upgrade waits for a lost host that has returned", async () => {
   const cluster = await SimulatedCluster.started(2);
   await cluster.powerOff("bravo");
   await cluster.clock.advance(60_000);
-  await cluster.clock.run(cluster.agent("alpha").useCases.hosts.lose("bravo"));
+  await cluster.clock.run(cluster.agent("alpha").handlers.hosts.lose("bravo"));
   assert.equal(await noteOnVersions(cluster), "");
   await cluster.boot("bravo");
   await cluster.clock.advance(15_000);
@@ -112,7 +112,7 @@ Deno.test("a host cannot be drained while its agent has an older version that wo
   const other = home === "alpha" ? "bravo" : "alpha";
   await upgrade(cluster, other, brought("0.2.0"));
   const drain = () =>
-    cluster.clock.run(cluster.agent(other).useCases.hosts.change(home, { drained: true }));
+    cluster.clock.run(cluster.agent(other).handlers.hosts.change(home, { drained: true }));
   await assert.rejects(
     drain(),
     (error) => error instanceof ProblemError && error.problem.code === "AGENT_HOST_OLDER",
@@ -129,7 +129,7 @@ Deno.test("an upgrade keeps a plugin that a user has registered", async () => {
     [...own].map(([path, bytes]) => [path, new TextDecoder().decode(bytes)]),
   );
   await cluster.clock.run(
-    cluster.agent("alpha").useCases.packages.register("plugin", uploadOf(texts), {
+    cluster.agent("alpha").handlers.packages.register("plugin", uploadOf(texts), {
       namespace: "common",
     }),
   );
@@ -182,23 +182,23 @@ Deno.test("a property that an upgrade adds to a profile takes effect only with t
     template: { upload: uploadOf({ "service.yaml": template(greeting) }) },
   });
   const first = await host.start();
-  await host.clock.run(first.agent.useCases.services.deploy(request("hello")));
+  await host.clock.run(first.agent.handlers.services.deploy(request("hello")));
   await host.clock.advance(5_000);
   await first.stop();
   const gained = "drain: { type: integer, default: 10 }";
   const embedded = await withProfile(brought("0.2.0"), gained);
   host.builtIn = { digest: builtInDigest(embedded), read: () => Promise.resolve(embedded) };
-  const { agent: { useCases }, stop } = await host.start();
+  const { agent: { handlers }, stop } = await host.start();
   await host.clock.advance(5_000);
-  const same = await host.clock.run(useCases.services.deploy(request("hello")));
+  const same = await host.clock.run(handlers.services.deploy(request("hello")));
   assert.deepEqual(same.plan?.service.changes.map(({ reasons }) => reasons), [[]]);
   assert.equal(same.changed, false);
-  const other = await host.clock.run(useCases.services.deploy(request("goodbye")));
+  const other = await host.clock.run(handlers.services.deploy(request("goodbye")));
   assert.deepEqual(other.plan?.service.changes.map(({ reasons }) => reasons), [
     [`property "command" changes from ["web","hello"] to ["web","goodbye"]`],
   ]);
   await host.clock.advance(5_000);
-  const again = await host.clock.run(useCases.services.deploy(request("goodbye")));
+  const again = await host.clock.run(handlers.services.deploy(request("goodbye")));
   assert.equal(again.changed, false);
   await stop();
 });
@@ -240,19 +240,19 @@ Deno.test("a service of the released profile keeps running through an upgrade, a
     template: { upload: uploadOf({ "service.yaml": guarded(content) }) },
   });
   const first = await host.start();
-  await host.clock.run(first.agent.useCases.services.deploy(request()));
+  await host.clock.run(first.agent.handlers.services.deploy(request()));
   await host.clock.advance(5_000);
   await first.stop();
   const embedded = { ...brought("0.2.0"), profiles };
   host.builtIn = { digest: builtInDigest(embedded), read: () => Promise.resolve(embedded) };
-  const { agent: { useCases }, stop } = await host.start();
+  const { agent: { handlers }, stop } = await host.start();
   await host.clock.advance(60_000);
-  const { changed, plan } = await host.clock.run(useCases.services.deploy(request()));
+  const { changed, plan } = await host.clock.run(handlers.services.deploy(request()));
   assert.equal(changed, false);
   assert.deepEqual(plan?.service.changes.map(({ reasons }) => reasons), [[], [], []]);
   // The released profile lacks this property, so the graph is compared using the current profile.
   const other = await host.clock.run(
-    useCases.services.deploy(request(", properties: { content: scratch }")),
+    handlers.services.deploy(request(", properties: { content: scratch }")),
   );
   assert.deepEqual(other.plan?.service.changes.map(({ id, reasons }) => [id, ...reasons]), [
     ["client-0"],

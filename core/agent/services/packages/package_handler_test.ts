@@ -16,16 +16,16 @@ const where = { namespace: "default", name: "hello" };
 Deno.test("a registered template can be deployed, and cannot be removed while a service uses it", async () => {
   const host = await SimulatedHost.seeded();
   const life = await host.start();
-  const { useCases } = life.agent;
+  const { handlers } = life.agent;
   const run = <T>(work: Promise<T>) => host.clock.run(work);
-  assert.equal((await run(useCases.packages.register("template", template, where))).changed, true);
-  assert.equal((await run(useCases.packages.register("template", template, where))).changed, false);
-  await run(useCases.services.deploy({ ref: helloRef, template: { name: "hello" } }));
-  const [view] = await run(useCases.packages.list("template", "default"));
+  assert.equal((await run(handlers.packages.register("template", template, where))).changed, true);
+  assert.equal((await run(handlers.packages.register("template", template, where))).changed, false);
+  await run(handlers.services.deploy({ ref: helloRef, template: { name: "hello" } }));
+  const [view] = await run(handlers.packages.list("template", "default"));
   assert.deepEqual([view.name, view.usedBy], ["hello", ["hello"]]);
-  const removal = () => codeOf(run(useCases.packages.remove("template", "hello", "default")));
+  const removal = () => codeOf(run(handlers.packages.remove("template", "hello", "default")));
   assert.equal(await removal(), "AGENT_PACKAGE_USED");
-  await run(useCases.services.delete(helloRef, {}));
+  await run(handlers.services.delete(helloRef, {}));
   await host.clock.advance(10_000);
   assert.equal(await removal(), "undefined");
   assert.equal(await removal(), "AGENT_PACKAGE_UNKNOWN");
@@ -43,7 +43,7 @@ Deno.test("register() lists the permissions that a plugin has gained", async () 
   const register = (manifest: string) => {
     const files = uploadOf({ "plugin.yaml": manifest, "plugin.wasm": "code" });
     return host.clock.run(
-      life.agent.useCases.packages.register("plugin", files, { namespace: "common" }),
+      life.agent.handlers.packages.register("plugin", files, { namespace: "common" }),
     );
   };
   const first = await register(plugin("1.0.0", "lvs"));
@@ -52,7 +52,7 @@ Deno.test("register() lists the permissions that a plugin has gained", async () 
   assert.deepEqual(second.reach, ["may run (change): lvremove"]);
   assert.equal(await codeOf(register("name: extra\n")), "PLUGIN_MANIFEST");
   const bare = uploadOf({ "plugin.yaml": plugin("1.0.0", "lvs") });
-  const work = life.agent.useCases.packages.register("plugin", bare, { namespace: "common" });
+  const work = life.agent.handlers.packages.register("plugin", bare, { namespace: "common" });
   assert.equal(await codeOf(host.clock.run(work)), "AGENT_UPLOAD_INVALID");
   await life.stop();
 });
@@ -65,7 +65,7 @@ Deno.test("register() warns if the first call of a plugin fails", async () => {
     const life = await host.start();
     const files = uploadOf({ "plugin.yaml": plugin("1.0.0", "lvs"), "plugin.wasm": "code" });
     const { changed, problems } = await host.clock.run(
-      life.agent.useCases.packages.register("plugin", files, { namespace: "common" }),
+      life.agent.handlers.packages.register("plugin", files, { namespace: "common" }),
     );
     assert.equal(changed, true);
     assert.deepEqual(problems.map(({ severity }) => severity), why ? ["warning"] : []);
@@ -87,13 +87,13 @@ function makeOlder({ shared }: SimulatedCluster, name: string): void {
 Deno.test("a host that supports only contract 1 blocks the registration of contract 2 plugins, and gets no instance that needs one", async () => {
   const cluster = await SimulatedCluster.started(2);
   const { clock } = cluster;
-  const { useCases } = cluster.agent("alpha");
+  const { handlers } = cluster.agent("alpha");
   const files = uploadOf({
     "plugin.yaml": plugin("1.0.0", "lvs").replace("contract: 1", "contract: 2"),
     "plugin.wasm": "code",
   });
   const register = () =>
-    clock.run(useCases.packages.register("plugin", files, { namespace: "common" }));
+    clock.run(handlers.packages.register("plugin", files, { namespace: "common" }));
   makeOlder(cluster, "bravo");
   const refused = await register().then(() => undefined, (error) => error.problem);
   assert.equal(refused.code, "AGENT_HOST_OLDER");
@@ -109,7 +109,7 @@ Deno.test("a host that supports only contract 1 blocks the registration of contr
     targets: ["web"],
   };
   const request = helloRequest({ isAlone: true, policies: [there] });
-  const { problems } = await clock.run(useCases.services.plan(request));
+  const { problems } = await clock.run(handlers.services.plan(request));
   assert.match(problems[0].why!, /agent is too old to use plugin "extra"/);
   assert.match(problems[0].fix!, /^Run khutulun install on host "bravo" with this version/);
   await cluster.close();

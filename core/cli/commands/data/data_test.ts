@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { DataView, UseCases } from "../../../agent/mod.ts";
+import type { ApiHandlers, DataView } from "../../../agent/mod.ts";
 import { fail, problem } from "../../../base/mod.ts";
 import {
   asideData,
@@ -279,7 +279,7 @@ Deno.test("data restore --from requires --confirm, sends an absolute path, and p
   );
   await checkUsage("data restore hello --from b.tar --confirm", /give one directory/);
   const asked: unknown[] = [];
-  const restoreData: UseCases["data"]["restore"] = (_ref, options) => {
+  const restoreData: ApiHandlers["data"]["restore"] = (_ref, options) => {
     asked.push(options);
     const isRead = asked.length > 2;
     return Promise.resolve({

@@ -1,4 +1,4 @@
-import { hasPlaceOf, isLogPlace, type LogLine, LogMemory } from "../../../api/mod.ts";
+import { hasPlaceOf, isLogPlace, LogDeduplicator, type LogLine } from "../../../api/mod.ts";
 import { fail, formatServiceRef } from "../../../base/mod.ts";
 import { commandLine } from "../../render/command_line.ts";
 import { isCountAsNamespace } from "../status/inventory.ts";
@@ -55,7 +55,7 @@ export async function showLogs(
       });
     }
     let after: string | undefined;
-    const memory = new LogMemory(flags.lines);
+    const memory = new LogDeduplicator(flags.lines);
     await withReconnect(env, flags, signal, async ({ client, markConnected: answered }) => {
       const since = memory.since === undefined ? {} : { lines: undefined, since: memory.since };
       const resumed = after === undefined ? since : { after };

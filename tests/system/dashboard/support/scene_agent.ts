@@ -1,5 +1,5 @@
 /** A fake agent that serves a scene through the real API server, which validates requests and responses. */
-import type { UseCases } from "../../../../core/agent/mod.ts";
+import type { ApiHandlers } from "../../../../core/agent/mod.ts";
 import type { HostDetail, OverviewHost } from "../../../../core/api/mod.ts";
 import { fail, type ServiceRef } from "../../../../core/base/mod.ts";
 import { fakeAgent, type FakeAnswers } from "../../../support/fake_agent.ts";
@@ -7,7 +7,7 @@ import { planChange } from "./plan_change.ts";
 import { now, type Scene, type SceneService } from "./scene.ts";
 import { boardService, connectionsOf, instancesOf, serviceDetail } from "./scene_views.ts";
 
-export type Event = Awaited<ReturnType<UseCases["events"]>>[number];
+export type Event = Awaited<ReturnType<ApiHandlers["events"]>>[number];
 
 /** The fake agent's mutable state, which a test changes while pages are open. */
 export interface SceneStage {

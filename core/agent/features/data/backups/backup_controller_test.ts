@@ -52,24 +52,24 @@ async function deployReplicas(count: number, properties: JsonObject = {}) {
     const { SITE } = machine.running().find(({ argv }) => argv[0] === "web")!.env;
     machine.disk.append(`${SITE}/page`, new Uint8Array(1), 0o644, true);
   }
-  const { useCases } = cluster.agent("alpha");
+  const { handlers } = cluster.agent("alpha");
   const waits = new Set<string>();
   let requests = 0;
   const backUp = async (options: Partial<BackupOptions> = {}): Promise<BackupOutcome> => {
     const request = { id: String(requests++), ...options };
     for (;;) {
-      const outcome = await useCases.backups.make(helloRef, request);
+      const outcome = await handlers.backups.make(helloRef, request);
       for (const { waitsFor } of outcome.waits ?? []) waits.add(waitsFor);
       if (!outcome.underway) return outcome;
     }
   };
-  const causes = async () => (await clock.run(useCases.board())).causes;
+  const causes = async () => (await clock.run(handlers.board())).causes;
   const close = () => cluster.close();
   return {
     cluster,
     clock,
     borg,
-    useCases,
+    handlers,
     backUp,
     waits,
     causes,
@@ -96,22 +96,22 @@ Deno.test("hosts back up one at a time, and a replica stops only while the other
 
 Deno.test("a scheduled backup goes ahead after the host with the claim has lost power", async () => {
   await using setup = await deployReplicas(2, { schedule: "minutely", stop: false });
-  const { cluster, clock, borg, useCases } = setup;
+  const { cluster, clock, borg, handlers } = setup;
   let waiter: string | undefined;
   while (waiter === undefined) {
     await clock.advance(2_000);
-    waiter = (await clock.run(useCases.backups.list({}))).find((each) => each.waitsFor)?.host;
+    waiter = (await clock.run(handlers.backups.list({}))).find((each) => each.waitsFor)?.host;
   }
   await cluster.powerOff(waiter === "alpha" ? "bravo" : "alpha");
   await clock.advance(60_000);
-  const views = await clock.run(cluster.agent(waiter).useCases.backups.list({}));
+  const views = await clock.run(cluster.agent(waiter).handlers.backups.list({}));
   ok(views.find(({ host }) => host === waiter)!.last);
   ok(borg.archives.size > 0);
 });
 
 Deno.test("repository faults are reported without stopping any instance", async (test) => {
   await using setup = await deployReplicas(1, { schedule: "yearly" });
-  const { cluster, clock, borg, useCases, backUp, causes } = setup;
+  const { cluster, clock, borg, handlers, backUp, causes } = setup;
   const pid = () =>
     cluster.of("alpha").host.machine.running().find(({ argv }) => argv[0] === "web")!.pid;
   const refuses = async (why: RegExp) => {
@@ -121,7 +121,7 @@ Deno.test("repository faults are reported without stopping any instance", async 
     equal(pid(), before);
   };
   const ageSeconds = async () =>
-    (await clock.run(useCases.metrics({})))
+    (await clock.run(handlers.metrics({})))
       .find(({ name }) => name === "khutulun_backup_age_max_seconds")!.samples[0].value;
 
   await test.step("borg 1.1", async () => {
@@ -161,6 +161,6 @@ Deno.test("repository faults are reported without stopping any instance", async 
     await clock.run(backUp());
     deepEqual(await causes(), []);
     equal(borg.archives.size, 3);
-    equal((await clock.run(useCases.backups.list({})))[0].kept.length, 1);
+    equal((await clock.run(handlers.backups.list({})))[0].kept.length, 1);
   });
 });

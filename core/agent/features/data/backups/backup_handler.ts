@@ -6,9 +6,9 @@ import {
   type ServiceRef,
 } from "../../../../base/mod.ts";
 import { changeDocument } from "../../../../store/mod.ts";
-import { timeText } from "../../../runtime/context/agent_context.ts";
+import { formatTimestamp } from "../../../runtime/context/agent_context.ts";
 import type { Asking } from "../../../runtime/context/progress.ts";
-import { askUpkeep } from "../../../runtime/members/ask_peer.ts";
+import { requestMaintenance } from "../../../runtime/members/ask_peer.ts";
 import { findHost } from "../../../runtime/members/find_host.ts";
 import type { BackupResult, BackupTask } from "../../../runtime/members/upkeep_requests.ts";
 import { emptyKey, restoreKey } from "../../../services/data/restore_keys.ts";
@@ -69,7 +69,7 @@ export class BackupHandler {
 
   async #noteRestored(ref: ServiceRef, results: readonly BackupResult[]): Promise<void> {
     const { clock, store } = this.#context;
-    const at = timeText(clock.nowMs());
+    const at = formatTimestamp(clock.nowMs());
     const news = results.map(({ directory, backup }) => [directory, { backup, at }]);
     await changeDocument(store.maintenance.backups(ref), (before) => ({
       series: before?.series ?? {},
@@ -91,7 +91,8 @@ export class BackupHandler {
       const task = { ...request, id: `${id} ${policy}`, ref, policy, directories };
       if (host === this.#context.host) return await this.#controller.runTask(task);
       const doing = verb === "make" ? "make a backup" : "read a backup";
-      return (await askUpkeep(this.#context, host, { ask: "backup", task }, doing)).backups;
+      return (await requestMaintenance(this.#context, host, { ask: "backup", task }, doing))
+        .backups;
     }));
     if (answers.every((each) => each !== undefined)) return { results: answers.flat() };
     const claims = await readClaims(this.#context.store);

@@ -28,17 +28,17 @@ async function serving() {
       true,
     );
   const page = () => disk(cluster.running("web")[0]).texts()[`${site()}/page`];
-  const { useCases } = cluster.agent(helper);
+  const { handlers } = cluster.agent(helper);
   const told: string[] = [];
   const tell = (line: string) => void told.push(line);
   const read = (signal = never, isRunning = false) =>
-    useCases.data.export(helloRef, { directory: "site-0", tell, isRunning }, signal);
+    handlers.data.export(helloRef, { directory: "site-0", tell, isRunning }, signal);
   const restore = async (path: string, to?: string) => {
     for (;;) {
       const options = { directory: "site-0", from: { path, id: path }, ...(to && { to }) };
-      const answer = await clock.run(useCases.data.restore(helloRef, options));
+      const answer = await clock.run(handlers.data.restore(helloRef, options));
       if (answer.underway) continue;
-      await clock.run(follow(useCases, answer.generation));
+      await clock.run(follow(handlers, answer.generation));
       return answer;
     }
   };
@@ -53,7 +53,7 @@ async function serving() {
     disk,
     write,
     page,
-    useCases,
+    handlers,
     told,
     read,
     restore,
@@ -62,7 +62,7 @@ async function serving() {
 }
 
 Deno.test("an export from any host stops the writing instances, and its archive restores the same data", async () => {
-  const { cluster, clock, home, other, disk, write, page, useCases, told, read, restore } =
+  const { cluster, clock, home, other, disk, write, page, handlers, told, read, restore } =
     await serving();
   write("one ");
   const chunks: Uint8Array[] = [];
@@ -85,7 +85,7 @@ Deno.test("an export from any host stops the writing instances, and its archive 
   write("three ");
   await restore("/backup.tar", other);
   deepEqual([cluster.running("web"), page()], [[other], "one "]);
-  const aside = (await clock.run(useCases.data.list({}))).filter(({ state }) => state === "aside");
+  const aside = (await clock.run(handlers.data.list({}))).filter(({ state }) => state === "aside");
   equal(aside.length, 2, "what was there can be restored");
   await cluster.close();
 });
@@ -115,14 +115,14 @@ Deno.test("instances that were stopped for an export restart, whichever agent is
 });
 
 Deno.test("an export leaves a stopped service stopped, and stops no instance with isRunning", async () => {
-  const { cluster, clock, home, write, useCases, read } = await serving();
+  const { cluster, clock, home, write, handlers, read } = await serving();
   write("one ");
   const all = (isRunning: boolean) => clock.run(Array.fromAsync(read(never, isRunning)));
-  const generation = async () => (await clock.run(useCases.services.list()))[0].generation;
+  const generation = async () => (await clock.run(handlers.services.list()))[0].generation;
   const before = await generation();
   ok((await all(true)).length > 0);
   deepEqual([await generation(), cluster.running("web")], [before, [home]]);
-  await clock.run(useCases.services.stop(helloRef, {}));
+  await clock.run(handlers.services.stop(helloRef, {}));
   await clock.advance(10_000);
   ok((await all(false)).length > 0);
   await clock.advance(10_000);
@@ -131,9 +131,9 @@ Deno.test("an export leaves a stopped service stopped, and stops no instance wit
 });
 
 Deno.test("a restore from a broken, missing or unrelated archive leaves the data unchanged", async () => {
-  const { cluster, clock, home, other, disk, write, page, useCases, refused } = await serving();
+  const { cluster, clock, home, other, disk, write, page, handlers, refused } = await serving();
   write("one ");
-  const before = (await clock.run(useCases.services.list()))[0].generation;
+  const before = (await clock.run(handlers.services.list()))[0].generation;
   const missing = await refused("/backup.tar");
   deepEqual([missing.code, /scp -r \/backup.tar/.test(missing.fix)], ["AGENT_DATA_BACKUP", true]);
   match((await refused("/backup.tar", other)).why, new RegExp(`on host "${other}"`));
@@ -146,7 +146,7 @@ Deno.test("a restore from a broken, missing or unrelated archive leaves the data
   disk(home).writeNew("/wrapped/db/page", new TextEncoder().encode("x"), 0o600, true);
   match((await refused("/wrapped")).why, /contains only the folder "db"/);
   await clock.advance(60_000);
-  deepEqual([(await clock.run(useCases.services.list()))[0].generation, page()], [before, "one "]);
+  deepEqual([(await clock.run(handlers.services.list()))[0].generation, page()], [before, "one "]);
   deepEqual(Object.keys(disk(home).texts()).filter((each) => each.includes(".aside-")), []);
   await cluster.close();
 });

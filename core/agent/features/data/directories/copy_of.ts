@@ -2,7 +2,7 @@ import type { ServiceRef } from "../../../../base/mod.ts";
 import type { Clout } from "../../../../clout/mod.ts";
 import { IncomingCopy } from "../../../../copy/mod.ts";
 import { type Instance, resourceName } from "../../../../plan/mod.ts";
-import { type PeerUseCases, unreachablePeers } from "../../../runtime/members/peers.ts";
+import { type PeerHandlers, unreachablePeers } from "../../../runtime/members/peers.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import type { DataContext } from "./data_context.ts";
 import { copySourceId } from "./moved_data.ts";
@@ -25,7 +25,7 @@ export function copyOf(
     readonly move: string;
     readonly directory: string;
     /** The source host. Needed only for operations that read from the source. */
-    readonly peer?: PeerUseCases;
+    readonly peer?: PeerHandlers;
   },
 ): IncomingCopy {
   const id = copySourceId(service.ref, directory);

@@ -18,7 +18,7 @@ Deno.test("another host can copy set-aside data, but only by its id", async () =
   const { SITE } = machine.running().find(({ argv }) => argv[0] === "web")!.env;
   machine.disk.append(`${SITE}/page`, new TextEncoder().encode("one"), 0o640, true);
   await clock.run(deleteAndFollow(cluster.agent(home)));
-  const [{ copy: id = "" }] = await clock.run(cluster.agent(home).useCases.data.list({}));
+  const [{ copy: id = "" }] = await clock.run(cluster.agent(home).handlers.data.list({}));
 
   const away = cluster.of(home === "alpha" ? "bravo" : "alpha").host;
   const { ports } = away.ports();

@@ -1,7 +1,7 @@
 import { parseEndpoint } from "../../../../base/mod.ts";
 import type { CopyParts } from "../../../../copy/mod.ts";
 import type { Kernel } from "../../../engine/mod.ts";
-import type { PeerUseCases } from "../../../runtime/members/peers.ts";
+import type { PeerHandlers } from "../../../runtime/members/peers.ts";
 import type { SetAsideStore } from "./set_aside_store.ts";
 import type { DataDisks } from "./data_disks.ts";
 import type { OutgoingMoves } from "./outgoing_moves.ts";
@@ -22,7 +22,7 @@ export function isHostDown({ membership }: DataContext, host: string): boolean {
 export async function livePeer(
   context: DataContext,
   id: string,
-): Promise<PeerUseCases | undefined> {
+): Promise<PeerHandlers | undefined> {
   const api = parseEndpoint((await context.store.host(id).read())?.api ?? "");
   return api === undefined || isHostDown(context, id) ? undefined : context.peers.of({ id, api });
 }

@@ -25,7 +25,7 @@ async function written() {
   };
   write("one ");
   const data = async (by = helper): Promise<string[]> =>
-    (await clock.run(cluster.agent(by).useCases.data.list({}))).map(tell);
+    (await clock.run(cluster.agent(by).handlers.data.list({}))).map(tell);
   /** Returns all pages on a host's disk, by path. */
   const pages = (name: string) =>
     Object.entries(cluster.of(name).host.machine.disk.texts()).filter(([path]) =>
@@ -34,7 +34,7 @@ async function written() {
   const settle = async () => {
     for (let second = 0; second < 90; second++) {
       await clock.advance(1_000);
-      const [service] = await clock.run(cluster.agent(helper).useCases.services.list());
+      const [service] = await clock.run(cluster.agent(helper).handlers.services.list());
       if (service?.phase === "ready" && cluster.running("web").length === 1) return;
     }
     ok(false, "it is ready again");
@@ -48,17 +48,17 @@ function tell({ directory, host, state, usedBy }: DataView): string {
 
 Deno.test("an instance waits for the host that has its data, and resumes there", async () => {
   const { cluster, clock, home, helper, write, data, pages, settle } = await written();
-  const { useCases } = cluster.agent(helper);
+  const { handlers } = cluster.agent(helper);
   await cluster.powerOff(home);
   await clock.advance(120_000);
   deepEqual(cluster.running("web"), []);
   deepEqual(await data(), [`site-0 ${home} used web-0`]);
-  const why = await clock.run(useCases.why("hello", "default"));
+  const why = await clock.run(handlers.why("hello", "default"));
   ok(
     why.lines.some((line) => line.includes(`"web-0" waits for host "${home}", which has its data`)),
   );
   match(why.fix!, /data restore hello site-0 --empty --to HOST/);
-  const [service] = await clock.run(useCases.services.list());
+  const [service] = await clock.run(handlers.services.list());
   equal(service.why, `web-0 waits for host "${home}", which has its data and is down`);
   await cluster.boot(home);
   await settle();
@@ -69,12 +69,12 @@ Deno.test("an instance waits for the host that has its data, and resumes there",
 
 Deno.test("after an empty start on another host, the first host's data can be restored, and the restore undone", async () => {
   const { cluster, clock, home, helper, write, data, pages, settle } = await written();
-  const { useCases } = cluster.agent(helper);
+  const { handlers } = cluster.agent(helper);
   await cluster.powerOff(home);
   await clock.advance(60_000);
   const away = names.find((each) => each !== home && each !== helper)!;
   const empty = { directory: "site-0", empty: true as const };
-  const chosen = await clock.run(useCases.data.restore(helloRef, { ...empty, to: away }));
+  const chosen = await clock.run(handlers.data.restore(helloRef, { ...empty, to: away }));
   ok(chosen.changed);
   await settle();
   deepEqual(cluster.running("web"), [away]);
@@ -85,7 +85,7 @@ Deno.test("after an empty start on another host, the first host's data can be re
   deepEqual([cluster.running("web"), pages(home)], [[away], ["one "]]);
   deepEqual(await data(), [`site-0 ${away} used web-0`, `site-0 ${home} aside`]);
 
-  const answer = await clock.run(useCases.data.restore(helloRef, {}));
+  const answer = await clock.run(handlers.data.restore(helloRef, {}));
   deepEqual(answer.problems, []);
   await settle();
   deepEqual(cluster.running("web"), [home]);
@@ -93,10 +93,10 @@ Deno.test("after an empty start on another host, the first host's data can be re
   deepEqual(pages(home), ["one three "]);
   deepEqual(pages(away), ["two "]);
   deepEqual(await data(), [`site-0 ${home} used web-0`, `site-0 ${away} aside`]);
-  const after = await clock.run(useCases.why("hello", "default"));
+  const after = await clock.run(handlers.why("hello", "default"));
   match(after.lines[0], /is up to date/);
 
-  await clock.run(useCases.data.restore(helloRef, { directory: "site-0" }));
+  await clock.run(handlers.data.restore(helloRef, { directory: "site-0" }));
   await settle();
   deepEqual(cluster.running("web"), [away]);
   deepEqual([pages(away), pages(home)], [["two "], ["one three "]]);
@@ -105,10 +105,10 @@ Deno.test("after an empty start on another host, the first host's data can be re
 
 Deno.test("replaced data is set aside exactly once, whenever the agent is killed", async () => {
   const { cluster, clock, home, helper, write, pages, settle } = await written();
-  const { useCases } = cluster.agent(helper);
+  const { handlers } = cluster.agent(helper);
   let expected = ["one "];
   for (let killMs = 1; killMs < 200; killMs += 20) {
-    await clock.run(useCases.data.restore(helloRef, { directory: "site-0", empty: true }));
+    await clock.run(handlers.data.restore(helloRef, { directory: "site-0", empty: true }));
     await clock.advance(killMs);
     await cluster.killAgent(home);
     await cluster.boot(home);
@@ -123,7 +123,7 @@ Deno.test("replaced data is set aside exactly once, whenever the agent is killed
 
 Deno.test("an instance does not start until its missing data returns", async () => {
   const { cluster, clock, home, helper, pages, settle } = await written();
-  const { useCases } = cluster.agent(helper);
+  const { handlers } = cluster.agent(helper);
   const { machine } = cluster.of(home).host;
   const { SITE } = machine.running().find(({ argv }) => argv[0] === "web")!.env;
   await cluster.powerOff(home);
@@ -131,7 +131,7 @@ Deno.test("an instance does not start until its missing data returns", async () 
   await cluster.boot(home);
   await clock.advance(60_000);
   deepEqual(cluster.running("web"), []);
-  const why = await clock.run(useCases.why("hello", "default"));
+  const why = await clock.run(handlers.why("hello", "default"));
   ok(why.lines.some((line) => line.includes("the data of site-0 is missing")), why.lines.join());
   match(why.fix!, /^Mount its disk[^]*khutulun data restore hello site-0 --empty/);
   machine.disk.rename("/elsewhere", SITE);
@@ -143,12 +143,12 @@ Deno.test("an instance does not start until its missing data returns", async () 
 
 Deno.test("a restore completes, whenever the agent is killed", async () => {
   const { cluster, clock, home, helper, write, data, pages, settle } = await written();
-  const { useCases } = cluster.agent(helper);
-  await clock.run(useCases.services.delete(helloRef, {}));
+  const { handlers } = cluster.agent(helper);
+  await clock.run(handlers.services.delete(helloRef, {}));
   await clock.advance(10_000);
   deepEqual(await data(), [`site-0 ${home} aside`]);
   const request = helloRequest({ isAlone: true, content: "data", policies: onHost(home) });
-  const again = await clock.run(useCases.services.deploy(request));
+  const again = await clock.run(handlers.services.deploy(request));
   deepEqual(again.problems.map(({ code, severity }) => `${severity} ${code}`), [
     "warning AGENT_DATA_ASIDE",
   ]);
@@ -156,7 +156,7 @@ Deno.test("a restore completes, whenever the agent is killed", async () => {
   write("new ");
   let expected = ["new ", "one "];
   for (let killMs = 1; killMs < 200; killMs += 20) {
-    await clock.run(useCases.data.restore(helloRef, {}));
+    await clock.run(handlers.data.restore(helloRef, {}));
     await clock.advance(killMs);
     await cluster.killAgent(home);
     await cluster.boot(home);
@@ -176,7 +176,7 @@ Deno.test("a restore completes, whenever the agent is killed", async () => {
 Deno.test("the data of removed replicas stays in place, and is reused after scaling up", async () => {
   const cluster = await SimulatedCluster.started(3);
   const { clock } = cluster;
-  const { useCases } = cluster.agent("alpha");
+  const { handlers } = cluster.agent("alpha");
   const many = [{
     name: "many",
     types: ["org.khutulun:1.0::Redundancy"],
@@ -197,27 +197,27 @@ Deno.test("the data of removed replicas stays in place, and is reused after scal
     machine.disk.append(`${SITE}/page`, new TextEncoder().encode(name), 0o644, true);
   }
   const list = async () =>
-    (await clock.run(useCases.data.list({}))).map(({ state }) => state).sort();
+    (await clock.run(handlers.data.list({}))).map(({ state }) => state).sort();
   for (const web of [1, 3, 2, 3]) {
-    await clock.run(useCases.services.deploy({ ref: helloRef, scale: { web } }));
+    await clock.run(handlers.services.deploy({ ref: helloRef, scale: { web } }));
     await clock.advance(20_000);
     equal(cluster.running("web").length, web);
     deepEqual(pages(), names.map((name) => `${name} in place`));
     deepEqual(await list(), [..."abc"].map((_, at) => at < 3 - web ? "rest" : "used"));
   }
-  await clock.run(useCases.services.deploy({ ref: helloRef, scale: { web: 1 } }));
+  await clock.run(handlers.services.deploy({ ref: helloRef, scale: { web: 1 } }));
   await clock.advance(20_000);
-  await clock.run(useCases.services.delete(helloRef, {}));
+  await clock.run(handlers.services.delete(helloRef, {}));
   await clock.advance(20_000);
   deepEqual(pages(), names.map((name) => `${name} aside`));
-  deepEqual(await clock.run(useCases.services.list()), []);
+  deepEqual(await clock.run(handlers.services.list()), []);
   await cluster.close();
 });
 
 Deno.test("a host that returns after the service was deleted sets its unused data aside", async () => {
   const cluster = await SimulatedCluster.started(3);
   const { clock } = cluster;
-  const { useCases } = cluster.agent("alpha");
+  const { handlers } = cluster.agent("alpha");
   const policies = [{
     name: "many",
     types: ["org.khutulun:1.0::Redundancy"],
@@ -227,7 +227,7 @@ Deno.test("a host that returns after the service was deleted sets its unused dat
   const deploy = () =>
     deployAndFollow(cluster.agent("alpha"), { isAlone: true, content: "data", policies });
   const scale = async (web: number) => {
-    await clock.run(useCases.services.deploy({ ref: helloRef, scale: { web } }));
+    await clock.run(handlers.services.deploy({ ref: helloRef, scale: { web } }));
     await clock.advance(20_000);
   };
   const siteOn = (name: string) =>
@@ -247,11 +247,11 @@ Deno.test("a host that returns after the service was deleted sets its unused dat
     await cluster.powerOff(away);
     await clock.advance(60_000);
     if (!isHeard) await scale(1);
-    await clock.run(useCases.services.delete(helloRef, {}));
+    await clock.run(handlers.services.delete(helloRef, {}));
     await clock.advance(20_000);
     await cluster.boot(away);
     await clock.advance(180_000);
-    deepEqual(await clock.run(useCases.services.list()), []);
+    deepEqual(await clock.run(handlers.services.list()), []);
     const paths = pathsOn(away);
     ok(paths.length > 0 && paths.every((path) => path.includes(".aside-")), paths.join());
   }
@@ -263,28 +263,28 @@ Deno.test("a host that returns after the service was deleted sets its unused dat
 
 Deno.test("drain and delete keep data, and only a purge deletes data", async () => {
   const { cluster, clock, home, helper, write, data, pages, settle } = await written();
-  const { useCases } = cluster.agent(helper);
-  const drained = await clock.run(useCases.hosts.change(home, { drained: true }));
+  const { handlers } = cluster.agent(helper);
+  const drained = await clock.run(handlers.hosts.change(home, { drained: true }));
   deepEqual(drained.services.flatMap(({ problems }) => problems.map(({ code }) => code)), [
     "PLAN_DATA_STAYS",
   ]);
   await clock.advance(10_000);
   deepEqual(cluster.running("web"), [home]);
-  await clock.run(useCases.hosts.change(home, { cordoned: false }));
+  await clock.run(handlers.hosts.change(home, { cordoned: false }));
   const away = names.find((each) => each !== home)!;
   const empty = { directory: "site-0", empty: true as const, to: away };
-  await clock.run(useCases.data.restore(helloRef, empty));
+  await clock.run(handlers.data.restore(helloRef, empty));
   await clock.advance(10_000);
   await settle();
   deepEqual(cluster.running("web"), [away]);
   write("two ");
-  await clock.run(useCases.services.delete(helloRef, {}));
+  await clock.run(handlers.services.delete(helloRef, {}));
   await clock.advance(10_000);
   deepEqual(await data(), [`site-0 ${away} aside`, `site-0 ${home} aside`].sort());
   deepEqual([pages(home), pages(away)], [["one "], ["two "]]);
 
   await clock.run(deployAndFollow(cluster.agent("alpha"), { isAlone: true, content: "data" }));
-  const { problems: told } = await clock.run(useCases.data.restore(helloRef, {}));
+  const { problems: told } = await clock.run(handlers.data.restore(helloRef, {}));
   deepEqual(told.map(({ code, severity }) => [code, severity]), [[
     "AGENT_DATA_SEVERAL",
     "warning",
@@ -293,11 +293,11 @@ Deno.test("drain and delete keep data, and only a purge deletes data", async () 
   match(told[0].why!, new RegExp(`on host "${home}"`));
   await settle();
   deepEqual([cluster.running("web"), pages(away).includes("two ")], [[away], true]);
-  await clock.run(useCases.services.delete(helloRef, {}));
+  await clock.run(handlers.services.delete(helloRef, {}));
   await clock.advance(10_000);
   clock.stepWall(400 * 24 * 60 * 60 * 1_000);
-  deepEqual((await clock.run(useCases.data.purge({ olderThanMs: 60_000 }))).purged, []);
-  const { purged, problems } = await clock.run(useCases.data.purge({ service: "hello" }));
+  deepEqual((await clock.run(handlers.data.purge({ olderThanMs: 60_000 }))).purged, []);
+  const { purged, problems } = await clock.run(handlers.data.purge({ service: "hello" }));
   deepEqual([purged.length, problems], [2, []]);
   await clock.advance(5_000);
   deepEqual([pages(home), pages(away)], [[], []]);
@@ -307,7 +307,7 @@ Deno.test("drain and delete keep data, and only a purge deletes data", async () 
 
 Deno.test("delete with purge removes all data, and no other operation purges", async () => {
   const { cluster, clock, home, helper, data, pages } = await written();
-  await clock.run(cluster.agent(helper).useCases.services.delete(helloRef, { purge: true }));
+  await clock.run(cluster.agent(helper).handlers.services.delete(helloRef, { purge: true }));
   await clock.advance(10_000);
   deepEqual([pages(home), await data()], [[], []]);
   await cluster.close();
@@ -315,12 +315,12 @@ Deno.test("delete with purge removes all data, and no other operation purges", a
 
 Deno.test("data.purge() reports an unreachable host, which keeps its data", async () => {
   const { cluster, clock, home, helper, data } = await written();
-  await clock.run(cluster.agent(helper).useCases.services.delete(helloRef, {}));
+  await clock.run(cluster.agent(helper).handlers.services.delete(helloRef, {}));
   await clock.advance(10_000);
   await cluster.powerOff(home);
   await clock.advance(30_000);
   const { purged, problems } = await clock.run(
-    cluster.agent(helper).useCases.data.purge({ service: "hello" }),
+    cluster.agent(helper).handlers.data.purge({ service: "hello" }),
   );
   deepEqual([purged, problems.map(({ where }) => where?.host)], [[], [home]]);
   deepEqual(await data(), [`site-0 ${home} aside`]);
@@ -338,10 +338,10 @@ function onHost(host: string) {
 
 Deno.test("a changed mount path does not cause a directory rename", async () => {
   const { cluster, clock, helper } = await written();
-  const { useCases } = cluster.agent(helper);
+  const { handlers } = cluster.agent(helper);
   const options = { isAlone: true, content: "data", path: "/own/data/site" } as const;
   const request = helloRequest({ ...options, disk: "/dev/sdb1" });
-  const { hosts } = await clock.run(useCases.services.plan(request));
+  const { hosts } = await clock.run(handlers.services.plan(request));
   const steps = hosts.flatMap((each) => each.steps.map(({ why }) => why));
   deepEqual(steps.filter((why) => why.startsWith("rename")), []);
   await cluster.close();
@@ -364,7 +364,7 @@ Deno.test("an instance stays stopped for as long as its data cannot be renamed t
   });
   const options = { isAlone: true, content: "data", path: "/own/data/site" } as const;
   const request = helloRequest({ ...options, policies: [keptUpdate] });
-  await clock.run(cluster.agent(helper).useCases.services.deploy(request));
+  await clock.run(cluster.agent(helper).handlers.services.deploy(request));
   await clock.advance(120_000);
   deepEqual([cluster.running("web"), pages(home)], [[], ["one "]]);
   lift();
@@ -377,17 +377,17 @@ Deno.test("an instance stays stopped for as long as its data cannot be renamed t
 Deno.test("a disk is not mounted over a directory that the service has written to", async () => {
   for (const path of ["/own/data/khutulun.hello.site-0", "/own/data/site"]) {
     const { cluster, clock, home, helper, settle } = await written();
-    const { useCases } = cluster.agent(helper);
+    const { handlers } = cluster.agent(helper);
     await settle();
     const options = { isAlone: true, content: "data", path, disk: "/dev/sdb1" } as const;
     const request = helloRequest({ ...options, policies: [keptUpdate] });
-    await clock.run(useCases.services.deploy(request));
+    await clock.run(handlers.services.deploy(request));
     await clock.advance(120_000);
     const { machine } = cluster.of(home).host;
     const sites = () =>
       machine.running().filter(({ argv }) => argv[0] === "web").map(({ env }) => env.SITE);
     deepEqual(sites(), ["/own/data/khutulun.hello.site-0"]);
-    const { lines } = await clock.run(useCases.why("hello", "default"));
+    const { lines } = await clock.run(handlers.why("hello", "default"));
     match(lines.join(), /it wrote them to ".*site-0" before it had a source/);
     machine.disk.rename("/own/data/khutulun.hello.site-0", "/elsewhere");
     await clock.advance(300_000);
@@ -398,15 +398,15 @@ Deno.test("a disk is not mounted over a directory that the service has written t
 
 Deno.test("a directory keeps its files when its path changes, whenever the agent is killed", async () => {
   const { cluster, clock, home, helper, write, pages, settle } = await written();
-  const { useCases } = cluster.agent(helper);
+  const { handlers } = cluster.agent(helper);
   let expected = "one ";
   for (let killMs = 0; killMs < 300; killMs += 35) {
     const path = killMs % 2 === 0 ? "/own/data/site" : undefined;
     const request = helloRequest({ isAlone: true, content: "data", ...(path && { path }) });
-    const plan = await clock.run(useCases.services.plan(request));
+    const plan = await clock.run(handlers.services.plan(request));
     const steps = plan.hosts.flatMap((each) => each.steps.map(({ why }) => why));
     match(steps[0], /^rename the directory .* with all that is in it/);
-    deepEqual((await clock.run(useCases.services.deploy(request))).problems, []);
+    deepEqual((await clock.run(handlers.services.deploy(request))).problems, []);
     await clock.advance(killMs);
     await cluster.killAgent(home);
     await cluster.boot(home);
@@ -423,7 +423,7 @@ Deno.test("a directory keeps its files when its path changes, whenever the agent
 
 Deno.test("a host that returns without its data disk sets the data aside when the disk is mounted", async () => {
   const { cluster, clock, home, helper, data, settle } = await written();
-  const { useCases } = cluster.agent(helper);
+  const { handlers } = cluster.agent(helper);
   const { disk } = cluster.of(home).host.machine;
   const mount = (...places: readonly string[]) => {
     const lines = places.map((at, index) => `${index} 0 8:${index} / ${at} rw - ext4 /dev/sd rw\n`);
@@ -432,7 +432,7 @@ Deno.test("a host that returns without its data disk sets the data aside when th
     disk.append("/proc/self/mountinfo", new TextEncoder().encode(lines.join("")), 0o644, true);
   };
   mount("/", "/own/data");
-  await clock.run(useCases.services.restart(helloRef, []));
+  await clock.run(handlers.services.restart(helloRef, []));
   await settle();
   await cluster.powerOff(home);
   mount("/");
@@ -440,10 +440,10 @@ Deno.test("a host that returns without its data disk sets the data aside when th
   disk.rename(site, "/elsewhere");
   await clock.advance(60_000);
   const to = names.find((each) => each !== home && each !== helper)!;
-  await clock.run(useCases.data.restore(helloRef, { directory: "site-0", empty: true, to }));
+  await clock.run(handlers.data.restore(helloRef, { directory: "site-0", empty: true, to }));
   await cluster.boot(home);
   await clock.advance(60_000);
-  const why = await clock.run(useCases.why("hello", "default"));
+  const why = await clock.run(handlers.why("hello", "default"));
   ok(
     why.lines.some((line) => line.includes('"/own/data", which is not mounted')),
     why.lines.join(),
@@ -461,7 +461,7 @@ Deno.test("a deleted and redeployed service does not wait for its set-aside data
   await settle();
   const notes = "/own/marks/default/hello.yaml";
   const before = disk.texts()[notes];
-  await clock.run(cluster.agent(helper).useCases.services.delete(helloRef, {}));
+  await clock.run(cluster.agent(helper).handlers.services.delete(helloRef, {}));
   await clock.advance(60_000);
   equal(disk.texts()[notes], undefined);
   // Simulates an agent that was killed after setting the directory aside, before updating the record.
@@ -494,7 +494,7 @@ Deno.test("a purged and redeployed service does not report its deleted data as m
     if (path === notes) last = disk.texts()[notes];
     remove(path);
   };
-  await clock.run(cluster.agent(helper).useCases.services.delete(helloRef, { purge: true }));
+  await clock.run(cluster.agent(helper).handlers.services.delete(helloRef, { purge: true }));
   await clock.advance(60_000);
   match(last, /hadFiles/);
   // Simulates an agent that was killed after deleting the directory, before updating the record.
@@ -508,7 +508,7 @@ Deno.test("a purged and redeployed service does not report its deleted data as m
 Deno.test("data.list() shows the path of data on a host that went down before its instance was scaled up", async () => {
   const cluster = await SimulatedCluster.started(3);
   const { clock } = cluster;
-  const { useCases } = cluster.agent("alpha");
+  const { handlers } = cluster.agent("alpha");
   const policies = [{
     name: "many",
     types: ["org.khutulun:1.0::Redundancy"],
@@ -519,11 +519,11 @@ Deno.test("data.list() shows the path of data on a host that went down before it
     deployAndFollow(cluster.agent("alpha"), { isAlone: true, content: "data", policies }),
   );
   const scale = async (web: number) => {
-    await clock.run(useCases.services.deploy({ ref: helloRef, scale: { web } }));
+    await clock.run(handlers.services.deploy({ ref: helloRef, scale: { web } }));
     await clock.advance(20_000);
   };
   const views = async () =>
-    (await clock.run(useCases.data.list({}))).map((each) => `${tell(each)} ${each.path}`);
+    (await clock.run(handlers.data.list({}))).map((each) => `${tell(each)} ${each.path}`);
   await scale(3);
   const used = await views();
   const away = names.slice(1).find((name) => !used[0].includes(name))!;
@@ -538,7 +538,7 @@ Deno.test("data.list() shows the path of data on a host that went down before it
 Deno.test("a returning replica does not start empty if its earlier data is missing", async () => {
   const cluster = await SimulatedCluster.started(3);
   const { clock } = cluster;
-  const { useCases } = cluster.agent("alpha");
+  const { handlers } = cluster.agent("alpha");
   const policies = [{
     name: "many",
     types: ["org.khutulun:1.0::Redundancy"],
@@ -549,7 +549,7 @@ Deno.test("a returning replica does not start empty if its earlier data is missi
     deployAndFollow(cluster.agent("alpha"), { isAlone: true, content: "data", policies }),
   );
   const scale = async (web: number) => {
-    await clock.run(useCases.services.deploy({ ref: helloRef, scale: { web } }));
+    await clock.run(handlers.services.deploy({ ref: helloRef, scale: { web } }));
     await clock.advance(20_000);
     return cluster.running("web").length;
   };

@@ -43,24 +43,24 @@ async function withoutDisk(path?: string, isNews = false) {
     await cluster.boot(home);
     await clock.advance(60_000);
   };
-  const { useCases } = cluster.agent(helper);
-  const data = async () => (await clock.run(useCases.data.list({}))).map(tell);
+  const { handlers } = cluster.agent(helper);
+  const data = async () => (await clock.run(handlers.data.list({}))).map(tell);
   const pages = () =>
     Object.entries(machine.disk.texts()).filter(([path]) =>
       path.startsWith("/own/data/") && path.endsWith("/page")
     ).map(([path, text]) => `${path.includes(".aside-") ? "aside" : "in place"}: ${text}`);
   const deployHere = async () => {
     const options = { isAlone: true, content: "data", policies: onHost(home) } as const;
-    await clock.run(useCases.services.deploy(helloRequest(options)));
+    await clock.run(handlers.services.deploy(helloRequest(options)));
     await clock.advance(60_000);
   };
   const remove = async (purge?: true) => {
-    await clock.run(useCases.services.delete(helloRef, { purge }));
+    await clock.run(handlers.services.delete(helloRef, { purge }));
     await clock.advance(60_000);
-    deepEqual(await clock.run(useCases.services.list()), [], "the deletion ends");
+    deepEqual(await clock.run(handlers.services.list()), [], "the deletion ends");
   };
   await boot("unmount");
-  return { cluster, clock, home, to, useCases, boot, data, deployHere, pages, remove, write };
+  return { cluster, clock, home, to, handlers, boot, data, deployHere, pages, remove, write };
 }
 
 /** Removes `isMade` from a host's directory records. */
@@ -110,7 +110,7 @@ Deno.test("moved data on a missing disk is set aside when the disk returns", asy
 
 Deno.test("data is set aside even if a power loss interrupts the rename and the disk is missing at the next boot", async () => {
   for (const hasLasted of [false, true]) {
-    const { cluster, clock, home, useCases, boot, data, pages } = await withoutDisk();
+    const { cluster, clock, home, handlers, boot, data, pages } = await withoutDisk();
     await boot("mount");
     const { host, life } = cluster.of(home);
     const { disk } = host.machine;
@@ -123,11 +123,11 @@ Deno.test("data is set aside even if a power loss interrupts the rename and the 
       isCut = true;
       life!.faults.stop();
     };
-    await clock.run(useCases.services.delete(helloRef, {}));
+    await clock.run(handlers.services.delete(helloRef, {}));
     await clock.advance(5_000);
     ok(isCut);
     await boot("unmount");
-    deepEqual(await clock.run(useCases.services.list()), [], "the deletion ends");
+    deepEqual(await clock.run(handlers.services.list()), [], "the deletion ends");
     await boot("mount");
     deepEqual([pages(), await data()], [["aside: old"], [`site-0 ${home} aside`]]);
     await cluster.close();
@@ -135,11 +135,11 @@ Deno.test("data is set aside even if a power loss interrupts the rename and the 
 });
 
 Deno.test("a power loss does not restore a host's claim to the data of a deleted service", async () => {
-  const { cluster, clock, home, to, useCases, boot, data, remove } = await withoutDisk();
+  const { cluster, clock, home, to, handlers, boot, data, remove } = await withoutDisk();
   await boot("mount");
   await remove();
   const options = { isAlone: true, content: "data", policies: onHost(to) } as const;
-  await clock.run(useCases.services.deploy(helloRequest(options)));
+  await clock.run(handlers.services.deploy(helloRequest(options)));
   await clock.advance(20_000);
   await boot("unmount");
   deepEqual(await data(), [`site-0 ${to} used web-0`, `site-0 ${home} aside not mounted`]);
@@ -149,13 +149,13 @@ Deno.test("a power loss does not restore a host's claim to the data of a deleted
 });
 
 Deno.test("a host still tracks data whose disk returns during the deletion", async () => {
-  const { cluster, clock, home, to, useCases, boot, data, pages } = await withoutDisk();
+  const { cluster, clock, home, to, handlers, boot, data, pages } = await withoutDisk();
   const [policy] = onHost(to);
   const policies = [{ ...policy, targets: ["client"] }];
-  await clock.run(useCases.services.deploy(helloRequest({ content: "data", policies })));
+  await clock.run(handlers.services.deploy(helloRequest({ content: "data", policies })));
   await clock.advance(10_000);
   await cluster.powerOff(to);
-  await clock.run(useCases.services.delete(helloRef, {}));
+  await clock.run(handlers.services.delete(helloRef, {}));
   await clock.advance(1_000);
   await boot("mount");
   deepEqual([pages(), await data()], [["aside: old"], [`site-0 ${home} aside`]]);
@@ -183,7 +183,7 @@ Deno.test("a service starts with an empty directory on a new disk only on reques
   const { disk, dataDisk } = cluster.of(home).host.machine;
   disk.append(`${path}/page`, new TextEncoder().encode("old"), 0o644, true);
   disk.syncAll();
-  await clock.run(cluster.agent(home).useCases.services.restart(helloRef, []));
+  await clock.run(cluster.agent(home).handlers.services.restart(helloRef, []));
   await clock.advance(60_000);
   await cluster.powerOff(home);
   dataDisk!.unmount();
@@ -191,7 +191,7 @@ Deno.test("a service starts with an empty directory on a new disk only on reques
   await cluster.boot(home);
   await clock.advance(60_000);
   deepEqual(cluster.running("web"), []);
-  const { data } = cluster.agent(home).useCases;
+  const { data } = cluster.agent(home).handlers;
   await clock.run(data.restore(helloRef, { directory: "site-0", empty: true }));
   await clock.advance(60_000);
   deepEqual(cluster.running("web"), [home]);
@@ -199,26 +199,26 @@ Deno.test("a service starts with an empty directory on a new disk only on reques
 });
 
 Deno.test("a deletion reports an unreadable disk, and finishes when the disk is unmounted", async () => {
-  const { cluster, clock, home, useCases, boot, data } = await withoutDisk();
+  const { cluster, clock, home, handlers, boot, data } = await withoutDisk();
   await boot("mount");
   const { host, life } = cluster.of(home);
   const lift = life!.faults.add({ subject: /\/own\/data/, fault: { fail: "EIO" } });
-  await clock.run(useCases.services.delete(helloRef, {}));
+  await clock.run(handlers.services.delete(helloRef, {}));
   await clock.advance(60_000);
-  const { lines } = await clock.run(useCases.why("hello", "default"));
+  const { lines } = await clock.run(handlers.why("hello", "default"));
   match(lines.join(), /site-0 is not removed from host .* EIO: /);
   lift();
   host.machine.dataDisk!.unmount();
   await clock.advance(180_000);
-  deepEqual(await clock.run(useCases.services.list()), []);
+  deepEqual(await clock.run(handlers.services.list()), []);
   deepEqual(await data(), [`site-0 ${home} left not mounted`]);
   await cluster.close();
 });
 
 Deno.test("purged data on a missing disk is deleted when the disk returns", async () => {
-  const { cluster, clock, useCases, boot, data, pages, remove } = await withoutDisk();
+  const { cluster, clock, handlers, boot, data, pages, remove } = await withoutDisk();
   await remove();
-  const { purged } = await clock.run(useCases.data.purge({ service: "hello" }));
+  const { purged } = await clock.run(handlers.data.purge({ service: "hello" }));
   deepEqual([purged.length, await data()], [1, []]);
   await boot("mount");
   deepEqual([pages(), await data()], [[], []]);
@@ -226,17 +226,17 @@ Deno.test("purged data on a missing disk is deleted when the disk returns", asyn
 });
 
 Deno.test("a move and a drain report an unmounted disk", async () => {
-  const { cluster, clock, home, to, useCases } = await withoutDisk();
+  const { cluster, clock, home, to, handlers } = await withoutDisk();
   const refused = async (to: string): Promise<Problem> => {
-    const move = useCases.services.move(helloRef, { instance: "web-0", to });
+    const move = handlers.services.move(helloRef, { instance: "web-0", to });
     return await clock.run(move.then(() => ok(false), ({ problem }) => problem));
   };
   const { what, why } = await refused(to);
   match(why!, /"\/own\/data", which is not mounted/);
-  const drained = await clock.run(useCases.hosts.change(home, { drained: true, data: "move" }));
+  const drained = await clock.run(handlers.hosts.change(home, { drained: true, data: "move" }));
   deepEqual(drained.services.flatMap(({ problems }) => problems.map((each) => each.what)), [what]);
-  await clock.run(useCases.hosts.change(home, { cordoned: false }));
-  await clock.run(useCases.data.restore(helloRef, { directory: "site-0", empty: true, to }));
+  await clock.run(handlers.hosts.change(home, { cordoned: false }));
+  await clock.run(handlers.data.restore(helloRef, { directory: "site-0", empty: true, to }));
   await clock.advance(60_000);
   deepEqual(cluster.running("web"), [to]);
   match((await refused(home)).why!, /"\/own\/data", which is not mounted/);
@@ -244,22 +244,22 @@ Deno.test("a move and a drain report an unmounted disk", async () => {
 });
 
 Deno.test("an instance that started empty does not switch to its old data when the disk returns", async () => {
-  const { cluster, clock, home, useCases, boot, data, pages, write } = await withoutDisk();
+  const { cluster, clock, home, handlers, boot, data, pages, write } = await withoutDisk();
   const { disk } = cluster.of(home).host.machine;
   const { inode } = disk.find("/.disk/content/khutulun.hello.site-0")!;
-  await clock.run(useCases.data.restore(helloRef, { directory: "site-0", empty: true }));
+  await clock.run(handlers.data.restore(helloRef, { directory: "site-0", empty: true }));
   await clock.advance(60_000);
   deepEqual(cluster.running("web"), [home]);
   write("new");
   // Two disks can use the same inode number.
   Object.assign(disk.find(site)!, { inode });
-  await clock.run(useCases.services.restart(helloRef, []));
+  await clock.run(handlers.services.restart(helloRef, []));
   await clock.advance(20_000);
   await boot("mount");
   deepEqual([cluster.running("web"), pages()], [[], ["aside: old"]]);
-  const { lines } = await clock.run(useCases.why("hello", "default"));
+  const { lines } = await clock.run(handlers.why("hello", "default"));
   match(lines.join(), /is hidden: another file system is mounted on "\/own\/data" now/);
-  await clock.run(useCases.data.restore(helloRef, {}));
+  await clock.run(handlers.data.restore(helloRef, {}));
   await clock.advance(60_000);
   deepEqual([cluster.running("web"), pages()], [[home], ["in place: old"]]);
   deepEqual(await data(), [`site-0 ${home} used web-0`]);
@@ -267,9 +267,9 @@ Deno.test("an instance that started empty does not switch to its old data when t
 });
 
 Deno.test("a program does not start without the disk that its data was copied to, even if there are files below the mount point", async () => {
-  const { cluster, clock, home, useCases, boot, pages, write } = await withoutDisk();
+  const { cluster, clock, home, handlers, boot, pages, write } = await withoutDisk();
   const { disk } = cluster.of(home).host.machine;
-  await clock.run(useCases.data.restore(helloRef, { directory: "site-0", empty: true }));
+  await clock.run(handlers.data.restore(helloRef, { directory: "site-0", empty: true }));
   await clock.advance(60_000);
   write("new");
   await clock.advance(20_000);
@@ -286,8 +286,8 @@ Deno.test("a program does not start without the disk that its data was copied to
 });
 
 Deno.test("data that an administrator moved to a new disk is set aside on the new disk", async () => {
-  const { clock, cluster, home, useCases, boot, pages, remove, write } = await withoutDisk();
-  await clock.run(useCases.data.restore(helloRef, { directory: "site-0", empty: true }));
+  const { clock, cluster, home, handlers, boot, pages, remove, write } = await withoutDisk();
+  await clock.run(handlers.data.restore(helloRef, { directory: "site-0", empty: true }));
   await clock.advance(60_000);
   write("new");
   await clock.advance(20_000);
@@ -301,8 +301,8 @@ Deno.test("data that an administrator moved to a new disk is set aside on the ne
 });
 
 Deno.test("set-aside data that was moved to another disk stays listed while that disk is unmounted", async () => {
-  const { clock, cluster, home, useCases, boot, data, pages, remove, write } = await withoutDisk();
-  await clock.run(useCases.data.restore(helloRef, { directory: "site-0", empty: true }));
+  const { clock, cluster, home, handlers, boot, data, pages, remove, write } = await withoutDisk();
+  await clock.run(handlers.data.restore(helloRef, { directory: "site-0", empty: true }));
   await clock.advance(60_000);
   write("new");
   await remove();
@@ -316,7 +316,7 @@ Deno.test("set-aside data that was moved to another disk stays listed while that
 });
 
 Deno.test("the copy of a cancelled move is not used as data when its disk returns", async () => {
-  const { cluster, clock, home, to, useCases } = await withoutDisk();
+  const { cluster, clock, home, to, handlers } = await withoutDisk();
   const { machine } = cluster.of(to).host;
   const { disk, dataDisk } = machine;
   const write = (path: string, text: string) =>
@@ -333,10 +333,10 @@ Deno.test("the copy of a cancelled move is not used as data when its disk return
   dataDisk!.unmount();
   await cluster.boot(to);
   await clock.advance(60_000);
-  await clock.run(useCases.data.restore(helloRef, { directory: "site-0", empty: true, to }));
+  await clock.run(handlers.data.restore(helloRef, { directory: "site-0", empty: true, to }));
   await clock.advance(60_000);
   deepEqual(cluster.running("web"), [], "the new host first reports its own missing disk");
-  await clock.run(useCases.data.restore(helloRef, { directory: "site-0", empty: true, to }));
+  await clock.run(handlers.data.restore(helloRef, { directory: "site-0", empty: true, to }));
   await clock.advance(60_000);
   deepEqual(cluster.running("web"), [to], `not on ${home}`);
   await cluster.powerOff(to);
@@ -363,10 +363,10 @@ Deno.test("moved data is still used when its disk returns, despite leftover reco
 });
 
 Deno.test("a scratch directory is never reported as missing", async () => {
-  const { cluster, clock, home, useCases } = await withoutDisk();
+  const { cluster, clock, home, handlers } = await withoutDisk();
   deepEqual(cluster.running("web"), []);
   const scratch = helloRequest({ isAlone: true, content: "scratch", policies: onHost(home) });
-  await clock.run(useCases.services.deploy(scratch));
+  await clock.run(handlers.services.deploy(scratch));
   await clock.advance(60_000);
   deepEqual(cluster.running("web"), [home]);
   await cluster.close();
@@ -381,15 +381,15 @@ Deno.test("a directory that is older than its service stays in place on a missin
 });
 
 Deno.test("a directory on a missing disk stays in place if another service uses it", async () => {
-  const { cluster, clock, home, useCases, boot, pages } = await withoutDisk();
+  const { cluster, clock, home, handlers, boot, pages } = await withoutDisk();
   await boot("mount");
   const options = { isAlone: true, content: "data", path: site, policies: onHost(home) } as const;
   const ref = { ...helloRef, service: "other" };
-  await clock.run(useCases.services.deploy({ ...helloRequest(options), ref }));
+  await clock.run(handlers.services.deploy({ ...helloRequest(options), ref }));
   await clock.advance(60_000);
   deepEqual(cluster.running("web"), [home, home]);
   await boot("unmount");
-  await clock.run(useCases.services.delete(helloRef, {}));
+  await clock.run(handlers.services.delete(helloRef, {}));
   await clock.advance(60_000);
   await boot("mount");
   deepEqual([cluster.running("web"), pages()], [[home], ["in place: old"]]);
@@ -408,10 +408,10 @@ Deno.test("no data is copied from below the mount point of a missing disk", asyn
 });
 
 Deno.test("superseded data is set aside even if its host first returns without the disk", async () => {
-  const { cluster, clock, home, to, useCases, boot, data } = await withoutDisk();
+  const { cluster, clock, home, to, handlers, boot, data } = await withoutDisk();
   await cluster.powerOff(home);
   await clock.advance(60_000);
-  await clock.run(useCases.data.restore(helloRef, { directory: "site-0", empty: true, to }));
+  await clock.run(handlers.data.restore(helloRef, { directory: "site-0", empty: true, to }));
   await clock.advance(60_000);
   deepEqual(cluster.running("web"), [to]);
   await cluster.boot(home);

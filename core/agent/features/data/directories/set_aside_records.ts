@@ -7,7 +7,7 @@ import {
   sha256,
   type SingleWriterDocument,
 } from "../../../../store/mod.ts";
-import { timeText } from "../../../runtime/context/agent_context.ts";
+import { formatTimestamp } from "../../../runtime/context/agent_context.ts";
 import { Mutex } from "../../../runtime/controllers/mutex.ts";
 
 /** The maximum number of paths in one du(1) call. */
@@ -129,8 +129,9 @@ export class SetAsideRecords {
         ...each,
         ...(!isAwaited && {
           ...(hours > since && { ageHours: Math.floor((hours - since) * 100) / 100 }),
-          until:
-            timeText(clock.nowMs() + (retentionHours - (hours - since)) * hourMs).split("T")[0],
+          until: formatTimestamp(clock.nowMs() + (retentionHours - (hours - since)) * hourMs).split(
+            "T",
+          )[0],
         }),
       }),
     );

@@ -13,8 +13,8 @@ import {
   VirtualClock,
 } from "../../../../sim/mod.ts";
 import { type HostDataSpec, openLocalStore } from "../../../../store/mod.ts";
-import { eventText } from "../../../runtime/context/event_text.ts";
-import type { Happening } from "../../../runtime/context/happenings.ts";
+import { formatEvent } from "../../../runtime/context/event_text.ts";
+import type { AgentEvent } from "../../../runtime/context/happenings.ts";
 import type { Recorder } from "../../../runtime/context/recorder.ts";
 import { SetAsideStore } from "./set_aside_store.ts";
 
@@ -71,7 +71,7 @@ function host(commands: Readonly<Record<string, FakeCommand>> = {}) {
         }),
       },
       recorder: {
-        record: (each: Happening) => (events.push(eventText(each)), Promise.resolve()),
+        record: (each: AgentEvent) => (events.push(formatEvent(each)), Promise.resolve()),
       } as unknown as Recorder,
       host: "alpha",
     });

@@ -16,13 +16,13 @@ async function deletedWithoutDisk(prepare?: (meshed: MeshedCluster) => void) {
   dataDisk!.unmount();
   host.powerOn();
   await clock.advance(25_000);
-  await meshed.ask(({ useCases }) => useCases.services.delete(refOf(service), {}));
+  await meshed.ask(({ handlers }) => handlers.services.delete(refOf(service), {}));
   await clock.advance(25_000);
-  deepEqual(await meshed.ask(({ useCases }) => useCases.services.list()), []);
+  deepEqual(await meshed.ask(({ handlers }) => handlers.services.list()), []);
   equal(operations.succeeded.get(`${item} create`)?.size, 0);
   const deploy = async (): Promise<void> => {
     const request = fullDeployRequest(service, { version: "v1", count: 1 }, { isMeshed: true });
-    await meshed.ask(({ useCases }) => useCases.services.deploy(request));
+    await meshed.ask(({ handlers }) => handlers.services.deploy(request));
     await clock.advance(30_000);
   };
   return { meshed, clock, host, disk, dataDisk: dataDisk!, operations, deploy };
@@ -64,7 +64,7 @@ Deno.test("the records of a later deployment remain valid if they are copied to 
   await clock.advance(65_000);
   equal(disk.find(`${folder}/create.done`), record);
   equal(disk.find("/own/stale-folders.yaml"), undefined);
-  await meshed.ask(({ useCases }) => useCases.services.delete(refOf(meshed.service), {}));
+  await meshed.ask(({ handlers }) => handlers.services.delete(refOf(meshed.service), {}));
   await clock.advance(25_000);
   deepEqual(disk.list("/own/data").filter((name) => name.includes(".zone")), []);
 });

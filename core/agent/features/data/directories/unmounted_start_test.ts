@@ -17,17 +17,17 @@ async function started(hosts = 1) {
   const cluster = await SimulatedCluster.started(hosts, plugins, undefined, "/own/data");
   const { clock } = cluster;
   const { machine } = cluster.of("alpha").host;
-  const useCases = () => cluster.agent("alpha").useCases;
+  const handlers = () => cluster.agent("alpha").handlers;
   const deploy = async (path?: string): Promise<void> => {
     const request = helloRequest({ isAlone: true, content: "data", path });
-    await clock.run(useCases().services.deploy(request));
+    await clock.run(handlers().services.deploy(request));
     await clock.advance(10_000);
   };
   const why = async (): Promise<string> =>
-    (await clock.run(useCases().why("hello", "default"))).lines.join("\n");
+    (await clock.run(handlers().why("hello", "default"))).lines.join("\n");
   const restoreEmpty = () =>
-    clock.run(useCases().data.restore(helloRef, { directory: "site-0", empty: true }));
-  return { cluster, clock, machine, useCases, deploy, why, restoreEmpty };
+    clock.run(handlers().data.restore(helloRef, { directory: "site-0", empty: true }));
+  return { cluster, clock, machine, handlers, deploy, why, restoreEmpty };
 }
 
 Deno.test("a first deploy waits for a disk that was mounted before the last boot", async () => {
@@ -71,7 +71,7 @@ Deno.test("data restore --empty does not give up a disk that goes missing after 
   await deploy();
   const [home] = cluster.running("web");
   const { dataDisk } = cluster.of(home).host.machine;
-  const { data } = cluster.agent(home === "alpha" ? "bravo" : "alpha").useCases;
+  const { data } = cluster.agent(home === "alpha" ? "bravo" : "alpha").handlers;
   await cluster.powerOff(home);
   await clock.run(data.restore(helloRef, { directory: "site-0", empty: true }));
   dataDisk!.unmount();
@@ -92,7 +92,7 @@ Deno.test("a slow request for an empty directory does not give up a disk that go
   const [home] = cluster.running("web");
   const { agent, faults } = cluster.of(home === "alpha" ? "bravo" : "alpha").life!;
   const resume = faults.add({ subject: /\/service\/hello$/, fault: { hang: true } });
-  const request = agent.useCases.data.restore(helloRef, { directory: "site-0", empty: true });
+  const request = agent.handlers.data.restore(helloRef, { directory: "site-0", empty: true });
   await clock.advance(100);
   await cluster.powerOff(home);
   cluster.of(home).host.machine.dataDisk!.unmount();
@@ -125,13 +125,13 @@ Deno.test("a program does not start if its disk is unmounted between the plan an
 });
 
 Deno.test("a move waits until the disk of the new host is mounted", async () => {
-  const { cluster, clock, useCases, deploy } = await started(2);
+  const { cluster, clock, handlers, deploy } = await started(2);
   await deploy();
   const [from] = cluster.running("web");
   const to = from === "alpha" ? "bravo" : "alpha";
   const { disk, dataDisk } = cluster.of(to).host.machine;
   dataDisk!.unmount();
-  await clock.run(useCases().services.move(helloRef, { instance: "web-0", to }));
+  await clock.run(handlers().services.move(helloRef, { instance: "web-0", to }));
   await clock.advance(20_000);
   deepEqual([cluster.running("web"), disk.list("/own/data")], [[from], []]);
   dataDisk!.mount();

@@ -7,10 +7,10 @@ import {
   type ServiceRef,
 } from "../../../../base/mod.ts";
 import type { DeployAnswer } from "../../../engine/deploy/requests.ts";
-import { timeText } from "../../../runtime/context/agent_context.ts";
+import { formatTimestamp } from "../../../runtime/context/agent_context.ts";
 import type { Asking } from "../../../runtime/context/progress.ts";
 import { findHost } from "../../../runtime/members/find_host.ts";
-import type { PeerUseCases } from "../../../runtime/members/peers.ts";
+import type { PeerHandlers } from "../../../runtime/members/peers.ts";
 import { listSetAside, type SetAsideDirectory } from "../../../services/data/set_aside.ts";
 import { emptyKey, restoreKey } from "../../../services/data/restore_keys.ts";
 import {
@@ -33,7 +33,7 @@ import {
   warnOfOtherCopies,
 } from "./restored_data.ts";
 
-type DataPeer = Pick<PeerUseCases, "purgeData" | "takeBackup">;
+type DataPeer = Pick<PeerHandlers, "purgeData" | "takeBackup">;
 
 /** Handles API requests to list, restore and purge the data of services. */
 export class DataHandler {
@@ -102,7 +102,7 @@ export class DataHandler {
     // may be slow or be retried, and a disk can go missing meanwhile.
     const reporting = await hostsReportingMissing(store, ref, directory);
     const chosen = to === undefined ? undefined : await findHost(store, to);
-    const at = timeText(clock.nowMs());
+    const at = formatTimestamp(clock.nowMs());
     return await this.#context.deployer.restoreData(ref, (state) => {
       const now = state.instances.find(({ id, want }) => id === directory && want !== "absent");
       if (now === undefined) refuseUnused(ref, [{ item: directory }]);

@@ -12,7 +12,7 @@ import type { MoveStage } from "../../../runtime/context/happenings.ts";
 import { Backoff } from "../../../runtime/controllers/backoff.ts";
 import type { Controller } from "../../../runtime/controllers/controller.ts";
 import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
-import type { PeerUseCases } from "../../../runtime/members/peers.ts";
+import type { PeerHandlers } from "../../../runtime/members/peers.ts";
 import { requireService, type ServiceState } from "../../../services/state/service_state.ts";
 import { copyOf, pathOf, serviceOf } from "../directories/copy_of.ts";
 import { type DataContext, livePeer } from "../directories/data_context.ts";
@@ -243,7 +243,7 @@ export class IncomingMoves {
   }
 
   /** Asks the source host to stop the instances, and waits until they have stopped. Returns the hold's id. */
-  async #stop(peer: PeerUseCases, step: MoveRef, signal: AbortSignal): Promise<string | undefined> {
+  async #stop(peer: PeerHandlers, step: MoveRef, signal: AbortSignal): Promise<string | undefined> {
     for (;;) {
       const { isStopped, hold } = await peer.moveStep({ ...step, step: "stop" });
       if (isStopped) return hold;
@@ -252,7 +252,7 @@ export class IncomingMoves {
     }
   }
 
-  async #keepStopped(peer: PeerUseCases, step: MoveRef, signal: AbortSignal): Promise<void> {
+  async #keepStopped(peer: PeerHandlers, step: MoveRef, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       await this.#context.clock.sleep(holdEveryMs, signal).catch(() => {});
       if (!signal.aborted) await peer.moveStep({ ...step, step: "stop" }).catch(() => {});

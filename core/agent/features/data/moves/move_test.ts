@@ -45,22 +45,22 @@ async function writing(content: "data" | "scratch" = "data") {
 
 Deno.test("a move transfers an instance and all its data to another host", async () => {
   const { cluster, clock, home, to, helper, write, pages, until, written } = await writing();
-  const { useCases } = cluster.agent(helper);
+  const { handlers } = cluster.agent(helper);
   write();
-  const answer = await clock.run(useCases.services.move(helloRef, { instance: "web-0", to }));
+  const answer = await clock.run(handlers.services.move(helloRef, { instance: "web-0", to }));
   deepEqual(answer.problems, []);
   await until(() => cluster.running("web")[0] === to);
   write();
   deepEqual([pages(to), cluster.running("web")], [[written()], [to]]);
   await clock.advance(30_000);
   deepEqual(pages(home), [], "what is left there is set aside");
-  const [service] = await clock.run(useCases.services.list());
+  const [service] = await clock.run(handlers.services.list());
   equal(service.phase, "ready");
-  const told = (await clock.run(useCases.events({ ref: helloRef })))
+  const told = (await clock.run(handlers.events({ ref: helloRef })))
     .filter(({ type, data }) => data?.move || type === "changed" || type === "moved")
     .filter(({ item }) => item === undefined || item === "web-0")
     .map(({ message }) => message);
-  const generation = (await clock.run(useCases.services.get(helloRef))).generation;
+  const generation = (await clock.run(handlers.services.get(helloRef))).generation;
   deepEqual(told.slice(0, 6).sort(), [
     `All data of web-0 is on host "${to}"`,
     `Starting web-0 of "hello" on its new host, which has its data (generation ${generation}): ` +
@@ -70,7 +70,7 @@ Deno.test("a move transfers an instance and all its data to another host", async
     `web-0 moves to host "${to}": it is stopped, and copies the last changes`,
     `web-0 of "hello" moves from host "${home}" to "${to}" (generation 2)`,
   ]);
-  await clock.run(useCases.services.move(helloRef, { instance: "web-0", to: home }));
+  await clock.run(handlers.services.move(helloRef, { instance: "web-0", to: home }));
   await until(() => cluster.running("web")[0] === home);
   write();
   deepEqual(pages(home), [written()]);
@@ -79,22 +79,22 @@ Deno.test("a move transfers an instance and all its data to another host", async
 
 Deno.test("after a move and a delete, the data that was in use last is restored", async () => {
   const { cluster, clock, home, to, helper, write, pages, until, written } = await writing();
-  const { useCases } = cluster.agent(helper);
+  const { handlers } = cluster.agent(helper);
   write();
-  await clock.run(useCases.services.move(helloRef, { instance: "web-0", to }));
+  await clock.run(handlers.services.move(helloRef, { instance: "web-0", to }));
   await until(() => cluster.running("web")[0] === to);
   write();
   const expected = written();
   await clock.advance(30_000);
-  await clock.run(useCases.services.delete(helloRef, {}));
+  await clock.run(handlers.services.delete(helloRef, {}));
   await clock.advance(20_000);
-  const aside = await clock.run(useCases.data.list({}));
+  const aside = await clock.run(handlers.data.list({}));
   deepEqual(
     aside.map(({ host, state }) => `${host} ${state}`),
     [`${home} aside`, `${to} aside`].sort(),
   );
   await clock.run(deployAndFollow(cluster.agent("alpha"), { isAlone: true, content: "data" }));
-  const { problems: [told] } = await clock.run(useCases.data.restore(helloRef, {}));
+  const { problems: [told] } = await clock.run(handlers.data.restore(helloRef, {}));
   match(told.what, new RegExp(`on host "${to}", in use until`));
   await clock.advance(30_000);
   deepEqual([cluster.running("web"), pages(to)], [[to], [expected]]);
@@ -107,7 +107,7 @@ Deno.test("a move is refused if the data is on a disk that the template mounts",
   const options = { isAlone: true, content: "data", disk: "/dev/sdb1" } as const;
   await clock.run(deployAndFollow(cluster.agent("alpha"), options));
   const to = names.find((each) => each !== cluster.running("web")[0]);
-  const { services } = cluster.agent("alpha").useCases;
+  const { services } = cluster.agent("alpha").handlers;
   await rejects(
     clock.run(services.move(helloRef, { instance: "web-0", to })),
     ({ problem }: ProblemError) => problem.code === "AGENT_MOVE" && /sdb1/.test(problem.why!),
@@ -117,9 +117,9 @@ Deno.test("a move is refused if the data is on a disk that the template mounts",
 
 Deno.test("an instance without data moves immediately", async () => {
   const { cluster, clock, to } = await writing("scratch");
-  const { useCases } = cluster.agent(to);
+  const { handlers } = cluster.agent(to);
   equal(
-    (await clock.run(useCases.services.move(helloRef, { instance: "web-0", to }))).changed,
+    (await clock.run(handlers.services.move(helloRef, { instance: "web-0", to }))).changed,
     true,
   );
   await clock.advance(20_000);
@@ -129,13 +129,13 @@ Deno.test("an instance without data moves immediately", async () => {
 
 Deno.test("a move is atomic, whichever agent is killed at any moment", async () => {
   const { cluster, clock, home, to, helper, write, pages, until, written } = await writing();
-  const { useCases } = cluster.agent(helper);
+  const { handlers } = cluster.agent(helper);
   const other = (name: string) => name === home ? to : home;
   for (let killMs = 0; killMs < 1_500; killMs += 100) {
     const [from] = cluster.running("web");
     const target = other(from);
     write();
-    await clock.run(useCases.services.move(helloRef, { instance: "web-0", to: target }));
+    await clock.run(handlers.services.move(helloRef, { instance: "web-0", to: target }));
     await clock.advance(killMs);
     const victim = killMs % 200 === 0 ? from : target;
     await cluster.killAgent(victim);
@@ -151,12 +151,12 @@ Deno.test("a move that waits for the source host resumes even if the target host
   const { cluster, clock, home, to, helper, write, pages, until, written } = await writing();
   write();
   await clock.run(
-    cluster.agent(helper).useCases.services.move(helloRef, { instance: "web-0", to }),
+    cluster.agent(helper).handlers.services.move(helloRef, { instance: "web-0", to }),
   );
   await cluster.killAgent(home);
   await clock.advance(120_000);
   // The host persists its view of all services for its next start.
-  await clock.run(cluster.agent(to).useCases.services.list());
+  await clock.run(cluster.agent(to).handlers.services.list());
   await cluster.killAgent(to);
   await cluster.boot(to);
   await clock.advance(20_000);
@@ -169,10 +169,10 @@ Deno.test("a move that waits for the source host resumes even if the target host
 
 Deno.test("an impossible move is refused, and a pending move can be cancelled", async () => {
   const { cluster, clock, home, to, helper, write, pages, written } = await writing();
-  const { useCases } = cluster.agent(helper);
+  const { handlers } = cluster.agent(helper);
   const refused = (options: { instance: string; to: string }) =>
     clock.run(
-      useCases.services.move(helloRef, options).then(() => undefined, (error) => error.problem),
+      handlers.services.move(helloRef, options).then(() => undefined, (error) => error.problem),
     );
   equal((await refused({ instance: "web-7", to })).code, "AGENT_INSTANCE_UNKNOWN");
   equal((await refused({ instance: "web-0", to: "nobody" })).code, "AGENT_NO_SUCH_HOST");
@@ -182,13 +182,13 @@ Deno.test("an impossible move is refused, and a pending move can be cancelled", 
   match(down.why, /which has its data, is down/);
   await cluster.boot(home);
   await clock.advance(60_000);
-  await clock.run(useCases.services.move(helloRef, { instance: "web-0", to }));
-  await clock.run(useCases.services.move(helloRef, { instance: "web-0", to: home }));
+  await clock.run(handlers.services.move(helloRef, { instance: "web-0", to }));
+  await clock.run(handlers.services.move(helloRef, { instance: "web-0", to: home }));
   await clock.advance(60_000);
   write();
   deepEqual([cluster.running("web"), pages(home), pages(to)], [[home], [written()], []]);
   const { changed } = await clock.run(
-    useCases.services.move(helloRef, { instance: "web-0", to: home }),
+    handlers.services.move(helloRef, { instance: "web-0", to: home }),
   );
   equal(changed, false, "it is there");
   await cluster.close();
@@ -196,13 +196,13 @@ Deno.test("an impossible move is refused, and a pending move can be cancelled", 
 
 Deno.test("a cancelled move leaves no copy behind, even if the target's agent was down", async () => {
   const { cluster, clock, home, to, helper, write, pages, written } = await writing();
-  const { useCases } = cluster.agent(helper);
+  const { handlers } = cluster.agent(helper);
   for (let afterMs = 100; afterMs < 600; afterMs += 100) {
-    await clock.run(useCases.services.move(helloRef, { instance: "web-0", to }));
+    await clock.run(handlers.services.move(helloRef, { instance: "web-0", to }));
     await clock.advance(afterMs);
     if (cluster.running("web")[0] === to) break;
     if (afterMs % 200 === 0) await cluster.killAgent(to);
-    await clock.run(useCases.services.move(helloRef, { instance: "web-0", to: home }));
+    await clock.run(handlers.services.move(helloRef, { instance: "web-0", to: home }));
     if (afterMs % 200 === 0) await cluster.boot(to);
     await clock.advance(60_000);
     write();
@@ -217,16 +217,16 @@ Deno.test("a cancelled move leaves no copy behind, even if the target's agent wa
 
 Deno.test("an instance stays on its host if the target host stops accepting instances", async () => {
   const { cluster, clock, home, to, helper, write, pages, written } = await writing();
-  const { useCases } = cluster.agent(helper);
-  const generation = async () => (await clock.run(useCases.services.get(helloRef))).generation;
-  await clock.run(useCases.hosts.change(to, { cordoned: true }));
+  const { handlers } = cluster.agent(helper);
+  const generation = async () => (await clock.run(handlers.services.get(helloRef))).generation;
+  await clock.run(handlers.hosts.change(to, { cordoned: true }));
   const before = await generation();
-  const refused = await clock.run(useCases.services.move(helloRef, { instance: "web-0", to }));
+  const refused = await clock.run(handlers.services.move(helloRef, { instance: "web-0", to }));
   match(refused.problems.map(({ why }) => why).join(), /It is cordoned/);
   equal(await generation(), before);
-  await clock.run(useCases.hosts.change(to, { cordoned: false }));
-  await clock.run(useCases.services.move(helloRef, { instance: "web-0", to }));
-  await clock.run(useCases.hosts.change(to, { cordoned: true }));
+  await clock.run(handlers.hosts.change(to, { cordoned: false }));
+  await clock.run(handlers.services.move(helloRef, { instance: "web-0", to }));
+  await clock.run(handlers.hosts.change(to, { cordoned: true }));
   await clock.advance(60_000);
   write();
   deepEqual([cluster.running("web"), pages(home), pages(to)], [[home], [written()], []]);
@@ -236,16 +236,16 @@ Deno.test("an instance stays on its host if the target host stops accepting inst
 
 Deno.test("a drain moves data only on request", async () => {
   const { cluster, clock, home, to, helper, write, pages, until, written } = await writing();
-  const { useCases } = cluster.agent(helper);
+  const { handlers } = cluster.agent(helper);
   write();
-  const left = await clock.run(useCases.hosts.change(home, { drained: true, data: "leave" }));
+  const left = await clock.run(handlers.hosts.change(home, { drained: true, data: "leave" }));
   deepEqual(left.services.flatMap(({ problems }) => problems.map((each) => each.severity)), [
     "warning",
   ]);
   await clock.advance(20_000);
   deepEqual(cluster.running("web"), [home]);
-  await clock.run(useCases.hosts.change(home, { cordoned: false }));
-  const moved = await clock.run(useCases.hosts.change(home, { drained: true, data: "move" }));
+  await clock.run(handlers.hosts.change(home, { cordoned: false }));
+  const moved = await clock.run(handlers.hosts.change(home, { drained: true, data: "move" }));
   deepEqual(moved.services.flatMap(({ problems }) => problems), []);
   await until(() => [to, helper].includes(cluster.running("web")[0]));
   write();
@@ -264,7 +264,7 @@ Deno.test("leftover records of a move never cause data in use to be deleted", as
   const record = JSON.stringify({ root: `${path}.incoming-0123456789ab`, placed });
   disk.makeDirectory(notes, 0o700, true);
   disk.writeNew(`${notes}/copy.json`, new TextEncoder().encode(record), 0o600);
-  await clock.run(cluster.agent(helper).useCases.services.restart(helloRef, []));
+  await clock.run(cluster.agent(helper).handlers.services.restart(helloRef, []));
   await clock.advance(60_000);
   write();
   deepEqual([cluster.running("web"), pages(home)], [[home], [written()]]);
@@ -274,7 +274,7 @@ Deno.test("leftover records of a move never cause data in use to be deleted", as
 
 Deno.test("a moved instance waits for its new host, even if that host goes down before the first start", async () => {
   const { cluster, clock, home, to, helper, write, pages, until, written } = await writing();
-  const { useCases } = cluster.agent(helper);
+  const { handlers } = cluster.agent(helper);
   const other = (name: string) => name === home ? to : home;
   for (let offMs = 400; offMs < 1_000; offMs += 150) {
     await clock.advance(30_000);
@@ -282,7 +282,7 @@ Deno.test("a moved instance waits for its new host, even if that host goes down 
     const target = other(from);
     write();
     for (const { host } of cluster.hosts) host.machine.disk.syncAll();
-    await clock.run(useCases.services.move(helloRef, { instance: "web-0", to: target }));
+    await clock.run(handlers.services.move(helloRef, { instance: "web-0", to: target }));
     await clock.advance(offMs);
     cluster.of(target).host.machine.disk.syncAll();
     await cluster.powerOff(target);
@@ -303,12 +303,12 @@ Deno.test("a move includes data that the source host starts writing while the mo
     cluster.of(name).life!.faults.add({ operations: ["writeNew"], subject, fault: { delayMs } });
   for (const name of names) delay(name, /observed/, 3_000);
   const request = helloRequest({ isAlone: true, content: "data" });
-  const { plan } = await clock.run(cluster.agent("alpha").useCases.services.deploy(request));
+  const { plan } = await clock.run(cluster.agent("alpha").handlers.services.deploy(request));
   const home = plan!.service.instances.find(({ id }) => id === "web-0")!.host;
   const [to, helper] = names.filter((each) => each !== home);
   delay(helper, /claims/, 10_000);
   const moving = clock.run(
-    cluster.agent(helper).useCases.services.move(helloRef, { instance: "web-0", to }),
+    cluster.agent(helper).handlers.services.move(helloRef, { instance: "web-0", to }),
   );
   deepEqual((await moving).problems, []);
   const seen = new Set<string>();

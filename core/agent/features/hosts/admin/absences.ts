@@ -2,7 +2,7 @@ import { ProblemError } from "../../../../base/mod.ts";
 import { takeoverStepMs } from "../../../../plan/mod.ts";
 import { type AbsenceSpec, isConflict } from "../../../../store/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
-import type { Happening } from "../../../runtime/context/happenings.ts";
+import type { AgentEvent } from "../../../runtime/context/happenings.ts";
 import {
   afterMs,
   type Controller,
@@ -181,7 +181,7 @@ async function recordOnce(
   { recorder, store }: EngineContext,
   host: string,
   spec: AbsenceSpec,
-  happening: Happening,
+  happening: AgentEvent,
 ): Promise<void> {
   const document = store.absence(host);
   const before = await document.newest();

@@ -11,7 +11,7 @@ const downMs = 60_000;
 
 /** Returns the host events, such as `bravo: host-dead`. */
 async function told(cluster: SimulatedCluster, from = "alpha"): Promise<string[]> {
-  const events = await cluster.clock.run(cluster.agent(from).useCases.events({ limit: 1_000 }));
+  const events = await cluster.clock.run(cluster.agent(from).handlers.events({ limit: 1_000 }));
   return events.filter(({ type }) => ["host-dead", "host-back", "host-joined"].includes(type))
     .map(({ type, data }) => `${data!.host}: ${type}`);
 }

@@ -10,12 +10,12 @@ async function drainMs(options: HelloOptions, program?: Program): Promise<number
   await cluster.clock.run(deployAndFollow(cluster.agent("alpha"), options));
   await cluster.add({}, program);
   await cluster.clock.advance(15_000);
-  const { useCases } = cluster.agent("alpha");
-  await cluster.clock.run(useCases.hosts.change("alpha", { drained: true }));
+  const { handlers } = cluster.agent("alpha");
+  await cluster.clock.run(handlers.hosts.change("alpha", { drained: true }));
   const beganMs = cluster.clock.monotonicMs();
   const leftMs = () => cluster.clock.monotonicMs() - beganMs;
   while (
-    (await cluster.clock.run(useCases.hosts.get("alpha"))).placed.length > 0 && leftMs() < 300_000
+    (await cluster.clock.run(handlers.hosts.get("alpha"))).placed.length > 0 && leftMs() < 300_000
   ) {
     await cluster.clock.advance(100);
   }

@@ -32,11 +32,11 @@ async function shop(): Promise<SimulatedCluster> {
     policy("HealthCheck", { port: "http" }),
     policy("Update"),
   ];
-  const { useCases } = cluster.agent("alpha");
+  const { handlers } = cluster.agent("alpha");
   const request = helloRequest({ policies, isAlone: true });
   const end = await cluster.clock.run((async () => {
-    const { generation } = await useCases.services.deploy(request);
-    return await follow(useCases, generation);
+    const { generation } = await handlers.services.deploy(request);
+    return await follow(handlers, generation);
   })());
   assert.equal(end?.kind, "settled", JSON.stringify(end));
   assert.deepEqual(cluster.running("web").sort(), ["alpha", "bravo", "charlie"]);
@@ -73,8 +73,8 @@ Deno.test("a rolling update requested on any host keeps the minimum number of re
     isAlone: true,
     policies: [policy("Redundancy", { min: 2, max: 3 }), policy("HealthCheck", { port: "http" })],
   });
-  const { useCases } = cluster.agent("charlie");
-  await cluster.clock.run(useCases.services.deploy({ ref: helloRef, template, update: {} }));
+  const { handlers } = cluster.agent("charlie");
+  await cluster.clock.run(handlers.services.deploy({ ref: helloRef, template, update: {} }));
   const least = await fewestUntil(
     cluster,
     () => greetings(cluster).every((each) => each === "hi") && answering(cluster) === 3,
@@ -90,28 +90,28 @@ Deno.test("an update that fails on one host is rolled back on all hosts", async 
     isAlone: true,
     policies: [policy("Redundancy", { min: 2, max: 3 }), policy("HealthCheck", { port: "http" })],
   });
-  const { useCases } = cluster.agent("bravo");
-  await cluster.clock.run(useCases.services.deploy({ ref: helloRef, template, update: {} }));
+  const { handlers } = cluster.agent("bravo");
+  await cluster.clock.run(handlers.services.deploy({ ref: helloRef, template, update: {} }));
   let wasBad = false;
   const least = await fewestUntil(cluster, async () => {
     wasBad ||= greetings(cluster).includes("bad");
-    const [{ phase }] = await cluster.clock.run(useCases.services.list());
+    const [{ phase }] = await cluster.clock.run(handlers.services.list());
     return wasBad && phase === "ready" && greetings(cluster).every((each) => each === "hello");
   });
   assert.equal(least, 2);
-  assert.match((await cluster.clock.run(useCases.why("hello", "default"))).lines[0], /rolled back/);
+  assert.match((await cluster.clock.run(handlers.why("hello", "default"))).lines[0], /rolled back/);
   await cluster.close();
 });
 
 Deno.test("a drain keeps each replica serving until its replacement is ready", async () => {
   const cluster = await shop();
-  const { useCases } = cluster.agent("alpha");
+  const { handlers } = cluster.agent("alpha");
   const before = cluster.of("alpha").host.machine.running();
-  const { services } = await cluster.clock.run(useCases.hosts.change("bravo", { drained: true }));
+  const { services } = await cluster.clock.run(handlers.hosts.change("bravo", { drained: true }));
   assert.deepEqual(services.map(({ changed, problems }) => [changed, problems]), [[true, []]]);
   const least = await fewestUntil(
     cluster,
-    async () => (await cluster.clock.run(useCases.hosts.get("bravo"))).placed.length === 0,
+    async () => (await cluster.clock.run(handlers.hosts.get("bravo"))).placed.length === 0,
   );
   assert.equal(least, 3);
   assert.deepEqual(cluster.of("bravo").host.machine.running(), []);
@@ -123,13 +123,13 @@ Deno.test("a drain keeps each replica serving until its replacement is ready", a
 Deno.test("a host marked as lost has its instances moved at once and can be removed", async () => {
   const cluster = await shop();
   await cluster.powerOff("bravo");
-  const { useCases } = cluster.agent("alpha");
-  const answer = await cluster.clock.run(useCases.hosts.lose("bravo"));
+  const { handlers } = cluster.agent("alpha");
+  const answer = await cluster.clock.run(handlers.hosts.lose("bravo"));
   assert.equal(answer.services[0].changed, true);
   await fewestUntil(cluster, () => answering(cluster) === 3);
-  assert.equal((await cluster.clock.run(useCases.hosts.get("bravo"))).placed.length, 0);
-  await cluster.clock.run(useCases.hosts.remove("bravo"));
-  const hosts = await cluster.clock.run(cluster.agent("charlie").useCases.hosts.list());
+  assert.equal((await cluster.clock.run(handlers.hosts.get("bravo"))).placed.length, 0);
+  await cluster.clock.run(handlers.hosts.remove("bravo"));
+  const hosts = await cluster.clock.run(cluster.agent("charlie").handlers.hosts.list());
   assert.deepEqual(hosts.map(({ id }) => id), ["alpha", "charlie"]);
   await cluster.close();
 });

@@ -25,9 +25,9 @@ async function addHost(host: SimulatedHost, id: string): Promise<void> {
 Deno.test("hosts.change() labels, cordons and uncordons a host, and reports an unchanged host", async () => {
   const host = await SimulatedHost.seeded();
   const life = await host.start();
-  const { useCases } = life.agent;
-  const change = (what: Parameters<typeof useCases.hosts.change>[1]) =>
-    host.clock.run(useCases.hosts.change("alpha", what));
+  const { handlers } = life.agent;
+  const change = (what: Parameters<typeof handlers.hosts.change>[1]) =>
+    host.clock.run(handlers.hosts.change("alpha", what));
   assert.equal((await change({ labels: { zone: "a", rack: "1" } })).changed, true);
   assert.equal((await change({ labels: { zone: "a" } })).changed, false);
   assert.deepEqual((await change({ labels: { rack: null } })).host.labels, { zone: "a" });
@@ -38,25 +38,25 @@ Deno.test("hosts.change() labels, cordons and uncordons a host, and reports an u
   const opened = (await change({ cordoned: false })).host;
   assert.deepEqual([opened.cordoned, opened.labels], [false, { zone: "a" }]);
   assert.equal((await deployHello(host, life)).end?.kind, "settled");
-  const shown = await host.clock.run(useCases.hosts.get("alpha"));
+  const shown = await host.clock.run(handlers.hosts.get("alpha"));
   assert.deepEqual(shown.placed.map(({ id }) => id), ["client-0", "http-0", "site-0", "web-0"]);
-  assert.equal(await codeOf(host.clock.run(useCases.hosts.get("alpah"))), "AGENT_NO_SUCH_HOST");
+  assert.equal(await codeOf(host.clock.run(handlers.hosts.get("alpah"))), "AGENT_NO_SUCH_HOST");
   await life.stop();
 });
 
 Deno.test("a drain leaves an instance that cannot be placed elsewhere, and reports the reason", async () => {
   const host = await SimulatedHost.seeded();
   const life = await host.start();
-  const { useCases } = life.agent;
+  const { handlers } = life.agent;
   await deployHello(host, life);
   const before = host.machine.running();
-  const answer = await host.clock.run(useCases.hosts.change("alpha", { drained: true }));
+  const answer = await host.clock.run(handlers.hosts.change("alpha", { drained: true }));
   assert.deepEqual([answer.host.drained, answer.host.cordoned], [true, true]);
   assert.equal(answer.services[0].changed, false);
   assert.match(answer.services[0].problems[0].why!, /it is being drained/i);
   assert.deepEqual(host.machine.running(), before);
-  assert.equal(await codeOf(host.clock.run(useCases.hosts.remove("alpha"))), "AGENT_HOST_USED");
-  const { notes, phase } = await host.clock.run(useCases.cluster());
+  assert.equal(await codeOf(host.clock.run(handlers.hosts.remove("alpha"))), "AGENT_HOST_USED");
+  const { notes, phase } = await host.clock.run(handlers.cluster());
   assert.deepEqual([phase, notes], ["ready", [`Host "alpha" is drained`]]);
   await life.stop();
 });
@@ -67,7 +67,7 @@ Deno.test("cluster() reports full shared storage even if all instances are healt
     rules: [{ operations: ["append"], subject: /heartbeat/, skip: 1, fault: { fail: "ENOSPC" } }],
   });
   await host.clock.advance(10_000);
-  const { notes, phase } = await host.clock.run(life.agent.useCases.cluster());
+  const { notes, phase } = await host.clock.run(life.agent.handlers.cluster());
   assert.equal(phase, "degraded");
   assert.match(notes[0], /^Nothing can be changed: The file system is full/);
   await life.stop();
@@ -82,22 +82,22 @@ Deno.test("hosts.lose() marks a silent host as lost and frees its claims, but re
   await addHost(host, "beta");
   await host.clock.run(moveOnPaper(host, "beta"));
   const life = await host.start();
-  const { useCases } = life.agent;
-  const placed = async (id: string) => (await host.clock.run(useCases.hosts.get(id))).placed.length;
+  const { handlers } = life.agent;
+  const placed = async (id: string) => (await host.clock.run(handlers.hosts.get(id))).placed.length;
   assert.deepEqual([await placed("alpha"), await placed("beta")], [0, 4]);
-  assert.equal(await codeOf(host.clock.run(useCases.hosts.remove("beta"))), "AGENT_HOST_USED");
-  assert.equal(await codeOf(host.clock.run(useCases.hosts.lose("alpha"))), "AGENT_HOST_ALIVE");
+  assert.equal(await codeOf(host.clock.run(handlers.hosts.remove("beta"))), "AGENT_HOST_USED");
+  assert.equal(await codeOf(host.clock.run(handlers.hosts.lose("alpha"))), "AGENT_HOST_ALIVE");
 
-  const { host: lost, services } = await host.clock.run(useCases.hosts.lose("beta"));
+  const { host: lost, services } = await host.clock.run(handlers.hosts.lose("beta"));
   assert.deepEqual([lost.lost, services[0].changed], [true, true]);
   assert.deepEqual([await placed("alpha"), await placed("beta")], [4, 0]);
-  const claims = async () => (await host.clock.run(useCases.hosts.get("beta"))).claims;
+  const claims = async () => (await host.clock.run(handlers.hosts.get("beta"))).claims;
   assert.deepEqual(await claims(), []);
   await host.clock.advance(5_000);
   assert.equal(host.machine.running().length, 2);
-  assert.equal((await host.clock.run(useCases.services.get(helloRef))).phase, "ready");
-  await host.clock.run(useCases.hosts.remove("beta"));
-  assert.deepEqual((await host.clock.run(useCases.hosts.list())).map(({ id }) => id), ["alpha"]);
+  assert.equal((await host.clock.run(handlers.services.get(helloRef))).phase, "ready");
+  await host.clock.run(handlers.hosts.remove("beta"));
+  assert.deepEqual((await host.clock.run(handlers.hosts.list())).map(({ id }) => id), ["alpha"]);
   assert.deepEqual(Object.keys(host.files()).filter((path) => path.includes("/beta/")), []);
   await life.stop();
 });

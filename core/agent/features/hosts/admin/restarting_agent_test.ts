@@ -12,7 +12,7 @@ async function served(): Promise<
   const [home] = cluster.running("web");
   const other = cluster.hosts.find(({ name }) => name !== home)!.name;
   const seen = async () => {
-    const hosts = await cluster.clock.run(cluster.agent(other).useCases.hosts.list());
+    const hosts = await cluster.clock.run(cluster.agent(other).handlers.hosts.list());
     const { liveness, restarting = false } = hosts.find(({ id }) => id === home)!;
     return restarting ? `${liveness}, restarting` : liveness;
   };
@@ -48,7 +48,7 @@ Deno.test("a 30-second agent restart keeps the instances running and records no 
   await cluster.clock.advance(60_000);
   assert.equal(await seen(), "alive");
   assert.deepEqual(cluster.of(home).host.machine.running().map(({ pid }) => pid), before);
-  const events = await cluster.clock.run(cluster.agent("alpha").useCases.events({ limit: 1_000 }));
+  const events = await cluster.clock.run(cluster.agent("alpha").handlers.events({ limit: 1_000 }));
   assert.deepEqual(
     events.map(({ type }) => type).filter((type) => /^host-(dead|back)/.test(type)),
     [],

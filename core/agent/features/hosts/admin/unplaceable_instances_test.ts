@@ -32,25 +32,25 @@ function request(count: number, parts: Parameters<typeof helloRequest>[0] = {}) 
 /** Starts two hosts with a web server each, and a cordoned third host. `busy` also runs the client. */
 async function shop(parts: Parameters<typeof helloRequest>[0] = {}) {
   const cluster = await SimulatedCluster.started(3);
-  const { useCases } = cluster.agent("charlie");
+  const { handlers } = cluster.agent("charlie");
   for (const name of ["alpha", "bravo"]) {
-    await cluster.clock.run(useCases.hosts.change(name, { labels: { web: "yes" } }));
+    await cluster.clock.run(handlers.hosts.change(name, { labels: { web: "yes" } }));
   }
-  await cluster.clock.run(useCases.hosts.change("charlie", { cordoned: true }));
-  const { changed, end } = await done(cluster, () => useCases.services.deploy(request(2, parts)));
+  await cluster.clock.run(handlers.hosts.change("charlie", { cordoned: true }));
+  const { changed, end } = await done(cluster, () => handlers.services.deploy(request(2, parts)));
   assert.deepEqual([changed, end?.kind], [true, "settled"]);
   assert.deepEqual(cluster.running("web").sort(), ["alpha", "bravo"]);
   const places = await placesOf(cluster);
   const busy = places["client-0"];
   const stuck = places["web-0"] === busy ? "web-0" : "web-1";
-  return { cluster, useCases, busy, other: busy === "alpha" ? "bravo" : "alpha", stuck };
+  return { cluster, handlers, busy, other: busy === "alpha" ? "bravo" : "alpha", stuck };
 }
 
 /** Changes the service and waits until the change has finished. */
 async function done(cluster: SimulatedCluster, change: () => Promise<DeployAnswer>) {
   return await cluster.clock.run((async () => {
     const answer = await change();
-    return { ...answer, end: await follow(cluster.agent("charlie").useCases, answer.generation) };
+    return { ...answer, end: await follow(cluster.agent("charlie").handlers, answer.generation) };
   })());
 }
 
@@ -74,7 +74,7 @@ async function problemOf(cluster: SimulatedCluster, refused: Promise<unknown>): 
 
 async function placesOf(cluster: SimulatedCluster): Promise<Record<string, string>> {
   const instances = await cluster.clock.run(
-    cluster.agent("charlie").useCases.services.instances({}),
+    cluster.agent("charlie").handlers.services.instances({}),
   );
   return Object.fromEntries(
     instances.filter(({ want }) => want !== "absent").map(({ id, host }) => [id, host]),
@@ -84,18 +84,18 @@ async function placesOf(cluster: SimulatedCluster): Promise<Record<string, strin
 /** Powers a host off, and waits for the failover attempt. */
 async function lose(cluster: SimulatedCluster, name: string): Promise<void> {
   await cluster.powerOff(name);
-  const { useCases } = cluster.agent("charlie");
+  const { handlers } = cluster.agent("charlie");
   await until(cluster, async () => {
-    const hosts = await cluster.clock.run(useCases.hosts.list());
+    const hosts = await cluster.clock.run(handlers.hosts.list());
     return hosts.find(({ id }) => id === name)?.liveness === "dead";
   });
   await cluster.clock.advance(30_000);
 }
 
 Deno.test("a drain moves the placeable instances, explains the rest, and moves them once a host fits", async () => {
-  const { cluster, useCases, busy, other, stuck } = await shop();
+  const { cluster, handlers, busy, other, stuck } = await shop();
   const processes = cluster.of(busy).host.machine.running().filter(({ argv }) => argv[0] === "web");
-  const { services } = await cluster.clock.run(useCases.hosts.change(busy, { drained: true }));
+  const { services } = await cluster.clock.run(handlers.hosts.change(busy, { drained: true }));
   assert.deepEqual(services.map(({ changed }) => changed), [true]);
   assert.deepEqual(codes(services[0]), [`PLAN_STAYS error ${stuck} ${busy}`]);
   assert.match(services[0].problems[0].why!, /"charlie": it is cordoned/);
@@ -103,21 +103,21 @@ Deno.test("a drain moves the placeable instances, explains the rest, and moves t
   await until(cluster, () => cluster.running("client").join() === other);
   assert.deepEqual((await placesOf(cluster))[stuck], busy);
   assert.ok(processes.every((each) => cluster.of(busy).host.machine.isRunning(each)));
-  const told = await cluster.clock.run(useCases.why(`hello/${stuck}`, "default"));
+  const told = await cluster.clock.run(handlers.why(`hello/${stuck}`, "default"));
   assert.ok(
     told.lines.some((line) => /^Cannot move .* away from host/.test(line)),
     told.lines.join(),
   );
   assert.match(
-    (await problemOf(cluster, useCases.hosts.remove(busy))).why!,
+    (await problemOf(cluster, handlers.hosts.remove(busy))).why!,
     /some cannot be placed on another host/,
   );
 
   await cluster.clock.run(
-    useCases.hosts.change("charlie", { cordoned: false, labels: { web: "yes" } }),
+    handlers.hosts.change("charlie", { cordoned: false, labels: { web: "yes" } }),
   );
   await until(cluster, async () => {
-    const { placed } = await cluster.clock.run(useCases.hosts.get(busy));
+    const { placed } = await cluster.clock.run(handlers.hosts.get(busy));
     return placed.length === 0;
   });
   assert.deepEqual(cluster.running("web").sort(), [other, "charlie"].sort());
@@ -125,12 +125,12 @@ Deno.test("a drain moves the placeable instances, explains the rest, and moves t
 });
 
 Deno.test("an instance stranded on a dead host does not block restart, update, scaling or rollback", async () => {
-  const { cluster, useCases, busy, other, stuck } = await shop();
+  const { cluster, handlers, busy, other, stuck } = await shop();
   await lose(cluster, busy);
   assert.deepEqual(cluster.running("client"), [other], "what can move has moved");
   const [old] = cluster.of(other).host.machine.running().filter(({ argv }) => argv[0] === "web");
 
-  const restarted = await done(cluster, () => useCases.services.restart(helloRef, []));
+  const restarted = await done(cluster, () => handlers.services.restart(helloRef, []));
   assert.deepEqual(codes(restarted), [`PLAN_STAYS warning ${stuck} ${busy}`]);
   assert.deepEqual([restarted.changed, restarted.end?.kind], [true, "settled"]);
   assert.match(restarted.end!.message, new RegExp(`waits for a host .*${stuck}`));
@@ -139,25 +139,25 @@ Deno.test("an instance stranded on a dead host does not block restart, update, s
   const { template } = request(2, { greeting: "hi" });
   const updated = await done(
     cluster,
-    () => useCases.services.deploy({ ref: helloRef, template, update: {} }),
+    () => handlers.services.deploy({ ref: helloRef, template, update: {} }),
   );
   assert.deepEqual([updated.changed, updated.end?.kind], [true, "settled"]);
   const greeting = () =>
     cluster.of(other).host.machine.running().find(({ argv }) => argv[0] === "web")?.env.GREETING;
   assert.equal(greeting(), "hi");
 
-  const back = await done(cluster, () => useCases.services.rollback(helloRef, {}));
+  const back = await done(cluster, () => handlers.services.rollback(helloRef, {}));
   assert.deepEqual([back.changed, back.end?.kind], [true, "settled"]);
   assert.equal(greeting(), "hello");
 
   const scaled = await done(
     cluster,
-    () => useCases.services.deploy({ ref: helloRef, scale: { client: 2 } }),
+    () => handlers.services.deploy({ ref: helloRef, scale: { client: 2 } }),
   );
   assert.deepEqual([scaled.changed, scaled.end?.kind], [true, "settled"]);
   assert.equal(cluster.running("client").length, 2);
   // A newly requested replica must still fit.
-  const refused = await cluster.clock.run(useCases.services.deploy(request(3)));
+  const refused = await cluster.clock.run(handlers.services.deploy(request(3)));
   assert.equal(refused.changed, false);
   assert.deepEqual(
     refused.problems.filter(({ severity }) => severity === "error").map(({ code }) => code),
@@ -166,63 +166,63 @@ Deno.test("an instance stranded on a dead host does not block restart, update, s
   await cluster.boot(busy);
   await until(
     cluster,
-    async () => (await cluster.clock.run(useCases.services.list()))[0].phase === "ready",
+    async () => (await cluster.clock.run(handlers.services.list()))[0].phase === "ready",
   );
   assert.deepEqual(cluster.running("web").sort(), ["alpha", "bravo"]);
-  const again = await cluster.clock.run(useCases.services.deploy({ ref: helloRef }));
+  const again = await cluster.clock.run(handlers.services.deploy({ ref: helloRef }));
   assert.deepEqual([again.changed, again.problems], [false, []], "that it is back is no change");
   await cluster.close();
 });
 
 Deno.test("host lost moves the placeable instances and keeps the claims of the rest, and the host can still be removed", async () => {
-  const { cluster, useCases, busy, other, stuck } = await shop();
+  const { cluster, handlers, busy, other, stuck } = await shop();
   await lose(cluster, busy);
-  const lost = await cluster.clock.run(useCases.hosts.lose(busy));
+  const lost = await cluster.clock.run(handlers.hosts.lose(busy));
   assert.deepEqual(codes(lost.services[0]), [`PLAN_STAYS error ${stuck} ${busy}`]);
-  const { claims } = await cluster.clock.run(useCases.hosts.get(busy));
+  const { claims } = await cluster.clock.run(handlers.hosts.get(busy));
   assert.deepEqual(claims.length, 1, "a port, should it ever come back");
 
-  const refused = await problemOf(cluster, useCases.hosts.remove(busy));
+  const refused = await problemOf(cluster, handlers.hosts.remove(busy));
   assert.equal(refused.code, "AGENT_HOST_USED");
   assert.doesNotMatch(refused.fix!, /drain|lost/, "these were tried");
   assert.match(refused.fix!, /Add a host that can run them, .* khutulun service delete hello$/);
 
   await cluster.clock.run(
-    useCases.hosts.change("charlie", { cordoned: false, labels: { web: "yes" } }),
+    handlers.hosts.change("charlie", { cordoned: false, labels: { web: "yes" } }),
   );
   await until(cluster, () => cluster.running("web").length === 2);
   assert.deepEqual(cluster.running("web").sort(), [other, "charlie"].sort());
-  await cluster.clock.run(useCases.hosts.remove(busy));
-  assert.equal((await cluster.clock.run(useCases.hosts.list())).length, 2);
+  await cluster.clock.run(handlers.hosts.remove(busy));
+  assert.equal((await cluster.clock.run(handlers.hosts.list())).length, 2);
   await cluster.close();
 });
 
 Deno.test("a lost host can be removed after its unplaceable service is deleted", async () => {
-  const { cluster, useCases, busy } = await shop();
+  const { cluster, handlers, busy } = await shop();
   await lose(cluster, busy);
-  await cluster.clock.run(useCases.hosts.lose(busy));
-  const deleted = await done(cluster, () => useCases.services.delete(helloRef, {}));
+  await cluster.clock.run(handlers.hosts.lose(busy));
+  const deleted = await done(cluster, () => handlers.services.delete(helloRef, {}));
   assert.equal(deleted.end?.kind, "settled");
-  await cluster.clock.run(useCases.hosts.remove(busy));
+  await cluster.clock.run(handlers.hosts.remove(busy));
   await cluster.close();
 });
 
 Deno.test("host remove suggests a fix for each state of a host that still has instances", async () => {
-  const { cluster, useCases, busy } = await shop();
-  const fixOf = async () => (await problemOf(cluster, useCases.hosts.remove(busy))).fix!;
+  const { cluster, handlers, busy } = await shop();
+  const fixOf = async () => (await problemOf(cluster, handlers.hosts.remove(busy))).fix!;
   assert.match(await fixOf(), /host drain .* host lost/);
-  await cluster.clock.run(useCases.hosts.change(busy, { drained: true }));
+  await cluster.clock.run(handlers.hosts.change(busy, { drained: true }));
   assert.match(await fixOf(), /service delete hello$/);
   await cluster.powerOff(busy);
   await cluster.clock.advance(60_000);
   assert.match(await fixOf(), new RegExp(`service delete hello --forget ${busy}$`));
-  await done(cluster, () => useCases.services.delete(helloRef, { forget: [busy] }));
-  await cluster.clock.run(useCases.hosts.remove(busy));
+  await done(cluster, () => handlers.services.delete(helloRef, { forget: [busy] }));
+  await cluster.clock.run(handlers.hosts.remove(busy));
   await cluster.close();
 });
 
 Deno.test("an exclusive instance that cannot be placed elsewhere stays on its host and never runs twice", async () => {
-  const { cluster, useCases, busy, other } = await shop({ properties: { exclusive: true } });
+  const { cluster, handlers, busy, other } = await shop({ properties: { exclusive: true } });
   const wait = async (seconds: number) => {
     for (let second = 0; second < seconds; second++) {
       await cluster.clock.advance(1_000);
@@ -233,7 +233,7 @@ Deno.test("an exclusive instance that cannot be placed elsewhere stays on its ho
   await cluster.killAgent(busy);
   await wait(200);
   await cluster.clock.run(
-    useCases.hosts.change("charlie", { cordoned: false, labels: { web: "yes" } }),
+    handlers.hosts.change("charlie", { cordoned: false, labels: { web: "yes" } }),
   );
   await wait(200);
   assert.deepEqual(

@@ -12,7 +12,7 @@ import {
   type StoreOptions,
 } from "../../../../store/mod.ts";
 import type { AgentOptions, AgentPorts } from "../../../runtime/context/agent_ports.ts";
-import { forget } from "../../../runtime/context/forget.ts";
+import { forgetClusterCommand } from "../../../runtime/context/forget.ts";
 import { checkMachine, checkMode, heartbeatChanges } from "./host_identity.ts";
 import { type JoinPorts, openHostStores, type Seeded, seedMarkerPath } from "./seed.ts";
 
@@ -145,7 +145,7 @@ function refuseSecondCluster(options: AgentOptions, cluster: ClusterSpec): never
     why: `"${options.config}/agent.yaml" says that this host belongs to another cluster`,
     fix:
       "Leave that cluster first: khutulun leave. If that cluster no longer exists, and the agent cannot start: " +
-      forget(options),
+      forgetClusterCommand(options),
   });
 }
 

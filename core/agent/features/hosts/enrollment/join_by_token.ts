@@ -8,7 +8,7 @@ import {
   parseToken,
 } from "../../../../trust/mod.ts";
 import type { AgentOptions } from "../../../runtime/context/agent_ports.ts";
-import { forget } from "../../../runtime/context/forget.ts";
+import { forgetClusterCommand } from "../../../runtime/context/forget.ts";
 import { HostTrust } from "../../security/trust/host_trust.ts";
 import { proofPath, proofText } from "../../security/trust/proof.ts";
 import type { TrustOwner } from "../../security/trust/credential_files.ts";
@@ -112,7 +112,9 @@ function refuseMember(
   fail("TRUST_HOST_BELONGS", {
     what: `Cannot join: host "${host}" has the keys of another cluster`,
     why: `The keys in "${own}/trust" belong to cluster ${theirs}; the token belongs to ${cluster}`,
-    fix: `To remove this host's membership of that cluster: ${forget({ own, config })}`,
+    fix: `To remove this host's membership of that cluster: ${
+      forgetClusterCommand({ own, config })
+    }`,
   });
 }
 

@@ -106,9 +106,9 @@ Deno.test("joinCluster() refuses a host that belongs to another cluster", async 
 
 Deno.test("deploy() reports one problem per unplaceable instance, with the reason for each host", async () => {
   const cluster = await SimulatedCluster.started(3);
-  const { useCases } = cluster.agent("alpha");
+  const { handlers } = cluster.agent("alpha");
   const deploy = (policies: Parameters<typeof helloRequest>[0]) =>
-    cluster.clock.run(useCases.services.deploy(helloRequest({ isAlone: true, ...policies })));
+    cluster.clock.run(handlers.services.deploy(helloRequest({ isAlone: true, ...policies })));
   const nowhere = await deploy({
     policies: [{
       name: "there",
@@ -127,11 +127,11 @@ Deno.test("deploy() reports one problem per unplaceable instance, with the reaso
     /policy "there" wants label "disk" "ssd", but the host has no such label/,
   );
   for (const name of ["alpha", "bravo", "charlie"]) {
-    await cluster.clock.run(useCases.hosts.change(name, { cordoned: true }));
+    await cluster.clock.run(handlers.hosts.change(name, { cordoned: true }));
   }
   const cordoned = await deploy({});
   assert.deepEqual(cordoned.problems.map(({ code }) => code), ["PLAN_REFUSED"]);
   assert.match(cordoned.problems[0].why!, /it is cordoned/);
-  assert.equal((await cluster.clock.run(useCases.services.list())).length, 0);
+  assert.equal((await cluster.clock.run(handlers.services.list())).length, 0);
   await cluster.close();
 });

@@ -1,7 +1,7 @@
 import { fail } from "../../../../base/mod.ts";
 import type { HeldLock } from "../../../../ports/mod.ts";
 import type { AgentOptions, AgentPorts } from "../../../runtime/context/agent_ports.ts";
-import { letOthersPass } from "../../../runtime/context/let_others_pass.ts";
+import { allowTraversal } from "../../../runtime/context/let_others_pass.ts";
 
 /** Ensures one agent per host with a file lock, which the kernel releases even if the agent crashes. */
 export async function lockHost(
@@ -10,7 +10,7 @@ export async function lockHost(
 ): Promise<HeldLock> {
   await ports.files.makeDirectory(options.own, { parents: true, mode: 0o700 });
   // Workloads must reach their files below this directory. Private files are in subdirectories with stricter modes.
-  if (options.mode === "system") await letOthersPass(ports.files, options.own);
+  if (options.mode === "system") await allowTraversal(ports.files, options.own);
   const path = `${options.own}/agent.lock`;
   const lock = await ports.locks.tryLock(path);
   if (lock !== undefined) return lock;

@@ -1,6 +1,6 @@
 import { type Problem, type ProblemCode, ProblemError } from "../../../../base/mod.ts";
 import type { AgentOptions } from "../../../runtime/context/agent_ports.ts";
-import { forget } from "../../../runtime/context/forget.ts";
+import { forgetClusterCommand } from "../../../runtime/context/forget.ts";
 import { HostTrust } from "../../security/trust/host_trust.ts";
 import { joinCluster, type JoinOptions } from "./join.ts";
 import { hostIdOf, type JoinPorts, type Seeded } from "./seed.ts";
@@ -38,7 +38,9 @@ function explain(problem: Problem, options: AgentOptions, cluster: string): Prob
   const { own, state } = options;
   if (problem.code === "AGENT_NAME_ALIVE") {
     const fix =
-      `If this machine is a copy of that one, let it forget that cluster: ${forget(options)}; ` +
+      `If this machine is a copy of that one, let it forget that cluster: ${
+        forgetClusterCommand(options)
+      }; ` +
       "then khutulun join TOKEN";
     return { ...problem, fix };
   }
@@ -51,6 +53,6 @@ function explain(problem: Problem, options: AgentOptions, cluster: string): Prob
       `The keys in "${own}/trust" belong to cluster ${cluster}, whose state is not in "${state}"`,
     fix:
       "Name the directory of that cluster's state: khutulun seed --state DIR. To make the host " +
-      `forget that cluster: ${forget(options)}`,
+      `forget that cluster: ${forgetClusterCommand(options)}`,
   };
 }

@@ -4,7 +4,7 @@ import type { Kernel } from "../../../engine/mod.ts";
 import { Ages } from "../../../runtime/context/ages.ts";
 import type { Controller } from "../../../runtime/controllers/controller.ts";
 import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
-import { askToLook } from "../../../runtime/members/ask_peer.ts";
+import { notifyMaintenanceChange } from "../../../runtime/members/ask_peer.ts";
 import { recordMaintenanceFailure } from "../../../services/overview/failures.ts";
 import { LocalTurn, type TurnParts, type TurnUpdate } from "./local_turn.ts";
 import { currentTurn, failureKey, fixOf, hostsNearTurn } from "./round.ts";
@@ -93,7 +93,7 @@ export class RebootController {
     });
     if (written === undefined || sameJson(Object.keys(update), ["note"])) return;
     this.wake();
-    askToLook(this.context, hostsNearTurn(written));
+    notifyMaintenanceChange(this.context, hostsNearTurn(written));
     const { state, why } = written;
     if (state === round.state) return;
     await this.context.recorder.record({ type: "reboots-ended", data: { state, why } });

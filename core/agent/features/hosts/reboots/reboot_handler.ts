@@ -4,7 +4,7 @@ import { askedNow } from "../../../engine/deploy/write_draft.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { HostControl } from "../../../runtime/context/host_control.ts";
 import type { Asking } from "../../../runtime/context/progress.ts";
-import { askToLook, askUpkeep } from "../../../runtime/members/ask_peer.ts";
+import { notifyMaintenanceChange, requestMaintenance } from "../../../runtime/members/ask_peer.ts";
 import { recordMaintenanceFailure } from "../../../services/overview/failures.ts";
 import { findHost, listHosts } from "../admin/list_hosts.ts";
 import type { RebootController } from "./reboot_controller.ts";
@@ -70,7 +70,7 @@ export class RebootHandler {
   async #announce(round: RebootSpec): Promise<RebootView> {
     await recordMaintenanceFailure(this.context, failureKey, undefined);
     this.controller.wake();
-    askToLook(this.context, hostsNearTurn(round));
+    notifyMaintenanceChange(this.context, hostsNearTurn(round));
     return viewOf(round);
   }
 
@@ -89,7 +89,7 @@ export class RebootHandler {
     return await mapConcurrently([...new Set(ids)], probeConcurrency, async (host) => {
       const needsReboot = host === self
         ? await this.control.needsReboot()
-        : (await askUpkeep(this.context, host, probe, "begin a reboot")).needsReboot;
+        : (await requestMaintenance(this.context, host, probe, "begin a reboot")).needsReboot;
       const isSpared = ifNeeded && run === undefined && !needsReboot;
       return isSpared
         ? { host, stage: "done", note: "needs no reboot" }

@@ -15,7 +15,7 @@ import {
 } from "../../../../rehearse/mod.ts";
 import type { StateEvent } from "../../../../store/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
-import { lossKnownMs } from "../../../runtime/members/loss_known.ts";
+import { failureDetectionMs } from "../../../runtime/members/loss_known.ts";
 import { phaseOf, type ServiceState } from "../../../services/state/service_state.ts";
 import { hostNameLookup } from "./hosts.ts";
 import type { RehearsedInstance } from "./views.ts";
@@ -116,7 +116,7 @@ class OutcomeDescriber {
         (placing.held ?? []).some(({ users }) => users.includes(outcome.instance.id)),
       others: this.#countOtherReplicas(outcome, clout!, state),
       startMs,
-      knownMs: lossKnownMs(hosts.length),
+      knownMs: failureDetectionMs(hosts.length),
     });
   }
 

@@ -27,7 +27,7 @@ async function pair(options: Parameters<typeof deployAndFollow>[1]): Promise<Sim
 
 Deno.test("rehearse() predicts the approximate downtime of a lost instance", async () => {
   const cluster = await pair({ isAlone: true });
-  const { hosts } = cluster.agent("bravo").useCases;
+  const { hosts } = cluster.agent("bravo").handlers;
   const { instances } = await cluster.clock.run(hosts.rehearse({ lose: ["alpha"] }));
   const [{ awayMs = 0, ...web }] = instances;
   assert.deepEqual([web.instance, web.from, web.to, web.fate], [
@@ -50,7 +50,7 @@ Deno.test("rehearse() predicts the approximate downtime of a lost instance", asy
 
 Deno.test("rehearse() returns a warning if it exceeds its time limit", async () => {
   const cluster = await pair({ isAlone: true });
-  const { hosts } = cluster.agent("alpha").useCases;
+  const { hosts } = cluster.agent("alpha").handlers;
   const lost = await cluster.clock.run(hosts.rehearse({ lose: ["alpha"], withinMs: 0 }));
   assert.deepEqual([lost.instances, lost.problems.map(({ code }) => code)], [
     [],
@@ -61,7 +61,7 @@ Deno.test("rehearse() returns a warning if it exceeds its time limit", async () 
 
 Deno.test("rehearse() with ask reports the problems of the destination hosts", async () => {
   const cluster = await pair({ isAlone: true });
-  const { hosts } = cluster.agent("alpha").useCases;
+  const { hosts } = cluster.agent("alpha").handlers;
   const rehearse = async (ask: boolean) => {
     const { problems } = await cluster.clock.run(hosts.rehearse({ lose: ["alpha"], ask }));
     return problems.map(({ code, where }) => [code, where?.host]);
@@ -77,7 +77,7 @@ Deno.test("rehearse() with ask reports the problems of the destination hosts", a
 
 Deno.test("rehearse() reports that data stays on its host, and changes nothing", async () => {
   const cluster = await pair({ isAlone: true, content: "data" });
-  const { hosts, services } = cluster.agent("alpha").useCases;
+  const { hosts, services } = cluster.agent("alpha").handlers;
   const generation = async () => (await cluster.clock.run(services.get(helloRef))).generation;
   const before = await generation();
   const [lost, drained] = [

@@ -16,7 +16,7 @@ import {
   issueForEdge,
   readCertificate,
 } from "../../../../trust/mod.ts";
-import { type AgentContext, timeText } from "../../../runtime/context/agent_context.ts";
+import { type AgentContext, formatTimestamp } from "../../../runtime/context/agent_context.ts";
 import type { Controller } from "../../../runtime/controllers/controller.ts";
 import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
 import { recordMaintenanceFailure } from "../../../services/overview/failures.ts";
@@ -154,7 +154,7 @@ export class CertificateController {
       lifeMs: wish.lifeMs ?? certificateValidityMs,
     });
     const served: ServedSpec = {
-      ...{ ref, node, issuers: authority.certificate, issued: timeText(clock.nowMs()) },
+      ...{ ref, node, issuers: authority.certificate, issued: formatTimestamp(clock.nowMs()) },
       renewals: before?.served ? before.served.renewals + 1 : 0,
       ...(wish.acme && { acme: wish.acme.directory, isStandIn: true }),
     };
@@ -174,10 +174,11 @@ export class CertificateController {
     );
     // The fingerprint spreads certificates over the window, and gives each check the same result.
     const share = parseInt(readCertificate(certificate).fingerprint.slice(0, 8), 16) / 2 ** 32;
-    const renew = window && timeText(window.startMs + share * (window.endMs - window.startMs));
+    const renew = window &&
+      formatTimestamp(window.startMs + share * (window.endMs - window.startMs));
     await this.#change(subject, (spec) => {
       if (spec.certificate !== certificate) return undefined;
-      const next = timeText(clock.nowMs() + pauseMs);
+      const next = formatTimestamp(clock.nowMs() + pauseMs);
       const renewalInfo = { next, renew: renew ?? spec.served!.renewalInfo?.renew };
       return { ...spec, served: { ...spec.served!, renewalInfo } };
     });
@@ -199,7 +200,7 @@ export class CertificateController {
     const hosts = await this.#hostsOfUsers(subject);
     const before = hosts.length > 0 && await this.#change(subject, (spec) => {
       const count = isCorrected(spec) ? 1 : (spec.served!.attempts?.count ?? 0) + 1;
-      const attempts = { count, asked, next: timeText(clock.nowMs() + orderLeaseMs) };
+      const attempts = { count, asked, next: formatTimestamp(clock.nowMs() + orderLeaseMs) };
       return isDue(spec) ? { ...spec, served: { ...spec.served!, attempts } } : undefined;
     });
     if (!before) return;
@@ -207,7 +208,7 @@ export class CertificateController {
       const made = await orderCertificate(this.#context, this.#parts, subject, { before, hosts });
       await this.#change(subject, () => made);
       const issuer = new URL(wish.acme!.directory).host;
-      const data = { node, issuer, until: timeText(expiryMs(made)) };
+      const data = { node, issuer, until: formatTimestamp(expiryMs(made)) };
       await recorder.record({ ref, type: "certified", data });
     } catch (error) {
       await this.#recordFailure(subject, before, error);
@@ -253,8 +254,8 @@ export class CertificateController {
     const backoffMs = isInterrupted ? 0 : retryMs(begun, attempts!.count, nowMs);
     const pauseMs = Math.ceil(Math.max(backoffMs, retryAfterMs));
     const after = {
-      ...{ ...attempts!, next: timeText(nowMs + pauseMs), pauseMs, why },
-      ...(retryAfterMs > 0 && { notBefore: timeText(nowMs + retryAfterMs) }),
+      ...{ ...attempts!, next: formatTimestamp(nowMs + pauseMs), pauseMs, why },
+      ...(retryAfterMs > 0 && { notBefore: formatTimestamp(nowMs + retryAfterMs) }),
     };
     const isCurrent = await this.#change(
       subject,
@@ -269,10 +270,10 @@ export class CertificateController {
     const previous = await findPrevious(store, subject, begun, nowMs);
     const name = formatServiceRef(ref);
     const outcome = previous
-      ? `is not issued, and the previous one ends at ${timeText(previous.endMs)}`
+      ? `is not issued, and the previous one ends at ${formatTimestamp(previous.endMs)}`
       : isStandIn
       ? "is not issued"
-      : `is not renewed, and ends at ${timeText(expiryMs(begun))}`;
+      : `is not renewed, and ends at ${formatTimestamp(expiryMs(begun))}`;
     const retry = `To retry at once: khutulun certificate renew ${name} ${node}`;
     await recordMaintenanceFailure(this.#context, failureKey(subject), {
       kind: "certificate",

@@ -12,8 +12,8 @@ import {
   type Prover,
   readCertificate,
 } from "../../../../trust/mod.ts";
-import { type AgentContext, timeText } from "../../../runtime/context/agent_context.ts";
-import { askUpkeep } from "../../../runtime/members/ask_peer.ts";
+import { type AgentContext, formatTimestamp } from "../../../runtime/context/agent_context.ts";
+import { requestMaintenance } from "../../../runtime/members/ask_peer.ts";
 import type { MembersContext } from "../../../runtime/members/members_context.ts";
 import type { ChallengeServer } from "./challenge_server.ts";
 import { type CertificateNode, dayMs, keyName, shortDigest } from "./renewal.ts";
@@ -57,7 +57,7 @@ export async function orderCertificate(
   }
   const served = {
     ...{ ref, node, acme: wish.acme!.directory, issuers: issuers.join("") },
-    ...{ issued: timeText(context.clock.nowMs()), renewals: before.served!.renewals + 1 },
+    ...{ issued: formatTimestamp(context.clock.nowMs()), renewals: before.served!.renewals + 1 },
   };
   return await parts.keys.seal(keyName(ref, wish), { key, certificate, served });
 }
@@ -94,7 +94,7 @@ async function findOrCreateOrder(
   }
   const renewed = before.served!.isStandIn ? undefined : before.certificate;
   const [url, key] = [await client.createOrder(wish.names, renewed), await newKey()];
-  const order = { url, replaces, expires: timeText(clock.nowMs() + orderLifeMs) };
+  const order = { url, replaces, expires: formatTimestamp(clock.nowMs() + orderLifeMs) };
   const sealed = await keys.seal(name, { key, order });
   await changeDocument(store.maintenance.key(name), () => sealed);
   return { url, key };
@@ -162,9 +162,12 @@ function httpProver(
     const challenges = { port, answers: Object.fromEntries(answers) };
     return Promise.allSettled(
       hosts.map((host) =>
-        host === context.host
-          ? server.change(challenges)
-          : askUpkeep(context, host, { ask: "challenges", challenges }, "answer the ACME server")
+        host === context.host ? server.change(challenges) : requestMaintenance(
+          context,
+          host,
+          { ask: "challenges", challenges },
+          "answer the ACME server",
+        )
       ),
     );
   };

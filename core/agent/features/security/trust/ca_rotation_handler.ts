@@ -1,8 +1,8 @@
 import { fail, mapConcurrently, ProblemError } from "../../../../base/mod.ts";
 import type { RotationSpec, StateDocument } from "../../../../store/mod.ts";
 import { type Authority, createAuthority, openAuthority } from "../../../../trust/mod.ts";
-import { type AgentContext, timeText } from "../../../runtime/context/agent_context.ts";
-import { askUpkeep } from "../../../runtime/members/ask_peer.ts";
+import { type AgentContext, formatTimestamp } from "../../../runtime/context/agent_context.ts";
+import { requestMaintenance } from "../../../runtime/members/ask_peer.ts";
 import { otherHosts } from "../../../runtime/members/other_hosts.ts";
 import type { UpkeepRequest } from "../../../runtime/members/upkeep_requests.ts";
 import type { HostTrust } from "./host_trust.ts";
@@ -33,7 +33,7 @@ export class CaRotationHandler {
       const next = { fingerprint: facts.fingerprint, stage: nextStage[stage] };
       rotation = await document.write(next, rotation.generation);
     }
-    return { fingerprint: facts.fingerprint, until: timeText(facts.notAfterMs) };
+    return { fingerprint: facts.fingerprint, until: formatTimestamp(facts.notAfterMs) };
   }
 
   /**
@@ -85,7 +85,7 @@ export class CaRotationHandler {
     const hosts = (await otherHosts(this.#context)).filter(({ liveness }) => liveness !== "left");
     await mapConcurrently(hosts, askedMax, async ({ id }) => {
       try {
-        await askUpkeep(this.#context, id, request, "rotate the authority");
+        await requestMaintenance(this.#context, id, request, "rotate the authority");
       } catch (error) {
         if (!(error instanceof ProblemError)) throw error;
         const { what, why = what } = error.problem;

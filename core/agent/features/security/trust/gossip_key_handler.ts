@@ -12,7 +12,7 @@ import {
   rotationOf,
   useNewKey,
 } from "../../../../trust/mod.ts";
-import { type AgentContext, timeText } from "../../../runtime/context/agent_context.ts";
+import { type AgentContext, formatTimestamp } from "../../../runtime/context/agent_context.ts";
 import {
   clocksOfOthers,
   type OtherHost,
@@ -60,7 +60,7 @@ export class GossipKeyHandler {
       revoked: (ring.revoked ?? []).map(({ role, name, beforeMs }) => ({
         role,
         name,
-        before: timeText(beforeMs),
+        before: formatTimestamp(beforeMs),
       })),
       hosts: [
         { host: this.#context.host, generation: ring.generation },

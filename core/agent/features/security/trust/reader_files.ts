@@ -1,7 +1,7 @@
 import { assert, fail } from "../../../../base/mod.ts";
 import type { Files, Processes } from "../../../../ports/mod.ts";
 import { findUser, type HostUser } from "../../../runtime/context/find_user.ts";
-import { letOthersPass } from "../../../runtime/context/let_others_pass.ts";
+import { allowTraversal } from "../../../runtime/context/let_others_pass.ts";
 import type { SecretReader } from "../../../services/state/secrets_read.ts";
 
 /** The owner and mode of a file. */
@@ -62,7 +62,7 @@ export class ReaderFiles {
     else if (mode > found.mode) await this.#close(directory);
     if (found.mode !== mode) await files.setMode(directory, mode);
     if (mode & 0o001) {
-      for (const each of root ? [root, above] : [above]) await letOthersPass(files, each);
+      for (const each of root ? [root, above] : [above]) await allowTraversal(files, each);
     }
     return own.uid;
   }

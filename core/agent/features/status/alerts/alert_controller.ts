@@ -8,7 +8,7 @@ import type { Kernel } from "../../../engine/mod.ts";
 import { type Controller, onStart } from "../../../runtime/controllers/controller.ts";
 import { leaderOrder, liveHosts } from "../../../runtime/controllers/leader_order.ts";
 import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
-import { askToLook } from "../../../runtime/members/ask_peer.ts";
+import { notifyMaintenanceChange } from "../../../runtime/members/ask_peer.ts";
 import type { UpkeepAnswer } from "../../../runtime/members/upkeep_requests.ts";
 import { nodePaths } from "../../../services/overview/cause_text.ts";
 import type { CauseView } from "../../../services/overview/views.ts";
@@ -130,7 +130,7 @@ export class AlertController {
   /** Makes this host, the leader and its standbys reload the receivers. */
   changed(): void {
     this.look();
-    askToLook(this.context, this.#senders());
+    notifyMaintenanceChange(this.context, this.#senders());
   }
 
   /** Reports to a peer whether this host has also lost shared storage, and whether its deliveries fail. */

@@ -1,6 +1,6 @@
 import type { Problem } from "../../../../base/mod.ts";
 import { leaderOrder } from "../../../runtime/controllers/leader_order.ts";
-import { askUpkeep } from "../../../runtime/members/ask_peer.ts";
+import { requestMaintenance } from "../../../runtime/members/ask_peer.ts";
 import type { MembersContext } from "../../../runtime/members/members_context.ts";
 import { listOf } from "../../../services/overview/cause_text.ts";
 import type { AlertCause } from "./diff_causes.ts";
@@ -26,7 +26,7 @@ export async function storageOutageAlert(
     const asked = order.slice(at, at + askedMax).filter((id) => id !== host);
     const found = await Promise.all(asked.map(async (id) => ({
       id,
-      ...await askUpkeep(context, id, { ask: "state" }, "ask").catch(() => undefined),
+      ...await requestMaintenance(context, id, { ask: "state" }, "ask").catch(() => undefined),
     })));
     for (const { id, hasLostState, cannotSend } of found) {
       if (hasLostState !== undefined) answers++;

@@ -5,7 +5,7 @@ import { helloRef } from "../../../../../tests/support/simulation/simulated_serv
 Deno.test("an agent's event summaries follow hosts that join, go down and return", async () => {
   const cluster = await SimulatedCluster.started(3);
   const titles = async (filter: { host?: string; after?: string } = {}) => {
-    const { stories } = cluster.agent("alpha").useCases;
+    const { stories } = cluster.agent("alpha").handlers;
     return (await cluster.clock.run(stories(filter))).map(({ title }) => title);
   };
   const joined = ["charlie joined the cluster", "bravo joined the cluster"];
@@ -21,7 +21,7 @@ Deno.test("an agent's event summaries follow hosts that join, go down and return
   assert.deepEqual(others, joined);
   assert.deepEqual(await titles({ after }), [away]);
   assert.deepEqual(await titles({ host: "bravo" }), joined.slice(1));
-  const unknown = cluster.agent("alpha").useCases.stories({ ref: helloRef });
+  const unknown = cluster.agent("alpha").handlers.stories({ ref: helloRef });
   await assert.rejects(cluster.clock.run(unknown), /There is no service "hello"/);
   await cluster.close();
 });

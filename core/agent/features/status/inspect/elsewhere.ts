@@ -4,10 +4,10 @@ import type { AttachedProcess, Processes, TerminalOptions } from "../../../../po
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import {
   type AttachCommand,
-  type AttachElsewhere,
   logName,
-  type LogPlace,
-  type LogPlaces,
+  type LogPosition,
+  type LogPositions,
+  type RemoteAttachRequest,
 } from "../../../runtime/members/attach.ts";
 import type { PeerAddress } from "../../../runtime/members/membership.ts";
 import type { Peers } from "../../../runtime/members/peers.ts";
@@ -20,7 +20,7 @@ export async function findElsewhere(
   context: EngineContext,
   ref: ServiceRef,
   instance: string | undefined,
-  show: AttachElsewhere["show"],
+  show: RemoteAttachRequest["show"],
 ): Promise<AttachCommand[]> {
   const state = await requireService(context.store, ref);
   const wanted = state.instances.filter((each) =>
@@ -109,7 +109,7 @@ const disorderUs = 2_000_000;
  * Returns the position at which to resume a log. Position 0 means that the log was empty at the previous read. A log
  * that the client has not seen resumes at the time of the client's newest line.
  */
-export function placeIn({ newestUs, of, isCut }: LogPlaces, name: string): LogPlace {
+export function placeIn({ newestUs, of, isCut }: LogPositions, name: string): LogPosition {
   const sinceUs = newestUs - (isCut ? 0 : disorderUs);
   return of.get(name) ?? { atUs: Math.max(0, sinceUs), lines: 0 };
 }

@@ -4,8 +4,8 @@ import {
   type AttachCommand,
   logName,
   type LogOptions,
-  type LogPlace,
-  type LogPlaces,
+  type LogPosition,
+  type LogPositions,
 } from "../../../runtime/members/attach.ts";
 import { requireService } from "../../../services/state/service_state.ts";
 import { findJob } from "../../tasks/jobs/job_handler.ts";
@@ -60,14 +60,14 @@ export async function findLogs(
 }
 
 /** Returns the position at which to resume a log, or `undefined` if the log has not been read before. */
-function readUntil(after: LogPlaces, name: string): LogPlace | undefined {
+function readUntil(after: LogPositions, name: string): LogPosition | undefined {
   const place = placeIn(after, name);
   return "atUs" in place && place.atUs <= 0 ? undefined : place;
 }
 
 /** Returns plugin options that request all lines after a position. Log files resume by byte offset instead. */
 function sincePlace(
-  place: LogPlace | undefined,
+  place: LogPosition | undefined,
   { sinceMs = 0 }: { readonly sinceMs?: number },
 ): JsonObject {
   if (place === undefined || "bytes" in place) return {};

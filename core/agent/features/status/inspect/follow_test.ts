@@ -12,11 +12,11 @@ Deno.test("follow() does not report the status from before a power loss as the r
   host.machine.boot();
 
   const life = await host.start();
-  const end = (await host.clock.run(follow(life.agent.useCases, 1)))!;
+  const end = (await host.clock.run(follow(life.agent.handlers, 1)))!;
   equal(end.kind === "settled", host.machine.running().length === 2, end.message);
 
   await host.clock.advance(5_000);
-  const recovered = (await host.clock.run(follow(life.agent.useCases, 1)))!;
+  const recovered = (await host.clock.run(follow(life.agent.handlers, 1)))!;
   deepEqual([recovered.kind, host.machine.running().length], ["settled", 2]);
   await life.stop();
 });

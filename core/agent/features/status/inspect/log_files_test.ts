@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import type { FileInfo } from "../../../../ports/mod.ts";
-import type { LogPlace } from "../../../runtime/members/attach.ts";
+import type { LogPosition } from "../../../runtime/members/attach.ts";
 import { fromPlaceInFile } from "./log_files.ts";
 
 /** Runs the rewritten `tail` command on a log with this text, and returns the output. */
-async function shown(text: string, lines: number, after?: LogPlace): Promise<string> {
+async function shown(text: string, lines: number, after?: LogPosition): Promise<string> {
   const bytes = new TextEncoder().encode(text);
   const files = {
     stat: () => Promise.resolve({ sizeBytes: bytes.length } as FileInfo),

@@ -6,14 +6,14 @@ import {
   type MetricFamily,
   type MetricSample,
 } from "../../../runtime/context/metric_family.ts";
-import type { Durations, Tallies } from "../../../runtime/context/tallies.ts";
+import type { Counters, Histogram } from "../../../runtime/context/tallies.ts";
 import type { HostLoad } from "../../../runtime/members/host_load.ts";
 
 /** The inputs of the local metrics. None requires shared storage. */
 export interface OwnFacts {
   readonly version: string;
   readonly isIsolated: boolean;
-  readonly tallies: Tallies;
+  readonly tallies: Counters;
   readonly load?: HostLoad;
   readonly gauges?: Pick<Gauges, "self">;
 }
@@ -95,7 +95,7 @@ function loadMetrics({ load }: OwnFacts): MetricFamily[] {
   ];
 }
 
-function stateMetrics({ stateWrites, stateWritesFailed }: Tallies): MetricFamily[] {
+function stateMetrics({ stateWrites, stateWritesFailed }: Counters): MetricFamily[] {
   return [
     {
       name: "khutulun_state_write_duration_seconds",
@@ -112,7 +112,7 @@ function stateMetrics({ stateWrites, stateWritesFailed }: Tallies): MetricFamily
   ];
 }
 
-function pluginMetrics({ pluginCalls, pluginFailures, pluginMs }: Tallies): MetricFamily[] {
+function pluginMetrics({ pluginCalls, pluginFailures, pluginMs }: Counters): MetricFamily[] {
   const plugins = pluginCalls.names();
   if (plugins.length === 0) return [];
   return [
@@ -135,7 +135,7 @@ function pluginMetrics({ pluginCalls, pluginFailures, pluginMs }: Tallies): Metr
 }
 
 /** Returns the samples of a histogram with cumulative buckets. */
-function histogram(durations: Durations): MetricSample[] {
+function histogram(durations: Histogram): MetricSample[] {
   const totals = durations.totals();
   return [
     ...totals.map((value, at) => ({
@@ -155,7 +155,7 @@ function boundText(boundMs: number | undefined): string {
   return text.includes(".") ? text : `${text}.0`;
 }
 
-function controllerMetrics({ controllerRuns, controllerFailures }: Tallies): MetricFamily[] {
+function controllerMetrics({ controllerRuns, controllerFailures }: Counters): MetricFamily[] {
   const names = [...controllerFailures.names(), "other"];
   return [
     counter({

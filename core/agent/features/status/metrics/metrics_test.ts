@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { SimulatedHost } from "../../../../../tests/support/simulation/simulated_host.ts";
 import { deployHello } from "../../../../../tests/support/simulation/simulated_service.ts";
 import { type MetricFamily, servicesMax } from "../../../runtime/context/metric_family.ts";
-import { Counts, Durations } from "../../../runtime/context/tallies.ts";
+import { Counts, Histogram } from "../../../runtime/context/tallies.ts";
 import { type Board, clusterMetrics, serviceMetrics } from "./cluster_metrics.ts";
 
 /** Returns sample values keyed by series, such as `khutulun_instances{state="ready"}`. */
@@ -21,8 +21,8 @@ Deno.test("an agent exports all metrics, and only local metrics while shared sto
   const host = await SimulatedHost.seeded();
   const life = await host.start();
   await deployHello(host, life, { port: { port: 8_080, metrics: "/metrics" } });
-  const { useCases } = life.agent;
-  const ask = async () => samplesOf(await host.clock.run(useCases.metrics({ services: true })));
+  const { handlers } = life.agent;
+  const ask = async () => samplesOf(await host.clock.run(handlers.metrics({ services: true })));
   const before = await ask();
   const told = {
     "khutulun_isolated": 0,
@@ -62,7 +62,7 @@ Deno.test("a metrics scrape does not wait for shared storage that hangs", async 
   const host = await SimulatedHost.seeded();
   const life = await host.start();
   const lift = life.faults.add({ subject: /^\/state/, fault: { hang: true } });
-  const told = samplesOf(await host.clock.run(life.agent.useCases.metrics({})));
+  const told = samplesOf(await host.clock.run(life.agent.handlers.metrics({})));
   assert.equal(told["khutulun_deploys_total"], 0);
   assert.equal(told["khutulun_cluster_problems"], undefined);
   lift();
@@ -73,11 +73,11 @@ Deno.test("service discovery returns the agents and the ports that declare a met
   const host = await SimulatedHost.seeded();
   const life = await host.start();
   const find = (kind: "services" | "agents") =>
-    host.clock.run(life.agent.useCases.metricsTargets(kind));
+    host.clock.run(life.agent.handlers.metricsTargets(kind));
   await deployHello(host, life, { port: { port: 8_080 } });
   assert.deepEqual(await find("services"), []);
   await deployHello(host, life, { port: { port: 8_080, metrics: "/stats" } });
-  const [{ address, name }] = await host.clock.run(life.agent.useCases.hosts.list());
+  const [{ address, name }] = await host.clock.run(life.agent.handlers.hosts.list());
   assert.deepEqual(await find("services"), [{
     targets: [`${address}:8080`],
     labels: {
@@ -118,7 +118,7 @@ Deno.test("10,000 services add no cluster series, and per-service series are cap
 });
 
 Deno.test("histogram buckets are cumulative, and counters limit their number of labels", () => {
-  const durations = new Durations([1, 10]);
+  const durations = new Histogram([1, 10]);
   for (const each of [0.5, 1, 5, 100]) durations.add(each);
   assert.deepEqual([durations.totals(), durations.sumMs], [[2, 3, 4], 106.5]);
   const counts = new Counts();

@@ -12,16 +12,16 @@ const there = {
 
 Deno.test("placement failures for a drained host are computed without querying other hosts", async () => {
   const cluster = await SimulatedCluster.started(2);
-  const { useCases } = cluster.agent("alpha");
+  const { handlers } = cluster.agent("alpha");
   await cluster.clock.run(
     deployAndFollow(cluster.agent("alpha"), { policies: [there] }),
   );
-  await cluster.clock.run(useCases.hosts.change("bravo", { drained: true }));
+  await cluster.clock.run(handlers.hosts.change("bravo", { drained: true }));
   const { peer } = cluster.agent("bravo");
   let asked = 0;
   const { hostPlan } = peer;
   peer.hostPlan = (request) => (asked++, hostPlan.call(peer, request));
-  const { causes } = await cluster.clock.run(useCases.board());
+  const { causes } = await cluster.clock.run(handlers.board());
   assert.deepEqual(causes.map(({ kind }) => kind), ["place"]);
   assert.equal(asked, 0);
   await cluster.close();

@@ -11,7 +11,7 @@ import { changeDocument, isConflict, type RunSpec, type Store } from "../../../.
 import { askedNow } from "../../../engine/deploy/write_draft.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { StatusNotes } from "../../../engine/feature.ts";
-import { type Asking, knownAsker, type Progress } from "../../../runtime/context/progress.ts";
+import { type Asking, knownRequester, type Progress } from "../../../runtime/context/progress.ts";
 import { findHost } from "../../../runtime/members/find_host.ts";
 import {
   awayAmong,
@@ -92,7 +92,7 @@ export class RunHandler {
       return false;
     }
     const { name, asked: { why } } = spec;
-    const askedBy = knownAsker(by);
+    const askedBy = knownRequester(by);
     await recorder.record({
       ref,
       type: "run-begun",
