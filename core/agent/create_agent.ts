@@ -22,7 +22,7 @@ import { kernelHandlers, kernelPeerHandlers, mergeHandlers } from "./operations.
 import type { AgentOptions, AgentPorts } from "./runtime/context/agent_ports.ts";
 import { ControllerRunner } from "./runtime/controllers/controller_runner.ts";
 import { heartbeatController } from "./runtime/fencing/heartbeat_controller.ts";
-import { announceRestart } from "./runtime/fencing/tell_restart.ts";
+import { announceRestart } from "./runtime/fencing/announce_restart.ts";
 import type { GossipMembership } from "./runtime/members/gossip_membership.ts";
 import { claimReviewController, listenersController } from "./services/claims/claim_controllers.ts";
 import { builtInController } from "./services/packages/built_in.ts";

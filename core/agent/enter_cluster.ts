@@ -22,7 +22,7 @@ import type { AgentOptions, AgentPorts } from "./runtime/context/agent_ports.ts"
 import { Bus } from "./runtime/context/bus.ts";
 import { forgetClusterCommand } from "./runtime/context/forget.ts";
 import { Recorder } from "./runtime/context/recorder.ts";
-import { Counters } from "./runtime/context/tallies.ts";
+import { Counters } from "./runtime/context/counters.ts";
 import { Fence } from "./runtime/fencing/fence.ts";
 import { Heartbeat } from "./runtime/fencing/heartbeat.ts";
 import { Isolation } from "./runtime/fencing/isolation.ts";

@@ -19,7 +19,7 @@ export type { CopyRequest } from "../copy/mod.ts";
 export { copyParts } from "./features/data/directories/copy_parts.ts";
 export { toscaLanguage } from "./services/packages/tosca_language.ts";
 export { builtInDigest } from "./services/packages/built_in.ts";
-export { heartbeatDuringUpgrade } from "./runtime/fencing/beat_meanwhile.ts";
+export { heartbeatDuringUpgrade } from "./runtime/fencing/upgrade_heartbeat.ts";
 export { bootIdPrefixLength } from "./features/hosts/admin/absences.ts";
 export { joinCluster, type JoinOptions } from "./features/hosts/enrollment/join.ts";
 export { lockHost } from "./features/hosts/enrollment/lock_host.ts";
@@ -69,7 +69,7 @@ export { rejoinWithKeys } from "./features/hosts/enrollment/rejoin_with_keys.ts"
 export type * from "./features/security/trust/views.ts";
 export type { TypeDetail, TypeKind, TypeSummary, ValueDefinition } from "../tosca/mod.ts";
 export type * from "./features/tasks/jobs/views.ts";
-export type { EventType } from "./runtime/context/happenings.ts";
+export type { EventType } from "./runtime/context/events.ts";
 export type * from "./runtime/context/progress.ts";
 export type { HostControl } from "./runtime/context/host_control.ts";
 export type * from "./features/hosts/reboots/views.ts";
@@ -89,7 +89,7 @@ export type {
   BackupResult,
   UpkeepAnswer,
   UpkeepRequest,
-} from "./runtime/members/upkeep_requests.ts";
+} from "./runtime/members/maintenance_requests.ts";
 export type { MetricFamily } from "./runtime/context/metric_family.ts";
 export type { MetricsTargets } from "./features/status/metrics/targets.ts";
 export type { CreateSocketServer, InstanceSocketServer } from "./features/mesh/mesh_sockets.ts";

@@ -12,7 +12,7 @@ import { type recoveryHandlers, recoveryOperations } from "./features/recovery/o
 import { type securityHandlers, securityOperations } from "./features/security/operations.ts";
 import { type statusHandlers, statusOperations } from "./features/status/operations.ts";
 import { type taskHandlers, taskOperations } from "./features/tasks/operations.ts";
-import { ownedHere } from "./runtime/members/owned_there.ts";
+import { ownedHere } from "./runtime/members/owned_resources.ts";
 import type { PeerHandlers } from "./runtime/members/peers.ts";
 import { packageHandlers, packageOperations } from "./services/packages/operations.ts";
 

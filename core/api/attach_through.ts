@@ -1,7 +1,7 @@
 import type { LogOptions, RemoteAttachRequest } from "../agent/mod.ts";
 import type { AttachedProcess, TerminalOptions, TerminalSize } from "../ports/mod.ts";
 import type { Client } from "./client.ts";
-import { formatLogPlace, formatLogPlaces, readLogPlaces } from "./log_places.ts";
+import { formatLogPlace, formatLogPlaces, readLogPlaces } from "./log_positions.ts";
 import { Output } from "./output.ts";
 import { ProblemsError, toProblems } from "./problems_error.ts";
 

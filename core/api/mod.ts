@@ -75,8 +75,8 @@ export { attachThrough } from "./attach_through.ts";
 export { copyThrough } from "./copy_through.ts";
 export { type ChangedLine, changedLines } from "./changed_lines.ts";
 export { Client, type Connection, type ExecStreams } from "./client.ts";
-export { LogDeduplicator } from "./log_memory.ts";
-export { hasPlaceOf, isLogPlace } from "./log_places.ts";
+export { LogDeduplicator } from "./log_deduplicator.ts";
+export { hasPlaceOf, isLogPlace } from "./log_positions.ts";
 export {
   addressOf,
   type OperationKind,

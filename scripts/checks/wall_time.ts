@@ -81,7 +81,7 @@ export const wallTimeUses: readonly WallTimeUse[] = [
       "core/api/server/log_texts.ts",
       "core/api/server/read_logs.ts",
       "core/cli/commands/service/logs.ts",
-      "core/api/log_memory.ts",
+      "core/api/log_deduplicator.ts",
       "plugins-wasm/systemd/journal.ts",
     ],
   },

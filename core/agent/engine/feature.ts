@@ -1,7 +1,7 @@
 import type { MetricFamily } from "../runtime/context/metric_family.ts";
 import type { AnyController } from "../runtime/controllers/controller.ts";
 import type { PeerHandlers } from "../runtime/members/peers.ts";
-import type { UpkeepAnswer, UpkeepRequest } from "../runtime/members/upkeep_requests.ts";
+import type { UpkeepAnswer, UpkeepRequest } from "../runtime/members/maintenance_requests.ts";
 import type { DoctorFinding } from "../services/overview/views.ts";
 import type { ServiceState } from "../services/state/service_state.ts";
 import type { ReconcileHooks } from "./hooks.ts";

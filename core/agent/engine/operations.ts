@@ -6,7 +6,7 @@ import { bindMethods, operationFactory, refOf } from "../runtime/api/operation.t
 import { namePath, namespaceQuery, servicePath, serviceQuery } from "../runtime/api/schemas.ts";
 import type { Asking } from "../runtime/context/progress.ts";
 import { hostPlanRequest, ownedThere } from "../runtime/members/peers.ts";
-import { upkeepAnswer, upkeepRequest } from "../runtime/members/upkeep_requests.ts";
+import { upkeepAnswer, upkeepRequest } from "../runtime/members/maintenance_requests.ts";
 import { serviceView } from "../services/state/views.ts";
 import { ejectService } from "./deploy/eject.ts";
 import {

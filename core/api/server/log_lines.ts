@@ -1,7 +1,7 @@
 import type { AttachCommand, LogPosition } from "../../agent/mod.ts";
 import type { AttachedProcess, TerminalOptions } from "../../ports/mod.ts";
 import type { LogLine } from "../views.ts";
-import { type LogCursor, LogResumeFilter } from "../log_places.ts";
+import { type LogCursor, LogResumeFilter } from "../log_positions.ts";
 import { logFileTexts } from "./log_file_texts.ts";
 import { LogMerge, type MergeTimeouts } from "./log_merge.ts";
 import { type LogText, logTexts } from "./log_texts.ts";

@@ -1,5 +1,5 @@
 import type { AttachCommand, LogPosition } from "../../agent/mod.ts";
-import { readLogPlace } from "../log_places.ts";
+import { readLogPlace } from "../log_positions.ts";
 
 /** Longer lines are split. */
 const lineCharactersMax = 65_536;

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ApiHandlers, AttachCommand, LogPositions } from "../../agent/mod.ts";
 import type { ServiceRef } from "../../base/mod.ts";
-import { formatLogPlaces, LogCursor, readLogPlaces } from "../log_places.ts";
+import { formatLogPlaces, LogCursor, readLogPlaces } from "../log_positions.ts";
 import type { LogLine } from "../views.ts";
 import type { InputOf } from "../operation_types.ts";
 import { WithId } from "./event_stream.ts";

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { fakeAgent, fakeProcess } from "../../../tests/support/fake_agent.ts";
 import type { AttachCommand, LogOptions } from "../../agent/mod.ts";
 import { SeededRandom } from "../../sim/mod.ts";
-import { isLogPlace } from "../log_places.ts";
+import { isLogPlace } from "../log_positions.ts";
 import { WithId } from "./event_stream.ts";
 import { readLogs } from "./read_logs.ts";
 

@@ -1,4 +1,4 @@
-import { Counters } from "../../../core/agent/runtime/context/tallies.ts";
+import { Counters } from "../../../core/agent/runtime/context/counters.ts";
 import type { AnyController } from "../../../core/agent/runtime/controllers/controller.ts";
 import { ControllerRunner } from "../../../core/agent/runtime/controllers/controller_runner.ts";
 import { Isolation } from "../../../core/agent/runtime/fencing/isolation.ts";

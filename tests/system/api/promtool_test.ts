@@ -1,7 +1,7 @@
 /** Validates the agent's metrics, and the manual's page about them, with Prometheus's promtool. */
 import assert from "node:assert/strict";
 import type { MetricFamily } from "../../../core/agent/mod.ts";
-import { Counters } from "../../../core/agent/runtime/context/tallies.ts";
+import { Counters } from "../../../core/agent/runtime/context/counters.ts";
 import { localMetrics } from "../../../core/agent/features/status/metrics/local_metrics.ts";
 import { writeMetrics } from "../../../core/api/server/metrics_text.ts";
 import { systemGauges } from "../../../core/platform/gauges.ts";

@@ -15,7 +15,7 @@ import {
 } from "../../../base/mod.ts";
 import type { Clout } from "../../../clout/mod.ts";
 import { isPlacementFailure, type RestoredData } from "../../../plan/mod.ts";
-import type { GenerationCause } from "../../runtime/context/happenings.ts";
+import type { GenerationCause } from "../../runtime/context/events.ts";
 import type { Asking } from "../../runtime/context/progress.ts";
 import { isBeingDeleted } from "../../services/state/being_deleted.ts";
 import {

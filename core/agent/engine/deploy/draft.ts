@@ -18,7 +18,7 @@ import {
   type ServicePlan,
 } from "../../../plan/mod.ts";
 import { packageDigest, type PackageRef, type ServiceSpec } from "../../../store/mod.ts";
-import { requestHostPlan } from "../../runtime/members/ask_peer.ts";
+import { requestHostPlan } from "../../runtime/members/peer_requests.ts";
 import type { HostPlanRequest } from "../../runtime/members/peers.ts";
 import { earlierDataWarnings } from "../../services/data/set_aside.ts";
 import type { ArtifactIndex } from "../../services/items/snapshots.ts";

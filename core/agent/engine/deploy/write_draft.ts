@@ -8,7 +8,7 @@ import {
 import type { InstanceChange } from "../../../plan/mod.ts";
 import type { AskedSpec, ParentSpec, ServiceSpec, StateDocument } from "../../../store/mod.ts";
 import { formatTimestamp } from "../../runtime/context/agent_context.ts";
-import type { GenerationCause } from "../../runtime/context/happenings.ts";
+import type { GenerationCause } from "../../runtime/context/events.ts";
 import { type Asking, knownRequester } from "../../runtime/context/progress.ts";
 import { freeTakenClaims } from "../../services/claims/free_claims.ts";
 import { takeClaims } from "../../services/claims/take_claims.ts";

@@ -2,7 +2,7 @@ import { type JsonObject, type Problem, sameJson, type WaitReason } from "../../
 import { FlapDamper } from "../../../mesh/mod.ts";
 import type { ObservedItem } from "../../../store/mod.ts";
 import type { Signal } from "../../runtime/context/bus.ts";
-import type { AgentEvent } from "../../runtime/context/happenings.ts";
+import type { AgentEvent } from "../../runtime/context/events.ts";
 import { hasRendered } from "../../services/items/artifact_names.ts";
 import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
 import { remoteReplicas } from "../../services/items/external_nodes.ts";

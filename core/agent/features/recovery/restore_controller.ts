@@ -23,7 +23,7 @@ import {
 import type { AgentContext } from "../../runtime/context/agent_context.ts";
 import type { Controller } from "../../runtime/controllers/controller.ts";
 import { WorkQueue } from "../../runtime/controllers/work_queue.ts";
-import { notifyMaintenanceChange } from "../../runtime/members/ask_peer.ts";
+import { notifyMaintenanceChange } from "../../runtime/members/peer_requests.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import type { Mirror } from "./mirror.ts";
 import { outlineOf, replayMirror, retakeClaims } from "./replay_mirror.ts";

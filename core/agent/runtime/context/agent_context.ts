@@ -10,7 +10,7 @@ import type { MembersContext } from "../members/members_context.ts";
 import type { AgentOptions, AgentPorts } from "./agent_ports.ts";
 import type { Bus } from "./bus.ts";
 import type { Recorder } from "./recorder.ts";
-import type { Counters } from "./tallies.ts";
+import type { Counters } from "./counters.ts";
 
 /** The runtime layer's context, which every part of the agent can use. `ServicesContext` and `EngineContext` extend it. */
 export interface AgentContext extends

@@ -7,7 +7,7 @@ import type {
   GenerationValues,
   MoveStage,
   PhaseValues,
-} from "./happenings.ts";
+} from "./events.ts";
 
 /** The item and service of an event, formatted for messages. Empty if the event has none. */
 interface Subject {

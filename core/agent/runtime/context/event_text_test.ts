@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { eventTypes, formatEvent } from "./event_text.ts";
-import type { AgentEvent } from "./happenings.ts";
+import type { AgentEvent } from "./events.ts";
 
 const ref = { namespace: "default", service: "shop" };
 

@@ -3,8 +3,8 @@ import type { Clock, Logger } from "../../../ports/mod.ts";
 import type { Store } from "../../../store/mod.ts";
 import type { Bus } from "./bus.ts";
 import { formatEvent } from "./event_text.ts";
-import type { AgentEvent } from "./happenings.ts";
-import type { Counters } from "./tallies.ts";
+import type { AgentEvent } from "./events.ts";
+import type { Counters } from "./counters.ts";
 
 /** A slower write continues in the background, so that the event log cannot delay a failover. */
 const writeWaitMs = 1_000;

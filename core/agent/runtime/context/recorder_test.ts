@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { RecordingLogger, VirtualClock } from "../../../sim/mod.ts";
 import type { StateEvent, Store } from "../../../store/mod.ts";
 import { Bus } from "./bus.ts";
-import type { AgentEvent } from "./happenings.ts";
+import type { AgentEvent } from "./events.ts";
 import { Recorder } from "./recorder.ts";
 
 Deno.test("record() writes an event's type, values and message, with the reason only in the message", async () => {

@@ -1,6 +1,6 @@
 import { toProblem } from "../../../base/mod.ts";
 import type { Clock, Logger, Random } from "../../../ports/mod.ts";
-import type { Counters } from "../context/tallies.ts";
+import type { Counters } from "../context/counters.ts";
 import type { Heartbeat } from "../fencing/heartbeat.ts";
 import type { Isolation } from "../fencing/isolation.ts";
 import { Backoff } from "./backoff.ts";

@@ -3,7 +3,7 @@ import { problem } from "../../../base/mod.ts";
 import { RecordingLogger } from "../../../sim/recording_logger.ts";
 import { SeededRandom } from "../../../sim/seeded_random.ts";
 import { VirtualClock } from "../../../sim/virtual_clock.ts";
-import { Counters } from "../context/tallies.ts";
+import { Counters } from "../context/counters.ts";
 import { Heartbeat } from "../fencing/heartbeat.ts";
 import { Isolation } from "../fencing/isolation.ts";
 import { type Controller, onHeartbeat, onStart } from "./controller.ts";

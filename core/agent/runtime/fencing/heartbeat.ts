@@ -1,7 +1,7 @@
 import { type Problem, toProblem } from "../../../base/mod.ts";
 import type { Clock } from "../../../ports/mod.ts";
 import type { Store } from "../../../store/mod.ts";
-import { Counters } from "../context/tallies.ts";
+import { Counters } from "../context/counters.ts";
 import { Mutex } from "../controllers/mutex.ts";
 import { restartWord } from "../members/heartbeat_words.ts";
 import { formatLoad, type HostLoad } from "../members/host_load.ts";

@@ -12,7 +12,7 @@ import type { Clock, Endpoint, Logger, Random, Transports } from "../../../ports
 import type { Store } from "../../../store/mod.ts";
 import { Backoff } from "../controllers/backoff.ts";
 import { type Controller, onStart } from "../controllers/controller.ts";
-import { SuspectHostMonitor } from "./doubted_hosts.ts";
+import { SuspectHostMonitor } from "./suspect_host_monitor.ts";
 import { decodeHint, encodeHint } from "./hint_text.ts";
 import { decideLiveness } from "./liveness.ts";
 import type { Hint, MemberFacts, Membership } from "./membership.ts";

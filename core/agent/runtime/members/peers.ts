@@ -14,7 +14,7 @@ import {
 } from "../api/schemas.ts";
 import type { RemoteAttachRequest } from "./attach.ts";
 import type { PeerAddress } from "./membership.ts";
-import type { UpkeepAnswer, UpkeepRequest } from "./upkeep_requests.ts";
+import type { UpkeepAnswer, UpkeepRequest } from "./maintenance_requests.ts";
 
 /** Clients for the agents of other hosts. */
 export interface Peers {

@@ -5,7 +5,7 @@ import { LongTasks } from "../../../runtime/context/long_tasks.ts";
 import { afterMs, type Controller } from "../../../runtime/controllers/controller.ts";
 import { Mutex } from "../../../runtime/controllers/mutex.ts";
 import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
-import type { BackupResult, BackupTask } from "../../../runtime/members/upkeep_requests.ts";
+import type { BackupResult, BackupTask } from "../../../runtime/members/maintenance_requests.ts";
 import { readServiceState, type ServiceState } from "../../../services/state/service_state.ts";
 import { clearCauses } from "./backup_alerts.ts";
 import type { BackupContext } from "./backup_context.ts";

@@ -8,9 +8,9 @@ import {
 import { changeDocument } from "../../../../store/mod.ts";
 import { formatTimestamp } from "../../../runtime/context/agent_context.ts";
 import type { Asking } from "../../../runtime/context/progress.ts";
-import { requestMaintenance } from "../../../runtime/members/ask_peer.ts";
+import { requestMaintenance } from "../../../runtime/members/peer_requests.ts";
 import { findHost } from "../../../runtime/members/find_host.ts";
-import type { BackupResult, BackupTask } from "../../../runtime/members/upkeep_requests.ts";
+import type { BackupResult, BackupTask } from "../../../runtime/members/maintenance_requests.ts";
 import { emptyKey, restoreKey } from "../../../services/data/restore_keys.ts";
 import { requireService } from "../../../services/state/service_state.ts";
 import type { DataContext } from "../directories/data_context.ts";

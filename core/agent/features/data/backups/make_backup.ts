@@ -10,7 +10,7 @@ import {
 } from "../../../../backup/mod.ts";
 import { fail, formatServiceRef, type Problem, toProblem } from "../../../../base/mod.ts";
 import { formatTimestamp } from "../../../runtime/context/agent_context.ts";
-import type { BackupResult } from "../../../runtime/members/upkeep_requests.ts";
+import type { BackupResult } from "../../../runtime/members/maintenance_requests.ts";
 import { recordMaintenanceFailure } from "../../../services/overview/failures.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import { copySourceId, findCopySource } from "../directories/moved_data.ts";

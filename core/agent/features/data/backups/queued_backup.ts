@@ -2,7 +2,7 @@
 import { withoutLogin } from "../../../../backup/mod.ts";
 import type { ServiceRef } from "../../../../base/mod.ts";
 import { type Instance, partsOfInstanceId } from "../../../../plan/mod.ts";
-import type { BackupResult } from "../../../runtime/members/upkeep_requests.ts";
+import type { BackupResult } from "../../../runtime/members/maintenance_requests.ts";
 import {
   isUnavailable,
   phaseOf,

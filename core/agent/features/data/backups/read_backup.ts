@@ -16,7 +16,7 @@ import {
   visibleLine,
 } from "../../../../base/mod.ts";
 import { formatTimestamp } from "../../../runtime/context/agent_context.ts";
-import type { BackupResult } from "../../../runtime/members/upkeep_requests.ts";
+import type { BackupResult } from "../../../runtime/members/maintenance_requests.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import { pathOf, serviceOf } from "../directories/copy_of.ts";
 import { type BackupContext, evaluateCommand, repositoryOf, userOf } from "./backup_context.ts";

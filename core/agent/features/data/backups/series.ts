@@ -10,7 +10,7 @@ import {
 } from "../../../../plan/mod.ts";
 import { changeDocument, type SeriesSpec, type Store } from "../../../../store/mod.ts";
 import { type AgentContext, formatTimestamp } from "../../../runtime/context/agent_context.ts";
-import type { BackupTask } from "../../../runtime/members/upkeep_requests.ts";
+import type { BackupTask } from "../../../runtime/members/maintenance_requests.ts";
 import { usersOfData } from "../restore/restore_data.ts";
 import { requireService, type ServiceState } from "../../../services/state/service_state.ts";
 

@@ -3,7 +3,7 @@
 import { z } from "zod";
 import { deployAnswer } from "../../../engine/deploy/requests.ts";
 import { type Infer, serviceRef, shortText, texts } from "../../../runtime/api/schemas.ts";
-import { backupResult } from "../../../runtime/members/upkeep_requests.ts";
+import { backupResult } from "../../../runtime/members/maintenance_requests.ts";
 
 export const backupView = z.strictObject({
   ref: serviceRef,

@@ -14,7 +14,7 @@ import {
 } from "../../../../sim/mod.ts";
 import { type HostDataSpec, openLocalStore } from "../../../../store/mod.ts";
 import { formatEvent } from "../../../runtime/context/event_text.ts";
-import type { AgentEvent } from "../../../runtime/context/happenings.ts";
+import type { AgentEvent } from "../../../runtime/context/events.ts";
 import type { Recorder } from "../../../runtime/context/recorder.ts";
 import { SetAsideStore } from "./set_aside_store.ts";
 

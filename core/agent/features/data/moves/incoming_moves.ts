@@ -8,7 +8,7 @@ import {
 import type { CopyProgress } from "../../../../copy/mod.ts";
 import { type HeldData, type Instance, isMountedByService } from "../../../../plan/mod.ts";
 import { FileError } from "../../../../ports/mod.ts";
-import type { MoveStage } from "../../../runtime/context/happenings.ts";
+import type { MoveStage } from "../../../runtime/context/events.ts";
 import { Backoff } from "../../../runtime/controllers/backoff.ts";
 import type { Controller } from "../../../runtime/controllers/controller.ts";
 import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";

@@ -9,7 +9,7 @@ import {
 import { followsOf, type Instance, mountedType } from "../../../../plan/mod.ts";
 import type { ServiceChange } from "../../../engine/deploy/draft.ts";
 import type { DeployAnswer } from "../../../engine/deploy/requests.ts";
-import type { GenerationCause } from "../../../runtime/context/happenings.ts";
+import type { GenerationCause } from "../../../runtime/context/events.ts";
 import type { Asking } from "../../../runtime/context/progress.ts";
 import { findHost } from "../../../runtime/members/find_host.ts";
 import type { MoveAnswer, MoveStep } from "../../../runtime/members/peers.ts";

@@ -12,7 +12,7 @@ import { followsOf, type HostPlan, type Instance, type Step } from "../../../../
 import type { Files } from "../../../../ports/mod.ts";
 import type { AsideSpec } from "../../../../store/mod.ts";
 import { executePlan } from "../../../engine/execute/execute_plan.ts";
-import type { EventValues } from "../../../runtime/context/happenings.ts";
+import type { EventValues } from "../../../runtime/context/events.ts";
 import { isEmptyKey, restoreKey } from "../../../services/data/restore_keys.ts";
 import type { BuiltItem, ServiceSnapshot } from "../../../services/items/built_item.ts";
 import { instanceKey, wire } from "../../../services/state/wiring.ts";

@@ -2,7 +2,7 @@ import { ProblemError } from "../../../../base/mod.ts";
 import { takeoverStepMs } from "../../../../plan/mod.ts";
 import { type AbsenceSpec, isConflict } from "../../../../store/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
-import type { AgentEvent } from "../../../runtime/context/happenings.ts";
+import type { AgentEvent } from "../../../runtime/context/events.ts";
 import {
   afterMs,
   type Controller,

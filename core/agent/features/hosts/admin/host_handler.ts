@@ -14,9 +14,9 @@ import {
 } from "../../../../base/mod.ts";
 import { changeDocument, type HostWantedSpec } from "../../../../store/mod.ts";
 import type { Kernel } from "../../../engine/mod.ts";
-import type { EventValues } from "../../../runtime/context/happenings.ts";
+import type { EventValues } from "../../../runtime/context/events.ts";
 import type { Asking } from "../../../runtime/context/progress.ts";
-import { askOwned } from "../../../runtime/members/owned_there.ts";
+import { askOwned } from "../../../runtime/members/owned_resources.ts";
 import { freeLostClaims } from "../../../services/claims/free_claims.ts";
 import { viewInstances } from "../../../services/state/make_views.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";

@@ -1,7 +1,7 @@
 import { fail } from "../../../../base/mod.ts";
 import type { HeldLock } from "../../../../ports/mod.ts";
 import type { AgentOptions, AgentPorts } from "../../../runtime/context/agent_ports.ts";
-import { allowTraversal } from "../../../runtime/context/let_others_pass.ts";
+import { allowTraversal } from "../../../runtime/context/allow_traversal.ts";
 
 /** Ensures one agent per host with a file lock, which the kernel releases even if the agent crashes. */
 export async function lockHost(

@@ -4,7 +4,7 @@ import type { Kernel } from "../../../engine/mod.ts";
 import { Ages } from "../../../runtime/context/ages.ts";
 import type { Controller } from "../../../runtime/controllers/controller.ts";
 import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
-import { notifyMaintenanceChange } from "../../../runtime/members/ask_peer.ts";
+import { notifyMaintenanceChange } from "../../../runtime/members/peer_requests.ts";
 import { recordMaintenanceFailure } from "../../../services/overview/failures.ts";
 import { LocalTurn, type TurnParts, type TurnUpdate } from "./local_turn.ts";
 import { currentTurn, failureKey, fixOf, hostsNearTurn } from "./round.ts";

@@ -4,7 +4,10 @@ import { askedNow } from "../../../engine/deploy/write_draft.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { HostControl } from "../../../runtime/context/host_control.ts";
 import type { Asking } from "../../../runtime/context/progress.ts";
-import { notifyMaintenanceChange, requestMaintenance } from "../../../runtime/members/ask_peer.ts";
+import {
+  notifyMaintenanceChange,
+  requestMaintenance,
+} from "../../../runtime/members/peer_requests.ts";
 import { recordMaintenanceFailure } from "../../../services/overview/failures.ts";
 import { findHost, listHosts } from "../admin/list_hosts.ts";
 import type { RebootController } from "./reboot_controller.ts";

@@ -15,7 +15,7 @@ import {
 } from "../../../../rehearse/mod.ts";
 import type { StateEvent } from "../../../../store/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
-import { failureDetectionMs } from "../../../runtime/members/loss_known.ts";
+import { failureDetectionMs } from "../../../runtime/members/failure_detection.ts";
 import { phaseOf, type ServiceState } from "../../../services/state/service_state.ts";
 import { hostNameLookup } from "./hosts.ts";
 import type { RehearsedInstance } from "./views.ts";

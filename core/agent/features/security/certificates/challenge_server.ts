@@ -1,7 +1,7 @@
 import { fail, toProblem } from "../../../../base/mod.ts";
 import type { Clock, Connection, Transport, Transports } from "../../../../ports/mod.ts";
 import { Mutex } from "../../../runtime/controllers/mutex.ts";
-import type { Challenges } from "../../../runtime/members/upkeep_requests.ts";
+import type { Challenges } from "../../../runtime/members/maintenance_requests.ts";
 
 /** Challenge responses expire after this time, because the host that ordered the certificate may have crashed. */
 const answerMs = 5 * 60_000;

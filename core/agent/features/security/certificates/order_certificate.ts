@@ -13,7 +13,7 @@ import {
   readCertificate,
 } from "../../../../trust/mod.ts";
 import { type AgentContext, formatTimestamp } from "../../../runtime/context/agent_context.ts";
-import { requestMaintenance } from "../../../runtime/members/ask_peer.ts";
+import { requestMaintenance } from "../../../runtime/members/peer_requests.ts";
 import type { MembersContext } from "../../../runtime/members/members_context.ts";
 import type { ChallengeServer } from "./challenge_server.ts";
 import { type CertificateNode, dayMs, keyName, shortDigest } from "./renewal.ts";

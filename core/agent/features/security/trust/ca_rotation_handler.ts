@@ -2,9 +2,9 @@ import { fail, mapConcurrently, ProblemError } from "../../../../base/mod.ts";
 import type { RotationSpec, StateDocument } from "../../../../store/mod.ts";
 import { type Authority, createAuthority, openAuthority } from "../../../../trust/mod.ts";
 import { type AgentContext, formatTimestamp } from "../../../runtime/context/agent_context.ts";
-import { requestMaintenance } from "../../../runtime/members/ask_peer.ts";
+import { requestMaintenance } from "../../../runtime/members/peer_requests.ts";
 import { otherHosts } from "../../../runtime/members/other_hosts.ts";
-import type { UpkeepRequest } from "../../../runtime/members/upkeep_requests.ts";
+import type { UpkeepRequest } from "../../../runtime/members/maintenance_requests.ts";
 import type { HostTrust } from "./host_trust.ts";
 import type { AuthorityView } from "./views.ts";
 

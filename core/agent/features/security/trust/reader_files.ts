@@ -1,7 +1,7 @@
 import { assert, fail } from "../../../../base/mod.ts";
 import type { Files, Processes } from "../../../../ports/mod.ts";
 import { findUser, type HostUser } from "../../../runtime/context/find_user.ts";
-import { allowTraversal } from "../../../runtime/context/let_others_pass.ts";
+import { allowTraversal } from "../../../runtime/context/allow_traversal.ts";
 import type { SecretReader } from "../../../services/state/secrets_read.ts";
 
 /** The owner and mode of a file. */

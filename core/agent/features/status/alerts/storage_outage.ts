@@ -1,6 +1,6 @@
 import type { Problem } from "../../../../base/mod.ts";
 import { leaderOrder } from "../../../runtime/controllers/leader_order.ts";
-import { requestMaintenance } from "../../../runtime/members/ask_peer.ts";
+import { requestMaintenance } from "../../../runtime/members/peer_requests.ts";
 import type { MembersContext } from "../../../runtime/members/members_context.ts";
 import { listOf } from "../../../services/overview/cause_text.ts";
 import type { AlertCause } from "./diff_causes.ts";

@@ -1,5 +1,5 @@
 import { formatServiceRef, type JsonObject, type ServiceRef } from "../../../../base/mod.ts";
-import type { GenerationCause } from "../../../runtime/context/happenings.ts";
+import type { GenerationCause } from "../../../runtime/context/events.ts";
 import { numberIn, textIn } from "./summary_draft.ts";
 
 type Action = GenerationCause["action"];

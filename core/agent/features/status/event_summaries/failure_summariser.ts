@@ -1,7 +1,7 @@
 import { formatServiceRef, type ServiceRef } from "../../../../base/mod.ts";
 import { partsOfInstanceId } from "../../../../plan/mod.ts";
 import type { StateEvent } from "../../../../store/mod.ts";
-import type { EventType } from "../../../runtime/context/happenings.ts";
+import type { EventType } from "../../../runtime/context/events.ts";
 import { isSoonAfter, refOf, spanText, SummaryDraft, textIn, timesText } from "./summary_draft.ts";
 
 /** The failures of one node's instances. */

@@ -1,6 +1,6 @@
 import { formatServiceRef, type JsonObject, type ServiceRef } from "../../../../base/mod.ts";
 import type { StateEvent } from "../../../../store/mod.ts";
-import type { EventType } from "../../../runtime/context/happenings.ts";
+import type { EventType } from "../../../runtime/context/events.ts";
 import { isSoonAfter, refOf, spanText, SummaryDraft, textIn, timesText } from "./summary_draft.ts";
 
 /** In ascending severity. A summary's title uses the most severe kind that occurred. */

@@ -1,6 +1,6 @@
 import { formatServiceRef } from "../../../../base/mod.ts";
 import type { StateEvent } from "../../../../store/mod.ts";
-import type { EventType } from "../../../runtime/context/happenings.ts";
+import type { EventType } from "../../../runtime/context/events.ts";
 import { refOf, SummaryDraft, textIn } from "./summary_draft.ts";
 
 /**

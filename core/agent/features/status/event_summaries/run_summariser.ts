@@ -1,6 +1,6 @@
 import { formatServiceRef, type ServiceRef } from "../../../../base/mod.ts";
 import type { StateEvent } from "../../../../store/mod.ts";
-import type { EventType } from "../../../runtime/context/happenings.ts";
+import type { EventType } from "../../../runtime/context/events.ts";
 import { refOf, SummaryDraft, textIn, timesText } from "./summary_draft.ts";
 
 /** Runs of one operation or workflow. The successful runs of one day share a summary. */

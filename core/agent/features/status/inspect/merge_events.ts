@@ -1,6 +1,6 @@
 import type { StateEvent } from "../../../../store/mod.ts";
 import { withoutCounts } from "../../../runtime/context/fold_lines.ts";
-import type { EventType } from "../../../runtime/context/happenings.ts";
+import type { EventType } from "../../../runtime/context/events.ts";
 import type { MergedEvent } from "./views.ts";
 
 /**

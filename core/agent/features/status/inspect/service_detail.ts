@@ -6,7 +6,7 @@ import {
   type ServiceRef,
 } from "../../../../base/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
-import { askOwned } from "../../../runtime/members/owned_there.ts";
+import { askOwned } from "../../../runtime/members/owned_resources.ts";
 import type { OwnedWanted } from "../../../runtime/members/peers.ts";
 import { currentSnapshot } from "../../../services/items/current_snapshot.ts";
 import { checkFilters } from "../../../services/items/run_time_filters.ts";

@@ -6,7 +6,7 @@ import {
   type MetricFamily,
   type MetricSample,
 } from "../../../runtime/context/metric_family.ts";
-import type { Counters, Histogram } from "../../../runtime/context/tallies.ts";
+import type { Counters, Histogram } from "../../../runtime/context/counters.ts";
 import type { HostLoad } from "../../../runtime/members/host_load.ts";
 
 /** The inputs of the local metrics. None requires shared storage. */

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { SimulatedHost } from "../../../../../tests/support/simulation/simulated_host.ts";
 import { deployHello } from "../../../../../tests/support/simulation/simulated_service.ts";
 import { type MetricFamily, servicesMax } from "../../../runtime/context/metric_family.ts";
-import { Counts, Histogram } from "../../../runtime/context/tallies.ts";
+import { Counts, Histogram } from "../../../runtime/context/counters.ts";
 import { type Board, clusterMetrics, serviceMetrics } from "./cluster_metrics.ts";
 
 /** Returns sample values keyed by series, such as `khutulun_instances{state="ready"}`. */

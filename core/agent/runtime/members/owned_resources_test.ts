@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { problem, ProblemError } from "../../../base/mod.ts";
 import { VirtualClock } from "../../../sim/mod.ts";
-import { askOwned } from "./owned_there.ts";
+import { askOwned } from "./owned_resources.ts";
 
 const ref = { namespace: "default", service: "shop" };
 const api = { host: "10.0.0.1", port: 7947 };

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { VirtualClock } from "../../../sim/mod.ts";
 import { announcesRestart } from "../members/heartbeat_words.ts";
 import { stillMsMin } from "../members/liveness.ts";
-import { heartbeatDuringUpgrade } from "./beat_meanwhile.ts";
+import { heartbeatDuringUpgrade } from "./upgrade_heartbeat.ts";
 
 /** Heartbeats in memory, of which every third cannot be written. */
 function heartbeatsOf(clock: VirtualClock, first: string | undefined) {

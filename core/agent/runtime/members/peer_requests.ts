@@ -9,7 +9,7 @@ import {
 import type { HostPlan } from "../../../plan/mod.ts";
 import type { MembersContext } from "./members_context.ts";
 import type { HostPlanRequest } from "./peers.ts";
-import type { UpkeepAnswer, UpkeepRequest } from "./upkeep_requests.ts";
+import type { UpkeepAnswer, UpkeepRequest } from "./maintenance_requests.ts";
 
 /**
  * Requests another host's plan. An unreachable host yields only a warning. Dead hosts are skipped, so that failover is

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { fail } from "../../base/mod.ts";
 import { fakeAgent, serveInMemory } from "../../../tests/support/fake_agent.ts";
 import type { Connection } from "../client.ts";
-import { BrowserProxy } from "./browser_door.ts";
+import { BrowserProxy } from "./browser_proxy.ts";
 import { loopbackSite, proxiedSite, type Site } from "./site.ts";
 
 const url = "http://127.83.12.7:40123";

@@ -1,5 +1,5 @@
 import type { LogPosition, LogPositions } from "../agent/mod.ts";
-import { LogDeduplicator } from "./log_memory.ts";
+import { LogDeduplicator } from "./log_deduplicator.ts";
 import type { LogLine } from "./views.ts";
 
 /**

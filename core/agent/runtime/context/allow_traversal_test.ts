@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { MemoryDisk, MemoryFiles } from "../../../sim/mod.ts";
-import { allowTraversal } from "./let_others_pass.ts";
+import { allowTraversal } from "./allow_traversal.ts";
 
 Deno.test("allowTraversal() adds only the execute bits, and only to directories", async () => {
   const disk = new MemoryDisk();

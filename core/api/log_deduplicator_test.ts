@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { LogDeduplicator } from "./log_memory.ts";
-import { hasPlaceOf } from "./log_places.ts";
+import { LogDeduplicator } from "./log_deduplicator.ts";
+import { hasPlaceOf } from "./log_positions.ts";
 import type { LogLine } from "./views.ts";
 
 const line = (text: string, at?: string, instance = "web-0"): LogLine => ({
