@@ -34,8 +34,9 @@ Deno.test("the core names no plugin's node type or program", () => {
   const types = manifests.flatMap(({ realises }): string[] => realises?.nodes ?? [])
     .filter((type) => type.startsWith("org.khutulun:")).map((type) => type.split("::")[1])
     .filter((type) => !plannerTypes.includes(type));
+  // The id of an API schema is not a node type: "Package" there is a registered template, profile or plugin.
   const pattern = new RegExp(
-    `(?:"|::|\\})(${types.join("|")})["\`]|"(${programs.join("|")})"`,
+    `(?:(?<!\\.meta\\(\\{ id: )"|::|\\})(${types.join("|")})["\`]|"(${programs.join("|")})"`,
     "g",
   );
   const found = ["core/agent", "core/plan", "core/mesh", "core/plugin"].flatMap((

@@ -55,7 +55,9 @@ Deno.test("apply is idempotent, reverts drift, and deletes services only with --
 
     await agent.run(["service", "deploy", "own", `${agent.directory}/git/sleep.yaml`]);
     await describe(shop);
-    for (const _ of ["once", "again"]) match((await apply()).stdout, /- wiki {2}has left/);
+    for (const _ of ["once", "again"]) {
+      match((await apply()).stdout, /- wiki {2}was removed from the folder/);
+    }
     deepEqual(await names(), ["own", "shop", "wiki", "blog"]);
     equal((await apply("--prune", "--yes")).code, 0);
     deepEqual(await names(), ["own", "shop", "blog"]);

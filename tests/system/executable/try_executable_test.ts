@@ -9,7 +9,7 @@ Deno.test("the executable's smoke test accepts the real bundle and rejects broke
     const other = `${folder}/khutulun`;
     const write = (text: string) => Deno.writeTextFile(other, text, { mode: 0o755 });
     await write("#!/bin/sh\necho no module >&2; exit 3\n");
-    assert.match(await smokeTestError([other]) ?? "", /version ended with 3: no module/);
+    assert.match(await smokeTestError([other]) ?? "", /version exited with code 3: no module/);
     // This program answers "version", but cannot run an agent.
     await write('#!/bin/sh\n[ "$1" = version ] || exit 4\n');
     assert.match(await smokeTestError([other]) ?? "", /agent exited with code 4/);
