@@ -57,7 +57,9 @@
     globalThis.call = (request) => {
       const { contract, verb, items } = request;
       if (contract > newestContract) {
-        throw new Error(`the kit supports contracts up to ${newestContract}, but the manifest has ${contract}`);
+        throw new Error(
+          `the kit supports contracts up to ${newestContract}, but the manifest has ${contract}`,
+        );
       }
       if (!(verb in parts)) return { items: plugin[verb]?.(request) ?? [] };
       const host = looking(request.host);
