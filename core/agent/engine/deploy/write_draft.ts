@@ -7,7 +7,7 @@ import {
 } from "../../../base/mod.ts";
 import type { InstanceChange } from "../../../plan/mod.ts";
 import type { AskedSpec, ParentSpec, ServiceSpec, StateDocument } from "../../../store/mod.ts";
-import { formatTimestamp } from "../../runtime/context/agent_context.ts";
+import { formatRfc3339 } from "../../runtime/context/agent_context.ts";
 import type { GenerationCause } from "../../runtime/context/events.ts";
 import { type Asking, knownRequester } from "../../runtime/context/progress.ts";
 import { freeTakenClaims } from "../../services/claims/free_claims.ts";
@@ -170,7 +170,7 @@ export function askedNow(
   { clock, options }: Pick<EngineContext, "clock" | "options">,
   by?: string,
 ): Pick<AskedSpec, "at" | "by"> {
-  return { at: formatTimestamp(clock.nowMs()), by: knownRequester(by) ?? options.hostName };
+  return { at: formatRfc3339(clock.nowMs()), by: knownRequester(by) ?? options.hostName };
 }
 
 /** Limits the `changed` events that one generation records for instances. */

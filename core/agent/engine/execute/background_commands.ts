@@ -16,7 +16,7 @@ import type {
   Command,
   CommandResult,
 } from "../../../ports/mod.ts";
-import { formatTimestamp } from "../../runtime/context/agent_context.ts";
+import { formatRfc3339 } from "../../runtime/context/agent_context.ts";
 import type { Bus } from "../../runtime/context/bus.ts";
 import type { Recorder } from "../../runtime/context/recorder.ts";
 import type { PluginResponseCache } from "../host_plan/response_cache.ts";
@@ -260,7 +260,7 @@ export class BackgroundCommandTracker {
       await this.#waitFor(run, foregroundWaitMs, signal);
       if (run.ending !== undefined || signal.aborted) return;
       if (generation === undefined) continue;
-      const at = formatTimestamp(this.#clock.nowMs());
+      const at = formatRfc3339(this.#clock.nowMs());
       const progress = { at, kind: "step", item, message, done: 0, total: 1 } as const;
       this.#services.bus.publish({ kind: "progress", ref, generation, progress });
     }
@@ -277,7 +277,7 @@ export class BackgroundCommandTracker {
       if (progress === undefined) continue;
       const { generation, ...far } = progress;
       const { item, why } = run.step;
-      const at = formatTimestamp(this.#clock.nowMs());
+      const at = formatRfc3339(this.#clock.nowMs());
       const told = { at, kind: "step", item, message: `${why}: ${said}`, ...far } as const;
       this.#services.bus.publish({ kind: "progress", ref, generation, progress: told });
     }

@@ -1,7 +1,7 @@
 import type { WaitReason } from "../../../base/mod.ts";
 import type { Item } from "../../../plugin/mod.ts";
 import type { ObservedItem, ObservedSpec } from "../../../store/mod.ts";
-import { formatTimestamp } from "../../runtime/context/agent_context.ts";
+import { formatRfc3339 } from "../../runtime/context/agent_context.ts";
 import { Mutex } from "../../runtime/controllers/mutex.ts";
 import { isFailing } from "./observations.ts";
 import type { PassState } from "./pass_state.ts";
@@ -37,7 +37,7 @@ export class InterimStatus {
     if (item?.kind !== "instance" || item.want !== "running") return;
     const before = this.#notes.get(id);
     if (before?.why === why || this.#isTriedAgain(item)) return;
-    const since = before?.since ?? formatTimestamp(clock.nowMs() - waitedMs);
+    const since = before?.since ?? formatRfc3339(clock.nowMs() - waitedMs);
     const { epoch, revision } = item;
     const attributes = this.#pass.attributes.get(id) ?? {};
     // Persist the minimum-uptime check, so that it survives an agent restart.
@@ -88,7 +88,7 @@ export class InterimStatus {
     const observation = (await watch.look([id])).get(id);
     const phase = gate === "start" ? "ready" : "stopped";
     const attributes = { ...this.#pass.attributes.get(id), ...observation?.attributes };
-    const since = formatTimestamp(clock.nowMs());
+    const since = formatRfc3339(clock.nowMs());
     this.#notes.set(id, { id, phase, since, attributes, epoch, revision });
     await this.#write();
     this.#pass.notifyStatus();

@@ -1,7 +1,7 @@
 import { type Problem, toProblem } from "../../../base/mod.ts";
 import type { Step } from "../../../plan/mod.ts";
 import type { ObservedSpec } from "../../../store/mod.ts";
-import { formatTimestamp } from "../../runtime/context/agent_context.ts";
+import { formatRfc3339 } from "../../runtime/context/agent_context.ts";
 import { phaseText } from "../../runtime/context/event_text.ts";
 import { claimsOn, freeReplacedClaims } from "../../services/claims/free_claims.ts";
 import { hasRendered } from "../../services/items/artifact_names.ts";
@@ -38,7 +38,7 @@ export async function reportPass(
   const facts = { items, records, steps: pending, deleteChildren, forgetMade };
   const { removed, finish } = await finishTombstones(context, state, facts);
   const ledgerProblem = await updateLedger(pass);
-  const at = formatTimestamp(clock.nowMs());
+  const at = formatRfc3339(clock.nowMs());
   const { againMs, ...endings } = pass.drainer.settle({
     isUpToDate: (id) => hasLoadedConfiguration(pass, id, pending),
     isOutdated: (id) => records.has(id, "outdated"),
@@ -174,7 +174,7 @@ async function reportPhaseChange(pass: PassState, change: PhaseChange, done: num
   await pass.record({ item, type: to, data: { ...(isAgain && { isAgain }), ...reason, ...ended } });
   const { total } = serviceProgress(pass.subject.state);
   const { problem } = pass.records.of(item);
-  const at = formatTimestamp(pass.context.clock.nowMs());
+  const at = formatRfc3339(pass.context.clock.nowMs());
   const details = { message: phaseText(item, to, { isAgain }), ...(problem && { problem }) };
   pass.publishProgress({ at, kind: "phase", item, phase: to, ...details, done, total });
 }

@@ -1,7 +1,7 @@
 /** Executes the plans of a pass, publishes progress, and waits until the started items are ready or have failed. */
 import { type Problem, ProblemError, toProblem } from "../../../base/mod.ts";
 import { type HostPlan, isLongRunning, type Step, stepText } from "../../../plan/mod.ts";
-import { formatTimestamp } from "../../runtime/context/agent_context.ts";
+import { formatRfc3339 } from "../../runtime/context/agent_context.ts";
 import { leavingRecorder } from "../../services/data/leaving_recorder.ts";
 import { hasNewestData } from "../../services/data/newest_data.ts";
 import { executePlan } from "../execute/execute_plan.ts";
@@ -67,7 +67,7 @@ export function runPlan(
       }
       // Do not report a running background command, or the steps that wait for it, in every pass.
       if (outcome.kind === "begun" || outcome.kind === "skipped" && isWaitingFor(outcome)) return;
-      const at = formatTimestamp(context.clock.nowMs());
+      const at = formatRfc3339(context.clock.nowMs());
       const details = outcome.kind === "done"
         ? { message: stepText(step) }
         : { message: outcome.problem.what, problem: outcome.problem };

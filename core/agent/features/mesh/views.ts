@@ -7,7 +7,7 @@ import {
   stableJson,
 } from "../../../base/mod.ts";
 import { type View, viewFrom } from "../../../mesh/mod.ts";
-import { formatTimestamp } from "../../runtime/context/agent_context.ts";
+import { formatRfc3339 } from "../../runtime/context/agent_context.ts";
 import { currentSnapshot } from "../../services/items/current_snapshot.ts";
 import { knownService } from "../../services/items/known_service.ts";
 import { readServiceState } from "../../services/state/service_state.ts";
@@ -73,7 +73,7 @@ export class Views {
 
   async #make({ instance, ...ref }: InstanceRef): Promise<View> {
     const { clock, membership, planner, store } = this.#context;
-    const asOf = formatTimestamp(clock.nowMs());
+    const asOf = formatRfc3339(clock.nowMs());
     const state = await readServiceState(store, ref, membership);
     const here = state.instances.filter(({ id, host }) =>
       id === instance && host === this.#context.host

@@ -11,7 +11,7 @@ import {
   skipDamaged,
   type StateDocument,
 } from "../../../store/mod.ts";
-import { type AgentContext, formatTimestamp } from "../../runtime/context/agent_context.ts";
+import { type AgentContext, formatRfc3339 } from "../../runtime/context/agent_context.ts";
 import { instancesOf } from "../../services/state/service_state.ts";
 
 /**
@@ -125,7 +125,7 @@ export async function retakeClaims({ clock, host, store }: AgentContext): Promis
     const instances = instancesOf(await store.graph(ref).newest().catch(skipDamaged))
       .filter((each) => each.host === host && (each.want !== "absent" || each.rests));
     for (const { id, epoch, claims: wanted } of instances) {
-      const holder = { ...ref, instance: id, epoch, at: formatTimestamp(clock.nowMs()) };
+      const holder = { ...ref, instance: id, epoch, at: formatRfc3339(clock.nowMs()) };
       for (const { kind, key } of wanted) {
         const result = await claims.take(kind, key, holder, { isPlaced: true });
         if (result.taken) continue;

@@ -2,7 +2,7 @@
 import { didYouMean, fail, toProblem } from "../../../base/mod.ts";
 import { isEverDue, parseCalendar } from "../../../plan/mod.ts";
 import { changeDocument, type StateBackupSpec } from "../../../store/mod.ts";
-import { type AgentContext, formatTimestamp } from "../../runtime/context/agent_context.ts";
+import { type AgentContext, formatRfc3339 } from "../../runtime/context/agent_context.ts";
 import { LongTasks } from "../../runtime/context/long_tasks.ts";
 import { afterMs, type Controller, onStart } from "../../runtime/controllers/controller.ts";
 import { Mutex } from "../../runtime/controllers/mutex.ts";
@@ -50,7 +50,7 @@ export class StateBackupController {
         });
       }
       await StateArchives.open(this.context, schedule.to, this.context.shutdown.signal);
-      const spec = { ...schedule, since: formatTimestamp(clock.nowMs()) };
+      const spec = { ...schedule, since: formatRfc3339(clock.nowMs()) };
       await this.#update(host, () => spec);
       await recordMaintenanceFailure(this.context, failureKey(host), undefined);
       this.#queue.add();
@@ -115,7 +115,7 @@ export class StateBackupController {
     const { clock, host } = this.context;
     const backUp = async (): Promise<string> => {
       const archives = await StateArchives.open(this.context, to, this.context.shutdown.signal);
-      const at = formatTimestamp(clock.nowMs());
+      const at = formatRfc3339(clock.nowMs());
       const path = await archives.create();
       const spec = (await this.#schedules())[host];
       if (spec?.to !== to) return path;
@@ -145,7 +145,7 @@ export class StateBackupController {
 
   #view(host: string, { since, ...spec }: StateBackupSpec): StateBackupView {
     const nextMs = dueMs(spec, since, this.context.clock.nowMs());
-    return { host, ...spec, ...(nextMs !== undefined && { next: formatTimestamp(nextMs) }) };
+    return { host, ...spec, ...(nextMs !== undefined && { next: formatRfc3339(nextMs) }) };
   }
 }
 

@@ -33,6 +33,6 @@ export interface AgentContext extends
 }
 
 /** Returns a wall time as RFC 3339. */
-export function formatTimestamp(nowMs: number): string {
+export function formatRfc3339(nowMs: number): string {
   return new Date(nowMs).toISOString();
 }

@@ -1,6 +1,6 @@
 import { fail, formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
 import type { Instance } from "../../../plan/mod.ts";
-import { type AgentContext, formatTimestamp } from "../../runtime/context/agent_context.ts";
+import { type AgentContext, formatRfc3339 } from "../../runtime/context/agent_context.ts";
 import { claimNames, freeTakenClaims, nameOf, type TakenClaim } from "./free_claims.ts";
 
 /**
@@ -21,7 +21,7 @@ export async function takeClaims(
     const { host } = instance;
     for (const { kind, key } of instance.claims) {
       const wanted = { ...ref, instance: instance.id, epoch: instance.epoch };
-      const at = formatTimestamp(clock.nowMs());
+      const at = formatRfc3339(clock.nowMs());
       const isPlaced = placed.has(nameOf(host, { kind, key }));
       const result = await store.claims(host).take(kind, key, { ...wanted, at }, { isPlaced });
       if (result.taken) {

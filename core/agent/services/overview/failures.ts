@@ -1,6 +1,6 @@
 import { formatServiceRef, sameJson } from "../../../base/mod.ts";
 import { changeDocument, type FailureSpec, sha256, type Store } from "../../../store/mod.ts";
-import { type AgentContext, formatTimestamp } from "../../runtime/context/agent_context.ts";
+import { type AgentContext, formatRfc3339 } from "../../runtime/context/agent_context.ts";
 import { instancesOf } from "../state/service_state.ts";
 import type { CauseView } from "./views.ts";
 
@@ -14,7 +14,7 @@ export async function recordMaintenanceFailure(
 ): Promise<void> {
   await changeDocument(store.maintenance.failures(), async (before) => {
     const { [key]: known, ...others } = before?.failures ?? {};
-    const since = known?.since ?? formatTimestamp(clock.nowMs());
+    const since = known?.since ?? formatRfc3339(clock.nowMs());
     const own = failure && JSON.parse(JSON.stringify({ ...failure, since }));
     if (sameJson(own, known)) return undefined;
     return {

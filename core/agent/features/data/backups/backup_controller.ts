@@ -1,6 +1,6 @@
 import { formatServiceRef, type ServiceRef } from "../../../../base/mod.ts";
 import { hasBackups } from "../../../../plan/mod.ts";
-import { formatTimestamp } from "../../../runtime/context/agent_context.ts";
+import { formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import { LongTasks } from "../../../runtime/context/long_tasks.ts";
 import { afterMs, type Controller } from "../../../runtime/controllers/controller.ts";
 import { Mutex } from "../../../runtime/controllers/mutex.ts";
@@ -158,7 +158,7 @@ export class BackupController {
     } catch {
       this.#context.shutdown.signal.throwIfAborted();
       const retryMs = retriesMs.at(count);
-      const now = formatTimestamp(clock.nowMs());
+      const now = formatRfc3339(clock.nowMs());
       if (retryMs) {
         this.#failed.set(key, { count: count + 1, nextMs: clock.monotonicMs() + retryMs });
       } else await changeSeries(this.#context, group, (before) => ({ ...before, since: now }));
@@ -171,7 +171,7 @@ export class BackupController {
     const { clock, queue, shutdown, store } = this.#context;
     await this.#recover(state);
     const { series = {} } = (await store.maintenance.backups(state.ref).newest())?.spec ?? {};
-    const now = formatTimestamp(clock.nowMs());
+    const now = formatRfc3339(clock.nowMs());
     const fresh = group.filter((each) => !(series[keyOf(each)]?.since <= now));
     if (fresh.length > 0) {
       await changeSeries(this.#context, fresh, (was) => ({ ...was, since: now }));

@@ -6,7 +6,7 @@ import {
   type ServiceRef,
 } from "../../../../base/mod.ts";
 import { changeDocument } from "../../../../store/mod.ts";
-import { formatTimestamp } from "../../../runtime/context/agent_context.ts";
+import { formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import type { Asking } from "../../../runtime/context/progress.ts";
 import { requestMaintenance } from "../../../runtime/members/peer_requests.ts";
 import { findHost } from "../../../runtime/members/find_host.ts";
@@ -69,7 +69,7 @@ export class BackupHandler {
 
   async #noteRestored(ref: ServiceRef, results: readonly BackupResult[]): Promise<void> {
     const { clock, store } = this.#context;
-    const at = formatTimestamp(clock.nowMs());
+    const at = formatRfc3339(clock.nowMs());
     const news = results.map(({ directory, backup }) => [directory, { backup, at }]);
     await changeDocument(store.maintenance.backups(ref), (before) => ({
       series: before?.series ?? {},

@@ -1,7 +1,7 @@
 import { madeAt, withoutLogin } from "../../../../backup/mod.ts";
 import { formatDurationMs, formatServiceRef, type ServiceRef } from "../../../../base/mod.ts";
 import type { StatusNotes } from "../../../engine/feature.ts";
-import { type AgentContext, formatTimestamp } from "../../../runtime/context/agent_context.ts";
+import { type AgentContext, formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import { gauge, type MetricFamily } from "../../../runtime/context/metric_family.ts";
 import { listOf } from "../../../services/overview/cause_text.ts";
 import type { DoctorFinding } from "../../../services/overview/views.ts";
@@ -26,7 +26,7 @@ export async function viewBackups(
   const nowMs = clock.nowMs();
   return all.map((series) => {
     const { ref, rule, directory } = series;
-    const { since = formatTimestamp(nowMs), kept = [], last, tried, why, warning } =
+    const { since = formatRfc3339(nowMs), kept = [], last, tried, why, warning } =
       known[keyOf(series)] ?? {};
     const waiter = { host: directory.host, ref, policy: rule.policy, purpose: "backup" } as const;
     const waitsFor = describeWait(claims, waiter);
@@ -35,7 +35,7 @@ export async function viewBackups(
       ...{ ref, directory: directory.id, policy: rule.policy, host: directory.host },
       ...{ to: withoutLogin(rule.to), schedule: rule.schedule, kept },
       ...(last && { last: madeAt(last.backup), tool: last.tool, tookMs: last.tookMs }),
-      ...(nextMs !== undefined && { next: formatTimestamp(nextMs) }),
+      ...(nextMs !== undefined && { next: formatRfc3339(nextMs) }),
       ...(tried && { tried: tried.at }),
       ...(why !== undefined && { why }),
       ...(warning !== undefined && { warning }),

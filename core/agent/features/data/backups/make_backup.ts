@@ -9,7 +9,7 @@ import {
   withoutLogin,
 } from "../../../../backup/mod.ts";
 import { fail, formatServiceRef, type Problem, toProblem } from "../../../../base/mod.ts";
-import { formatTimestamp } from "../../../runtime/context/agent_context.ts";
+import { formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import type { BackupResult } from "../../../runtime/members/maintenance_requests.ts";
 import { recordMaintenanceFailure } from "../../../services/overview/failures.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
@@ -87,7 +87,7 @@ export class BackupRun {
 
   async #make({ by, ...options }: MakeOptions): Promise<BackupResult[]> {
     const { clock, host, recorder } = this.#context;
-    const [beganMs, since] = [clock.monotonicMs(), formatTimestamp(clock.nowMs())];
+    const [beganMs, since] = [clock.monotonicMs(), formatRfc3339(clock.nowMs())];
     const { after, to: address } = this.#group[0].rule;
     // Run all checks first, so that a backup that cannot succeed stops no instance.
     const paths = await this.#paths();

@@ -15,7 +15,7 @@ import {
   parentOf,
   visibleLine,
 } from "../../../../base/mod.ts";
-import { formatTimestamp } from "../../../runtime/context/agent_context.ts";
+import { formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import type { BackupResult } from "../../../runtime/members/maintenance_requests.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import { pathOf, serviceOf } from "../directories/copy_of.ts";
@@ -88,7 +88,7 @@ async function readClaimed(
   const tookMs = Math.round(clock.monotonicMs() - beganMs);
   const result = { directory: id, host, backup, made: madeAt(backup), to, tookMs };
   if (!isTrial) return { ...result, copy };
-  const tried = { backup, at: formatTimestamp(clock.nowMs()), tookMs };
+  const tried = { backup, at: formatRfc3339(clock.nowMs()), tookMs };
   await changeSeries(context, [series], (before) => ({ ...before, tried }));
   await recorder.record({ ref, item: id, type: "backup-tried", data: { backup, tookMs } });
   return { ...result, ...found };

@@ -9,7 +9,7 @@ import {
   readBackups,
 } from "../../../../plan/mod.ts";
 import { changeDocument, type SeriesSpec, type Store } from "../../../../store/mod.ts";
-import { type AgentContext, formatTimestamp } from "../../../runtime/context/agent_context.ts";
+import { type AgentContext, formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import type { BackupTask } from "../../../runtime/members/maintenance_requests.ts";
 import { usersOfData } from "../restore/restore_data.ts";
 import { requireService, type ServiceState } from "../../../services/state/service_state.ts";
@@ -102,7 +102,7 @@ export async function changeSeries(
   all: readonly Series[],
   change: (before: SeriesSpec, series: Series) => SeriesSpec,
 ): Promise<void> {
-  const now = formatTimestamp(clock.nowMs());
+  const now = formatRfc3339(clock.nowMs());
   const fresh = { since: now, ageFrom: now, kept: [] };
   await changeDocument(store.maintenance.backups(all[0].ref), (before) => {
     const changed = all.map((each) =>

@@ -7,7 +7,7 @@ import {
   sha256,
   type SingleWriterDocument,
 } from "../../../../store/mod.ts";
-import { formatTimestamp } from "../../../runtime/context/agent_context.ts";
+import { formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import { Mutex } from "../../../runtime/controllers/mutex.ts";
 
 /** The maximum number of paths in one du(1) call. */
@@ -129,7 +129,7 @@ export class SetAsideRecords {
         ...each,
         ...(!isAwaited && {
           ...(hours > since && { ageHours: Math.floor((hours - since) * 100) / 100 }),
-          until: formatTimestamp(clock.nowMs() + (retentionHours - (hours - since)) * hourMs).split(
+          until: formatRfc3339(clock.nowMs() + (retentionHours - (hours - since)) * hourMs).split(
             "T",
           )[0],
         }),

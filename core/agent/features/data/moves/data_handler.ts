@@ -7,7 +7,7 @@ import {
   type ServiceRef,
 } from "../../../../base/mod.ts";
 import type { DeployAnswer } from "../../../engine/deploy/requests.ts";
-import { formatTimestamp } from "../../../runtime/context/agent_context.ts";
+import { formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import type { Asking } from "../../../runtime/context/progress.ts";
 import { findHost } from "../../../runtime/members/find_host.ts";
 import type { PeerHandlers } from "../../../runtime/members/peers.ts";
@@ -102,7 +102,7 @@ export class DataHandler {
     // may be slow or be retried, and a disk can go missing meanwhile.
     const reporting = await hostsReportingMissing(store, ref, directory);
     const chosen = to === undefined ? undefined : await findHost(store, to);
-    const at = formatTimestamp(clock.nowMs());
+    const at = formatRfc3339(clock.nowMs());
     return await this.#context.deployer.restoreData(ref, (state) => {
       const now = state.instances.find(({ id, want }) => id === directory && want !== "absent");
       if (now === undefined) refuseUnused(ref, [{ item: directory }]);

@@ -16,7 +16,7 @@ import {
   issueForEdge,
   readCertificate,
 } from "../../../../trust/mod.ts";
-import { type AgentContext, formatTimestamp } from "../../../runtime/context/agent_context.ts";
+import { type AgentContext, formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import type { Controller } from "../../../runtime/controllers/controller.ts";
 import { WorkQueue } from "../../../runtime/controllers/work_queue.ts";
 import { recordMaintenanceFailure } from "../../../services/overview/failures.ts";
@@ -154,7 +154,7 @@ export class CertificateController {
       lifeMs: wish.lifeMs ?? certificateValidityMs,
     });
     const served: ServedSpec = {
-      ...{ ref, node, issuers: authority.certificate, issued: formatTimestamp(clock.nowMs()) },
+      ...{ ref, node, issuers: authority.certificate, issued: formatRfc3339(clock.nowMs()) },
       renewals: before?.served ? before.served.renewals + 1 : 0,
       ...(wish.acme && { acme: wish.acme.directory, isStandIn: true }),
     };
@@ -175,10 +175,10 @@ export class CertificateController {
     // The fingerprint spreads certificates over the window, and gives each check the same result.
     const share = parseInt(readCertificate(certificate).fingerprint.slice(0, 8), 16) / 2 ** 32;
     const renew = window &&
-      formatTimestamp(window.startMs + share * (window.endMs - window.startMs));
+      formatRfc3339(window.startMs + share * (window.endMs - window.startMs));
     await this.#change(subject, (spec) => {
       if (spec.certificate !== certificate) return undefined;
-      const next = formatTimestamp(clock.nowMs() + pauseMs);
+      const next = formatRfc3339(clock.nowMs() + pauseMs);
       const renewalInfo = { next, renew: renew ?? spec.served!.renewalInfo?.renew };
       return { ...spec, served: { ...spec.served!, renewalInfo } };
     });
@@ -200,7 +200,7 @@ export class CertificateController {
     const hosts = await this.#hostsOfUsers(subject);
     const before = hosts.length > 0 && await this.#change(subject, (spec) => {
       const count = isCorrected(spec) ? 1 : (spec.served!.attempts?.count ?? 0) + 1;
-      const attempts = { count, asked, next: formatTimestamp(clock.nowMs() + orderLeaseMs) };
+      const attempts = { count, asked, next: formatRfc3339(clock.nowMs() + orderLeaseMs) };
       return isDue(spec) ? { ...spec, served: { ...spec.served!, attempts } } : undefined;
     });
     if (!before) return;
@@ -208,7 +208,7 @@ export class CertificateController {
       const made = await orderCertificate(this.#context, this.#parts, subject, { before, hosts });
       await this.#change(subject, () => made);
       const issuer = new URL(wish.acme!.directory).host;
-      const data = { node, issuer, until: formatTimestamp(expiryMs(made)) };
+      const data = { node, issuer, until: formatRfc3339(expiryMs(made)) };
       await recorder.record({ ref, type: "certified", data });
     } catch (error) {
       await this.#recordFailure(subject, before, error);
@@ -254,8 +254,8 @@ export class CertificateController {
     const backoffMs = isInterrupted ? 0 : retryMs(begun, attempts!.count, nowMs);
     const pauseMs = Math.ceil(Math.max(backoffMs, retryAfterMs));
     const after = {
-      ...{ ...attempts!, next: formatTimestamp(nowMs + pauseMs), pauseMs, why },
-      ...(retryAfterMs > 0 && { notBefore: formatTimestamp(nowMs + retryAfterMs) }),
+      ...{ ...attempts!, next: formatRfc3339(nowMs + pauseMs), pauseMs, why },
+      ...(retryAfterMs > 0 && { notBefore: formatRfc3339(nowMs + retryAfterMs) }),
     };
     const isCurrent = await this.#change(
       subject,
@@ -270,10 +270,10 @@ export class CertificateController {
     const previous = await findPrevious(store, subject, begun, nowMs);
     const name = formatServiceRef(ref);
     const outcome = previous
-      ? `is not issued, and the previous one ends at ${formatTimestamp(previous.endMs)}`
+      ? `is not issued, and the previous one ends at ${formatRfc3339(previous.endMs)}`
       : isStandIn
       ? "is not issued"
-      : `is not renewed, and ends at ${formatTimestamp(expiryMs(begun))}`;
+      : `is not renewed, and ends at ${formatRfc3339(expiryMs(begun))}`;
     const retry = `To retry at once: khutulun certificate renew ${name} ${node}`;
     await recordMaintenanceFailure(this.#context, failureKey(subject), {
       kind: "certificate",

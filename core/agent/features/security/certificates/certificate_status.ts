@@ -2,7 +2,7 @@ import { z } from "zod";
 import { mapConcurrently } from "../../../../base/mod.ts";
 import { certificatesIn } from "../../../../plan/mod.ts";
 import { type Infer, serviceRef, texts } from "../../../runtime/api/schemas.ts";
-import { type AgentContext, formatTimestamp } from "../../../runtime/context/agent_context.ts";
+import { type AgentContext, formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import {
   type MetricFamily,
   type MetricSample,
@@ -56,11 +56,11 @@ export async function viewCertificate(
     ...{ ref, node, names: wish.names },
     ...(wish.acme && { acme: wish.acme.directory }),
     state: isStandIn ? "waiting" : expiryMs(known!) > nowMs ? "valid" : "expired",
-    ...(!isStandIn && { until: formatTimestamp(expiryMs(known!)) }),
+    ...(!isStandIn && { until: formatRfc3339(expiryMs(known!)) }),
     ...(previous &&
-      { previous: { names: previous.names, until: formatTimestamp(previous.endMs) } }),
+      { previous: { names: previous.names, until: formatRfc3339(previous.endMs) } }),
     ...(isRenewalRequested && !attempts?.why && { renewing: true }),
-    ...(known && { next: formatTimestamp(Math.max(nowMs, orderDueMs(known, nowMs))) }),
+    ...(known && { next: formatRfc3339(Math.max(nowMs, orderDueMs(known, nowMs))) }),
     ...(attempts?.why && { why: attempts.why }),
   };
 }

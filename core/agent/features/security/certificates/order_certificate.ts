@@ -12,7 +12,7 @@ import {
   type Prover,
   readCertificate,
 } from "../../../../trust/mod.ts";
-import { type AgentContext, formatTimestamp } from "../../../runtime/context/agent_context.ts";
+import { type AgentContext, formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import { requestMaintenance } from "../../../runtime/members/peer_requests.ts";
 import type { MembersContext } from "../../../runtime/members/members_context.ts";
 import type { ChallengeServer } from "./challenge_server.ts";
@@ -57,7 +57,7 @@ export async function orderCertificate(
   }
   const served = {
     ...{ ref, node, acme: wish.acme!.directory, issuers: issuers.join("") },
-    ...{ issued: formatTimestamp(context.clock.nowMs()), renewals: before.served!.renewals + 1 },
+    ...{ issued: formatRfc3339(context.clock.nowMs()), renewals: before.served!.renewals + 1 },
   };
   return await parts.keys.seal(keyName(ref, wish), { key, certificate, served });
 }
@@ -94,7 +94,7 @@ async function findOrCreateOrder(
   }
   const renewed = before.served!.isStandIn ? undefined : before.certificate;
   const [url, key] = [await client.createOrder(wish.names, renewed), await newKey()];
-  const order = { url, replaces, expires: formatTimestamp(clock.nowMs() + orderLifeMs) };
+  const order = { url, replaces, expires: formatRfc3339(clock.nowMs() + orderLifeMs) };
   const sealed = await keys.seal(name, { key, order });
   await changeDocument(store.maintenance.key(name), () => sealed);
   return { url, key };

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { KeySpec, ServedSpec, Store } from "../../../../store/mod.ts";
 import { createAuthority, createKeyPair, issueForEdge } from "../../../../trust/mod.ts";
-import { formatTimestamp } from "../../../runtime/context/agent_context.ts";
+import { formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import {
   dayMs,
   expiryMs,
@@ -34,7 +34,7 @@ async function issued(
     node: "tls",
     acme: directory,
     issuers: "",
-    issued: formatTimestamp(startMs),
+    issued: formatRfc3339(startMs),
     renewals: 1,
   };
   return { sealed: {}, to: {}, certificate, served: { ...base, ...served } };
@@ -54,7 +54,7 @@ Deno.test("renewalMs() follows the lifetime, the server's suggestion and a user'
   const day = async (days: number, served: Partial<ServedSpec> = {}) =>
     (renewalMs(await issued(["a.test"], days, served), startMs) - startMs) / dayMs;
   const suggested = (days: number) => ({
-    renewalInfo: { next: "", renew: formatTimestamp(startMs + days * dayMs) },
+    renewalInfo: { next: "", renew: formatRfc3339(startMs + days * dayMs) },
   });
   assert.deepEqual([await day(90), await day(6), await day(6, { acme: undefined })], [60, 3, 4]);
   assert.deepEqual([await day(90, suggested(5)), await day(90, suggested(89))], [5, 60]);
@@ -76,7 +76,7 @@ Deno.test("retryMs() allows at most five failures in any hour, and backs off to 
 
 Deno.test("orderDueMs() keeps a backoff of a day, and ignores one that a wrong clock has written", async () => {
   const dueMs = async (nextMs: number) => {
-    const attempts = { count: 9, asked: "", next: formatTimestamp(nextMs), pauseMs: dayMs };
+    const attempts = { count: 9, asked: "", next: formatRfc3339(nextMs), pauseMs: dayMs };
     return orderDueMs(await issued(["a.test"], 90, { isStandIn: true, attempts }), startMs);
   };
   assert.deepEqual([await dueMs(startMs + dayMs), await dueMs(startMs + 9 * dayMs)], [

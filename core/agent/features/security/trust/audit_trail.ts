@@ -1,6 +1,6 @@
 import type { Refusal } from "../../../../gossip/mod.ts";
 import type { AuditEntry } from "../../../../store/mod.ts";
-import { type AgentContext, formatTimestamp } from "../../../runtime/context/agent_context.ts";
+import { type AgentContext, formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 
 /**
  * Rate limit: further refused requests within `windowMs` are only counted, so that an attacker cannot fill the disk.
@@ -44,7 +44,7 @@ export class AuditTrail {
 
   async #write(entry: Omit<AuditEntry, "at" | "host">): Promise<void> {
     const { clock, host, store, logger } = this.#context;
-    const whole: AuditEntry = { at: formatTimestamp(clock.nowMs()), host, ...entry };
+    const whole: AuditEntry = { at: formatRfc3339(clock.nowMs()), host, ...entry };
     if (entry.outcome === "refused") {
       logger.log("warning", "A request was refused", { ...entry });
     }

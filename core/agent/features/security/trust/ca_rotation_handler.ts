@@ -1,7 +1,7 @@
 import { fail, mapConcurrently, ProblemError } from "../../../../base/mod.ts";
 import type { RotationSpec, StateDocument } from "../../../../store/mod.ts";
 import { type Authority, createAuthority, openAuthority } from "../../../../trust/mod.ts";
-import { type AgentContext, formatTimestamp } from "../../../runtime/context/agent_context.ts";
+import { type AgentContext, formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import { requestMaintenance } from "../../../runtime/members/peer_requests.ts";
 import { otherHosts } from "../../../runtime/members/other_hosts.ts";
 import type { UpkeepRequest } from "../../../runtime/members/maintenance_requests.ts";
@@ -33,7 +33,7 @@ export class CaRotationHandler {
       const next = { fingerprint: facts.fingerprint, stage: nextStage[stage] };
       rotation = await document.write(next, rotation.generation);
     }
-    return { fingerprint: facts.fingerprint, until: formatTimestamp(facts.notAfterMs) };
+    return { fingerprint: facts.fingerprint, until: formatRfc3339(facts.notAfterMs) };
   }
 
   /**

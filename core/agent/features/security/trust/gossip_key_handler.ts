@@ -12,7 +12,7 @@ import {
   rotationOf,
   useNewKey,
 } from "../../../../trust/mod.ts";
-import { type AgentContext, formatTimestamp } from "../../../runtime/context/agent_context.ts";
+import { type AgentContext, formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import {
   clocksOfOthers,
   type OtherHost,
@@ -60,7 +60,7 @@ export class GossipKeyHandler {
       revoked: (ring.revoked ?? []).map(({ role, name, beforeMs }) => ({
         role,
         name,
-        before: formatTimestamp(beforeMs),
+        before: formatRfc3339(beforeMs),
       })),
       hosts: [
         { host: this.#context.host, generation: ring.generation },

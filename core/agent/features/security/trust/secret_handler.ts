@@ -12,7 +12,7 @@ import {
   type SecretRef,
   type SecretSpec,
 } from "../../../../store/mod.ts";
-import { type AgentContext, formatTimestamp } from "../../../runtime/context/agent_context.ts";
+import { type AgentContext, formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import { outdatedInstances, runningReaders } from "../../../services/state/outdated_secrets.ts";
 import { usersOfSecret } from "../../../services/state/secrets_read.ts";
 import { type HostKeys, HostSeals, reachOf } from "./host_seals.ts";
@@ -41,7 +41,7 @@ export class SecretHandler {
       });
     }
     const value = Uint8Array.fromBase64(base64);
-    const at = formatTimestamp(this.#context.clock.nowMs());
+    const at = formatRfc3339(this.#context.clock.nowMs());
     const written = await changeDocument(
       this.#context.store.secret(ref),
       async (before) => {

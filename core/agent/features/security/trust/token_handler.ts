@@ -7,7 +7,7 @@ import {
   isPastRetention,
   newSecret,
 } from "../../../../trust/mod.ts";
-import { type AgentContext, formatTimestamp } from "../../../runtime/context/agent_context.ts";
+import { type AgentContext, formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import { liveEndpoints, otherHosts } from "../../../runtime/members/other_hosts.ts";
 import type { HostTrust } from "./host_trust.ts";
 import type { TokenAnswer, TokenOptions, TokenView } from "./views.ts";
@@ -137,8 +137,8 @@ function viewOf(record: TokenSpec, nowMs: number): TokenView {
       : nowMs > record.expiresMs
       ? "expired"
       : "usable",
-    created: formatTimestamp(record.createdMs),
-    expires: formatTimestamp(record.expiresMs),
+    created: formatRfc3339(record.createdMs),
+    expires: formatRfc3339(record.expiresMs),
     isSingleUse: record.isSingleUse,
     by: record.by,
     uses: [...new Set(record.uses.map(({ host }) => host))],

@@ -1,7 +1,7 @@
 import { sameJson } from "../../../../base/mod.ts";
 import type { Clock } from "../../../../ports/mod.ts";
 import type { AlertsSpec, OutboxSpec, ReceiverSpec } from "../../../../store/mod.ts";
-import { formatTimestamp } from "../../../runtime/context/agent_context.ts";
+import { formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import { Ages } from "../../../runtime/context/ages.ts";
 import { type AlertCause, diffCauses } from "./diff_causes.ts";
 import type { Notification } from "./message.ts";
@@ -46,7 +46,7 @@ export class AlertDispatcher {
     receivers: readonly ReceiverSpec[],
     isStandby = false,
   ): Promise<void> {
-    const moment = { at: formatTimestamp(this.parts.clock.nowMs()), ageMs: this.#ages.ageMs };
+    const moment = { at: formatRfc3339(this.parts.clock.nowMs()), ageMs: this.#ages.ageMs };
     await this.parts.change((before) => {
       const { known, news } = diffCauses(before.causes, causes, moment);
       this.#firing = Object.entries(known).filter(([, { told }]) => told !== undefined)
@@ -82,7 +82,7 @@ export class AlertDispatcher {
       if (taken === undefined) return;
       const why = await send(receiver, { news: taken.news, dropped: taken.dropped, firing });
       await this.#change(name, (now) => {
-        if (why === undefined) return delivered(now, taken, formatTimestamp(clock.nowMs()));
+        if (why === undefined) return delivered(now, taken, formatRfc3339(clock.nowMs()));
         return now.attempts && { ...now, attempts: { ...now.attempts, why } };
       });
     }));

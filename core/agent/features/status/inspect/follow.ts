@@ -1,7 +1,7 @@
 import { formatServiceRef, type Problem, problem, type ServiceRef } from "../../../../base/mod.ts";
 import { type Instance, readUpdateRules, scheduleOf } from "../../../../plan/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
-import { formatTimestamp } from "../../../runtime/context/agent_context.ts";
+import { formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import type { Progress } from "../../../runtime/context/progress.ts";
 import { notRestarted, rollingBackProblem } from "../../../services/state/rolled_back.ts";
 import {
@@ -80,7 +80,7 @@ async function* untilSettled(
     let beat = ticks.next();
     for (;;) {
       const state = await readServiceState(context.store, ref, context.membership);
-      const at = formatTimestamp(context.clock.nowMs());
+      const at = formatRfc3339(context.clock.nowMs());
       const { done, total } = serviceProgress(state);
       for (const news of seen ? newsElsewhere(seen, state, context.host) : []) {
         quietTicks = 0;
@@ -130,7 +130,7 @@ function endOf(
   state: ServiceState,
   generation: number,
 ): Progress | undefined {
-  const at = formatTimestamp(context.clock.nowMs());
+  const at = formatRfc3339(context.clock.nowMs());
   if (state.graph === undefined) {
     return { at, kind: "settled", message: "Everything is deleted", done: 0, total: 0 };
   }

@@ -7,7 +7,7 @@ import {
   sameJson,
 } from "../../../../base/mod.ts";
 import { skipDamaged } from "../../../../store/mod.ts";
-import { type AgentContext, formatTimestamp } from "../../../runtime/context/agent_context.ts";
+import { type AgentContext, formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import { writtenAt } from "../../../runtime/members/heartbeat_words.ts";
 import type { HostFacts } from "../../../services/overview/cause.ts";
 import { failuresAsCauses } from "../../../services/overview/failures.ts";
@@ -67,7 +67,7 @@ export class OverviewHandler {
     return {
       cluster: { id: cluster.id, name: cluster.name, mode: cluster.mode },
       agent: { host, version: options.version },
-      at: formatTimestamp(clock.nowMs()),
+      at: formatRfc3339(clock.nowMs()),
       ...(isolated && { isolated }),
       ...made,
     };

@@ -8,7 +8,7 @@ import {
   type JobSpec,
   type Store,
 } from "../../../../store/mod.ts";
-import { type AgentContext, formatTimestamp } from "../../../runtime/context/agent_context.ts";
+import { type AgentContext, formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import type { BuiltItem, ServiceSnapshot } from "../../../services/items/built_item.ts";
 import { jobVersion } from "./job_version.ts";
 import { type JobState, jobStatus, nextDueMs, nextRun } from "./next_run.ts";
@@ -153,7 +153,7 @@ export class JobController {
     others: readonly JobSpec[],
   ): JobSpec {
     const nowMs = this.#context.clock.nowMs();
-    const at = formatTimestamp(nowMs);
+    const at = formatRfc3339(nowMs);
     const isHere = before?.epoch === epoch;
     const newest = isHere ? before : [...others, ...before ? [before] : []]
       .reduce<JobSpec | undefined>((a, b) => a && a.epoch > b.epoch ? a : b, undefined);
@@ -179,7 +179,7 @@ export class JobController {
    * dropped.
    */
   #renew({ item: { want }, schedule, version }: LocalJob, { since, ...job }: JobSpec): JobSpec {
-    const at = formatTimestamp(this.#context.clock.nowMs());
+    const at = formatRfc3339(this.#context.clock.nowMs());
     const known = job.schedule === schedule ? since ?? at : at;
     return { ...job, schedule, version, ...(want === "running" && { since: known }) };
   }
@@ -235,7 +235,7 @@ export class JobController {
     if (!isOpen || readObservedRun(attributes).isRunning) this.#awaitingResult.delete(id);
     else if (!this.#awaitingResult.has(id)) this.#awaitingResult.add(id);
     else noted = this.#endWithoutResult(id, noted, facts);
-    if (want !== "running") noted = abortRun(noted, want, formatTimestamp(facts.nowMs));
+    if (want !== "running") noted = abortRun(noted, want, formatRfc3339(facts.nowMs));
     return noted;
   }
 
@@ -312,7 +312,7 @@ function toLocalJob(
  */
 function withoutFuture(job: JobSpec, nowMs: number): JobSpec {
   const past = (time: string) =>
-    Date.parse(time) > nowMs + aheadMsMax ? formatTimestamp(nowMs) : time;
+    Date.parse(time) > nowMs + aheadMsMax ? formatRfc3339(nowMs) : time;
   return { ...job, at: past(job.at), ...(job.since !== undefined && { since: past(job.since) }) };
 }
 

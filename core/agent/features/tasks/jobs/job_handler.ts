@@ -14,7 +14,7 @@ import {
   type JobRunSpec,
   type JobSpec,
 } from "../../../../store/mod.ts";
-import { type AgentContext, formatTimestamp } from "../../../runtime/context/agent_context.ts";
+import { type AgentContext, formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import { requireService, type ServiceState } from "../../../services/state/service_state.ts";
 import { readJobs, runsMax, runsOf } from "./run_records.ts";
 import type { JobAnswer, JobRunView, JobView } from "./views.ts";
@@ -135,7 +135,7 @@ export class JobHandler {
     fields: Omit<JobRequestSpec, "id" | "at">,
   ): Promise<string> {
     const { bus, clock, membership, random, store } = this.#context;
-    const request = { id: random.bytes(8).toHex(), ...fields, at: formatTimestamp(clock.nowMs()) };
+    const request = { id: random.bytes(8).toHex(), ...fields, at: formatRfc3339(clock.nowMs()) };
     const all = [...(await readJobs(store, ref)).values()].flatMap((jobs) => Object.entries(jobs));
     const isOpen = ({ id, item, cancel }: JobRequestSpec) => {
       const runs = all.filter(([job]) => job === item).flatMap(([, { runs }]) => runs);
@@ -164,7 +164,7 @@ export class JobHandler {
       job: id,
       host,
       schedule,
-      ...(next !== undefined && { next: formatTimestamp(next) }),
+      ...(next !== undefined && { next: formatRfc3339(next) }),
       ...(want === "stopped" && { isStopped: true }),
       ...(last && { last: viewRun(state, instance, last) }),
     };

@@ -2,7 +2,7 @@ import type { ServiceRef } from "../../../../base/mod.ts";
 import { countTimes, hasTimes, nextTime, parseCalendar } from "../../../../plan/mod.ts";
 import type { Item } from "../../../../plugin/mod.ts";
 import { type JobRunSpec, type JobSpec, skipDamaged, type Store } from "../../../../store/mod.ts";
-import { formatTimestamp } from "../../../runtime/context/agent_context.ts";
+import { formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import type { ObservedRun } from "./observed_runs.ts";
 
 /** The number of runs of a job that each host keeps, and that the history shows. */
@@ -59,7 +59,7 @@ export function endRunsOfEarlierBoots(job: JobSpec, boot: string): JobSpec {
 export function endUnseen(job: JobSpec, { nowMs }: Pick<RecordingFacts, "nowMs">): JobSpec {
   const runs = job.runs.map((run): JobRunSpec =>
     run.result === "running"
-      ? { ...run, result: "succeeded", exit: 0, ended: formatTimestamp(nowMs) }
+      ? { ...run, result: "succeeded", exit: 0, ended: formatRfc3339(nowMs) }
       : run
   );
   return withDone({ ...job, runs });
@@ -100,7 +100,7 @@ function begin(job: JobSpec, seen: ObservedRun, facts: RecordingFacts): JobSpec 
     invocation: seen.id,
     version: job.version,
     boot: normalizeBootId(seen.boot ?? facts.boot),
-    begun: formatTimestamp(begunMs),
+    begun: formatRfc3339(begunMs),
     result: "running",
   };
   const isScheduled = run.by === starters.schedule && run.repeats === undefined;
@@ -135,12 +135,12 @@ export function dueAt(
   const calendar = parseCalendar(schedule)!;
   const span = { afterMs: dueMs, untilMs: nowMs, max: leftOutMax };
   const leftOut = nowMs - dueMs > lateMsMax ? countTimes(calendar, span, zone) : 0;
-  return { due: formatTimestamp(dueMs), ...(leftOut > 0 && { leftOut }) };
+  return { due: formatRfc3339(dueMs), ...(leftOut > 0 && { leftOut }) };
 }
 
 function advance(run: JobRunSpec, seen: ObservedRun, { boot, nowMs }: RecordingFacts): JobRunSpec {
   if (run.result !== "running" || seen.isRunning) return run;
-  const ended = formatTimestamp(seen.endedMs ?? nowMs);
+  const ended = formatRfc3339(seen.endedMs ?? nowMs);
   const { exit, signal } = seen;
   const how = {
     ended,

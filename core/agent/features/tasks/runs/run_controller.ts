@@ -8,7 +8,7 @@ import {
 import { hasOperations, isEnded, type RunTask } from "../../../../plan/mod.ts";
 import { changeDocument } from "../../../../store/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
-import { formatTimestamp } from "../../../runtime/context/agent_context.ts";
+import { formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import type { Signal } from "../../../runtime/context/bus.ts";
 import { Backoff } from "../../../runtime/controllers/backoff.ts";
 import { type Controller, onStart } from "../../../runtime/controllers/controller.ts";
@@ -231,7 +231,7 @@ export class RunController {
   /** Executes a task. Returns whether its result has changed. */
   async #execute(run: RunState, task: RunTask, part: LocalRunResults): Promise<boolean> {
     const { clock, store, host } = this.#context;
-    const at = () => formatTimestamp(clock.nowMs());
+    const at = () => formatRfc3339(clock.nowMs());
     const before = part.resultOf(task);
     // The task has ended, but writing its result failed, so retry only the write.
     if (isEnded(before?.state)) return await part.write(task, before);

@@ -1,7 +1,7 @@
 import { formatServiceRef, sameJson, type ServiceRef } from "../../../../base/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { StatusNotes } from "../../../engine/feature.ts";
-import { formatTimestamp } from "../../../runtime/context/agent_context.ts";
+import { formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import { because, endText } from "../../../runtime/context/event_text.ts";
 import type { Progress } from "../../../runtime/context/progress.ts";
 import type { RunTaskView, RunView } from "./requests.ts";
@@ -74,7 +74,7 @@ export async function* followRun(
       const done = run.tasks.filter(({ state }) =>
         state !== "running" && state !== "waiting"
       ).length;
-      const at = formatTimestamp(clock.nowMs());
+      const at = formatRfc3339(clock.nowMs());
       for (const task of run.tasks) {
         const text = textOf(task);
         if (text === undefined || seen.get(task.id) === text) continue;
