@@ -66,7 +66,9 @@ Deno.test("a context gives remote access to the cluster's API while its certific
       assert.match(audit.stdout, /admin:laptop +127\.0\.0\.1 +deploy +service\/default\/job +done/);
 
       // An expired context and a context of another cluster are refused.
-      await alpha.run(["context", "create", "short", "--ttl", "1s", "--to", `${file}.short`]);
+      const create = ["context", "create", "short", "--ttl", "4s", "--to", `${file}.short`];
+      const short = await alpha.run(create);
+      assert.equal(short.code, 0, short.stderr);
       await good("context", "add", `${file}.short`);
       await eventually(async () => (await far("--context", "short", "host", "list")).code !== 0);
       const late = await far("--context", "short", "host", "list");
