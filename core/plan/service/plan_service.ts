@@ -31,7 +31,7 @@ export function planService(input: ServicePlanInput): ServicePlan {
     ? planWanted(input.clout, input, current)
     : { instances: [], changes: [], problems: [] };
   const others = hasErrors(wanted.problems)
-    ? { instances: keepAsIs(wanted.instances, current), changes: [] }
+    ? { instances: unchangedInstances(wanted.instances, current), changes: [] }
     : planRemovals(wanted.instances, input, current);
   return {
     ref: input.ref,
@@ -80,7 +80,7 @@ function planWanted(clout: Clout, input: ServicePlanInput, current: CurrentServi
 }
 
 /** Returns the existing instances for a rejected plan, which changes no instance but can still be displayed. */
-function keepAsIs(wanted: readonly Instance[], current: CurrentService): Instance[] {
+function unchangedInstances(wanted: readonly Instance[], current: CurrentService): Instance[] {
   const ids = new Set(wanted.map(({ id }) => id));
   return [
     ...[...current.instances.values()].filter(({ id }) => !ids.has(id)),
