@@ -1,6 +1,6 @@
 import { visibleLine } from "../../../../base/mod.ts";
 import { valuesFile } from "../../../services/state/secret_values.ts";
-import { quote } from "../../../engine/execute/shell_quote.ts";
+import { shellQuote } from "../../../../base/mod.ts";
 
 /** The work that a script does before systemd starts an instance. */
 export interface StartScript {
@@ -60,7 +60,9 @@ export function renderStartScript(script: StartScript): string {
 
 /** Returns the script line that installs a secret. The line changes whenever the secret's value changes. */
 export function secretLine({ name, setAt, open }: ScriptSecret): string {
-  return `give ${quote(name)} ${open.map(quote).join(" ")} # ${visibleLine(`set ${setAt}`)}`;
+  return `give ${shellQuote(name)} ${open.map(shellQuote).join(" ")} # ${
+    visibleLine(`set ${setAt}`)
+  }`;
 }
 
 /** `RequiresMountsFor=` is not enough: it has no effect in a user's manager, or for a disk that was mounted by hand. */
@@ -75,7 +77,7 @@ function mountLines(mounts: readonly string[]): string[] {
     `  printf 'Not started: the data disk "%s" is not mounted. Tries again in ${retrySeconds} seconds\\n' "$1" >&2`,
     `  sleep ${retrySeconds}; exit 1`,
     "}",
-    ...mounts.map((at) => `mounted ${quote(escaped(at))}`),
+    ...mounts.map((at) => `mounted ${shellQuote(escaped(at))}`),
   ];
 }
 
@@ -85,11 +87,11 @@ function secretLines(
   const own = user === undefined ? "" : ` && chown "$user:$(id -g -- "$user")" "$new"`;
   return [
     "",
-    `directory=${quote(directory)}`,
+    `directory=${shellQuote(directory)}`,
     ...user === undefined ? [`(umask 077 && mkdir -p "$directory")`] : [
-      `user=${quote(user)}`,
+      `user=${shellQuote(user)}`,
       `(umask 066 && mkdir -p "$directory") && chmod a+x ${
-        above.map(quote).join(" ")
+        above.map(shellQuote).join(" ")
       } "$directory"`,
     ],
     "give() {",
@@ -112,7 +114,7 @@ const escapeQuoted = 's/[\\\\"$`]/\\\\&/g';
 function valueLines(
   values: NonNullable<NonNullable<StartScript["secrets"]>["values"]>,
 ): string[] {
-  const each = values.map((words) => `value ${words.map(quote).join(" ")}`);
+  const each = values.map((words) => `value ${words.map(shellQuote).join(" ")}`);
   return [
     "",
     "value() {",
@@ -158,7 +160,9 @@ function awaitLines({ mode, awaited }: StartScript): string[] {
     "    sleep 0.5",
     "  done",
     "}",
-    ...awaited.map(({ item, command }) => `await ${quote(item)} ${command.map(quote).join(" ")}`),
+    ...awaited.map(({ item, command }) =>
+      `await ${shellQuote(item)} ${command.map(shellQuote).join(" ")}`
+    ),
     "exit 0",
   ];
 }

@@ -1,1 +1,0 @@
-export { shellQuote as quote } from "../../../base/mod.ts";
