@@ -5,7 +5,7 @@ const reservesType = "org.khutulun:1.0::Reserves";
 
 /** The dependencies between the nodes of one namespace's services. */
 export class DependencyGraph {
-  /** For each node, the nodes that are affected directly if it is down. */
+  /** Maps each node to the nodes that its downtime affects directly. */
   readonly #affected = new Map<string, string[]>();
   readonly #programs = new Map<string, ExternalNode>();
 
@@ -21,7 +21,7 @@ export class DependencyGraph {
           if (target === undefined) continue;
           const used = externalNodeOf(target) ?? { service, node: target.name };
           this.#add(used, source);
-          // A port is down together with the program that listens on it.
+          // A port is down if the listening program is down.
           if (hasType(edge, reservesType)) this.#add(source, used);
         }
       }

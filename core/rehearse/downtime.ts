@@ -25,7 +25,7 @@ export interface DowntimeEstimateInput {
   readonly knownMs: number;
 }
 
-/** The estimated downtime of an instance, and its components. */
+/** The estimated downtime of an instance, split by cause. */
 export interface DowntimeEstimate {
   /** The total downtime. Absent if the downtime lasts until the host returns. */
   readonly awayMs?: number;
@@ -39,7 +39,7 @@ export interface DowntimeEstimate {
     | "job"
     /** The instance is stopped while the last part of its data is copied. */
     | "data"
-    /** The instance is exclusive, so it must stop before its replacement starts. */
+    /** An exclusive instance must stop before the replacement starts. */
     | "exclusive"
     | "lost"
     | "waits";

@@ -7,7 +7,7 @@ export interface HostChanges {
   readonly drain?: readonly string[];
   /** The empty hosts that join the cluster. */
   readonly add?: readonly HostInventory[];
-  /** Whether the failed hosts are declared lost, so that no instance waits for them. */
+  /** Whether the failed hosts are declared lost. No instance waits for a lost host. */
   readonly isGivenUp?: boolean;
 }
 

@@ -101,7 +101,7 @@ function deploy(
 }
 
 /**
- * Returns the data directories that a service will hold once it has started, which bind its instances to their hosts.
+ * Returns the data directories that a service will hold after starting. Each directory binds an instance to a host.
  */
 function dataHeldBy({ clout, instances }: Placed): readonly HeldData[] {
   return instances.flatMap((directory) => {
