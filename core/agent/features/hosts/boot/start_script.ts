@@ -1,6 +1,5 @@
-import { visibleLine } from "../../../../base/mod.ts";
+import { shellQuote, visibleLine } from "../../../../base/mod.ts";
 import { valuesFile } from "../../../services/state/secret_values.ts";
-import { shellQuote } from "../../../../base/mod.ts";
 
 /** The work that a script does before systemd starts an instance. */
 export interface StartScript {
