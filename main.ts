@@ -96,8 +96,8 @@ const env: CliEnvironment = {
   async install(kind, options, say) {
     await (await import("./core/wiring/install.ts")).install(here, kind, options, say);
   },
-  async whileUpgrading(options, work) {
-    await (await import("./core/wiring/while_upgrading.ts")).whileUpgrading(options, work);
+  async whileUpgrading(options, work, warn) {
+    await (await import("./core/wiring/while_upgrading.ts")).whileUpgrading(options, work, warn);
   },
   async installNames(names, options, say) {
     return await (await import("./core/wiring/install.ts")).installNames(here, names, options, say);

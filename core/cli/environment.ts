@@ -247,9 +247,13 @@ export interface CliEnvironment {
   ): Promise<void>;
   /**
    * Runs `work`, which restarts this host's agent, while writing heartbeats so that other hosts do not consider this
-   * host dead.
+   * host dead. `warn` receives the first heartbeat failure.
    */
-  whileUpgrading(options: SeedOptions, work: () => Promise<void>): Promise<void>;
+  whileUpgrading(
+    options: SeedOptions,
+    work: () => Promise<void>,
+    warn: (line: string) => void,
+  ): Promise<void>;
   /**
    * Enables DNS resolution of a cluster's service names on this host, or disables it if `names` is `undefined`. Returns
    * whether anything changed.

@@ -1,4 +1,5 @@
 import { bootIdPrefixLength, heartbeatDuringUpgrade } from "../agent/mod.ts";
+import { toProblem } from "../base/mod.ts";
 import type { SeedOptions } from "../cli/mod.ts";
 import {
   IsolatedFiles,
@@ -12,16 +13,26 @@ import { defaultMode, resolvePaths } from "./paths.ts";
 
 /**
  * Runs `work`, which restarts this host's agent, while writing heartbeats so that other hosts do not consider this host
- * dead.
+ * dead. A failed heartbeat does not fail the upgrade: `warn` receives the first failure.
  */
 export async function whileUpgrading(
   { mode = defaultMode() }: SeedOptions,
   work: () => Promise<void>,
+  warn: (line: string) => void,
 ): Promise<void> {
   const ended = new AbortController();
   const state = new IsolatedFiles();
-  // A heartbeat failure must not fail the upgrade. At worst, some instances fail over.
-  const beating = writeHeartbeats(mode, state, ended.signal).catch(() => {});
+  let hasWarned = false;
+  const onFailure = (error: unknown): void => {
+    if (hasWarned) return;
+    hasWarned = true;
+    const { what, why } = toProblem(error, "write the heartbeat");
+    warn(
+      `warning: ${what}${why ? `: ${why}` : ""}. ` +
+        "If the agent restarts slowly, this host's instances can fail over",
+    );
+  };
+  const beating = writeHeartbeats(mode, state, ended.signal, onFailure).catch(onFailure);
   try {
     await work();
   } finally {
@@ -35,6 +46,7 @@ async function writeHeartbeats(
   mode: "system" | "user",
   { files, locks }: IsolatedFiles,
   signal: AbortSignal,
+  onFailure: (error: unknown) => void,
 ): Promise<void> {
   const { config, own } = resolvePaths(undefined, mode);
   const id = (await Deno.readTextFile("/proc/sys/kernel/random/boot_id")).slice(
@@ -49,5 +61,6 @@ async function writeHeartbeats(
   if (agent === undefined) return;
   const { cluster, host, state: root } = agent;
   const options = { clock, random, files, locks, root, writer: { host, boot } };
-  await heartbeatDuringUpgrade({ clock, store: openHeartbeats(options, cluster) }, host, signal);
+  const store = openHeartbeats(options, cluster);
+  await heartbeatDuringUpgrade({ clock, store }, host, signal, onFailure);
 }

@@ -14,6 +14,7 @@ export async function heartbeatDuringUpgrade(
   { clock, store }: { readonly clock: Clock; readonly store: Pick<Store, "beat" | "heartbeat"> },
   host: string,
   signal: AbortSignal,
+  onFailure: (error: unknown) => void,
 ): Promise<void> {
   const fence = { acknowledged: () => Promise.resolve() };
   const heartbeat = new Heartbeat({ clock, store }, fence, host);
@@ -22,8 +23,8 @@ export async function heartbeatDuringUpgrade(
       // Do not recreate the heartbeat of a removed host.
       if (await store.heartbeat(host) === undefined) return;
       if (!signal.aborted) await heartbeat.beatBeforeRestart();
-    } catch {
-      // The agent reports a lasting outage of shared storage.
+    } catch (error) {
+      if (!signal.aborted) onFailure(error);
     }
     await clock.sleep(beatEveryMs, signal).catch(() => {});
   }

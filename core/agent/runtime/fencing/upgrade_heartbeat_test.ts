@@ -25,11 +25,18 @@ Deno.test("heartbeatDuringUpgrade() writes heartbeats often enough to prevent fa
   const clock = new VirtualClock();
   const { store, written, last } = heartbeatsOf(clock, "boot.life 7 now");
   const ended = new AbortController();
-  const beating = heartbeatDuringUpgrade({ clock, store }, "alpha", ended.signal);
+  const failures: string[] = [];
+  const beating = heartbeatDuringUpgrade(
+    { clock, store },
+    "alpha",
+    ended.signal,
+    (error) => void failures.push((error as Error).message),
+  );
   await clock.advance(60_000);
   const pauses = written.map((atMs, at) => atMs - (written[at - 1] ?? 0));
   assert(pauses.length > 10 && Math.max(...pauses) < stillMsMin, pauses.join());
   assert(announcesRestart(last()));
+  assert.deepEqual([...new Set(failures)], ["EIO"]);
   ended.abort();
   await clock.run(beating);
   const beats = written.length;
@@ -40,6 +47,8 @@ Deno.test("heartbeatDuringUpgrade() writes heartbeats often enough to prevent fa
 Deno.test("heartbeatDuringUpgrade() does not create a missing heartbeat", async () => {
   const clock = new VirtualClock();
   const { store, written } = heartbeatsOf(clock, undefined);
-  await clock.run(heartbeatDuringUpgrade({ clock, store }, "alpha", new AbortController().signal));
+  await clock.run(
+    heartbeatDuringUpgrade({ clock, store }, "alpha", new AbortController().signal, assert.ifError),
+  );
   assert.deepEqual(written, []);
 });

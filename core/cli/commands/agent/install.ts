@@ -73,10 +73,11 @@ export async function waitForOtherHosts(env: CliEnvironment, flags: SeedOptions)
 /** Replaces the installed executable with this one and restarts the agent. Services keep running. */
 export async function upgradeAgent(env: CliEnvironment, flags: SeedOptions): Promise<void> {
   refuseRoot(env, flags);
+  const print = (line: string): void => env.stderr.write(`${line}\n`);
   await env.whileUpgrading(flags, async () => {
-    await env.install("upgrade", flags, (why) => env.stderr.write(`${why}\n`));
+    await env.install("upgrade", flags, print);
     await reportAgentRunning(env, flags);
-  });
+  }, print);
 }
 
 /**
