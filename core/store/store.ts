@@ -172,20 +172,29 @@ export type ClaimResult =
   | { readonly taken: true; readonly isNew: boolean; readonly holder: ClaimHolder }
   | { readonly taken: false; readonly by: ClaimHolder };
 
+export interface ClaimOptions {
+  /** The newest graph already contains the claim, so a claim of the same epoch needs no transfer. */
+  readonly isPlaced?: boolean;
+  /**
+   * The claim's host is down, and may hold an NFS delegation that blocks changes to the claim file. An existing claim
+   * of the same instance is therefore left unchanged, whatever its epoch.
+   */
+  readonly isHostDown?: boolean;
+}
+
 /** The claims on one host. Each claim is a file that is created atomically by link(2). */
 export interface Claims {
   /**
    * Takes a claim. Succeeds if the same instance already holds the claim, and otherwise returns the other holder.
    *
    * A claim of the same instance and epoch is transferred to this attempt, so that the earlier attempt cannot release
-   * the claim when it aborts. With `isPlaced`, the newest graph already contains the claim, so no transfer is needed
-   * and no file is written.
+   * the claim when it aborts.
    */
   take(
     kind: string,
     key: string,
     holder: Omit<ClaimHolder, "attempt">,
-    options?: { readonly isPlaced?: boolean },
+    options?: ClaimOptions,
   ): Promise<ClaimResult>;
   /**
    * Releases a claim if the given instance holds it in the given or an earlier epoch. If `attempt` is given, it must

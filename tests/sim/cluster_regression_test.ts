@@ -330,3 +330,16 @@ Deno.test("a deleted and recreated service is started by a host that was notifie
   await cluster.clock.advance(5_000);
   assert.deepEqual(cluster.hosts.filter(isRunningOn).map(({ name }) => name), [other.name]);
 });
+
+Deno.test("a host takes the claim of a running instance again if the claim was released", async () => {
+  const cluster = await clusterOf(2);
+  await cluster.clock.run(
+    handlers(cluster, 0).services.deploy(fullDeployRequest("alpha", { version: "v1", count: 2 })),
+  );
+  await cluster.clock.advance(130_000);
+  const held = claimsIn(cluster).sort();
+  assert.equal(held.length, 2);
+  for (const path of held) cluster.shared.remove(path);
+  await cluster.clock.advance(70_000);
+  assert.deepEqual(claimsIn(cluster).sort(), held);
+});

@@ -102,3 +102,15 @@ Deno.test("an outage of the share is recorded with its length and the instances 
   for (const { data } of outages) ok(Math.abs(Number(data!.durationMs) - 90_000) < 5_000);
   deepEqual(outages.flatMap(({ data }) => data!.stopped), ["only-one/web-0"]);
 });
+
+Deno.test("a deploy is planned again if a host dies and blocks its claim files", async () => {
+  const { hosts, deploy, versions } = await started("4.0");
+  hosts[0].injectFault({
+    operations: ["link"],
+    subject: /\/hosts\/h3\/claims\//,
+    fault: { timesOutMs: 10_000, isDone: "never" },
+  });
+  hosts[2].powerOff();
+  await deploy("alpha", "v1", 3);
+  deepEqual(versions("alpha"), ["v1", "v1", "v1"]);
+});

@@ -14,7 +14,7 @@ import { stampsOf } from "../files/change_stamps.ts";
 import { listAndSweep, replaceFile, temporaryPath } from "../files/temporary_files.ts";
 import type { ClaimHolder, ClaimOwner } from "../schemas/documents.ts";
 import { encodeKey, encodeName } from "../files/layout.ts";
-import type { ClaimResult, Claims } from "../store.ts";
+import type { ClaimOptions, ClaimResult, Claims } from "../store.ts";
 
 interface ClaimFile {
   readonly kind: string;
@@ -50,13 +50,13 @@ export class LinkedClaims implements Claims {
     kind: string,
     key: string,
     { namespace, service, instance, epoch, at }: Omit<ClaimHolder, "attempt">,
-    { isPlaced = false }: { readonly isPlaced?: boolean } = {},
+    options: ClaimOptions = {},
   ): Promise<ClaimResult> {
     const attempt = uniqueName(this.#context);
     const claim = { kind, key, holder: { namespace, service, instance, epoch, at, attempt } };
     return guarded(this.#context, `claim ${kind}/${key}`, async () => {
       await makeDurableDirectory(this.#context, `${this.#directory}/${encodeName(kind)}`);
-      return await this.#underLock(() => this.#take(claim, isPlaced));
+      return await this.#underLock(() => this.#take(claim, options));
     });
   }
 
@@ -98,7 +98,7 @@ export class LinkedClaims implements Claims {
     return claims;
   }
 
-  async #take(claim: ClaimFile, isPlaced: boolean): Promise<ClaimResult> {
+  async #take(claim: ClaimFile, { isPlaced, isHostDown }: ClaimOptions): Promise<ClaimResult> {
     const path = this.#path(claim.kind, claim.key);
     const { holder } = claim;
     let by = holder;
@@ -108,7 +108,7 @@ export class LinkedClaims implements Claims {
       if (text === undefined) continue; // The claim was released concurrently.
       by = parseClaim(text, path).holder;
       if (!isSameInstance(by, holder)) return { taken: false, by };
-      if (by.epoch > holder.epoch || (by.epoch === holder.epoch && isPlaced)) {
+      if (isHostDown || by.epoch > holder.epoch || (by.epoch === holder.epoch && isPlaced)) {
         return { taken: true, isNew: false, holder: by };
       }
       if (by.epoch === holder.epoch) {

@@ -189,3 +189,18 @@ Deno.test("a claim survives a power loss, even if link() succeeded but reported 
   const left = await state.clock.run(claims(state.life().options).list());
   assert.deepEqual([taken, left.map(({ key }) => key)], [true, ["9001"]]);
 });
+
+Deno.test("take() does not change the claim file of the same instance if the claim's host is down", async () => {
+  const state = await MemoryState.seeded();
+  await state.clock.run((async () => {
+    const those = claims(state.life().options);
+    await those.take("tcp", "9001", holder("web-0"));
+    const before = await those.list();
+    const take = async (instance: string, epoch: number) =>
+      outcomeOf(await those.take("tcp", "9001", holder(instance, epoch), { isHostDown: true }));
+    assert.equal(await take("web-0", 1), "had");
+    assert.equal(await take("web-0", 2), "had");
+    assert.equal(await take("web-1", 2), "held by web-0");
+    assert.deepEqual(await those.list(), before);
+  })());
+});

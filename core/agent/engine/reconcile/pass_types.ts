@@ -1,7 +1,7 @@
 import type { Problem } from "../../../base/mod.ts";
 import type { FlapDamper } from "../../../mesh/mod.ts";
 import type { ObservedSpec } from "../../../store/mod.ts";
-import type { OldClaim } from "../../services/claims/free_claims.ts";
+import type { InstanceClaim } from "../../services/claims/free_claims.ts";
 import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
 import type { CheckResult, HealthCheck } from "../../services/items/health.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
@@ -56,7 +56,7 @@ export interface PassMemory extends RollingUpdateMemory, DrainMemory {
   /** Whether a deploy of the service is in progress on this host. */
   readonly isDeploying: () => boolean;
   /** The service's claims on this host when it last converged. */
-  claims: readonly OldClaim[];
+  claims: readonly InstanceClaim[];
   /** The names of the service's units, used to map unit changes to the service. */
   unitNames: ReadonlySet<string>;
   /** The units that have changed during the pass and have not been observed since. */

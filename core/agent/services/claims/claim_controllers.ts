@@ -16,6 +16,7 @@ import {
   readServiceState,
   type ServiceState,
 } from "../state/service_state.ts";
+import { takeMissingClaims } from "./take_claims.ts";
 
 /** Claims and listeners are reviewed every 30 heartbeats, which is one minute. */
 const beatsPerReview = 30;
@@ -28,7 +29,13 @@ interface Deployer {
   isUnderway(ref: ServiceRef): boolean;
 }
 
-/** Frees the claims of interrupted deploys. Skips the check if neither the claims nor the graphs have changed. */
+/** Returns the state of a service, or `undefined` if the state is damaged. */
+type StateReader = (ref: ServiceRef) => Promise<ServiceState | undefined>;
+
+/**
+ * Frees the claims of interrupted deploys, and takes the missing claims of this host's instances. Skips the check if
+ * neither the claims nor the graphs have changed.
+ */
 export function claimReviewController(context: ServicesContext, deployer: Deployer): Controller {
   const staleSinceMs = new Map<string, number>();
   /** The claims as JSON, if the last review found every claim in a graph. */
@@ -47,7 +54,16 @@ export function claimReviewController(context: ServicesContext, deployer: Deploy
       const claims = await context.store.claims(context.host).list();
       const text = stableJson(claims);
       if (placed === text && ++reviews % reviewsPerFullCheck !== 0) return;
-      const areAllPlaced = await freeStaleClaims(context, deployer, claims, staleSinceMs);
+      const stateOf = cachedStateReader(context);
+      const areAllPlaced = await freeStaleClaims(context, deployer, {
+        claims,
+        stateOf,
+        staleSinceMs,
+      });
+      for (const ref of await context.own.ledger.services()) {
+        const state = await stateOf(ref);
+        if (state) await takeMissingClaims(context, state, claims);
+      }
       placed = areAllPlaced ? text : undefined;
     },
   };
@@ -77,12 +93,14 @@ export function listenersController(
 async function freeStaleClaims(
   context: AgentContext,
   deployer: Deployer,
-  claims: Awaited<ReturnType<Claims["list"]>>,
-  staleSinceMs: Map<string, number>,
+  { claims, stateOf, staleSinceMs }: {
+    readonly claims: Awaited<ReturnType<Claims["list"]>>;
+    readonly stateOf: StateReader;
+    readonly staleSinceMs: Map<string, number>;
+  },
 ): Promise<boolean> {
   const { store, own, host, clock } = context;
   let areAllPlaced = true;
-  const states = new Map<string, ServiceState | undefined>();
   const before = new Map(staleSinceMs);
   staleSinceMs.clear();
   for (const { kind, key, holder } of claims) {
@@ -93,8 +111,7 @@ async function freeStaleClaims(
       continue;
     }
     const name = formatServiceRef(ref);
-    if (!states.has(name)) states.set(name, await readUnlessDamaged(context, ref));
-    const state = states.get(name);
+    const state = await stateOf(ref);
     if (state && isPlaced(state, host, claim)) continue;
     areAllPlaced = false;
     if (state === undefined) continue;
@@ -111,6 +128,16 @@ async function freeStaleClaims(
     staleSinceMs.delete(id);
   }
   return areAllPlaced;
+}
+
+/** Reads each service once per review. */
+function cachedStateReader(context: AgentContext): StateReader {
+  const states = new Map<string, ServiceState | undefined>();
+  return async (ref) => {
+    const name = formatServiceRef(ref);
+    if (!states.has(name)) states.set(name, await readUnlessDamaged(context, ref));
+    return states.get(name);
+  };
 }
 
 /** Returns `undefined` for a damaged service, so that its claims stay and other services are still checked. */

@@ -13,14 +13,14 @@ export interface TakenClaim extends Pick<Claim, "kind" | "key"> {
   readonly holder: ClaimHolder;
 }
 
-/** A claim that an instance had on this host. */
-export interface OldClaim {
+/** A claim, with the instance that has or had the claim. */
+export interface InstanceClaim {
   readonly claim: Claim;
   readonly holder: Pick<Instance, "id" | "epoch">;
 }
 
 /** Returns the claims of the instances on a host, including the claims of tombstones. */
-export function claimsOn(instances: readonly Instance[], host: string): OldClaim[] {
+export function claimsOn(instances: readonly Instance[], host: string): InstanceClaim[] {
   return instances.filter((each) => each.host === host).flatMap(({ id, epoch, claims }) =>
     claims.map((claim) => ({ claim, holder: { id, epoch } }))
   );
@@ -35,7 +35,7 @@ export function claimsOn(instances: readonly Instance[], host: string): OldClaim
 export async function freeReplacedClaims(
   { host, store }: AgentContext,
   { ref, graph, instances }: Pick<ServiceState, "ref" | "graph" | "instances">,
-  before: readonly OldClaim[],
+  before: readonly InstanceClaim[],
   isDeploying: (ref: ServiceRef) => boolean,
 ): Promise<boolean> {
   const kept = claimNames(instances);

@@ -1,7 +1,16 @@
-import { fail, formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
-import type { Instance } from "../../../plan/mod.ts";
+import { fail, formatServiceRef, ProblemError, type ServiceRef } from "../../../base/mod.ts";
+import type { Claim, Instance } from "../../../plan/mod.ts";
 import { type AgentContext, formatRfc3339 } from "../../runtime/context/agent_context.ts";
-import { claimNames, freeTakenClaims, nameOf, type TakenClaim } from "./free_claims.ts";
+import { isAway } from "../../runtime/members/liveness.ts";
+import { instancesOf, type ServiceState } from "../state/service_state.ts";
+import {
+  claimNames,
+  claimsOn,
+  freeTakenClaims,
+  type InstanceClaim,
+  nameOf,
+  type TakenClaim,
+} from "./free_claims.ts";
 
 /**
  * Takes all claims of a plan or none, and returns the new claims. `before` holds the instances of the current graph.
@@ -13,7 +22,7 @@ export async function takeClaims(
   ref: ServiceRef,
   { instances, before }: Record<"instances" | "before", readonly Instance[]>,
 ): Promise<TakenClaim[]> {
-  const { store, clock } = context;
+  const { store, clock, membership } = context;
   const placed = claimNames(before.filter(({ want }) => want !== "absent"));
   const taken: TakenClaim[] = [];
   for (const instance of instances) {
@@ -22,8 +31,21 @@ export async function takeClaims(
     for (const { kind, key } of instance.claims) {
       const wanted = { ...ref, instance: instance.id, epoch: instance.epoch };
       const at = formatRfc3339(clock.nowMs());
-      const isPlaced = placed.has(nameOf(host, { kind, key }));
-      const result = await store.claims(host).take(kind, key, { ...wanted, at }, { isPlaced });
+      const options = {
+        isPlaced: placed.has(nameOf(host, { kind, key })),
+        isHostDown: isAway(membership.liveness(host)),
+      };
+      const result = await store.claims(host).take(kind, key, { ...wanted, at }, options)
+        .catch(async (error) => {
+          if (!isBlockedByHost(context, host, error)) throw error;
+          await freeTakenClaims(context, ref, taken.filter((each) => each.host !== host));
+          fail("STATE_CONFLICT", {
+            what: `Cannot reserve ${kind} ${key} for "${instance.id}"`,
+            where: { host, subject: instance.id },
+            why: "The host stopped responding during the deploy",
+            fix: "Deploy again",
+          });
+        });
       if (result.taken) {
         if (result.isNew) taken.push({ kind, key, host, holder: result.holder });
         continue;
@@ -38,4 +60,37 @@ export async function takeClaims(
     }
   }
   return taken;
+}
+
+/**
+ * Whether a claim may have timed out because its host has died. A dead host can hold an NFS delegation for its claim
+ * files until its lease expires. The deploy must then be planned again.
+ */
+function isBlockedByHost({ membership }: AgentContext, host: string, error: unknown): boolean {
+  return error instanceof ProblemError && error.problem.code === "STATE_UNREACHABLE" &&
+    membership.liveness(host) !== "alive";
+}
+
+/**
+ * Takes the claims that this host's instances of a service need and that are not in `held`.
+ *
+ * A deploy takes its claims before it writes the graph. In between, the cleanup after a deleted service of the same
+ * name, or after a failed deploy, can free those claims.
+ */
+export async function takeMissingClaims(
+  { store, clock, host }: AgentContext,
+  { ref, instances }: Pick<ServiceState, "ref" | "instances">,
+  held: readonly Pick<Claim, "kind" | "key">[],
+): Promise<void> {
+  const names = new Set(held.map((claim) => nameOf(host, claim)));
+  const missingOf = (all: readonly Instance[]): InstanceClaim[] =>
+    claimsOn(all.filter(({ want }) => want !== "absent"), host)
+      .filter(({ claim }) => !names.has(nameOf(host, claim)));
+  if (missingOf(instances).length === 0) return;
+  // `instances` may come from a cached graph.
+  for (const { claim, holder } of missingOf(instancesOf(await store.graph(ref).newest()))) {
+    const at = formatRfc3339(clock.nowMs());
+    const wanted = { ...ref, instance: holder.id, epoch: holder.epoch, at };
+    await store.claims(host).take(claim.kind, claim.key, wanted, { isPlaced: true });
+  }
 }
