@@ -54,8 +54,10 @@ export class Listeners {
     const holders = new Map<string, Omit<Listener, "key">>(
       sockets.map(({ inode }) => [inode, { holder: unknownHolder }]),
     );
-    const listeners = reported.map(({ inode, pid: _, key, ...who }) => {
-      if (inode !== undefined) holders.set(inode, who);
+    const listeners = reported.map(({ inode, pid, key, ...who }) => {
+      // `ss` scans the processes before it lists the sockets, so it names no process for a socket that opened in
+      // between. Such a result is not cached.
+      if (inode !== undefined && (pid !== undefined || holders.has(inode))) holders.set(inode, who);
       return { key, ...who };
     });
     this.#holders = holders;

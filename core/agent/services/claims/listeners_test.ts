@@ -46,8 +46,8 @@ Deno.test("parseSockets() parses listening IPv4 and IPv6 sockets from /proc/net"
 /** A fake host with configurable `/proc/net` tables and `ss` output. It counts the calls of `ss`. */
 class Host {
   sockets: readonly string[] | undefined = [];
-  told = "";
-  asked = 0;
+  output = "";
+  calls = 0;
   readonly listeners = new Listeners(
     {
       readText: (path) =>
@@ -57,8 +57,8 @@ class Host {
     },
     {
       run: () => {
-        this.asked++;
-        return Promise.resolve({ exit: 0, stdout: this.told, stderr: "", truncated: false });
+        this.calls++;
+        return Promise.resolve({ exit: 0, stdout: this.output, stderr: "", truncated: false });
       },
     },
   );
@@ -70,46 +70,58 @@ const sshd = `tcp LISTEN 0 128 0.0.0.0:22 0.0.0.0:* ino:14 sk:2`;
 Deno.test("find() runs ss only once while the sockets are unchanged", async () => {
   const host = new Host();
   host.sockets = [socketLine("00000000:1F90", "0A", "12"), socketLine("00000000:0016", "0A", "14")];
-  host.told = `${nginx}\n${sshd}`;
+  host.output = `${nginx}\n${sshd}`;
   const expected = [
     { key: "tcp/8080", holder: "nginx (pid 812)" },
     { key: "tcp/22", holder: "a process of another user" },
   ];
   assert.deepEqual(await host.listeners.find(new Set()), expected);
   assert.deepEqual(await host.listeners.find(new Set()), expected);
-  assert.equal(host.asked, 1);
+  assert.equal(host.calls, 1);
   host.sockets = [host.sockets[0]];
   assert.deepEqual(await host.listeners.find(new Set()), [expected[0]]);
-  assert.equal(host.asked, 1, "one that has gone is nothing new");
+  assert.equal(host.calls, 1, "a closed socket needs no call");
 });
 
 Deno.test("find() runs ss again for a new socket, even on the same port", async () => {
   const host = new Host();
   host.sockets = [socketLine("00000000:1F90", "0A", "12")];
-  host.told = nginx;
+  host.output = nginx;
   await host.listeners.find(new Set());
   host.sockets = [socketLine("00000000:1F90", "0A", "99")];
-  host.told = nginx.replace("nginx", "caddy").replace("ino:12", "ino:99");
+  host.output = nginx.replace("nginx", "caddy").replace("ino:12", "ino:99");
   assert.deepEqual(await host.listeners.find(new Set()), [
     { key: "tcp/8080", holder: "caddy (pid 812)" },
   ]);
-  assert.equal(host.asked, 2);
+  assert.equal(host.calls, 2);
+});
+
+Deno.test("find() runs ss again for a socket that opened while ss was running", async () => {
+  const host = new Host();
+  host.sockets = [socketLine("00000000:0016", "0A", "14")];
+  host.output = `${sshd}\ntcp LISTEN 0 128 0.0.0.0:8080 0.0.0.0:* ino:12 sk:2`;
+  await host.listeners.find(new Set());
+  host.sockets = [...host.sockets, socketLine("00000000:1F90", "0A", "12")];
+  host.output = `${sshd}\n${nginx}`;
+  assert.deepEqual(await host.listeners.find(new Set(["tcp/22"])), [
+    { key: "tcp/8080", holder: "nginx (pid 812)" },
+  ]);
 });
 
 Deno.test("find() does not run ss for excluded sockets", async () => {
   const host = new Host();
   host.sockets = [socketLine("00000000:1F90", "0A", "12")];
-  host.told = nginx;
+  host.output = nginx;
   assert.deepEqual(await host.listeners.find(new Set(["tcp/8080"])), []);
-  assert.equal(host.asked, 0);
+  assert.equal(host.calls, 0);
 });
 
 Deno.test("find() runs ss on every call if the host has no /proc/net tables", async () => {
   const host = new Host();
   host.sockets = undefined;
-  host.told = nginx;
+  host.output = nginx;
   const found = [{ key: "tcp/8080", holder: "nginx (pid 812)" }];
   assert.deepEqual(await host.listeners.find(new Set()), found);
   assert.deepEqual(await host.listeners.find(new Set()), found);
-  assert.equal(host.asked, 2);
+  assert.equal(host.calls, 2);
 });
