@@ -250,7 +250,7 @@ function staticImportsOf(script: string, folder: string, known = new Set<string>
  */
 function hideDynamicImports(path: string): void {
   const text = Deno.readTextFileSync(path);
-  const changed = text.replaceAll('import("../', 'import$("./');
+  const changed = text.replaceAll('import("./', 'import$("./');
   if (changed !== text) Deno.writeTextFileSync(path, `const import$=path=>import(path);${changed}`);
 }
 
