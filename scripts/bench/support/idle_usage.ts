@@ -5,8 +5,8 @@ import { cpuMsOf, readsOf, residentMBOf, sleep } from "./process_stats.ts";
 import { registerCleanup, temporaryDirectory } from "../runner/cleanup.ts";
 
 const services = 100;
-/** The wait before measuring, because the runtime keeps releasing memory for a minute after the last deploy. */
-const settleMs = 90_000;
+/** The wait before measuring, because the agent returns free memory to the system 130 s after the last plugin call. */
+const settleMs = 150_000;
 const windowMsShort = 10_000;
 
 /** The resource usage of an idle agent. */
