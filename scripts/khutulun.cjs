@@ -11,7 +11,15 @@ const deno = join(home, "deno");
 if (!existsSync(deno)) {
   execFileSync(process.execPath, [join(home, "bin.cjs"), "--version"], { stdio: "ignore" });
 }
-const flags = ["--quiet", "-A", "--unstable-net", "--no-config", "--no-lock", "--no-remote"];
+const flags = [
+  "--quiet",
+  "-A",
+  "--unstable-net",
+  "--no-config",
+  "--no-lock",
+  "--no-remote",
+  "--v8-flags=--expose-gc",
+];
 const main = join(__dirname, "../build/bundle/main.js");
 const args = ["run", ...flags, "--no-npm", "--no-prompt", main, ...process.argv.slice(2)];
 const child = spawn(deno, args, {

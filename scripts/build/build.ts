@@ -42,6 +42,12 @@ const sources = [
   ...["core", "dashboard", "scripts"],
 ];
 
+/**
+ * Additional entry points, which make the bundler split the agent's code into chunks of under 1 MB. Compiling one large
+ * chunk leaves the agent with more resident memory.
+ */
+const chunkRoots = ["core/agent/engine/mod.ts", "core/store/mod.ts"];
+
 /** All paths of a checkout that are needed to build an executable. */
 export const checkoutParts: readonly string[] = [
   ...sources,
@@ -137,7 +143,7 @@ async function bundle(folder: string): Promise<void> {
     const { success, stderr } = await new Deno.Command(Deno.execPath(), {
       args: [
         ...["bundle", "--quiet", "--code-splitting", "--minify", "--keep-names"],
-        ...["--outdir", folder, "main.ts", ...workers],
+        ...["--outdir", folder, "main.ts", ...workers, ...chunkRoots],
       ],
       cwd: staged,
     }).output();

@@ -84,7 +84,7 @@ async function denoCompile({ target }: RuntimePackage, path: string): Promise<bo
   const { success, stderr } = await new Deno.Command(Deno.execPath(), {
     args: [
       ...["compile", "--quiet", "--no-check", "-A", "--unstable-net", "--no-config", "--no-lock"],
-      ...["--target", target],
+      ...["--v8-flags=--expose-gc", "--target", target],
       ...["--include", bundleFolder, "--output", path, `${bundleFolder}/main.js`],
     ],
     cwd: bundleFolder,

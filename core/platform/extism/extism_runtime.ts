@@ -5,7 +5,7 @@ import type {
   PluginModule,
   PluginRuntime,
 } from "../../ports/mod.ts";
-import { libc } from "../libc.ts";
+import { releaseMemory } from "../release_memory.ts";
 import { type GuardedModule, guardModule } from "./guard_module.ts";
 import { PluginThread, workerFailure } from "./plugin_thread.ts";
 
@@ -17,19 +17,14 @@ export interface ExtismRuntimeOptions {
   readonly threadsMax?: number;
   /** How long an idle thread is kept; 10 s by default. Each thread uses about 14 MB. */
   readonly idleMs?: number;
-  /**
-   * Returns free memory to the operating system some time after the last thread has exited; `malloc_trim` by default.
-   */
+  /** Returns free memory to the operating system some time after the last thread has exited. */
   readonly returnMemory?: () => void;
 }
 
 /** A thread caches every module that it compiles. After this many modules it gets no new calls, and exits when idle. */
 const modulesPerThreadMax = 64;
 
-/**
- * Free memory is returned to the operating system after this many `idleMs` periods without a thread. By then the
- * garbage collector has freed a deploy's allocations, which the C library would otherwise retain.
- */
+/** Free memory is returned to the operating system after this many `idleMs` periods without a thread. */
 const idlePeriodsBeforeTrim = 12;
 
 /** The size of the cache of validated modules. */
@@ -56,7 +51,7 @@ export class ExtismRuntime implements PluginRuntime {
     this.#script = options.workerScript ?? new URL("./plugin_worker.ts", import.meta.url);
     this.#threadsMax = options.threadsMax ?? 2;
     this.#idleMs = options.idleMs ?? 10_000;
-    this.#returnMemory = options.returnMemory ?? (() => void libc().malloc_trim(0n));
+    this.#returnMemory = options.returnMemory ?? releaseMemory;
   }
 
   /** The current number of threads. */

@@ -133,4 +133,4 @@ case " $* " in
   } >/dev/null 2>&1 ;;
 esac
 # Without --quiet, the runtime clears terminal lines at startup.
-exec "$home/deno" run --quiet -A --unstable-net --no-config --no-lock --cached-only --no-remote --no-npm --no-prompt "$home/main.js" "$@"
+exec "$home/deno" run --quiet -A --unstable-net --v8-flags=--expose-gc --no-config --no-lock --cached-only --no-remote --no-npm --no-prompt "$home/main.js" "$@"

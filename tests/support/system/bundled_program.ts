@@ -13,7 +13,7 @@ addEventListener("unload", () => pin[Symbol.dispose]());
 /** The command line that runs the bundle, with the options that the executable uses. */
 export const bundledProgram: readonly string[] = [
   ...[Deno.execPath(), "run", "--quiet", "-A", "--unstable-net", "--no-config", "--no-lock"],
-  ...["--cached-only", "--no-remote", "--no-npm", "--no-prompt"],
+  ...["--cached-only", "--no-remote", "--no-npm", "--no-prompt", "--v8-flags=--expose-gc"],
   fileURLToPath(new URL("../../../build/bundle/main.js", import.meta.url)),
 ];
 
