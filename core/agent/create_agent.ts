@@ -6,6 +6,7 @@ import { ReconcileQueue } from "./engine/reconcile/reconcile_queue.ts";
 import { driftController } from "./engine/reconcile/drift.ts";
 import { HostCheckPlugins } from "./services/packages/host_check_plugins.ts";
 import { enterCluster } from "./enter_cluster.ts";
+import { confinementFeature } from "./features/confinement/mod.ts";
 import { dataFeature } from "./features/data/mod.ts";
 import { lockHost } from "./features/hosts/enrollment/lock_host.ts";
 import { hostsFeature } from "./features/hosts/mod.ts";
@@ -84,6 +85,7 @@ async function assemble(
   const sources = reporting.flatMap((each: Feature) => each.status ?? []);
   const features = [
     ...reporting,
+    confinementFeature(kernel),
     statusFeature(kernel, { data, security, sources, loop: queue }),
   ] as const;
   installHooks(kernel, features);

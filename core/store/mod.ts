@@ -114,5 +114,6 @@ export type {
 } from "./store.ts";
 export type { Generations, SingleWriterDocument } from "./documents/types.ts";
 export { isSettled } from "./files/change_stamps.ts";
+export type * from "./schemas/confinement.ts";
 export type * from "./schemas/mirror.ts";
 export type * from "./schemas/maintenance.ts";

@@ -67,6 +67,7 @@ export const submodules: Readonly<Record<string, ImportTable>> = {
     engine: ["runtime", "services"],
     "features/data": agentKernel,
     "features/tasks": agentKernel,
+    "features/confinement": agentKernel,
     "features/mesh": agentKernel,
     "features/security": agentKernel,
     "features/hosts": [...agentKernel, "features/data", "features/security"],

@@ -12,6 +12,7 @@ import {
   type SeenGenerations,
 } from "../documents/generations.ts";
 import { encodeName, type Layout } from "../files/layout.ts";
+import type { ConfinementSpec } from "../schemas/confinement.ts";
 import type {
   AlertsSpec,
   BackupQueueSpec,
@@ -48,6 +49,10 @@ export class MaintenanceFiles {
 
   folder(name: string): Generations<FolderSpec> {
     return this.#generations(this.#layout.upkeep("folders"), name, "folder");
+  }
+
+  confinement(namespace: string): Generations<ConfinementSpec> {
+    return this.#generations(this.#layout.upkeep("confinement"), namespace, "confinement");
   }
 
   receivers(): Generations<ReceiversSpec> {

@@ -1,0 +1,22 @@
+/** The schema of a namespace's confinement. See `docs/design/confinement.md`. */
+
+/** The host resources that the services of a confined namespace may use. */
+export interface ConfinementGrants {
+  /** The host ports that a template may name, inclusive. If absent, templates get only allocated ports. */
+  readonly ports?: { readonly from: number; readonly to: number };
+  /** The repositories that a Backup policy may write to. */
+  readonly backupPlaces: readonly string[];
+  /** The DNS names that a Certificate may have. `*.example.org` grants all names below `example.org`. */
+  readonly certificateNames: readonly string[];
+}
+
+export interface ConfinementSpec extends ConfinementGrants {
+  /**
+   * In the stage `checking`, the rules already bind new requests, but the existing services have not been verified, so deployers are
+   * still refused.
+   */
+  readonly stage: "checking" | "confined" | "unconfined";
+  /** The time (RFC 3339) and author of the last change. */
+  readonly at: string;
+  readonly by: string;
+}
