@@ -1,7 +1,7 @@
 import { Host, Item, Json, JsonKind, panic, plainValue } from "../../plugin-pdk/assemblyscript/mod";
 import { MountInfo } from "./mount_info";
 
-const directory = "org.khutulun:1.0::Directory";
+const builtInTypes = ["org.khutulun:1.0::Directory", "org.khutulun:1.1::Directory"];
 
 /** Network file systems, which systemd mounts after the network is up regardless of the source's format. */
 const networks = ["ceph", "cifs", "glusterfs", "nfs", "nfs4", "smb3"];
@@ -78,7 +78,7 @@ export function sourceOf(item: Item): string {
   const text = source.asText();
   const filesystem = item.properties.find("filesystem");
   if (filesystem !== null) return filesystem.kind == JsonKind.Text ? text : "";
-  if (item.types.length == 0 || item.types[0] != directory) return "";
+  if (item.types.length == 0 || !builtInTypes.includes(item.types[0])) return "";
   if (isRemote(text)) return text;
   panic(
     `${item.id}: source "${text}" needs the property filesystem, such as ext4; only HOST:/PATH defaults to nfs`,

@@ -51,7 +51,9 @@ export function mountedType({ properties, types }: Vertex): string | undefined {
   if (typeof source !== "string") return undefined;
   if (type !== undefined) return typeof type === "string" ? type : undefined;
   const isRemote = /^([^/]+:\/(?!\/)|\/\/)/.test(source);
-  return isRemote && types[0] === directoryType ? "nfs" : undefined;
+  return isRemote && [directoryType, "org.khutulun:1.1::Directory"].includes(types[0])
+    ? "nfs"
+    : undefined;
 }
 
 /** Whether the service itself mounts the file system of a directory: the node, or a directory node above it, has a `source`. */

@@ -2,6 +2,7 @@ import type { YamlNode } from "../../yaml/mod.ts";
 import type { FileDefinition } from "../read/file.ts";
 import { placeOf, type Report } from "../read/report.ts";
 import { type Section, sections, type ToscaFile } from "./model.ts";
+import { supersedes } from "./names.ts";
 
 type NamedSection = Section | "repositories";
 
@@ -96,6 +97,7 @@ export class Collisions {
         const first = owners.get(name);
         if (!first) owners.set(name, owner);
         else if (owner.added.has(name) && !first.added.has(name)) continue;
+        else if (supersedes(owner, first) || supersedes(first, owner)) continue;
         else if (!below.some((each) => each.has(first) && each.has(owner))) {
           reportCollision(section, name, toscaFile, [first, owner], sharers, this.report);
         }

@@ -102,6 +102,7 @@ export class Loader {
       profilePaths: files.profilePaths,
       definition,
       added: addedNames(definition),
+      supersededProfile: supersededProfile(definition),
       profile: definition.profile?.value ?? from.profile,
       imports: [],
       failed,
@@ -299,6 +300,11 @@ const simpleProfileUrl =
 function addedNames({ metadata }: FileDefinition): ReadonlySet<string> {
   const names = metadata?.kind === "map" ? metadata.entry("khutulun.added")?.value : undefined;
   return new Set(names?.kind === "list" ? names.items.flatMap((each) => stringOf(each) ?? []) : []);
+}
+
+function supersededProfile({ metadata }: FileDefinition): string | undefined {
+  const name = metadata?.kind === "map" ? metadata.entry("khutulun.supersedes")?.value : undefined;
+  return name && stringOf(name);
 }
 
 /** Whether part of an import definition failed to parse, which was already reported. */

@@ -48,6 +48,8 @@ export interface ToscaFile {
    * take priority.
    */
   readonly added: ReadonlySet<string>;
+  /** The earlier profile version whose definitions this file's definitions hide, from `khutulun.supersedes`. */
+  readonly supersededProfile?: string;
   /**
    * The profile that the file's types belong to: the file's own profile, or else the importer's (TOSCA 2.0, section
    * 6.7).

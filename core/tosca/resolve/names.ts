@@ -18,6 +18,15 @@ export function isAdded({ toscaFile, entry }: FoundDefinition): boolean {
   return toscaFile.added.has(entry.name);
 }
 
+/** Whether the definitions of `later` hide the definitions of the same names in `earlier`. */
+export function supersedes(later: ToscaFile, earlier: ToscaFile): boolean {
+  return earlier.profile !== undefined && later.supersededProfile === earlier.profile;
+}
+
+function takesPriority(found: FoundDefinition, best: FoundDefinition): boolean {
+  return isAdded(best) && !isAdded(found) || supersedes(found.toscaFile, best.toscaFile);
+}
+
 /** Implements `Names` with a cached depth-first search through the imports. */
 export class NameResolver implements Names {
   readonly #visible = new Map<string, readonly string[]>();
@@ -74,9 +83,10 @@ export class NameResolver implements Names {
       const found = inner === undefined
         ? undefined
         : this.#search(each.toscaFile, section, inner, visited, false);
-      if (!found || best && isAdded(found)) continue;
+      if (!found || best && !takesPriority(found, best.found)) continue;
       best = { found, by: each };
-      if (!isAdded(found)) break;
+      // A later import may bring a version that supersedes a profile's definition.
+      if (!isAdded(found) && found.toscaFile.profile === undefined) break;
     }
     if (best && isOwn) this.#used.add(best.by);
     return best?.found;

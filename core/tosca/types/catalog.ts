@@ -26,7 +26,7 @@ export async function listTypes(sources: TypeSources): Promise<TypeSummary[]> {
 
 /**
  * Describes the types that match a plain or qualified name (`org.khutulun:1.0::Process`). A plain name can match
- * several types in different profiles or of different kinds.
+ * several types in different profiles or of different kinds, but does not match a superseded version of a type.
  */
 export async function describeTypes(
   sources: TypeSources,
@@ -34,9 +34,19 @@ export async function describeTypes(
   kind?: TypeKind,
 ): Promise<TypeDetail[]> {
   const all = await catalogOf(sources);
-  const found = all.filter((each) =>
-    (each.type.name === name || `${each.profile}::${each.type.name}` === name) &&
-    (kind === undefined || each.kind === kind)
+  // A profile also offers the types of the version that it supersedes.
+  const successors = new Map(
+    all.map(({ profile, type }) => [type.toscaFile?.supersededProfile, profile]),
+  );
+  const matches = all.filter(({ profile, type, kind: its }) =>
+    (kind === undefined || its === kind) &&
+    [type.name, `${profile}::${type.name}`, `${successors.get(profile) ?? profile}::${type.name}`]
+      .includes(name)
+  );
+  const found = matches.filter((each) =>
+    !matches.some((other) =>
+      other.kind === each.kind && other.type.toscaFile?.supersededProfile === each.profile
+    )
   );
   return await Promise.all(found.map(async (each) => {
     const example = await exampleOf(each, all, sources);

@@ -3,6 +3,7 @@ import type { TypeDetail } from "../../../core/api/mod.ts";
 import { compareStrings } from "../../../core/base/mod.ts";
 import {
   BuiltInTypes,
+  isKhutulunType,
   khutulunProfile,
   typeSections,
   withRealisticExample,
@@ -34,12 +35,15 @@ export async function typePages(): Promise<{ index: Page; groups: TypeGroup[] }>
   const blocks = paragraphs(
     `These are the types of the profile \`${khutulunProfile}\`. To print a type in a terminal, ` +
       "run `khutulun type show NAME -o wide`.",
+    "The profile `org.khutulun:1.0` has the same types, but runs processes as root by default. To " +
+      "print its version of a type, run `khutulun type show org.khutulun:1.0::NAME`.",
   );
   const groups: TypeGroup[] = [];
   for (const [kind, title] of Object.entries(kindTitles)) {
     const types: TypeDetail[] = [];
     for (const each of all) {
-      if (each.kind !== kind || each.profile !== khutulunProfile) continue;
+      // A type that both versions define has one page, for the later version.
+      if (each.kind !== kind || !isKhutulunType(each) || types.at(-1)?.name === each.name) continue;
       types.push(withRealisticExample(await catalog.show(each.name, each.kind)));
     }
     if (types.length === 0) continue;
@@ -50,7 +54,7 @@ export async function typePages(): Promise<{ index: Page; groups: TypeGroup[] }>
     blocks.push(heading(title), ...terms("Type", rows));
   }
   for (const [profile, types] of Map.groupBy(all, (each) => each.profile)) {
-    if (profile === khutulunProfile) continue;
+    if (isKhutulunType({ profile })) continue;
     const namesOf = (kind: string) =>
       types.filter((each) => each.kind === kind).map(({ name }) => `\`${name}\``).join(", ");
     const rows = Object.keys(kindTitles).map((kind) => [kind, namesOf(kind)] as const);
@@ -68,7 +72,8 @@ export async function typePages(): Promise<{ index: Page; groups: TypeGroup[] }>
 
 function typePage(type: TypeDetail): Page {
   const { name, kind, description, ancestors, constraints, units, example } = type;
-  const parents = ancestors.map((each) => `\`${each.split("::").at(-1)}\``).join(", ");
+  const parents = ancestors.map((each) => each.split("::").at(-1)).filter((each) => each !== name)
+    .map((each) => `\`${each}\``).join(", ");
   const blocks: Block[] = [
     ...paragraphs(
       description,

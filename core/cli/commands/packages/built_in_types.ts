@@ -9,7 +9,7 @@ import {
   type TypeSources,
 } from "../../../tosca/mod.ts";
 import type { CliEnvironment } from "../../environment.ts";
-import { khutulunProfile } from "./type_examples.ts";
+import { isKhutulunType } from "./type_examples.ts";
 
 /** The types of the built-in profiles. The methods return the same results as the agent's API. */
 export class BuiltInTypes {
@@ -30,7 +30,7 @@ export class BuiltInTypes {
   /** If several types have the name, Khutulun's profile takes precedence, and then node types do. */
   async show(name: string, kind?: TypeKind): Promise<TypeDetail> {
     const all = await describeTypes(this.#sources, name, kind);
-    const ofProfile = prefer(all, (each) => each.profile === khutulunProfile);
+    const ofProfile = prefer(all, isKhutulunType);
     const found = prefer(ofProfile, (each) => each.kind === "node");
     if (found.length === 0) return await this.#failUnknown(name, kind);
     if (found.length === 1) return found[0];

@@ -9,7 +9,7 @@ import { formatProblem, problem, type ProblemCode, ProblemError } from "../../..
 import { compile, findProfiles, memoryFiles, ToscaFileCache } from "../../../tosca/mod.ts";
 import { BuiltInTypes } from "./built_in_types.ts";
 import { formatType } from "./format_type.ts";
-import { khutulunProfile, withRealisticExample } from "./type_examples.ts";
+import { isKhutulunType, khutulunProfile, withRealisticExample } from "./type_examples.ts";
 
 const files = readBuiltInProfiles();
 
@@ -31,7 +31,12 @@ Deno.test("without a cluster, type list and type show use the built-in profiles"
   assert.match(list.stdout, /^org\.khutulun:1\.0::Backup$/m);
   assert.match(list.stderr, /only built-in types are shown/);
   const { profile, kind } = JSON.parse((await run("type show Network -o json")).stdout);
-  assert.deepEqual([profile, kind], [khutulunProfile, "node"]);
+  assert.deepEqual([profile, kind], ["org.khutulun:1.0", "node"]);
+  const shown = async (name: string): Promise<string> =>
+    JSON.parse((await run(`type show ${name} -o json`)).stdout).profile;
+  assert.equal(await shown("Process"), khutulunProfile);
+  assert.equal(await shown("org.khutulun:1.0::Process"), "org.khutulun:1.0");
+  assert.equal(await shown("org.khutulun:1.1::Port"), "org.khutulun:1.0");
   assert.match((await run("type show Backup")).stdout, /targets: \[data\]/);
   const unknown = await run("type show Proces");
   assert.equal(unknown.code, 4);
@@ -57,7 +62,7 @@ Deno.test("every Khutulun node and policy type shows all properties, and a reali
   const profiles = [...files.values()].flatMap((each) => findProfiles(each));
   const sources = { profiles, cache: new ToscaFileCache(), entry: "example.yaml" };
   for (const { profile, kind, name } of await types.list()) {
-    if (profile !== khutulunProfile || kind !== "node" && kind !== "policy") continue;
+    if (!isKhutulunType({ profile }) || kind !== "node" && kind !== "policy") continue;
     const generated = await types.show(name, kind);
     const type = withRealisticExample(generated);
     const example = type.example!;

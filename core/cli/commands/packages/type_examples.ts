@@ -5,7 +5,12 @@
 import type { TypeDetail } from "../../../api/mod.ts";
 import examples from "./type_examples.yaml" with { type: "text" };
 
-export const khutulunProfile = "org.khutulun:1.0";
+export const khutulunProfile = "org.khutulun:1.1";
+
+/** Whether a type belongs to any version of Khutulun's profile. */
+export function isKhutulunType({ profile }: Pick<TypeDetail, "profile">): boolean {
+  return profile.startsWith("org.khutulun:");
+}
 
 const templateStart = `tosca_definitions_version: tosca_2_0
 imports:
@@ -15,7 +20,7 @@ service_template:
 
 /** Replaces a type's generated example if `type_examples.yaml` has an example for the type. */
 export function withRealisticExample(type: TypeDetail): TypeDetail {
-  if (type.profile !== khutulunProfile) return type;
+  if (!isKhutulunType(type)) return type;
   // The file is split instead of parsed, which preserves the layout and the comments of each example.
   const heading = `${type.name}:\n`;
   const entry = examples.split("\n\n").find((each) => each.startsWith(heading));

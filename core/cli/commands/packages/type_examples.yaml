@@ -1,4 +1,4 @@
-# Realistic examples for the node and policy types of org.khutulun:1.0, by type name.
+# Realistic examples for the node and policy types of org.khutulun, by type name.
 # Each value is the content of a `service_template`.
 
 Process:

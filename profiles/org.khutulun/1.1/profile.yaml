@@ -1,0 +1,75 @@
+tosca_definitions_version: tosca_2_0
+
+profile: org.khutulun:1.1
+
+description: >-
+  Khutulun's built-in types with safe defaults: a process runs in a sandbox as the user of its service, and a container
+  cannot gain privileges. All other types and the functions are those of org.khutulun:1.0.
+
+metadata:
+  khutulun.supersedes: org.khutulun:1.0
+  khutulun.added: [ Container, Container.allow_new_privileges, Container.service_user, Pod, Pod.allow_new_privileges, Process.settings ]
+
+imports:
+- profile: org.khutulun:1.0
+- { profile: org.khutulun:1.0, namespace: khutulun-1.0 }
+
+node_types:
+
+  Process:
+    description: >-
+      A process that runs directly on a host, as an ordinary systemd unit. By default it runs as the system user of its
+      service, in a sandbox in which only its directories are writable.
+    derived_from: khutulun-1.0:Process
+    properties:
+      user:
+        description: >-
+          The user that the process runs as. Defaults to the user of the service, which has the same id on every host.
+          `root` also turns the sandbox off. Any user may listen on reserved ports below 1024.
+      settings:
+        description: >-
+          Additional directives for the unit's [Service] section (systemd.exec(5)). A directive replaces the sandbox's
+          directive of the same name, such as ProtectHome: "false". Directives that other properties control are
+          rejected.
+
+  Container:
+    description: >-
+      A podman container that runs as an ordinary systemd unit. Its image is pulled from a registry, loaded from the
+      artifact `image` (a file from podman save), or built from the artifact `containerfile`. A build can copy the
+      node's other artifacts in the same folder.
+    derived_from: khutulun-1.0:Container
+    properties:
+      service_user:
+        description: >-
+          Whether the container runs as the user of its service, without capabilities. Its directories and secrets then
+          belong to that user. The image must be able to start as an arbitrary user.
+        type: boolean
+        default: false
+      allow_new_privileges:
+        description: >-
+          Whether programs in the container may gain privileges through setuid bits or file capabilities, as sudo does.
+          In a pod, the pod needs this property too.
+        type: boolean
+        default: false
+
+  Pod:
+    description: >-
+      A group of containers on one host that share a network namespace and reach each other at localhost. They stop and
+      restart with the pod. A changed container restarts alone.
+    derived_from: khutulun-1.0:Pod
+    properties:
+      allow_new_privileges:
+        description: Whether the pod's containers may set `allow_new_privileges`.
+        type: boolean
+        default: false
+
+  Directory:
+    description: >-
+      A directory that is created on every host that runs a node which uses it. The users of other services cannot
+      enter it.
+    derived_from: khutulun-1.0:Directory
+    properties:
+      owner:
+        description: >-
+          The owner, as user or user:group. Defaults to the user of the processes that use the directory, which is
+          usually the user of the service.
