@@ -78,8 +78,8 @@ const env: CliEnvironment = {
   get contexts() {
     return userContexts();
   },
-  async makeContextKey(name, options) {
-    return await (await import("./core/wiring/contexts.ts")).makeContextKey(name, options);
+  async makeContextKey(name, grant) {
+    return await (await import("./core/wiring/contexts.ts")).makeContextKey(name, grant);
   },
   async readCertificate(certificate) {
     return (await import("./core/wiring/contexts.ts")).readCertificate(certificate);

@@ -1,16 +1,10 @@
 /**
- * The operation table. It has no dependencies, because the client loads it at every start. The schemas and the handler
- * of each operation are in an `operations.ts` of `core/agent`.
+ * The operation table. It has no dependencies, because the client loads it at every start. The required role, the schemas
+ * and the handler of each operation are in an `operations.ts` of `core/agent`.
  */
 
 /** The transport: one JSON or text response, server-sent events, or a WebSocket. */
 export type OperationKind = "answer" | "text" | "events" | "duplex";
-
-/**
- * The required role. `anyone` includes a joining host, which has no certificate yet. `readers` have a read-only context
- * and cannot see tokens, keys, secrets or service data. `hosts` is for requests between agents.
- */
-export type Access = "anyone" | "readers" | "administrators" | "hosts";
 
 export interface OperationShape {
   readonly kind: OperationKind;
@@ -18,8 +12,6 @@ export interface OperationShape {
   /** The URL path, with parameters in braces. */
   readonly path: string;
   readonly summary: string;
-  /** Defaults to `administrators`. */
-  readonly access?: Access;
   /** The operation is not audited, although its method is not GET. */
   readonly isReading?: true;
 }
@@ -32,7 +24,7 @@ export const operations = {
   status: get("/v1/status", "Show the agent and its cluster"),
   doctor: get("/v1/doctor", "Check this host and the state directory"),
   why: get("/v1/why/{namespace}/{name}", "Explain the phase of a service, instance or connection"),
-  found: adminGet(
+  found: get(
     "/v1/found/{name}",
     "Inspect an unmanaged unit or container on the host",
   ),
@@ -108,7 +100,7 @@ export const operations = {
   changeHost: put("/v1/host/{host}/wanted", "Label, cordon or drain a host"),
   loseHost: post("/v1/host/{host}/lost", "Mark a host as lost, and replace its instances at once"),
   removeHost: del("/v1/host/{host}", "Remove an empty host whose agent has stopped"),
-  reboot: adminGet("/v1/reboot", "Show the last rolling reboot"),
+  reboot: get("/v1/reboot", "Show the last rolling reboot"),
   beginReboot: post("/v1/reboot", "Reboot hosts one at a time"),
   cancelReboot: del("/v1/reboot", "Cancel the rolling reboot"),
   rehearse: preview(
@@ -121,7 +113,6 @@ export const operations = {
     kind: "text",
     method: "GET",
     path: "/metrics",
-    access: "readers",
     summary: "Show the metrics of this agent and its cluster, for Prometheus",
   },
   metricsTargets: get(
@@ -157,7 +148,7 @@ export const operations = {
     "Remove a host's schedule for backups of the state",
   ),
 
-  receivers: adminGet("/v1/receiver", "List the receivers of alerts"),
+  receivers: get("/v1/receiver", "List the receivers of alerts"),
   addReceiver: put("/v1/receiver/{name}", "Add a receiver of alerts, or replace it"),
   removeReceiver: del("/v1/receiver/{name}", "Remove a receiver of alerts"),
   testReceiver: post("/v1/receiver/{name}/test", "Send a test message to a receiver"),
@@ -186,46 +177,41 @@ export const operations = {
     method: "POST",
     path: "/v1/join",
     summary: "Join a host to the cluster with a token",
-    access: "anyone",
   },
   leave: post("/v1/leave", "Remove this host from the cluster"),
-  tokens: adminGet("/v1/token", "List join tokens"),
+  tokens: get("/v1/token", "List join tokens"),
   createToken: post("/v1/token", "Create a join token"),
   revokeToken: del("/v1/token/{id}", "Revoke a join token"),
-  keys: adminGet("/v1/key", "List the gossip keys, without their values"),
+  keys: get("/v1/key", "List the gossip keys, without their values"),
   rotateKeys: post("/v1/key/rotation", "Replace the gossip key on all hosts"),
   rotateAuthority: post(
     "/v1/authority/rotation",
     "Replace the certificate authority of the cluster on all hosts",
   ),
-  createContext: post("/v1/context", "Create a certificate for an administrator"),
+  createContext: post("/v1/context", "Create a certificate for a context"),
   revokeContext: del("/v1/context/{name}", "Revoke an administrator's certificates"),
-  secrets: adminGet("/v1/secret", "List secrets, without their values"),
+  secrets: get("/v1/secret", "List secrets, without their values"),
   setSecret: put(secret, "Set a secret, encrypted for the hosts that may read it"),
   revealSecret: post(`${secret}/value`, "Show the value of a secret"),
   removeSecret: del(secret, "Remove a secret"),
-  audit: adminGet("/v1/audit", "List changes with their time and user"),
+  audit: get("/v1/audit", "List changes with their time and user"),
 
   hostPlan: {
     kind: "answer",
     method: "POST",
     path: "/v1/peer/plan",
     summary: "Plan the steps of this host, for another host's agent",
-    access: "hosts",
     isReading: true,
   },
-  purgeCopies: peer(
-    "POST",
+  purgeCopies: post(
     "/v1/peer/data/purge",
     "Delete data that this host has set aside, for another host's agent",
   ),
-  takeBackup: peer(
-    "POST",
+  takeBackup: post(
     "/v1/peer/data/backup",
     "Restore a directory from a backup on this host, for another host's agent",
   ),
-  moveStep: peer(
-    "POST",
+  moveStep: post(
     "/v1/peer/move",
     "Stop a moving instance after its data was copied, for another host's agent",
   ),
@@ -234,16 +220,13 @@ export const operations = {
     method: "GET",
     path: "/v1/peer/data/{id}/copy",
     summary: "Send the files of a directory, for another host's agent",
-    access: "hosts",
     isReading: true,
   },
-  memoryUsed: peer(
-    "GET",
+  memoryUsed: get(
     "/v1/peer/memory",
     "Report the peak memory use of instances on this host, for another host's agent",
   ),
-  owned: peer(
-    "GET",
+  owned: get(
     "/v1/peer/owned",
     "List the resources that instances own on this host, for another host's agent",
   ),
@@ -252,16 +235,14 @@ export const operations = {
     method: "POST",
     path: "/v1/peer/upkeep",
     summary: "Run a maintenance request on this host, for another host's agent",
-    access: "hosts",
     isReading: true,
   },
-  ring: peer("GET", "/v1/peer/ring", "Send the gossip keys, for another host's agent"),
+  ring: get("/v1/peer/ring", "Send the gossip keys, for another host's agent"),
   offerRing: {
     kind: "answer",
     method: "PUT",
     path: "/v1/peer/ring",
     summary: "Replace the gossip keys of this host, for another host's agent",
-    access: "hosts",
     isReading: true,
   },
 } as const satisfies Record<string, OperationShape>;
@@ -293,14 +274,8 @@ export function addressOf(
   return search.size > 0 ? `${filled}?${search}` : filled;
 }
 
-/** A GET operation that readers may call. */
 function get(path: string, summary: string) {
-  return { kind: "answer", method: "GET", path, summary, access: "readers" } as const;
-}
-
-/** A GET operation for administrators only. */
-function adminGet(path: string, summary: string) {
-  return { kind: "answer", method: "GET", path, summary, access: "administrators" } as const;
+  return { kind: "answer", method: "GET", path, summary } as const;
 }
 
 function post(path: string, summary: string) {
@@ -315,17 +290,11 @@ function del(path: string, summary: string) {
   return { kind: "answer", method: "DELETE", path, summary } as const;
 }
 
-/** A POST operation that changes nothing, so readers may call it. */
+/** A POST operation that changes nothing. */
 function preview(path: string, summary: string) {
-  return { ...post(path, summary), access: "readers", isReading: true } as const;
+  return { ...post(path, summary), isReading: true } as const;
 }
 
-/** An operation that only other hosts' agents may call. */
-function peer(method: OperationShape["method"], path: string, summary: string) {
-  return { kind: "answer", method, path, summary, access: "hosts" } as const;
-}
-
-/** An event stream that readers may open. */
 function events(path: string, summary: string) {
-  return { kind: "events", method: "GET", path, summary, access: "readers" } as const;
+  return { kind: "events", method: "GET", path, summary } as const;
 }

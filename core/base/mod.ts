@@ -41,6 +41,17 @@ export {
   toProblem,
 } from "./problem.ts";
 export { LruCache, type LruCacheLimits } from "./lru_cache.ts";
+export {
+  contextNamespacesMax,
+  type ContextRole,
+  contextRoles,
+  coversNamespace,
+  formatGrant,
+  type Grant,
+  includesRole,
+  isContextRole,
+  isLimitable,
+} from "./roles.ts";
 export { shellLine, shellQuote } from "./shell_quote.ts";
 export { visibleLine, visibleText } from "./visible_text.ts";
 export { formatPosition, formatWhere, type SourcePosition, type Where } from "./where.ts";

@@ -1,6 +1,6 @@
 import type { Connection, PlanView, TerminalSize } from "../api/mod.ts";
 import type { AuthorEnvironment } from "../author/mod.ts";
-import type { Problem } from "../base/mod.ts";
+import type { Grant, Problem } from "../base/mod.ts";
 import type { StartThread } from "../lsp/mod.ts";
 
 /** Standard output or standard error. */
@@ -211,12 +211,14 @@ export interface CliEnvironment {
   /** Generates a context's private key and certificate signing request, in PEM format. */
   makeContextKey(
     name: string,
-    options: { readonly isReader: boolean },
+    grant: Grant,
   ): Promise<{ readonly request: string; readonly privateKey: string }>;
-  /** Reads the expiry time and the role from a PEM certificate. */
+  /** Reads the expiry time, the role and the namespaces from a PEM certificate. */
   readCertificate(
     certificate: string,
-  ): Promise<{ readonly notAfterMs: number; readonly role?: string }>;
+  ): Promise<
+    { readonly notAfterMs: number; readonly role?: string; readonly namespaces?: readonly string[] }
+  >;
   /**
    * Joins this host to a cluster, without starting its agent. The callback receives a progress message before each slow
    * step. In the result, `by` is absent if the host had already joined.

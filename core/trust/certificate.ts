@@ -1,18 +1,17 @@
 import { X509Certificate } from "node:crypto";
-import { fail } from "../base/mod.ts";
+import { type ContextRole, contextRoles, fail } from "../base/mod.ts";
 import { encodeHex } from "./_base64.ts";
 
-/**
- * The role that a certificate grants: a host's agent, an administrator, a read-only user, or a key to which secrets are
- * sealed.
- */
-export type Role = "host" | "admin" | "reader" | "seal";
+/** The role that a certificate grants: a context's role, a host's agent, or a key to which secrets are sealed. */
+export type Role = ContextRole | "host" | "seal";
 
 /** The parsed fields of a certificate. */
 export interface CertificateFacts {
   readonly role: Role | undefined;
   /** A host's id, or the name of a context. */
   readonly name: string;
+  /** The subject's `OU` attributes: the namespaces to which a context is limited. Absent if there are none. */
+  readonly namespaces?: readonly string[];
   readonly issuer: string;
   /** In lower-case hexadecimal. */
   readonly serial: string;
@@ -24,7 +23,7 @@ export interface CertificateFacts {
   readonly names: readonly string[];
 }
 
-const roles: readonly string[] = ["host", "admin", "reader", "seal"] satisfies Role[];
+const roles: readonly string[] = [...contextRoles, "host", "seal"] satisfies Role[];
 
 /**
  * Parses a certificate (PEM or DER) without verifying it. Throws `TRUST_CERTIFICATE_INVALID` if it is malformed.
@@ -55,9 +54,11 @@ export function factsOf(certificate: X509Certificate): CertificateFacts {
   // An ACME server can leave the subject empty, and the runtime then reports it as `undefined`.
   const { subject = "", issuer = "" } = certificate;
   const organisation = partOf(subject, "O");
+  const namespaces = partsOf(subject, "OU");
   return {
     role: roles.includes(organisation) ? organisation as Role : undefined,
     name: partOf(subject, "CN"),
+    ...(namespaces.length > 0 && { namespaces }),
     issuer: issuer.split("\n").join(", "),
     serial: certificate.serialNumber.toLowerCase(),
     notBeforeMs: Date.parse(certificate.validFrom),
@@ -73,8 +74,13 @@ export function factsOf(certificate: X509Certificate): CertificateFacts {
  * Returns a subject attribute, or an empty string if it is missing or repeated, which the cluster's CA never issues.
  */
 function partOf(subject: string, part: string): string {
-  const found = subject.split("\n").filter((line) => line.startsWith(`${part}=`));
-  return found.length === 1 ? found[0].slice(part.length + 1) : "";
+  const found = partsOf(subject, part);
+  return found.length === 1 ? found[0] : "";
+}
+
+function partsOf(subject: string, part: string): string[] {
+  return subject.split("\n").filter((line) => line.startsWith(`${part}=`))
+    .map((line) => line.slice(part.length + 1));
 }
 
 /** Normalizes a DNS name or IP address for comparison, because an IPv6 address has many spellings. */

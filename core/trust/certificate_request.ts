@@ -1,4 +1,4 @@
-import { fail } from "../base/mod.ts";
+import { contextNamespacesMax, fail, isContextRole, isDnsLabel, isLimitable } from "../base/mod.ts";
 import type { Role } from "./certificate.ts";
 import { signingAlgorithm } from "./keys.ts";
 import { x509 } from "./_x509.ts";
@@ -7,6 +7,8 @@ import { x509 } from "./_x509.ts";
 export interface Subject {
   readonly role: Role;
   readonly name: string;
+  /** The namespaces to which a context is limited. If absent, the role applies to all namespaces. */
+  readonly namespaces?: readonly string[];
 }
 
 /** A valid certificate signing request has only a few hundred bytes, so much larger input is rejected. */
@@ -40,15 +42,19 @@ export async function openRequest(
     if (!await request.verify()) throw new Error("Its signature does not match its key");
     const [role] = request.subjectName.getField("O");
     const [name] = request.subjectName.getField("CN");
-    if (role !== "host" && role !== "admin" && role !== "reader") {
+    if (role !== "host" && !isContextRole(role)) {
       throw new Error(`It is for the role "${role}"`);
     }
     if (!isSubjectName(name)) throw new Error(`It is for the name "${name}"`);
+    const namespaces = request.subjectName.getField("OU");
+    const subject: Subject = { role, name, ...(namespaces.length > 0 && { namespaces }) };
+    const why = checkNamespaces(subject);
+    if (why !== undefined) throw new Error(why);
     const { algorithm } = request.publicKey;
     if ((algorithm as EcKeyAlgorithm).namedCurve !== "P-256") {
       throw new Error(`Its key uses ${algorithm.name}, but must use ECDSA with P-256`);
     }
-    return { subject: { role, name }, publicKey: await request.publicKey.export() };
+    return { subject, publicKey: await request.publicKey.export() };
   } catch (error) {
     refuse((error as Error).message);
   }
@@ -60,9 +66,23 @@ function isSubjectName(name: string | undefined): name is string {
 }
 
 /** Returns the distinguished name of a subject. */
-export function nameOf({ role, name }: Subject): string {
+export function nameOf(subject: Subject): string {
+  const { role, name, namespaces = [] } = subject;
   if (!isSubjectName(name)) refuse(`It is for the name "${name}"`);
-  return `O=${role}, CN=${name}`;
+  const why = checkNamespaces(subject);
+  if (why !== undefined) refuse(why);
+  return [`O=${role}`, ...namespaces.map((each) => `OU=${each}`), `CN=${name}`].join(", ");
+}
+
+/** Returns the reason why a subject's namespaces are invalid. An empty list is invalid, because no `OU` means all. */
+function checkNamespaces({ role, namespaces }: Subject): string | undefined {
+  if (namespaces === undefined) return undefined;
+  if (!isLimitable(role)) return `The role "${role}" cannot be limited to namespaces`;
+  if (namespaces.length === 0 || namespaces.length > contextNamespacesMax) {
+    return `It has ${namespaces.length} namespaces, and must have 1 to ${contextNamespacesMax}`;
+  }
+  const invalid = namespaces.find((each) => !isDnsLabel(each));
+  return invalid === undefined ? undefined : `It is for the namespace "${invalid}"`;
 }
 
 function refuse(why: string): never {

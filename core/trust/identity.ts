@@ -1,15 +1,23 @@
-import { type Problem, problem, ProblemError } from "../base/mod.ts";
+import {
+  type ContextRole,
+  isContextRole,
+  type Problem,
+  problem,
+  ProblemError,
+} from "../base/mod.ts";
 import { checkTime } from "./authority.ts";
 import { type Revocation, revokedProblem } from "./revocation.ts";
 
 /** The roles whose certificates can authenticate a connection. */
-type PeerRole = "host" | "admin" | "reader";
+type PeerRole = ContextRole | "host";
 
 /** The authenticated identity of a TLS peer. */
 export interface PeerIdentity {
   readonly role: PeerRole | "none";
   /** A host's id or the name of a context; empty for `none`. */
   readonly name: string;
+  /** The namespaces to which a context is limited. If absent, the role applies to all namespaces. */
+  readonly namespaces?: readonly string[];
   /** The reason why the peer's certificate was rejected. */
   readonly refused?: Problem;
 }
@@ -21,6 +29,8 @@ export interface PeerCertificate {
   /** The TLS library's error if `isAuthorized` is false. */
   readonly why?: string;
   readonly organisation: string;
+  /** The subject's `OU` attributes. */
+  readonly units?: readonly string[];
   readonly name: string;
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
@@ -37,16 +47,16 @@ export function identityOf(
 ): PeerIdentity {
   const nobody = { role: "none", name: "" } as const;
   if (certificate === undefined) return nobody;
-  const { isAuthorized, organisation, name } = certificate;
+  const { isAuthorized, organisation, name, units = [] } = certificate;
   const refused = problemOf(certificate, nowMs) ??
     revokedProblem({ ...certificate, role: organisation }, revoked);
   if (refused) return { ...nobody, refused };
   if (!isAuthorized || !isPeerRole(organisation)) return nobody;
-  return { role: organisation, name };
+  return { role: organisation, name, ...(units.length > 0 && { namespaces: units }) };
 }
 
 function isPeerRole(organisation: string): organisation is PeerRole {
-  return organisation === "host" || organisation === "admin" || organisation === "reader";
+  return organisation === "host" || isContextRole(organisation);
 }
 
 function problemOf(certificate: PeerCertificate, nowMs: number): Problem | undefined {

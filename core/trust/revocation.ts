@@ -1,11 +1,11 @@
-import { type Problem, problem } from "../base/mod.ts";
+import { isContextRole, type Problem, problem } from "../base/mod.ts";
 import { backdatedMs } from "./authority.ts";
 import type { CertificateFacts } from "./certificate.ts";
 
 /** Revokes all certificates that were issued to a host or context before a given time. */
 export interface Revocation {
   /**
-   * `admin` covers all contexts with this name, including read-only contexts, because older agents know no other role.
+   * `admin` covers all contexts with this name, whatever their role, because older agents know no other role.
    */
   readonly role: "host" | "admin";
   /** A host's id, or the name of a context. */
@@ -80,6 +80,6 @@ function findRevocation(
   name: string,
   revoked: readonly Revocation[],
 ): Revocation | undefined {
-  const known = role === "reader" ? "admin" : role;
+  const known = isContextRole(role) ? "admin" : role;
   return revoked.find((each) => each.role === known && each.name === name);
 }

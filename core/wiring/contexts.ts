@@ -1,7 +1,7 @@
 /**
  * Wiring for contexts, which give access to remote clusters. `main.ts` loads it only if a context is used or created.
  */
-import { formatDurationMs } from "../base/mod.ts";
+import { formatDurationMs, type Grant } from "../base/mod.ts";
 import type { Connection } from "../api/mod.ts";
 import { type Context, parseContext } from "../cli/mod.ts";
 import {
@@ -25,8 +25,12 @@ export function openContext(
   const { state, leftMs } = renewalOf(facts, nowMs);
   if (state === "late") {
     const left = formatDurationMs(Math.max(0, leftMs));
+    const options = [
+      `--role ${facts.role}`,
+      ...(facts.namespaces ?? []).map((each) => `--namespace ${each}`),
+    ].join(" ");
     warn(
-      `The certificate of context "${name}" expires in ${left}. To renew it: khutulun context create ${name}`,
+      `The certificate of context "${name}" expires in ${left}. To renew it: khutulun context create ${name} ${options}`,
     );
   }
   return connectContext(context);
@@ -35,11 +39,11 @@ export function openContext(
 /** Generates a context's private key and certificate signing request. */
 export async function makeContextKey(
   name: string,
-  { isReader }: { readonly isReader: boolean },
+  grant: Grant,
 ): Promise<{ readonly request: string; readonly privateKey: string }> {
   const pair = await createKeyPair();
   return {
-    request: await createRequest(pair, { role: isReader ? "reader" : "admin", name }),
+    request: await createRequest(pair, { ...grant, name }),
     privateKey: await exportKey(pair.privateKey),
   };
 }

@@ -14,7 +14,7 @@ import {
   type TlsServer,
   upgradeTlsRequest,
 } from "../../core/platform/tls/mod.ts";
-import { fingerprintOf, hostServerName } from "../../core/trust/mod.ts";
+import { fingerprintOf, hostServerName, identityOf } from "../../core/trust/mod.ts";
 import type { ApiHandlers } from "../../core/agent/mod.ts";
 import { eventually } from "../support/eventually.ts";
 import { fakeAgent, type FakeAnswers, silent } from "../support/fake_agent.ts";
@@ -339,3 +339,17 @@ function certificateShownTo(port: number, localAddress: string): Promise<string>
     plain.on("error", reject);
   });
 }
+
+Deno.test("the server reads every namespace of a client certificate", async () => {
+  await withServer(async ({ connect, peers, authority }) => {
+    const limits = [undefined, ["shop"], ["123", "blog", "shop"]];
+    for (const namespaces of limits) {
+      const subject = { role: "viewer", name: "ann", namespaces } as const;
+      const credentials = await credentialsOf(authority, subject);
+      await (await connect({ credentials })).call("status", {});
+    }
+    const identities = peers.map(({ certificate }) => identityOf(certificate, Date.now()));
+    assert.deepEqual(identities.map(({ role }) => role), ["viewer", "viewer", "viewer"]);
+    assert.deepEqual(identities.map(({ namespaces }) => namespaces), limits);
+  });
+});

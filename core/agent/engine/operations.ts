@@ -68,12 +68,13 @@ const changesService = { response: deployAnswer, hasPlans: true, failsOnErrors: 
 
 export const engineOperations = {
   services: operation({
+    access: { role: "viewer", scope: "cluster" },
     query: namespaceQuery,
     response: z.array(serviceView),
-    isSafeForReaders: true,
     handle: (agent, { query }) => agent.services.list(query.namespace),
   }),
   deploy: operation({
+    access: { role: "admin" },
     path: servicePath,
     body: deployBody.extend({
       plan: savedPlan.optional(),
@@ -84,6 +85,7 @@ export const engineOperations = {
       agent.services.deploy({ ref: refOf(path), ...body, by }),
   }),
   delete: operation({
+    access: { role: "admin" },
     path: servicePath,
     query: deleteQuery,
     ...changesService,
@@ -91,16 +93,17 @@ export const engineOperations = {
       agent.services.delete(refOf(path), { ...query, by }),
   }),
   eject: operation({
+    access: { role: "admin" },
     path: servicePath,
     body: z.strictObject({ confirm: z.boolean().optional(), dryRun: z.boolean().optional() }),
     response: ejectAnswer,
     handle: (agent, { path, body }, { by }) => agent.services.eject(refOf(path), { ...body, by }),
   }),
   plan: operation({
+    access: { role: "reader", scope: "namespace" },
     path: servicePath,
     body: deployBody,
     response: planView,
-    isSafeForReaders: true,
     hasPlans: true,
     handle(agent, { path, body }, { checkPlanAccess }) {
       checkPlanAccess(body);
@@ -108,22 +111,23 @@ export const engineOperations = {
     },
   }),
   script: operation({
+    access: { role: "reader", scope: "namespace" },
     path: servicePath,
     body: deployBody,
     response: z.strictObject({ script: z.string() }),
-    isSafeForReaders: true,
     handle(agent, { path, body }, { checkPlanAccess }) {
       checkPlanAccess(body);
       return agent.services.script({ ref: refOf(path), ...body });
     },
   }),
   history: operation({
+    access: { role: "viewer", scope: "namespace" },
     path: servicePath,
     response: z.array(generationView),
-    isSafeForReaders: true,
     handle: (agent, { path }) => agent.services.history(refOf(path)),
   }),
   rollback: operation({
+    access: { role: "admin" },
     path: servicePath,
     body: rollbackOptions,
     ...changesService,
@@ -131,6 +135,7 @@ export const engineOperations = {
       agent.services.rollback(refOf(path), { ...body, by }),
   }),
   restart: operation({
+    access: { role: "operator", scope: "namespace" },
     path: servicePath,
     body: restartOptions,
     ...changesService,
@@ -138,39 +143,45 @@ export const engineOperations = {
       agent.services.restart(refOf(path), instances, { ...planned, by }),
   }),
   stop: operation({
+    access: { role: "operator", scope: "namespace" },
     path: servicePath,
     body: stopOptions,
     ...changesService,
     handle: (agent, { path, body }, { by }) => agent.services.stop(refOf(path), { ...body, by }),
   }),
   start: operation({
+    access: { role: "operator", scope: "namespace" },
     path: servicePath,
     body: stopOptions,
     ...changesService,
     handle: (agent, { path, body }, { by }) => agent.services.start(refOf(path), { ...body, by }),
   }),
   folders: operation({
+    access: { role: "viewer", scope: "cluster" },
     response: z.array(folderView),
-    isSafeForReaders: true,
     handle: (agent) => agent.folders.list(),
   }),
   changeFolder: operation({
+    access: { role: "admin" },
     path: namePath,
     body: folderChange,
     response: folderView,
     handle: (agent, { path, body }) => agent.folders.change(path.name, body),
   }),
   hostPlan: operation({
+    access: { role: "host" },
     body: hostPlanRequest,
     response: hostPlan,
     handle: (_, { body }, { peer }) => peer().hostPlan(body),
   }),
   owned: operation({
+    access: { role: "host" },
     query: serviceQuery,
     response: ownedThere,
     handle: (_, { query }, { peer }) => peer().owned(query),
   }),
   upkeep: operation({
+    access: { role: "host" },
     body: upkeepRequest,
     response: upkeepAnswer,
     handle: (_, { body }, { peer }) => peer().upkeep(body),

@@ -8,21 +8,15 @@ import {
   type PeerHandlers,
   refOf,
 } from "../../agent/mod.ts";
-import { fail, hasErrors, type Problem, problem } from "../../base/mod.ts";
+import { coversNamespace, fail, hasErrors, type Problem, problem } from "../../base/mod.ts";
 import type { AttachedProcess, Logger, TerminalOptions } from "../../ports/mod.ts";
 import { type OperationName, operations, type OperationShape } from "../operations.ts";
 import type { InputOf } from "../operation_types.ts";
 import { statusOf } from "../problem_kind.ts";
 import { toProblems } from "../problems_error.ts";
-import {
-  type Caller,
-  checkAccess,
-  checkPlanned,
-  formatCaller,
-  localCaller,
-  roleOf,
-} from "./caller.ts";
+import { type Caller, checkPlanned, formatCaller, localCaller, roleOf } from "./caller.ts";
 import { attachSocket } from "./attach_socket.ts";
+import { checkNamespace, checkRole, namedNamespaces } from "./authorize.ts";
 import { compressed } from "./compress.ts";
 import { copyProcess } from "./copy_process.ts";
 import { eventStream, WithId } from "./event_stream.ts";
@@ -89,11 +83,12 @@ export class ApiServer {
 
   async #fetch(request: Request, caller: Caller): Promise<Response> {
     const { pathname } = new URL(request.url);
-    const isOpen = Object.values<OperationShape>(operations)
-      .some(({ access, path }) => access === "anyone" && path === pathname);
+    const isOpen = (Object.keys(operations) as OperationName[]).some((name) =>
+      operations[name].path === pathname && declarations[name].access.role === "anyone"
+    );
     if (caller.role !== "none" || isOpen) return await this.#app.fetch(request, { caller });
     try {
-      checkAccess({ kind: "answer", method: "GET", path: pathname, summary: "ask" }, caller);
+      checkRole({ role: "admin" }, "ask", caller);
     } catch (error) {
       const problems = toProblems(error, "handle the request");
       await this.#audit(caller, `${request.method} ${pathname}`, pathname, problems);
@@ -113,7 +108,7 @@ export class ApiServer {
     const { caller } = context.env;
     const isChange = !shape.isReading && (shape.kind === "duplex" || shape.method !== "GET");
     try {
-      checkAccess(shape, caller);
+      checkRole(declarations[name].access, shape.summary, caller);
       const response = await this.#dispatch(name, shape, context);
       if (isChange && !context.get("isDryRun")) {
         const problems = response.status < 400 ? [] : await problemsIn(response.clone());
@@ -159,6 +154,7 @@ export class ApiServer {
     const declaration: AnyOperation = declarations[name];
     const input = await readInput(declaration, context, this.options);
     context.set("isDryRun", isDryRun(input));
+    for (const namespace of namedNamespaces(input)) checkNamespace(namespace, caller);
     if (name === "join") context.set("host", (input as InputOf<"join">).body.host);
     if (shape.kind === "events") {
       return eventStream((signal) => this.#events(name, input, signal), {
@@ -189,6 +185,7 @@ export class ApiServer {
     const response = await declaration.handle!(agent as never, input as never, {
       by: formatCaller(caller),
       role: roleOf(caller),
+      covers: (namespace) => coversNamespace(caller, namespace),
       isLocal: caller.from === localCaller.from,
       checkPlanAccess: (request) => checkPlanned(request, caller),
       peer: () => this.#peer(),

@@ -344,11 +344,11 @@ Deno.test("ApiServer rejects and audits every unauthenticated request except a j
   const agent = fakeAgent();
   const stranger = { role: "none", name: "", from: "10.0.0.9" } as const;
   const connection = serveInMemory(agent, { caller: stranger });
-  for (const [name, { method, path, access }] of Object.entries<OperationShape>(operations)) {
+  for (const [name, { method, path }] of Object.entries<OperationShape>(operations)) {
     const address = path.replaceAll(/\{kind\}/g, "plugin").replaceAll(/\{\w+\}/g, "one");
     const body = method === "GET" ? undefined : JSON.stringify(joining);
     const response = await connection.fetch(address, { method, body });
-    assert.equal(response.status, access === "anyone" ? 200 : 403, name);
+    assert.equal(response.status, name === "join" ? 200 : 403, name);
   }
   for (const address of ["/v1/openapi.json", "/", "/nothing", "/v1/join/../status"]) {
     assert.equal((await connection.fetch(address, {})).status, 403, address);
@@ -356,8 +356,7 @@ Deno.test("ApiServer rejects and audits every unauthenticated request except a j
   assert.deepEqual(agent.calls, []);
   const audited = await agent.trust.audited(1_000);
   const refused = audited.filter(({ outcome }) => outcome === "refused");
-  const { length } = Object.values<OperationShape>(operations)
-    .filter(({ access }) => access !== "anyone");
+  const { length } = Object.keys(operations).filter((name) => name !== "join");
   assert.equal(refused.length, length + 4);
   assert(
     refused.every(({ who, from, code }) =>

@@ -1,9 +1,10 @@
-import { fail, type Problem, ProblemError } from "../../base/mod.ts";
-import type { Access, OperationShape } from "../operations.ts";
+import { type ContextRole, fail, type Problem } from "../../base/mod.ts";
 
 /** The identity of the sender of a request. */
 export interface Caller {
-  readonly role: "admin" | "host" | "reader" | "none";
+  readonly role: ContextRole | "host" | "none";
+  /** The namespaces to which the caller is limited. If absent, the role applies to all namespaces. */
+  readonly namespaces?: readonly string[];
   /** The user or host name. Empty if unknown. */
   readonly name: string;
   /** `socket`, or the address of the peer. */
@@ -46,41 +47,11 @@ export function checkPlanned(
   { template, inputs }: { readonly template?: unknown; readonly inputs?: unknown },
   caller: Caller,
 ): void {
-  if (caller.role !== "reader" || (template === undefined && inputs === undefined)) return;
+  if (roleOf(caller) === "administrator") return;
+  if (template === undefined && inputs === undefined) return;
   fail("TRUST_ROLE_REFUSED", {
     what: `Access denied for "${caller.name}": plan with a different template or different inputs`,
     why: "A read-only context can plan services only as they are deployed",
     fix: "Use a context with full access (khutulun context create, on a host)",
   });
 }
-
-/** Throws if the caller's role may not call the operation. Hosts have all permissions of administrators. */
-export function checkAccess(
-  { access = "administrators", summary }: OperationShape,
-  caller: Caller,
-): void {
-  if (allowed[access].includes(caller.role)) return;
-  if (caller.refused) throw new ProblemError(caller.refused);
-  if (caller.role === "none") {
-    fail("TRUST_CERTIFICATE_MISSING", {
-      what: "Access denied: the request has no client certificate from this cluster",
-      fix: "Use a context (khutulun context create, on a host), or run the command on a host",
-    });
-  }
-  const isForHosts = access === "hosts";
-  fail("TRUST_ROLE_REFUSED", {
-    what: `Access denied for "${caller.name}": ${summary.toLowerCase()}`,
-    why: isForHosts ? "Only the agents of hosts may do this" : "The caller's context is read-only",
-    ...(!isForHosts && {
-      fix:
-        "Use a context with full access (khutulun context create, on a host), or run the command on a host",
-    }),
-  });
-}
-
-const allowed: Readonly<Record<Access, readonly Caller["role"][]>> = {
-  anyone: ["admin", "host", "reader", "none"],
-  readers: ["admin", "host", "reader"],
-  administrators: ["admin", "host"],
-  hosts: ["host"],
-};

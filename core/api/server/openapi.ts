@@ -50,6 +50,7 @@ function describe(
   return {
     operationId: name,
     summary: shape.summary,
+    "x-access": schemas.access,
     parameters: [
       ...parameters(schemas.path, "path", components),
       ...parameters(schemas.query, "query", components),

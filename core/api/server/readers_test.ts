@@ -7,7 +7,7 @@ const reader = { role: "reader", name: "wall", from: "10.0.0.9" } as const;
 
 /** The operations whose declarations confirm that they are safe for a read-only context. */
 const readable = (Object.keys(operations) as OperationName[]).filter((name) =>
-  declarations[name].isSafeForReaders
+  ["metrics", "viewer", "reader"].includes(declarations[name].access.role)
 );
 
 Deno.test("readers may call exactly the operations that are declared safe for readers", async () => {
@@ -15,7 +15,7 @@ Deno.test("readers may call exactly the operations that are declared safe for re
   const connection = serveInMemory(agent, { caller: reader });
   const open: string[] = [];
   for (const [name, shape] of Object.entries<OperationShape>(operations)) {
-    if (shape.access === "anyone") continue;
+    if (name === "join") continue;
     const address = shape.path.replaceAll(/\{kind\}/g, "plugin").replaceAll(/\{\w+\}/g, "one");
     const body = shape.method === "GET" ? undefined : "{}";
     const answer = await connection.fetch(address, { method: shape.method, body });

@@ -1,4 +1,5 @@
 /** The reference of API routes, made from the operation table and the OpenAPI document. */
+import type { Access, Scope } from "../../../core/agent/mod.ts";
 import { operations, type OperationShape } from "../../../core/api/mod.ts";
 import { openApi } from "../../../core/api/server/mod.ts";
 import { type Block, heading, type Page, paragraphs } from "./page.ts";
@@ -15,6 +16,7 @@ interface OpenApi {
   readonly paths: Record<
     string,
     Record<string, {
+      readonly "x-access": Access;
       readonly parameters: readonly { name: string; in: string; required: boolean }[];
       readonly requestBody?: { content: { "application/json": { schema: Schema } } };
     }>
@@ -22,11 +24,22 @@ interface OpenApi {
   readonly components: { readonly schemas: Record<string, Schema> };
 }
 
-const accessTexts: Readonly<Record<NonNullable<OperationShape["access"]>, string>> = {
+const roleTexts: Readonly<Record<Access["role"], string>> = {
   anyone: "anyone, without a client certificate",
-  readers: "administrators and read-only contexts",
-  administrators: "administrators",
-  hosts: "only the agents of other hosts",
+  metrics: "every role",
+  viewer: "`viewer`, `operator`, `deployer`, `reader` and `admin`",
+  operator: "`operator`, `deployer` and `admin`",
+  reader: "`reader`, `admin`, and `deployer` in a confined namespace",
+  deployer: "`admin`, and `deployer` in a confined namespace",
+  admin: "`admin`",
+  host: "only the agents of other hosts",
+};
+
+const scopeTexts: Readonly<Record<Scope, string>> = {
+  namespace: "A context with namespaces must name one of its namespaces in the path.",
+  filtered: "For a context with namespaces, the route covers only those namespaces.",
+  shared: "The route is also open to a context with namespaces.",
+  cluster: "The route is refused to a context with namespaces.",
 };
 
 const responseTexts: Readonly<Record<OperationShape["kind"], string>> = {
@@ -41,8 +54,10 @@ export function apiRoutesPage(): Page {
   const all: OperationShape[] = Object.values(operations);
   const byResource = Map.groupBy(
     all,
-    ({ access, path }) =>
-      access === "hosts" ? "Routes between agents" : /^(?:\/v1)?\/[^/]+/.exec(path)![0],
+    ({ method, path }) =>
+      document.paths[path][method.toLowerCase()]["x-access"].role === "host"
+        ? "Routes between agents"
+        : /^(?:\/v1)?\/[^/]+/.exec(path)![0],
   );
   return {
     path: "api",
@@ -62,8 +77,8 @@ export function apiRoutesPage(): Page {
 }
 
 function routeBlocks(shape: OperationShape, { paths, components }: OpenApi): Block[] {
-  const { method, path, summary, kind, access = "administrators" } = shape;
-  const { parameters, requestBody } = paths[path][method.toLowerCase()];
+  const { method, path, summary, kind } = shape;
+  const { parameters, requestBody, "x-access": access } = paths[path][method.toLowerCase()];
   const schema = requestBody?.content["application/json"].schema;
   const body = schema?.$ref ? components.schemas[schema.$ref.split("/").at(-1)!] : schema;
   const query = parameters.filter((each) => each.in === "query");
@@ -73,7 +88,8 @@ function routeBlocks(shape: OperationShape, { paths, components }: OpenApi): Blo
     heading(`${method} ${path}`, 3),
     ...paragraphs(
       `${summary}.`,
-      `Access: ${accessTexts[access]}. Response: ${responseTexts[kind]}.`,
+      `Access: ${roleTexts[access.role]}. Response: ${responseTexts[kind]}.`,
+      access.scope && scopeTexts[access.scope],
       formatFields("Query parameters", query),
       formatFields("Body fields", fields),
     ),

@@ -66,12 +66,14 @@ const operation = operationFactory<ReturnType<typeof dataHandlers>>();
 
 export const dataOperations = {
   move: operation({
+    access: { role: "admin" },
     path: servicePath,
     body: moveOptions,
     response: deployAnswer,
     handle: (agent, { path, body }, { by }) => agent.services.move(refOf(path), { ...body, by }),
   }),
   restoreData: operation({
+    access: { role: "admin" },
     path: servicePath,
     body: restoreDataOptions,
     response: deployAnswer,
@@ -79,6 +81,7 @@ export const dataOperations = {
     handle: (agent, { path, body }, { by }) => agent.data.restore(refOf(path), { ...body, by }),
   }),
   exportData: operation({
+    access: { role: "admin" },
     path: z.strictObject({
       namespace: dnsLabel,
       name: dnsLabel,
@@ -88,56 +91,64 @@ export const dataOperations = {
     response: z.never(),
   }),
   data: operation({
+    access: { role: "viewer", scope: "cluster" },
     query: serviceQuery,
     response: z.array(dataView),
-    isSafeForReaders: true,
     handle: (agent, { query }) => agent.data.list(query),
   }),
   purgeData: operation({
+    access: { role: "admin" },
     body: purgeDataFilter,
     response: purgeDataAnswer,
     handle: (agent, { body }) => agent.data.purge(body),
   }),
   backups: operation({
+    access: { role: "viewer", scope: "cluster" },
     query: serviceQuery,
     response: z.array(backupView),
-    isSafeForReaders: true,
     handle: ({ backups }, { query }) => backups.list(query),
   }),
   makeBackup: operation({
+    access: { role: "operator", scope: "namespace" },
     path: servicePath,
     body: backupOptions,
     response: backupOutcome,
     handle: ({ backups }, { path, body }, { by }) => backups.make(refOf(path), { ...body, by }),
   }),
   tryBackup: operation({
+    access: { role: "admin" },
     path: servicePath,
     body: backupOptions,
     response: backupOutcome,
     handle: ({ backups }, { path, body }) => backups.trial(refOf(path), body),
   }),
   restoreBackup: operation({
+    access: { role: "admin" },
     path: servicePath,
     body: backupOptions,
     response: backupOutcome,
     handle: ({ backups }, { path, body }, { by }) => backups.restore(refOf(path), { ...body, by }),
   }),
   purgeCopies: operation({
+    access: { role: "host" },
     body: z.strictObject({ copies: z.array(copyName) }),
     response: z.strictObject({ purged: texts }),
     handle: async (_, { body }, { peer }) => ({ purged: await peer().purgeData(body.copies) }),
   }),
   takeBackup: operation({
+    access: { role: "host" },
     body: backupRequest,
     response: backupAnswer,
     handle: (_, { body }, { peer }) => peer().takeBackup(body),
   }),
   moveStep: operation({
+    access: { role: "host" },
     body: moveStep,
     response: moveAnswer,
     handle: (_, { body }, { peer }) => peer().moveStep(body),
   }),
   copyData: operation({
+    access: { role: "host" },
     path: z.strictObject({ id: z.string().min(1).max(255) }),
     response: z.never(),
   }),

@@ -31,17 +31,18 @@ const operation = operationFactory<ReturnType<typeof hostHandlers>>();
 
 export const hostOperations = {
   hosts: operation({
+    access: { role: "viewer", scope: "cluster" },
     response: z.array(hostView),
-    isSafeForReaders: true,
     handle: (agent) => agent.hosts.list(),
   }),
   host: operation({
+    access: { role: "viewer", scope: "cluster" },
     path: hostPath,
     response: hostDetail,
-    isSafeForReaders: true,
     handle: (agent, { path }) => agent.hosts.get(path.host),
   }),
   changeHost: operation({
+    access: { role: "admin" },
     path: hostPath,
     body: hostChange,
     response: hostAnswer,
@@ -49,38 +50,44 @@ export const hostOperations = {
     handle: (agent, { path, body }, { by }) => agent.hosts.change(path.host, { ...body, by }),
   }),
   loseHost: operation({
+    access: { role: "admin" },
     path: hostPath,
     response: hostAnswer,
     handle: (agent, { path }, { by }) => agent.hosts.lose(path.host, { by }),
   }),
   removeHost: operation({
+    access: { role: "admin" },
     path: hostPath,
     response: z.null(),
     handle: (agent, { path }, { by }) => agent.hosts.remove(path.host, { by }).then(() => null),
   }),
   reboot: operation({
+    access: { role: "admin" },
     response: rebootView,
     handle: ({ reboots }) => reboots.get(),
   }),
   beginReboot: operation({
+    access: { role: "admin" },
     body: rebootRequest,
     response: rebootView,
     handle: ({ reboots }, { body }, { by }) => reboots.begin({ ...body, by }),
   }),
   cancelReboot: operation({
+    access: { role: "admin" },
     response: rebootView,
     handle: ({ reboots }, _, { by }) => reboots.cancel({ by }),
   }),
   rehearse: operation({
+    access: { role: "viewer", scope: "cluster" },
     body: rehearsalRequest,
     response: rehearsalView,
-    isSafeForReaders: true,
     handle(agent, { body }, { checkPlanAccess }) {
       if (body.service) checkPlanAccess(body.service);
       return agent.hosts.rehearse(body);
     },
   }),
   memoryUsed: operation({
+    access: { role: "host" },
     response: usedMemory,
     handle: (_, _input, { peer }) => peer().memoryUsed(),
   }),

@@ -18,21 +18,24 @@ const operation = operationFactory<ReturnType<typeof recoveryHandlers>>();
 
 export const recoveryOperations = {
   stateBackups: operation({
+    access: { role: "viewer", scope: "cluster" },
     response: z.array(stateBackupView),
-    isSafeForReaders: true,
     handle: ({ stateBackups }) => stateBackups.list(),
   }),
   createStateBackup: operation({
+    access: { role: "admin" },
     body: stateBackupRequest,
     response: stateBackupOutcome,
     handle: ({ stateBackups }, { body }) => stateBackups.create(body),
   }),
   scheduleStateBackup: operation({
+    access: { role: "admin" },
     body: stateBackupSchedule,
     response: stateBackupView,
     handle: ({ stateBackups }, { body }) => stateBackups.schedule(body),
   }),
   unscheduleStateBackup: operation({
+    access: { role: "admin" },
     path: z.strictObject({ host: z.string() }),
     response: z.null(),
     handle: ({ stateBackups }, { path }) => stateBackups.unschedule(path.host).then(() => null),

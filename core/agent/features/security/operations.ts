@@ -79,28 +79,31 @@ const operation = operationFactory<ReturnType<typeof securityHandlers>>();
 
 export const securityOperations = {
   certificates: operation({
+    access: { role: "viewer", scope: "cluster" },
     query: serviceQuery,
     response: z.array(certificateView),
-    isSafeForReaders: true,
     handle: ({ certificates }, { query }) => certificates.list(query),
   }),
   renewCertificates: operation({
+    access: { role: "admin" },
     path: servicePath,
     body: z.strictObject({ node: z.string().min(1).max(255).optional() }),
     response: z.array(certificateView),
     handle: ({ certificates }, { path, body }) => certificates.renew(refOf(path), body),
   }),
   certificateAuthority: operation({
+    access: { role: "viewer", scope: "shared" },
     response: z.strictObject({ certificate: z.string() }),
-    isSafeForReaders: true,
     handle: ({ certificates }) => certificates.authority(),
   }),
   join: operation({
+    access: { role: "anyone" },
     body: joinRequest,
     response: joinAnswer,
     handle: ({ trust }, { body }) => trust.join(body),
   }),
   leave: operation({
+    access: { role: "admin" },
     response: z.null(),
     async handle({ trust }, _, { by, isLocal }) {
       // A remote context connects to any reachable host, so the request could remove the wrong host.
@@ -117,58 +120,70 @@ export const securityOperations = {
     },
   }),
   tokens: operation({
+    access: { role: "admin" },
     response: z.array(tokenView),
     handle: ({ trust }) => trust.tokens(),
   }),
   createToken: operation({
+    access: { role: "admin" },
     body: tokenOptions,
     response: tokenAnswer,
     handle: ({ trust }, { body }, { by }) => trust.createToken(body, by),
   }),
   revokeToken: operation({
+    access: { role: "admin" },
     path: z.strictObject({ id: z.string().max(64) }),
     response: tokenView,
     handle: ({ trust }, { path }) => trust.revokeToken(path.id),
   }),
   keys: operation({
+    access: { role: "admin" },
     response: keysView,
     handle: ({ trust }) => trust.keys(),
   }),
   rotateKeys: operation({
+    access: { role: "admin" },
     response: keysView,
     handle: ({ trust }) => trust.rotateKeys(),
   }),
   rotateAuthority: operation({
+    access: { role: "admin" },
     response: authorityView,
     handle: ({ trust }) => trust.rotateAuthority(),
   }),
   createContext: operation({
+    access: { role: "admin" },
     body: contextRequest,
     response: contextAnswer,
     handle: ({ trust }, { body }) => trust.createContext(body),
   }),
   revokeContext: operation({
+    access: { role: "admin" },
     path: z.strictObject({ name: z.string().min(1).max(255) }),
     response: keysView,
     handle: ({ trust }, { path }) => trust.revokeContext(path.name),
   }),
   secrets: operation({
+    access: { role: "admin" },
     query: namespaceQuery,
     response: z.array(secretView),
     handle: ({ trust }, { query }) => trust.secrets(query.namespace),
   }),
   setSecret: operation({
+    access: { role: "admin" },
     path: servicePath,
     body: secretRequest,
     response: secretView,
     handle: ({ trust }, { path, body }, { by }) => trust.setSecret(path, body, by),
   }),
   revealSecret: operation({
+    access: { role: "admin" },
     path: servicePath,
     response: z.strictObject({ base64: z.string() }),
     handle: ({ trust }, { path }) => trust.revealSecret(path),
   }),
   removeSecret: operation({
+    access: { role: "admin" },
     path: servicePath,
     response: z.null(),
     async handle({ trust }, { path }) {
@@ -177,15 +192,18 @@ export const securityOperations = {
     },
   }),
   audit: operation({
+    access: { role: "admin" },
     query: z.strictObject({ limit: z.coerce.number().int().min(0).max(10_000).optional() }),
     response: z.array(auditEntry),
     handle: ({ trust }, { query }) => trust.audited(query.limit ?? 100),
   }),
   ring: operation({
+    access: { role: "host" },
     response: z.strictObject({ ring: z.string() }),
     handle: async (_, _input, { peer }) => ({ ring: await peer().ring() }),
   }),
   offerRing: operation({
+    access: { role: "host" },
     body: z.strictObject({ ring: z.string().max(4_096) }),
     response: z.strictObject({ ring: z.string() }),
     handle: async (_, { body }, { peer }) => ({ ring: await peer().offerRing(body.ring) }),

@@ -46,24 +46,26 @@ const operation = operationFactory<ReturnType<typeof taskHandlers>>();
 
 export const taskOperations = {
   run: operation({
+    access: { role: "admin" },
     path: servicePath,
     body: runRequest,
     response: runView,
     handle: (agent, { path, body }, { by }) => agent.services.run(refOf(path), { ...body, by }),
   }),
   runs: operation({
+    access: { role: "viewer", scope: "namespace" },
     path: servicePath,
     response: z.array(runView),
-    isSafeForReaders: true,
     handle: (agent, { path }) => agent.services.runs(refOf(path)),
   }),
   runOf: operation({
+    access: { role: "viewer", scope: "namespace" },
     path: runPath,
     response: runView,
-    isSafeForReaders: true,
     handle: (agent, { path }) => agent.services.runOf(refOf(path), path.id),
   }),
   changeRun: operation({
+    access: { role: "admin" },
     path: runPath,
     body: runChange,
     response: runView,
@@ -71,29 +73,31 @@ export const taskOperations = {
       agent.services.changeRun(refOf(path), path.id, { ...body, by }),
   }),
   followRun: operation({
+    access: { role: "viewer", scope: "namespace" },
     path: runPath,
     response: progress,
-    isSafeForReaders: true,
     stream: (agent, { path }, signal) => agent.services.followRun(refOf(path), path.id, signal),
   }),
   jobs: operation({
+    access: { role: "viewer", scope: "cluster" },
     query: serviceQuery,
     response: z.array(jobView),
-    isSafeForReaders: true,
     handle: (agent, { query }) => agent.jobs.list(query),
   }),
   jobRuns: operation({
+    access: { role: "viewer", scope: "namespace" },
     path: jobPath,
     response: z.array(jobRunView),
-    isSafeForReaders: true,
     handle: (agent, { path }) => agent.jobs.history(refOf(path), path.job),
   }),
   runJob: operation({
+    access: { role: "operator", scope: "namespace" },
     path: jobPath,
     response: jobAnswer,
     handle: (agent, { path }, { by }) => agent.jobs.run(refOf(path), path.job, by),
   }),
   cancelJob: operation({
+    access: { role: "operator", scope: "namespace" },
     path: jobPath,
     response: jobRunView,
     handle: (agent, { path }, { by }) => agent.jobs.cancel(refOf(path), path.job, by),

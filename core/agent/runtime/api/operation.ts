@@ -1,8 +1,9 @@
-/** The declaration of an API operation. Its method, path and access level are in `core/api/operations.ts`. */
+/** The declaration of an API operation. Its method and path are in `core/api/operations.ts`. */
 
 import type { z } from "zod";
 import type { ServiceRef } from "../../../base/mod.ts";
 import type { PeerHandlers } from "../members/peers.ts";
+import type { Access } from "./access.ts";
 import type { Infer } from "./schemas.ts";
 
 /** Information about the caller, which the API server passes to each handler. */
@@ -10,6 +11,8 @@ export interface CallContext {
   /** The caller's name in the audit log, such as `admin:root`. */
   readonly by: string;
   readonly role: "administrator" | "reader";
+  /** Whether the caller's context covers a namespace. Operations with the scope `filtered` must use this check. */
+  covers(namespace: string): boolean;
   /** The request arrived on the agent's Unix socket. */
   readonly isLocal: boolean;
   /** Throws if a reader supplies a template or inputs, because the plan could reveal files on hosts. */
@@ -25,13 +28,12 @@ type Request<Path, Query, Body> = Part<"path", Path> & Part<"query", Query> & Pa
 
 /** Logs, metrics and WebSocket operations have neither `handle` nor `stream`: the API server adapts them to their transports. */
 interface Operation<Handlers, Path, Query, Body, Response, Input = Request<Path, Query, Body>> {
+  readonly access: Access;
   readonly path?: Path;
   readonly query?: Query;
   readonly body?: Body;
   /** The response, or each event of a stream. */
   readonly response: Response;
-  /** Confirms `access: "readers"`: the operation changes nothing and reveals no token, key, secret or service data. */
-  readonly isSafeForReaders?: true;
   /** The response contains plans. The server adds a readable text to each step. */
   readonly hasPlans?: true;
   /** An error in the response's `problems` means that nothing was changed, so the server sends an error status. */

@@ -47,19 +47,20 @@ const operation = operationFactory<ReturnType<typeof packageHandlers>>();
 
 export const packageOperations = {
   packages: operation({
+    access: { role: "viewer", scope: "cluster" },
     path: z.strictObject({ kind: packageKind }),
     query: namespaceQuery,
     response: z.array(packageView),
-    isSafeForReaders: true,
     handle: (agent, { path, query }) => agent.packages.list(path.kind, query.namespace),
   }),
   package: operation({
+    access: { role: "viewer", scope: "namespace" },
     path: packagePath,
     response: packageDetail,
-    isSafeForReaders: true,
     handle: (agent, { path }) => agent.packages.get(path.kind, path.name, path.namespace),
   }),
   register: operation({
+    access: { role: "admin" },
     path: z.strictObject({ kind: packageKind, namespace: dnsLabel }),
     body: z.strictObject({ upload, name: z.string().optional() }),
     response: registerAnswer,
@@ -72,6 +73,7 @@ export const packageOperations = {
       }),
   }),
   sendFile: operation({
+    access: { role: "admin" },
     path: z.strictObject({ digest: fileDigest }),
     body: filePart,
     response: z.strictObject({ receivedBytes: z.number() }),
@@ -84,6 +86,7 @@ export const packageOperations = {
     }),
   }),
   removePackage: operation({
+    access: { role: "admin" },
     path: packagePath,
     response: z.null(),
     handle: async (agent, { path }, { by }) => {
@@ -92,22 +95,22 @@ export const packageOperations = {
     },
   }),
   profiles: operation({
+    access: { role: "viewer", scope: "cluster" },
     query: namespaceQuery,
     response: z.array(registeredProfile),
-    isSafeForReaders: true,
     handle: (agent, { query }) => agent.packages.profiles(query.namespace),
   }),
   types: operation({
+    access: { role: "viewer", scope: "cluster" },
     query: typeFilter,
     response: z.array(typeSummary),
-    isSafeForReaders: true,
     handle: (agent, { query }) => agent.packages.types(query),
   }),
   type: operation({
+    access: { role: "viewer", scope: "cluster" },
     path: z.strictObject({ name: z.string() }),
     query: typeFilter,
     response: typeDetail,
-    isSafeForReaders: true,
     handle: (agent, { path, query }) => agent.packages.type(path.name, query),
   }),
 };

@@ -1,4 +1,4 @@
-import { didYouMean, fail, formatDurationMs } from "../../../base/mod.ts";
+import { didYouMean, fail, formatDurationMs, formatGrant, type Grant } from "../../../base/mod.ts";
 import { showRows } from "../../client/show_rows.ts";
 import { type AgentFlags, withAgent } from "../../client/with_agent.ts";
 import { type Context, formatContext, isContextName, parseContext } from "../../context.ts";
@@ -7,11 +7,11 @@ import { awaitWrite, readFile } from "../../files/user_files.ts";
 import type { OutputFlags, QueryFlags, WatchFlags } from "../../parser/flags.ts";
 import { formatCount } from "../../render/count.ts";
 import { type Listing, printRows } from "../../render/output.ts";
+import { type GrantFlags, grantOf } from "./context_grant.ts";
 
-export type ContextCreateFlags = AgentFlags & {
+export type ContextCreateFlags = AgentFlags & GrantFlags & {
   readonly ttl: number;
   readonly to?: string;
-  readonly readOnly?: boolean;
   readonly pem?: string;
 };
 
@@ -20,14 +20,17 @@ interface Row {
   readonly name: string;
   readonly cluster: string;
   readonly endpoints: readonly string[];
-  readonly access: "full" | "read-only";
+  /** `full`, `read-only`, or the role with its namespaces. */
+  readonly access: string;
+  readonly role: string;
+  readonly namespaces?: readonly string[];
   readonly expires: string;
   readonly isCurrent: boolean;
 }
 
 export async function createContext(
   env: CliEnvironment,
-  { pem, readOnly = false, to, ttl, ...flags }: ContextCreateFlags,
+  { pem, readOnly, role, namespace, to, ttl, ...flags }: ContextCreateFlags,
   name: string,
 ): Promise<void> {
   checkName(name);
@@ -37,14 +40,17 @@ export async function createContext(
       fix: "Use only one of these options",
     });
   }
+  const grant = grantOf({ readOnly, role, namespace });
   // The private key never leaves this machine: the agent receives only a certificate signing request.
-  const { request, privateKey } = await env.makeContextKey(name, { isReader: readOnly });
+  const { request, privateKey } = await env.makeContextKey(name, grant);
   const body = { request, ttlMs: ttl };
   const answer = await withAgent(env, flags, (client) => client.call("createContext", { body }));
   const context: Context = { format: 1, name, ...answer, privateKey };
   const secret = `Keep ${pem === undefined ? "it" : "them"} secret: ` +
-    `${pem === undefined ? "it gives" : "they give"} ${readOnly ? "read-only" : "full"} ` +
-    `access to cluster "${context.cluster.name}"`;
+    `${pem === undefined ? "it gives" : "they give"} ${formatAccess({ role: grant.role })} ` +
+    `access to ${
+      grant.namespaces ? `${grant.namespaces.join(", ")} in ` : ""
+    }cluster "${context.cluster.name}"`;
   if (pem !== undefined) {
     await awaitWrite(pem, env.contexts.writeFolder(pem, pemFiles(context)));
     return env.stdout.write(`Wrote ca.pem, cert.pem and key.pem to "${pem}". ${secret}\n`);
@@ -91,12 +97,16 @@ async function readRows(env: CliEnvironment): Promise<Row[]> {
   const rows: Row[] = [];
   for (const name of await env.contexts.list()) {
     const context = await readContext(env, name);
-    const { notAfterMs, role } = await env.readCertificate(context.certificate);
+    const { notAfterMs, role = "admin", namespaces } = await env.readCertificate(
+      context.certificate,
+    );
     rows.push({
       name,
       cluster: context.cluster.name,
       endpoints: context.endpoints,
-      access: role === "reader" ? "read-only" : "full",
+      access: formatAccess({ role, namespaces } as Grant),
+      role,
+      ...(namespaces && { namespaces }),
       expires: formatExpiry(notAfterMs, env.nowMs()),
       isCurrent: name === current,
     });
@@ -168,6 +178,14 @@ function checkName(name: string): void {
     what: `Invalid context name "${name}"`,
     why: 'A name has letters, digits, dots and dashes, and is not "none"',
   });
+}
+
+function formatAccess(grant: Grant): string {
+  return grant.role === "admin"
+    ? "full"
+    : grant.role === "reader"
+    ? "read-only"
+    : formatGrant(grant);
 }
 
 function formatExpiry(notAfterMs: number, nowMs: number): string {

@@ -1,3 +1,4 @@
+import { contextRoles as contextRoleNames } from "../../../base/mod.ts";
 import { command, group } from "../../parser/command.ts";
 import type { ContextCreateFlags } from "./contexts.ts";
 import type { SecretFlags, SecretSetFlags, SecretShowFlags } from "./secrets.ts";
@@ -132,7 +133,18 @@ export const contextRoutes = group({
             "DIRECTORY",
             "Write ca.pem, cert.pem and key.pem there, for another program",
           ),
-          readOnly: switchFlag("Let the context see services and hosts, and change nothing"),
+          role: {
+            kind: "enum",
+            values: contextRoleNames,
+            optional: true,
+            brief: "Give the context this role (default: admin)",
+          },
+          namespace: {
+            ...namespaceFlag,
+            variadic: true,
+            brief: "Limit the context to this namespace (repeatable; not for admin and reader)",
+          },
+          readOnly: switchFlag("Let the context see everything and change nothing: --role reader"),
         },
         positional: argument("NAME", "Name of the context, also shown in the audit log"),
       },

@@ -8,6 +8,7 @@
 import {
   fail,
   formatServiceRef,
+  isContextRole,
   type Problem,
   ProblemError,
   toProblem,
@@ -194,7 +195,7 @@ export class TrustHandler {
     const { clock, cluster } = this.#context;
     const { authority, ring } = trust;
     const { name, role } = (await openRequest(request)).subject;
-    if (role !== "admin" && role !== "reader") {
+    if (!isContextRole(role)) {
       fail("TRUST_REQUEST_INVALID", {
         what: "Cannot create a context",
         why: "The request is for a host",
