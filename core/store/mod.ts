@@ -98,6 +98,7 @@ export { isDamaged, skipDamaged } from "./documents/serialization.ts";
 export { changeDocument, isConflict } from "./documents/change_document.ts";
 export type {
   AgentSpec,
+  AuditFilter,
   AuditLog,
   Claims,
   CurrentPackage,
@@ -117,3 +118,4 @@ export { isSettled } from "./files/change_stamps.ts";
 export type * from "./schemas/confinement.ts";
 export type * from "./schemas/mirror.ts";
 export type * from "./schemas/maintenance.ts";
+export type { ContextsSpec, IssuedContextSpec } from "./schemas/contexts.ts";

@@ -158,12 +158,18 @@ export interface RunStore {
   left(ref: ServiceRef, host: string): SingleWriterDocument<PersistedRunStateSpec>;
 }
 
-/** The append-only audit log. Each host writes and rotates its own file. */
+/** The append-only audit log. Each host writes and rotates its own files. */
 export interface AuditLog {
   /** Returns once the entry is durable. */
   append(entry: AuditEntry): Promise<void>;
-  /** The newest `limit` entries of all hosts, oldest first. */
-  read(limit: number): Promise<AuditEntry[]>;
+  /** The newest `limit` entries of all hosts, oldest first. Refused requests displace at most a quarter of the changes. */
+  read(limit: number, filter?: AuditFilter): Promise<AuditEntry[]>;
+}
+
+export interface AuditFilter {
+  /** A caller, with or without the role: `admin:ann` or `ann`. */
+  readonly who?: string;
+  readonly outcome?: AuditEntry["outcome"];
 }
 
 /** The result of an attempt to take a claim. */

@@ -9,7 +9,7 @@ import type { PackageRef } from "../schemas/documents.ts";
  *     tokens/<id>.<generation>
  *     secrets/<ns>/<name>.<generation>
  *     trusted/<ns>/<service>/nodes.<generation>
- *     audit/<host>.jsonl
+ *     audit/<host>.jsonl, <host>+<log>.jsonl
  *     upkeep/<topic>/<name>.<generation>
  *     sent/sha256-<digest>
  *     rescued/<item>~<unique>/…

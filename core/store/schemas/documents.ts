@@ -585,6 +585,8 @@ export interface AuditEntry {
   readonly outcome: "done" | "refused" | "failed";
   /** The problem code, if the operation was refused or failed. */
   readonly code?: string;
+  /** Further facts about the subject, such as a context's role or the command of `exec`. Never a secret's or input's value. */
+  readonly details?: Readonly<Record<string, string>>;
 }
 
 /** Whether a user made the request, rather than a program or an automatic rollback. Deletions are excluded. */

@@ -13,6 +13,7 @@ import {
 } from "../documents/generations.ts";
 import { encodeName, type Layout } from "../files/layout.ts";
 import type { ConfinementSpec } from "../schemas/confinement.ts";
+import type { ContextsSpec } from "../schemas/contexts.ts";
 import type {
   AlertsSpec,
   BackupQueueSpec,
@@ -79,6 +80,10 @@ export class MaintenanceFiles {
       this.#known.seen.delete(`${directory}/${encodeName(name)}`);
       await removeDocument(this.#context, directory, encodeName(name));
     });
+  }
+
+  contexts(): Generations<ContextsSpec> {
+    return this.#generations(this.#layout.upkeep("contexts"), "contexts");
   }
 
   rotation(): Generations<RotationSpec> {
