@@ -5,6 +5,9 @@ import { formatLogPosition, formatLogPositions, parseLogPositions } from "./log_
 import { Output } from "./output.ts";
 import { ProblemsError, toProblems } from "./problems_error.ts";
 
+/** The header in which an agent names the caller of a request that it forwards. Older agents ignore the header. */
+export const callerHeader = "khutulun-caller";
+
 /**
  * Presents a remote command or log as a local process. A command that cannot start rejects `exit`. Log lines get a
  * timestamp prefix, and log errors go to stderr.

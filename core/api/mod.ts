@@ -15,6 +15,7 @@ export type {
   ClusterStatus,
   ConnectionView,
   DataView,
+  Dependents,
   DeployAnswer,
   DeployRequest,
   DoctorFinding,
@@ -30,6 +31,7 @@ export type {
   HostDetail,
   HostView,
   InstanceView,
+  IssuedContext,
   JobRunView,
   JobView,
   KeysView,
@@ -61,7 +63,7 @@ export type {
 } from "../agent/mod.ts";
 export type { TerminalSize } from "../ports/mod.ts";
 export { type AgentPaths, agentPaths } from "./agent_paths.ts";
-export { attachThrough } from "./attach_through.ts";
+export { attachThrough, callerHeader } from "./attach_through.ts";
 export { copyThrough } from "./copy_through.ts";
 export { changedLines } from "./changed_lines.ts";
 export { Client, type Connection, type ExecStreams } from "./client.ts";

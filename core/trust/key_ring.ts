@@ -23,6 +23,8 @@ export interface KeyRing {
 
 const keyBytes = 32;
 const keysMax = 8;
+/** The maximum length of a formatted keyring, with room for the full list of revocations. */
+export const ringCharactersMax = 512 * 1_024;
 
 /** Creates the keyring of a new cluster. */
 export function createRing(random: Random): KeyRing {
@@ -65,9 +67,9 @@ export function removeOldKeys(ring: KeyRing): KeyRing {
   return { ...ring, generation: ring.generation + 1, keys, primary: 0 };
 }
 
-/** Returns the keyring with an additional certificate revocation. */
-export function revokeIn(ring: KeyRing, revocation: Revocation): KeyRing {
-  const revoked = mergeRevocations(ring.revoked ?? [], [revocation]);
+/** Returns the keyring with additional certificate revocations. */
+export function revokeIn(ring: KeyRing, ...revocations: readonly Revocation[]): KeyRing {
+  const revoked = mergeRevocations(ring.revoked ?? [], revocations);
   return { ...ring, generation: ring.generation + 1, revoked };
 }
 

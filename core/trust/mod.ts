@@ -16,6 +16,7 @@ export { dnsValueOf, type ExternalAccount, openAccountKey } from "./acme_keys.ts
 export {
   type Authority,
   authorityValidityMs,
+  backdatedMs,
   certificateValidityMs,
   createAuthority,
   openAuthority,
@@ -44,12 +45,13 @@ export {
   parseRing,
   removeOldKeys,
   revokeIn,
+  ringCharactersMax,
   ringKeys,
   rotationOf,
   useNewKey,
 } from "./key_ring.ts";
 export { formatToken, hashSecret, type JoinToken, newSecret, parseToken } from "./join_token.ts";
-export { issueTimeMs, type Revocation, revokedProblem } from "./revocation.ts";
+export { issueTimeMs, mergeRevocations, type Revocation, revokedProblem } from "./revocation.ts";
 export { type Renewal, renewalOf } from "./renewal.ts";
 export {
   certifySealKey,

@@ -3,7 +3,14 @@
  * cluster. It is loaded on demand.
  */
 import type { Agent, HostTrust, JoinClient, Peers } from "../agent/mod.ts";
-import { attachThrough, Client, type Connection, copyThrough, ProblemsError } from "../api/mod.ts";
+import {
+  attachThrough,
+  callerHeader,
+  Client,
+  type Connection,
+  copyThrough,
+  ProblemsError,
+} from "../api/mod.ts";
 import type { ApiServer, Caller } from "../api/server/mod.ts";
 import { fail, parseEndpoint, ProblemError } from "../base/mod.ts";
 import {
@@ -100,23 +107,25 @@ function followTrust(trust: HostTrust, server: TlsServer, clock: Clock): () => v
 }
 
 function callerOf({ from, certificate }: TlsPeer, { ring }: HostTrust, nowMs: number): Caller {
-  return { ...identityOf(certificate, nowMs, ring.revoked), from: from.host };
+  const identity = identityOf(certificate, nowMs, ring.revoked);
+  return { ...identity, notBeforeMs: certificate?.notBeforeMs, from: from.host };
 }
 
 /** Returns clients for the agents of other hosts. Each peer is authenticated by the name in its certificate. */
 export function tlsPeers(trust: HostTrust, cluster: string): Peers {
   return {
     of({ id, api }) {
-      const client = () =>
+      const client = (by?: string) =>
         new Client(connectByTls({
           endpoints: [api],
           serverName: hostServerName(cluster, id),
           credentials: trust.credentials,
+          socketHeaders: by === undefined ? {} : { [callerHeader]: by },
           ...peerTimeouts,
         }));
       return {
         hostPlan: (request) => firstProblemOnly(client().call("hostPlan", { body: request })),
-        attach: (request, terminal) => attachThrough(client(), request, terminal),
+        attach: (request, terminal) => attachThrough(client(request.by), request, terminal),
         moveStep: async (body) => await firstProblemOnly(client().call("moveStep", { body })),
         purgeData: async (copies) =>
           (await firstProblemOnly(client().call("purgeCopies", { body: { copies: [...copies] } })))

@@ -134,6 +134,8 @@ export const wallTimeUses: readonly WallTimeUse[] = [
       "core/agent/features/security/certificates/certificate_status.ts",
       "core/agent/features/security/mod.ts",
       "core/agent/features/security/trust/ca_rotation_handler.ts",
+      "core/agent/features/security/trust/context_handler.ts",
+      "core/agent/features/security/trust/context_records.ts",
       "core/agent/features/security/trust/host_seals.ts",
       "core/agent/features/security/trust/host_trust.ts",
       "core/agent/features/security/trust/end_certificate.ts",

@@ -646,6 +646,15 @@ function fakeTrust(): Partial<ApiHandlers["trust"]> {
     revoked: [],
     hosts: [{ host: "alpha", generation: 1 }, { host: "beta", why: "No answer" }],
   };
+  const issued = {
+    name: "ci",
+    role: "deployer",
+    namespaces: ["shop"],
+    issuer: "admin:ann",
+    issuers: ["ann"],
+    expires: at,
+    status: "valid",
+  } as const;
   const secret = {
     namespace: "default",
     name: "db",
@@ -664,10 +673,12 @@ function fakeTrust(): Partial<ApiHandlers["trust"]> {
     keys: () => Promise.resolve(keys),
     rotateKeys: () => Promise.resolve(keys),
     rotateAuthority: () => Promise.resolve({ fingerprint: "ab12", until: at }),
-    revokeContext: (name) =>
+    contexts: () => Promise.resolve([issued]),
+    revokeContext: (name, isRevoked) =>
       Promise.resolve({
         ...keys,
         revoked: [{ role: "admin", name, before: "2026-01-01T00:00:00.000Z" }],
+        dependents: { isRevoked, contexts: ["ci"], namesakes: [], tokens: [token.id], hosts: [] },
       }),
     createContext: () =>
       Promise.resolve({
@@ -675,6 +686,7 @@ function fakeTrust(): Partial<ApiHandlers["trust"]> {
         authority: "authority",
         cluster: { id: "0123", name: "home" },
         endpoints: ["10.0.0.1:7947"],
+        issued,
       }),
     setSecret: () => Promise.resolve(secret),
     secrets: () => Promise.resolve([secret]),
@@ -722,6 +734,7 @@ export function serveInMemory(
     readonly peer?: ApiServerOptions["peer"];
     readonly attach?: ApiServerOptions["attach"];
     readonly readPage?: ApiServerOptions["readPage"];
+    readonly upgrade?: ApiServerOptions["upgrade"];
   } = {},
 ): Connection & { readonly server: ApiServer } {
   const server = new ApiServer({

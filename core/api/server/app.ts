@@ -14,9 +14,17 @@ import { type OperationName, operations, type OperationShape } from "../operatio
 import type { InputOf } from "../operation_types.ts";
 import { statusOf } from "../problem_kind.ts";
 import { toProblems } from "../problems_error.ts";
-import { type Caller, checkPlanned, formatCaller, localCaller, roleOf } from "./caller.ts";
+import {
+  type Caller,
+  checkPlanned,
+  contextOf,
+  formatCaller,
+  localCaller,
+  roleOf,
+} from "./caller.ts";
 import { attachSocket } from "./attach_socket.ts";
 import { checkNamespace, checkRole, namedNamespaces } from "./authorize.ts";
+import { ChangeLimiter } from "./change_limiter.ts";
 import { compressed } from "./compress.ts";
 import { copyProcess } from "./copy_process.ts";
 import { eventStream, WithId } from "./event_stream.ts";
@@ -27,6 +35,7 @@ import { openApi } from "./openapi.ts";
 import { pageResponse, pages, type ReadPage } from "./pages.ts";
 import { readBody } from "./read_body.ts";
 import { readLogs } from "./read_logs.ts";
+import { RequestAudit } from "./request_audit.ts";
 import { withStepTexts } from "./shown_plans.ts";
 
 /** The maximum request body size. Uploads are base64 in JSON. */
@@ -35,8 +44,6 @@ const bodyBytesMax = 128 * 1024 * 1024;
 const anonymousBodyBytesMax = 16 * 1024;
 /** The flow-control window of a copy: enough for 100 MB/s at 100 ms of latency. */
 const copyWindowBytes = 16 * 1024 * 1024;
-/** The maximum length of a path in the audit log. */
-const subjectCharactersMax = 200;
 
 export interface ApiServerOptions {
   readonly agent: ApiHandlers;
@@ -59,6 +66,7 @@ export class ApiServer {
   readonly #app = new Hono<ApiEnvironment>();
   readonly #closing = new AbortController();
   readonly #sockets = new Set<WebSocket>();
+  readonly #limiter = new ChangeLimiter();
 
   constructor(private readonly options: ApiServerOptions) {
     this.#app.get("/v1/openapi.json", (context) => context.json(openApi(options.version)));
@@ -91,7 +99,9 @@ export class ApiServer {
       checkRole({ role: "admin" }, "ask", caller);
     } catch (error) {
       const problems = toProblems(error, "handle the request");
-      await this.#audit(caller, `${request.method} ${pathname}`, pathname, problems);
+      await this.#audit(caller, `${request.method} ${pathname}`, pathname, request).record(
+        problems,
+      );
       return this.#errorResponse(problems);
     }
     return await this.#app.fetch(request, { caller });
@@ -107,55 +117,40 @@ export class ApiServer {
   async #serve(name: OperationName, shape: OperationShape, context: ApiContext): Promise<Response> {
     const { caller } = context.env;
     const isChange = !shape.isReading && (shape.kind === "duplex" || shape.method !== "GET");
+    const audit = this.#audit(caller, name, context.req.path, context.req.raw);
     try {
       checkRole(declarations[name].access, shape.summary, caller);
-      const response = await this.#dispatch(name, shape, context);
-      if (isChange && !context.get("isDryRun")) {
-        const problems = response.status < 400 ? [] : await problemsIn(response.clone());
-        await this.#audit(caller, name, subjectOf(context), problems);
+      if (isChange) this.#limiter.admit(audit.who);
+      const response = await this.#dispatch(name, shape, context, audit);
+      // A WebSocket operation writes its own entry, before its process starts.
+      if (isChange && !audit.isDryRun && shape.kind !== "duplex") {
+        await audit.record(response.status < 400 ? [] : await problemsIn(response.clone()));
       }
       return response;
     } catch (error) {
       const problems = toProblems(error, "handle the request");
-      const isRefused = caller.role === "none" || problems[0].code.startsWith("TRUST_ROLE_");
-      if (isChange && !context.get("isDryRun") || isRefused) {
-        await this.#audit(caller, name, subjectOf(context), problems);
-      }
+      if (isChange && !audit.isDryRun || audit.isRefusal(problems)) await audit.record(problems);
       throw error;
     }
   }
 
-  /** Writes an audit entry. Unauthenticated and unauthorised requests count as refused, other errors as failed. */
-  async #audit(
-    caller: Caller,
-    what: string,
-    path: string,
-    problems: readonly Problem[],
-  ): Promise<void> {
-    const [first] = problems;
-    const isRefused = caller.role === "none" || first?.code.startsWith("TRUST_ROLE_");
-    await this.options.agent.trust.audit({
-      who: formatCaller(caller),
-      from: caller.from,
-      what: what.slice(0, subjectCharactersMax),
-      subject: path.replace("/v1/", "").slice(0, subjectCharactersMax),
-      outcome: first === undefined ? "done" : isRefused ? "refused" : "failed",
-      ...(first && { code: first.code }),
-    });
+  #audit(caller: Caller, what: string, path: string, { headers }: Request): RequestAudit {
+    const { trust } = this.options.agent;
+    return new RequestAudit((entry) => trust.audit(entry), caller, what, { path, headers });
   }
 
   async #dispatch(
     name: OperationName,
     shape: OperationShape,
     context: ApiContext,
+    audit: RequestAudit,
   ): Promise<Response> {
     const { agent } = this.options;
     const { caller } = context.env;
     const declaration: AnyOperation = declarations[name];
     const input = await readInput(declaration, context, this.options);
-    context.set("isDryRun", isDryRun(input));
+    audit.addRequest(input);
     for (const namespace of namedNamespaces(input)) checkNamespace(namespace, caller);
-    if (name === "join") context.set("host", (input as InputOf<"join">).body.host);
     if (shape.kind === "events") {
       return eventStream((signal) => this.#events(name, input, signal), {
         doing: shape.summary.toLowerCase(),
@@ -166,7 +161,7 @@ export class ApiServer {
       const { query } = input as InputOf<"metrics">;
       return metricsResponse(await agent.metrics(query), context.req.header("accept"));
     }
-    if (name === "exec") return this.#exec(input as never, context.req.raw);
+    if (name === "exec") return this.#exec(input as never, context.req.raw, audit);
     if (name === "exportData") {
       const { path, query } = input as InputOf<"exportData">;
       const options = {
@@ -174,7 +169,10 @@ export class ApiServer {
         isRunning: query.running,
         by: formatCaller(caller),
       };
-      const start = () => Promise.resolve(exportProcess(agent, refOf(path), options));
+      const start = async () => {
+        await audit.record();
+        return exportProcess(agent, refOf(path), options);
+      };
       return this.#attach(context.req.raw, start, copyWindowBytes);
     }
     if (name === "copyData") {
@@ -186,6 +184,8 @@ export class ApiServer {
       by: formatCaller(caller),
       role: roleOf(caller),
       covers: (namespace) => coversNamespace(caller, namespace),
+      context: contextOf(caller),
+      audit: (facts) => audit.add(facts),
       isLocal: caller.from === localCaller.from,
       checkPlanAccess: (request) => checkPlanned(request, caller),
       peer: () => this.#peer(),
@@ -215,17 +215,17 @@ export class ApiServer {
       fail("API_NOT_FOUND", { what: "This agent does not accept requests from other agents" });
   }
 
-  #exec({ path, query }: InputOf<"exec">, request: Request): Response {
+  #exec({ path, query }: InputOf<"exec">, request: Request, audit: RequestAudit): Response {
     return this.#attach(request, async () => {
-      const ref = refOf(path);
       const terminal = terminalOf(query);
-      return this.options.attach(
-        await this.options.agent.services.exec(ref, query.instance, query.argv, {
+      const command = await audit.recordAfter(() =>
+        this.options.agent.services.exec(refOf(path), query.instance, query.argv, {
           here: query.here,
           terminal: terminal !== undefined,
-        }),
-        terminal,
+        })
       );
+      const elsewhere = command.elsewhere && { ...command.elsewhere, by: audit.who };
+      return this.options.attach({ ...command, ...(elsewhere && { elsewhere }) }, terminal);
     });
   }
 
@@ -271,12 +271,6 @@ async function* withEventIds(events: AsyncIterable<{ id: string }>): AsyncIterab
   for await (const event of events) yield new WithId(event.id, event);
 }
 
-/** Whether a request is a dry run, which previews a change without applying it. */
-function isDryRun(input: unknown): boolean {
-  const { query, body } = input as Partial<Record<"query" | "body", { readonly dryRun?: boolean }>>;
-  return body?.dryRun === true || query?.dryRun === true;
-}
-
 function terminalOf(
   { rows, columns, term }: InputOf<"exec">["query"],
 ): TerminalOptions | undefined {
@@ -286,17 +280,9 @@ function terminalOf(
 
 interface ApiEnvironment {
   readonly Bindings: { readonly caller: Caller };
-  /** The name of a joining host, which is not in the request path. */
-  readonly Variables: { host?: string; /** Dry runs are not audited. */ isDryRun?: boolean };
 }
 
 type ApiContext = Context<ApiEnvironment>;
-
-/** Returns the subject of a request for the audit log: its path, and the name of a joining host. */
-function subjectOf(context: ApiContext): string {
-  const host = context.get("host");
-  return host === undefined ? context.req.path : `${context.req.path}/${host}`;
-}
 
 async function problemsIn(response: Response): Promise<readonly Problem[]> {
   return (await response.json() as { problems: readonly Problem[] }).problems;

@@ -1,4 +1,5 @@
-import { type ContextRole, fail, type Problem } from "../../base/mod.ts";
+import type { CallContext } from "../../agent/mod.ts";
+import { type ContextRole, fail, isContextRole, type Problem } from "../../base/mod.ts";
 
 /** The identity of the sender of a request. */
 export interface Caller {
@@ -7,6 +8,8 @@ export interface Caller {
   readonly namespaces?: readonly string[];
   /** The user or host name. Empty if unknown. */
   readonly name: string;
+  /** The start of the validity period of the caller's certificate. Absent on the Unix socket. */
+  readonly notBeforeMs?: number;
   /** `socket`, or the address of the peer. */
   readonly from: string;
   /** The reason why the caller's certificate was rejected. */
@@ -33,6 +36,11 @@ export function callerOnHost(request: Request, host: string): Caller {
 /** Formats a caller for records, such as `admin:root`. */
 export function formatCaller({ role, name }: Caller): string {
   return role === "none" ? "nobody" : `${role}:${name}`;
+}
+
+/** Identifies the certificate of a remote context. Returns `undefined` for a host or a command on a host. */
+export function contextOf({ role, name, notBeforeMs }: Caller): CallContext["context"] {
+  return isContextRole(role) && notBeforeMs !== undefined ? { name, notBeforeMs } : undefined;
 }
 
 /** Returns the caller's role as API responses name it. */

@@ -3,6 +3,7 @@ export const apiCodes = {
   API_BAD_REQUEST: "The request is invalid",
   API_NOT_FOUND: "The API route does not exist",
   API_BODY_TOO_LARGE: "The body of the request is too large",
+  API_TOO_MANY_CHANGES: "The context has requested too many changes in a minute",
   API_AGENT_NOT_RUNNING: "No agent answers at the socket",
   API_AGENT_RUNNING: "Another agent uses the socket",
   API_SOCKET_FORBIDDEN: "This user has no access to the agent's socket",

@@ -29,5 +29,6 @@ export const trustCodes = {
   TRUST_SECRET_UNKNOWN: "The secret does not exist",
   TRUST_MATERIAL_MISSING: "The host's certificate and keys are missing or unreadable",
   TRUST_TOKEN_UNKNOWN: "The join token does not exist",
+  TRUST_CONTEXT_LIMIT: "The cluster cannot record another context",
   TRUST_CONTEXT_UNKNOWN: "The context does not exist",
 } as const;

@@ -27,6 +27,8 @@ export interface TlsClientOptions {
   /** The timeouts for connecting, and for receiving the response headers. */
   readonly connectTimeoutMs?: number;
   readonly answerTimeoutMs?: number;
+  /** Further headers of each WebSocket handshake. */
+  readonly socketHeaders?: Readonly<Record<string, string>>;
   /** The interval between WebSocket pings; 15 s by default. */
   readonly pingEveryMs?: number;
 }
@@ -218,6 +220,7 @@ function openSocket(
   const authority = host.includes(":") ? `[${host}]` : host;
   const socket = new NodeWebSocket(`wss://${authority}:${port}${address}`, {
     ...tls,
+    headers: options.socketHeaders,
     handshakeTimeout: timeoutMs,
     perMessageDeflate: false,
   }) as unknown as WebSocket & PingedSocket & {

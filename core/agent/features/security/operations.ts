@@ -2,7 +2,8 @@
 
 import { z } from "zod";
 import { fail, type ServiceRef } from "../../../base/mod.ts";
-import type { SecretRef } from "../../../store/mod.ts";
+import type { AuditFilter, SecretRef } from "../../../store/mod.ts";
+import { ringCharactersMax } from "../../../trust/mod.ts";
 import type { Kernel } from "../../engine/mod.ts";
 import { bindMethods, operationFactory, refOf } from "../../runtime/api/operation.ts";
 import {
@@ -18,15 +19,20 @@ import {
 } from "./certificates/certificate_controller.ts";
 import type { SealedKeys } from "./certificates/sealed_keys.ts";
 import { certificateView, viewCertificates } from "./certificates/certificate_status.ts";
+import type { Requester } from "./trust/context_handler.ts";
 import type { TrustHandler } from "./trust/trust_handler.ts";
 import {
   auditEntry,
+  auditQuery,
   authorityView,
   contextAnswer,
+  type ContextRequest,
   contextRequest,
+  issuedContext,
   joinAnswer,
   joinRequest,
   keysView,
+  revocationAnswer,
   secretRequest,
   secretView,
   tokenAnswer,
@@ -47,23 +53,26 @@ export function securityHandlers(kernel: Kernel, { trust, certificates, keys }: 
         "join",
         "leave",
         "rotateAuthority",
-        "createContext",
         "setSecret",
         "audit",
       ),
-      createToken: (options: TokenOptions, by: string) =>
-        trust.require().tokens.create(options, by),
+      createToken: (options: TokenOptions, requester: Requester) =>
+        trust.require().contexts.createToken(options, requester),
       tokens: () => trust.require().tokens.list(),
       revokeToken: (id: string) => trust.require().tokens.revoke(id),
       keys: () => trust.require().keys.view(),
       rotateKeys: () => trust.require().keys.rotate(),
-      revokeContext: (name: string) => trust.require().keys.revoke("admin", name),
+      createContext: (request: ContextRequest, requester: Requester) =>
+        trust.require().contexts.create(request, requester),
+      contexts: () => trust.require().contexts.list(),
+      revokeContext: (name: string, cascade: boolean) =>
+        trust.require().contexts.revoke(name, cascade),
       secrets: (namespace?: string) => trust.require().secrets.list(namespace),
       revealSecret: async (ref: SecretRef) => ({
         base64: (await trust.openSecret(ref)).toBase64(),
       }),
       removeSecret: (ref: SecretRef) => trust.require().secrets.remove(ref),
-      audited: (limit: number) => kernel.store.audit.read(limit),
+      audited: (limit: number, filter?: AuditFilter) => kernel.store.audit.read(limit, filter),
     },
     certificates: kernel.isolation.guardAll({
       list: (filter: ServiceFilter) =>
@@ -100,7 +109,13 @@ export const securityOperations = {
     access: { role: "anyone" },
     body: joinRequest,
     response: joinAnswer,
-    handle: ({ trust }, { body }) => trust.join(body),
+    async handle({ trust }, { body }, { audit }) {
+      audit({ name: body.host });
+      const answer = await trust.join(body);
+      // Record the id only of a verified token, because an unauthenticated caller could send any text.
+      audit({ token: body.token });
+      return answer;
+    },
   }),
   leave: operation({
     access: { role: "admin" },
@@ -128,7 +143,11 @@ export const securityOperations = {
     access: { role: "admin" },
     body: tokenOptions,
     response: tokenAnswer,
-    handle: ({ trust }, { body }, { by }) => trust.createToken(body, by),
+    async handle({ trust }, { body }, { audit, by, context }) {
+      const answer = await trust.createToken(body, { by, context });
+      audit({ name: answer.view.id, expires: answer.view.expires });
+      return answer;
+    },
   }),
   revokeToken: operation({
     access: { role: "admin" },
@@ -155,13 +174,29 @@ export const securityOperations = {
     access: { role: "admin" },
     body: contextRequest,
     response: contextAnswer,
-    handle: ({ trust }, { body }) => trust.createContext(body),
+    async handle({ trust }, { body }, { audit, by, context }) {
+      const { issued, ...answer } = await trust.createContext(body, { by, context });
+      const { name, role, namespaces, expires } = issued;
+      audit({ name, role, namespaces, expires });
+      return answer;
+    },
+  }),
+  contexts: operation({
+    access: { role: "admin" },
+    response: z.array(issuedContext),
+    handle: ({ trust }) => trust.contexts(),
   }),
   revokeContext: operation({
     access: { role: "admin" },
     path: z.strictObject({ name: z.string().min(1).max(255) }),
-    response: keysView,
-    handle: ({ trust }, { path }) => trust.revokeContext(path.name),
+    query: z.strictObject({ cascade: z.stringbool().optional() }),
+    response: revocationAnswer,
+    async handle({ trust }, { path, query }, { audit }) {
+      const answer = await trust.revokeContext(path.name, query.cascade ?? false);
+      const { isRevoked, contexts, tokens } = answer.dependents ?? {};
+      if (isRevoked) audit({ contexts, tokens });
+      return answer;
+    },
   }),
   secrets: operation({
     access: { role: "admin" },
@@ -193,9 +228,9 @@ export const securityOperations = {
   }),
   audit: operation({
     access: { role: "admin" },
-    query: z.strictObject({ limit: z.coerce.number().int().min(0).max(10_000).optional() }),
+    query: auditQuery,
     response: z.array(auditEntry),
-    handle: ({ trust }, { query }) => trust.audited(query.limit ?? 100),
+    handle: ({ trust }, { query: { limit = 100, ...filter } }) => trust.audited(limit, filter),
   }),
   ring: operation({
     access: { role: "host" },
@@ -204,7 +239,7 @@ export const securityOperations = {
   }),
   offerRing: operation({
     access: { role: "host" },
-    body: z.strictObject({ ring: z.string().max(4_096) }),
+    body: z.strictObject({ ring: z.string().max(ringCharactersMax) }),
     response: z.strictObject({ ring: z.string() }),
     handle: async (_, { body }, { peer }) => ({ ring: await peer().offerRing(body.ring) }),
   }),

@@ -13,12 +13,22 @@ export interface CallContext {
   readonly role: "administrator" | "reader";
   /** Whether the caller's context covers a namespace. Operations with the scope `filtered` must use this check. */
   covers(namespace: string): boolean;
+  /** The caller's certificate, if the caller is a remote context. */
+  readonly context?: CallingContext;
+  /** Adds facts to the request's audit entry. `name` completes a subject that the path does not name. */
+  audit(facts: { readonly name?: string; readonly [key: string]: unknown }): void;
   /** The request arrived on the agent's Unix socket. */
   readonly isLocal: boolean;
   /** Throws if a reader supplies a template or inputs, because the plan could reveal files on hosts. */
   checkPlanAccess(request: { readonly template?: unknown; readonly inputs?: unknown }): void;
   /** Returns the handlers for requests from other agents. */
   peer(): PeerHandlers;
+}
+
+/** Identifies one certificate among the certificates with the same name. */
+export interface CallingContext {
+  readonly name: string;
+  readonly notBeforeMs: number;
 }
 
 type Part<Key extends string, Schema> = Schema extends z.ZodType

@@ -72,4 +72,6 @@ export interface RemoteAttachRequest {
   readonly ref: ServiceRef;
   readonly instance: string;
   readonly show: { readonly logs: LogOptions } | { readonly exec: readonly string[] };
+  /** The original caller, for the audit log of the other host. */
+  readonly by?: string;
 }

@@ -65,12 +65,15 @@ export const packageOperations = {
     body: z.strictObject({ upload, name: z.string().optional() }),
     response: registerAnswer,
     failsOnErrors: true,
-    handle: (agent, { path, body }, { by }) =>
-      agent.packages.register(path.kind, body.upload, {
+    async handle(agent, { path, body }, { audit, by }) {
+      const answer = await agent.packages.register(path.kind, body.upload, {
         namespace: path.namespace,
         name: body.name,
         by,
-      }),
+      });
+      audit({ name: answer.package.name, digest: answer.package.digest });
+      return answer;
+    },
   }),
   sendFile: operation({
     access: { role: "admin" },

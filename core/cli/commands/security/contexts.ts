@@ -4,7 +4,7 @@ import { type AgentFlags, withAgent } from "../../client/with_agent.ts";
 import { type Context, formatContext, isContextName, parseContext } from "../../context.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { awaitWrite, readFile } from "../../files/user_files.ts";
-import type { OutputFlags, QueryFlags, WatchFlags } from "../../parser/flags.ts";
+import type { OutputFlags, WatchFlags } from "../../parser/flags.ts";
 import { formatCount } from "../../render/count.ts";
 import { type Listing, printRows } from "../../render/output.ts";
 import { type GrantFlags, grantOf } from "./context_grant.ts";
@@ -144,24 +144,6 @@ export async function removeContext(
   );
 }
 
-export async function revokeContext(
-  env: CliEnvironment,
-  flags: QueryFlags,
-  name: string,
-): Promise<void> {
-  checkName(name);
-  const { hosts } = await withAgent(
-    env,
-    flags,
-    (client) => client.call("revokeContext", { path: { name } }),
-  );
-  const knowing = hosts.filter(({ generation }) => generation !== undefined).length;
-  const rest = knowing < hosts.length ? "; the others learn of it when they return" : "";
-  env.stdout.write(
-    `Revoked all contexts "${name}": ${knowing} of ${hosts.length} hosts know${rest}\n`,
-  );
-}
-
 async function readContext(env: CliEnvironment, name: string): Promise<Context> {
   const text = await env.contexts.read(name);
   if (text !== undefined) return parseContext(text, name);
@@ -172,7 +154,7 @@ async function readContext(env: CliEnvironment, name: string): Promise<Context> 
   });
 }
 
-function checkName(name: string): void {
+export function checkName(name: string): void {
   if (isContextName(name)) return;
   fail("CLI_USAGE", {
     what: `Invalid context name "${name}"`,

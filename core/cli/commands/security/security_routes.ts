@@ -1,6 +1,8 @@
 import { contextRoles as contextRoleNames } from "../../../base/mod.ts";
 import { command, group } from "../../parser/command.ts";
+import type { AuditFlags } from "./audit.ts";
 import type { ContextCreateFlags } from "./contexts.ts";
+import type { ContextRevokeFlags } from "./issued_contexts.ts";
 import type { SecretFlags, SecretSetFlags, SecretShowFlags } from "./secrets.ts";
 import type { TokenFlags } from "./tokens.ts";
 import {
@@ -164,11 +166,29 @@ export const contextRoutes = group({
       load: async () => (await import("./contexts.ts")).useContext,
       parameters: { positional: argument("NAME", 'Name of the context, or "none"') },
     }),
-    revoke: command<QueryFlags, [string]>({
+    issued: command<QueryFlags & WatchFlags, []>({
+      brief: "List the contexts that the cluster has issued, with issuer, role and expiry",
+      details:
+        "Contexts that an agent of an older version issued are not recorded, but can be revoked by name.",
+      load: async () => (await import("./issued_contexts.ts")).listIssued,
+      parameters: watched,
+    }),
+    revoke: command<ContextRevokeFlags, [string]>({
       brief: "Revoke all contexts with this name, on all machines",
-      details: "Contexts that you create with this name afterwards are valid.",
-      load: async () => (await import("./contexts.ts")).revokeContext,
-      parameters: { ...plain, positional: argument("NAME", "Name of the context") },
+      details:
+        "Contexts that you create with this name afterwards are valid. Without --cascade, the command " +
+        "lists the contexts and join tokens that were created through this context and stay valid.",
+      load: async () => (await import("./issued_contexts.ts")).revokeContext,
+      parameters: {
+        ...plain,
+        flags: {
+          ...plain.flags,
+          cascade: switchFlag(
+            "Also revoke the contexts and join tokens that were created through it",
+          ),
+        },
+        positional: argument("NAME", "Name of the context"),
+      },
     }),
     remove: command<Record<never, never>, [string]>({
       brief: "Remove a context and its key from this machine",
@@ -233,8 +253,10 @@ export const secretRoutes = group({
   },
 });
 
-export const auditCommand = command<QueryFlags & WatchFlags & { readonly limit: number }, []>({
+export const auditCommand = command<AuditFlags, []>({
   brief: "Show the audit log of requests, including refused ones",
+  details:
+    "Refused requests take at most a quarter of the list from changes. To see more: --outcome refused.",
   load: async () => (await import("./audit.ts")).showAudit,
   parameters: {
     flags: {
@@ -245,6 +267,13 @@ export const auditCommand = command<QueryFlags & WatchFlags & { readonly limit: 
         default: "50",
         placeholder: "COUNT",
         brief: "Show this many of the newest records",
+      },
+      who: textFlag("NAME", "Show only the requests of this context or caller"),
+      outcome: {
+        kind: "enum",
+        values: ["done", "failed", "refused"],
+        optional: true,
+        brief: "Show only the requests with this outcome",
       },
     },
     aliases: watched.aliases,

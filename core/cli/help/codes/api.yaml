@@ -27,6 +27,15 @@ API_BODY_TOO_LARGE:
     Remove unneeded files from the template, or refer to large artifacts by URL. Then repeat the
     command.
 
+API_TOO_MANY_CHANGES:
+  cause: >-
+    A context without administrator rights has sent more changes to one agent than the rate limit
+    allows, usually from a script that retries without a pause. The agent did not process the
+    request.
+  fix: >-
+    Wait a minute, then repeat the command. An administrator can list the requests with
+    `khutulun audit --who NAME`.
+
 API_AGENT_NOT_RUNNING:
   cause: >-
     The agent on this host is stopped, has crashed or is still starting, or the command uses the

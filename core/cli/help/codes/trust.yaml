@@ -247,6 +247,14 @@ TRUST_TOKEN_UNKNOWN:
   fix: >-
     Find the ID with `khutulun cluster token list`, then run `khutulun cluster token revoke ID`.
 
+TRUST_CONTEXT_LIMIT:
+  cause: >-
+    The cluster records every context that it issues, and has reached the limit of valid contexts,
+    or the limit of contexts that issued each other in a chain. No certificate was issued.
+  fix: >-
+    List the contexts with `khutulun context issued`, and revoke unused ones. To start a new chain,
+    run `khutulun context create` on a host. See operate/review-access.md in the manual.
+
 TRUST_CONTEXT_UNKNOWN:
   cause: >-
     This user has no context with this name on this machine. The name comes from the command line,

@@ -102,16 +102,22 @@ export class GossipKeyHandler {
 
   /** Revokes all certificates that were issued to `name` so far. Unreachable hosts fetch the revocation later. */
   async revoke(role: Revocation["role"], name: string): Promise<KeysView> {
-    const revocation = { role, name, beforeMs: await this.#latestMs(role) };
-    const without = role === "host" ? name : undefined;
+    const revocation = { role, name, beforeMs: await this.cutoffMs(role) };
+    return await this.revokeAll([revocation], role === "host" ? name : undefined);
+  }
+
+  /** Adds revocations to the key ring in one change, and sends the ring to all hosts except `without`. */
+  async revokeAll(revocations: readonly Revocation[], without?: string): Promise<KeysView> {
     await this.#syncFrom({ without });
     for (let rings = 0; rings < ringsMax; rings++) {
       const { ring } = this.#trust;
-      const isRevoked = ring.revoked?.some((each) =>
-        each.role === role && each.name === name && each.beforeMs >= revocation.beforeMs
+      const missing = revocations.filter(({ role, name, beforeMs }) =>
+        !ring.revoked?.some((each) =>
+          each.role === role && each.name === name && each.beforeMs >= beforeMs
+        )
       );
-      if (isRevoked) break;
-      await this.#trust.compareAndSetRing(ring, revokeIn(ring, revocation));
+      if (missing.length === 0) break;
+      await this.#trust.compareAndSetRing(ring, revokeIn(ring, ...missing));
     }
     await this.#distribute(without);
     return await this.view();
@@ -121,7 +127,7 @@ export class GossipKeyHandler {
    * Returns the cutoff time of a revocation. Any host may have issued an administrator's certificate, so the latest
    * clock counts. For a host the local clock counts, so that a wrong clock cannot delay its rejoin.
    */
-  async #latestMs(role: Revocation["role"]): Promise<number> {
+  async cutoffMs(role: Revocation["role"]): Promise<number> {
     const others = role === "admin" ? await clocksOfOthers(this.#context) : [];
     return Math.max(this.#context.clock.nowMs(), ...others.map(({ atMs }) => atMs));
   }

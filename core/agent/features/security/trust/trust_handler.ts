@@ -1,27 +1,23 @@
 /**
  * Credentials of hosts and workloads.
  *
- * `HostTrust` holds this host's keys. `TrustHandler` serves the API, with handlers for join tokens, gossip keys, CA
+ * `HostTrust` holds this host's keys. `TrustHandler` serves the API, with handlers for contexts, join tokens, gossip keys, CA
  * rotation and secrets. `SecretFiles`, `TrustedFiles` and `DataAccess` give instances their secrets, mutual TLS
  * certificates and file access.
  */
 import {
   fail,
   formatServiceRef,
-  isContextRole,
   type Problem,
   ProblemError,
   toProblem,
 } from "../../../../base/mod.ts";
 import type { AuditEntry, SecretRef } from "../../../../store/mod.ts";
 import {
-  certificateValidityMs,
   checkClock,
   createRing,
   formatRing,
   isLostRing,
-  issueTimeMs,
-  openRequest,
   parseRing,
   ringKeys,
 } from "../../../../trust/mod.ts";
@@ -33,13 +29,14 @@ import {
   onStart,
 } from "../../../runtime/controllers/controller.ts";
 import type { Membership } from "../../../runtime/members/membership.ts";
-import { liveEndpoints, type OtherHost, otherHosts } from "../../../runtime/members/other_hosts.ts";
+import { type OtherHost, otherHosts } from "../../../runtime/members/other_hosts.ts";
 import { refuseOlderHost } from "../../../services/packages/built_in.ts";
 import type { ServicesContext } from "../../../services/services_context.ts";
 import { usersOfSecret } from "../../../services/state/secrets_read.ts";
 import { reconcileOnAllHosts } from "../reconcile_on_all_hosts.ts";
 import { AuditTrail } from "./audit_trail.ts";
 import { CaRotationHandler } from "./ca_rotation_handler.ts";
+import { ContextHandler } from "./context_handler.ts";
 import { HostSeals } from "./host_seals.ts";
 import { HostTrust } from "./host_trust.ts";
 import { GossipKeyHandler } from "./gossip_key_handler.ts";
@@ -47,28 +44,21 @@ import { contractsOf, proofPath } from "./proof.ts";
 import { SecretHandler } from "./secret_handler.ts";
 import { TargetAuthorities } from "./target_authorities.ts";
 import { TokenHandler } from "./token_handler.ts";
-import type {
-  AuthorityView,
-  ContextAnswer,
-  ContextRequest,
-  JoinAnswer,
-  JoinRequest,
-  SecretRequest,
-  SecretView,
-} from "./views.ts";
+import type { AuthorityView, JoinAnswer, JoinRequest, SecretRequest, SecretView } from "./views.ts";
 
 /** The handlers that need the host's credentials. */
 interface Handlers {
   readonly trust: HostTrust;
   readonly tokens: TokenHandler;
   readonly keys: GossipKeyHandler;
+  readonly contexts: ContextHandler;
   readonly rotation: CaRotationHandler;
   readonly seals: HostSeals;
   readonly secrets: SecretHandler;
   readonly authorities: TargetAuthorities;
 }
 
-/** Handles joining, leaving, contexts and credential maintenance. A simulated agent has no credentials, and refuses. */
+/** Handles joining, leaving and credential maintenance. A simulated agent has no credentials, and refuses. */
 export class TrustHandler {
   readonly #context: ServicesContext;
   readonly #audit: AuditTrail;
@@ -80,11 +70,14 @@ export class TrustHandler {
   ) {
     this.#context = context;
     this.#audit = new AuditTrail(context);
-
-    this.#handlers = trust && {
+    if (trust === undefined) return;
+    const tokens = new TokenHandler(context, trust);
+    const keys = new GossipKeyHandler(context, trust);
+    this.#handlers = {
       trust,
-      tokens: new TokenHandler(context, trust),
-      keys: new GossipKeyHandler(context, trust),
+      tokens,
+      keys,
+      contexts: new ContextHandler(context, trust, keys, tokens),
       rotation: new CaRotationHandler(context, trust),
       seals: new HostSeals(context, trust),
       secrets: new SecretHandler(context, trust),
@@ -188,31 +181,6 @@ export class TrustHandler {
     const view = await rotation.rotate();
     await keys.rotate();
     return view;
-  }
-
-  async createContext({ request, ttlMs }: ContextRequest): Promise<ContextAnswer> {
-    const { trust } = this.require();
-    const { clock, cluster } = this.#context;
-    const { authority, ring } = trust;
-    const { name, role } = (await openRequest(request)).subject;
-    if (!isContextRole(role)) {
-      fail("TRUST_REQUEST_INVALID", {
-        what: "Cannot create a context",
-        why: "The request is for a host",
-        fix: "Use: khutulun context create",
-      });
-    }
-    const certificate = await authority.issue(request, {
-      nowMs: issueTimeMs(role, name, ring.revoked ?? [], clock.nowMs()),
-      lifeMs: Math.min(ttlMs ?? certificateValidityMs, certificateValidityMs * 4),
-    });
-    await authority.verify(certificate, clock.nowMs());
-    return {
-      certificate,
-      authority: authority.certificate,
-      cluster: { id: cluster.id, name: cluster.name },
-      endpoints: await liveEndpoints(this.#context),
-    };
   }
 
   /**

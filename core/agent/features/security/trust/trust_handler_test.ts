@@ -16,7 +16,7 @@ Deno.test("an agent without a certificate advises a restart, and does not advise
   const host = await SimulatedHost.seeded();
   const { agent, stop } = await host.start();
   const options = { ttlMs: 1_000, isSingleUse: true };
-  const ask = () => void agent.handlers.trust.createToken(options, "admin:root");
+  const ask = () => void agent.handlers.trust.createToken(options, { by: "admin:root" });
   assert.throws(ask, (error) => {
     const { code, fix } = (error as ProblemError).problem;
     assert.equal(code, "TRUST_MATERIAL_MISSING");

@@ -83,6 +83,39 @@ export const contextAnswer = z.strictObject({
 }).meta({ id: "Context" });
 export type ContextAnswer = Infer<typeof contextAnswer>;
 
+export const issuedContext = z.strictObject({
+  name: z.string(),
+  role: z.string(),
+  /** If absent, the role applies to all namespaces. */
+  namespaces: texts.optional(),
+  /** The issuer, as named in the audit log. */
+  issuer: z.string(),
+  /** The names of the contexts through which this context was issued, nearest first. */
+  issuers: texts,
+  expires: z.string(),
+  /** A rotation of the CA revokes all contexts. */
+  status: z.enum(["valid", "expired", "revoked"]),
+}).meta({ id: "IssuedContext" });
+export type IssuedContext = Infer<typeof issuedContext>;
+
+/** The access that was granted through a revoked context, directly or through other contexts. */
+const dependents = z.strictObject({
+  /** Whether the request has also revoked `contexts` and `tokens`. */
+  isRevoked: z.boolean(),
+  contexts: texts,
+  /** The names in `contexts` that also have a certificate from an unrelated issuer. A revocation covers a whole name. */
+  namesakes: texts,
+  tokens: texts,
+  /** The hosts that joined with such a token. They stay in the cluster. */
+  hosts: texts,
+}).meta({ id: "Dependents" });
+export type Dependents = Infer<typeof dependents>;
+
+/** `dependents` is absent if the agent is older, or cannot update the record of issued contexts. */
+export const revocationAnswer = keysView.extend({ dependents: dependents.optional() })
+  .meta({ id: "Revocation" });
+export type RevocationAnswer = Infer<typeof revocationAnswer>;
+
 export const secretRequest = z.strictObject({
   base64: z.base64().max(128 * 1_024),
   /** The hosts that may read the secret. Defaults to all. */
@@ -111,7 +144,14 @@ export const auditEntry: z.ZodType<AuditEntry> = z.strictObject({
   subject: z.string().optional(),
   outcome: z.enum(["done", "refused", "failed"]),
   code: z.string().optional(),
+  details: z.record(z.string(), z.string()).optional(),
 }).meta({ id: "AuditEntry" });
+
+export const auditQuery = z.strictObject({
+  limit: z.coerce.number().int().min(0).max(10_000).optional(),
+  who: z.string().min(1).max(255).optional(),
+  outcome: z.enum(["done", "refused", "failed"]).optional(),
+});
 
 export const authorityView = z.strictObject({
   /** SHA-256 of the CA certificate. */
