@@ -1,5 +1,6 @@
 import { defaultNamespace, fail, formatServiceRef } from "../../../base/mod.ts";
 import type { SecretView } from "../../../api/mod.ts";
+import { exitCodes } from "../../exit_codes.ts";
 import { askHidden } from "../../render/terminal/prompt.ts";
 import { commandLine } from "../../render/command_line.ts";
 import type { NamespaceFlags, QueryFlags } from "../../parser/flags.ts";
@@ -14,6 +15,8 @@ export type SecretFlags = QueryFlags & NamespaceFlags;
 export type SecretSetFlags = SecretFlags & {
   readonly file?: string;
   readonly host?: readonly string[];
+  readonly restart?: boolean;
+  readonly timeout: number;
 };
 
 export type SecretShowFlags = SecretFlags & { readonly reveal?: boolean };
@@ -24,9 +27,9 @@ const valueBytesMax = 64 * 1_024;
 /** Stores a secret. The value comes from stdin or a file, because other users can read command-line arguments. */
 export async function setSecret(
   env: CliEnvironment,
-  { file, host, ...flags }: SecretSetFlags,
+  { file, host, restart, ...flags }: SecretSetFlags,
   name: string,
-): Promise<void> {
+): Promise<number> {
   const value = file === undefined
     ? withoutLineBreak(await typedOrPiped(env, name))
     : await readValue(env, file);
@@ -44,7 +47,14 @@ export async function setSecret(
     flags,
     (client) => client.call("setSecret", { path: pathOf(flags, name), body }),
   );
-  await printSecret(env, flags, view);
+  if (!restart || view.outdated === undefined) {
+    await printSecret(env, flags, view);
+    return exitCodes.ok;
+  }
+  const { restartOutdated } = await import("./restart_outdated.ts");
+  if (await restartOutdated(env, flags, view) === "interrupted") return exitCodes.interrupted;
+  await printSecret(env, flags, await fetchSecret(env, flags, name));
+  return exitCodes.ok;
 }
 
 /** Prints a secret, and the commands that restart the instances that have an earlier value. */
@@ -84,16 +94,28 @@ export async function showSecret(
     );
     return env.stdout.writeBytes(Uint8Array.fromBase64(base64));
   }
-  const query = { namespace: path.namespace };
-  const all = await withAgent(env, flags, (client) => client.call("secrets", { query }));
-  const view = all.find((each) => each.name === name) ?? fail("TRUST_SECRET_UNKNOWN", {
-    what: `There is no secret "${path.namespace}/${name}"`,
-    fix: `To list them: ${secretCommand(env, flags, "list")}`,
-  });
+  const view = await fetchSecret(env, flags, name);
   if (flags.output === "json" || flags.output === "yaml") {
     return await printData(env, flags.output, view);
   }
   await printSecret(env, flags, view);
+}
+
+async function fetchSecret(
+  env: CliEnvironment,
+  flags: SecretFlags,
+  name: string,
+): Promise<SecretView> {
+  const { namespace } = pathOf(flags, name);
+  const all = await withAgent(
+    env,
+    flags,
+    (client) => client.call("secrets", { query: { namespace } }),
+  );
+  return all.find((each) => each.name === name) ?? fail("TRUST_SECRET_UNKNOWN", {
+    what: `There is no secret "${namespace}/${name}"`,
+    fix: `To list them: ${secretCommand(env, flags, "list")}`,
+  });
 }
 
 export async function removeSecret(

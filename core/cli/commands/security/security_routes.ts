@@ -220,6 +220,10 @@ export const secretRoutes = group({
             placeholder: "HOST",
             brief: "Let only this host read the secret (repeatable)",
           },
+          restart: switchFlag(
+            "Restart the instances that have an earlier value, in a rolling update",
+          ),
+          timeout: timeoutFlag,
         },
         aliases: named.aliases,
         positional: secretName,
