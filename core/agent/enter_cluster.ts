@@ -23,6 +23,7 @@ import { Bus } from "./runtime/context/bus.ts";
 import { forgetClusterCommand } from "./runtime/context/forget.ts";
 import { Recorder } from "./runtime/context/recorder.ts";
 import { Counters } from "./runtime/context/counters.ts";
+import { Redactors } from "./runtime/context/redactors.ts";
 import { Fence } from "./runtime/fencing/fence.ts";
 import { Heartbeat } from "./runtime/fencing/heartbeat.ts";
 import { Isolation } from "./runtime/fencing/isolation.ts";
@@ -172,6 +173,7 @@ function createContext(
   const { host, membership, options, own, store } = opened;
   const bus = new Bus();
   const counters = new Counters();
+  const redactors = new Redactors();
   const fence = new Fence(ports, options);
   const directories = [options.own, options.config, options.paths.data, options.paths.logs];
   const meter = gauges &&
@@ -179,7 +181,8 @@ function createContext(
   const context = {
     ...opened,
     ...{ clock, files, logger, peers, probes, processes, random, stateFiles, bus, counters, fence },
-    recorder: new Recorder({ clock, store, bus, logger, counters }),
+    recorder: new Recorder({ clock, store, bus, logger, counters, redactors }),
+    redactors,
     heartbeat: new Heartbeat({ clock, store }, fence, host, { meter, counters }),
     isolation: new Isolation(logger),
     loads: new HostLoads(clock, store, membership),

@@ -52,6 +52,7 @@ export {
   isContextRole,
   isLimitable,
 } from "./roles.ts";
+export { redactedCharactersMin, redactedText, Redactor } from "./redactor.ts";
 export { shellLine, shellQuote } from "./shell_quote.ts";
 export { visibleLine, visibleText } from "./visible_text.ts";
 export { formatPosition, formatWhere, type SourcePosition, type Where } from "./where.ts";

@@ -58,4 +58,5 @@ export {
   type GraphPath,
   readGraphCall,
 } from "./path.ts";
+export { secretInputNames, secretInputsKey, secretInputValues } from "./secret_inputs.ts";
 export { Call, isDeferred, Scalar, type Value, type ValueList, type ValueMap } from "./value.ts";

@@ -44,10 +44,10 @@ export function engineHandlers(kernel: Kernel) {
       ...bindMethods(deployer, "plan", "deploy", "delete", "restart", "stop", "start"),
       list: async (namespace?: string) => (await summaries.all(namespace)).map(({ view }) => view),
       async script(request: DeployRequest) {
-        const { hosts, problems } = await deployer.planFresh(request);
+        const { hosts, problems, hasSecretInputs } = await deployer.planFresh(request);
         const error = problems.find((each) => each.severity === "error");
         if (error) throw new ProblemError(error);
-        return { script: renderScript(hosts) };
+        return { script: renderScript(hosts, hasSecretInputs) };
       },
       eject: (ref: ServiceRef, options: EjectOptions & RequestedBy) =>
         ejectService(kernel, deployer, ref, options),

@@ -59,6 +59,7 @@ export const toscaCodes = {
   TOSCA_GROUP: "A group member or policy target is unknown or not allowed",
   TOSCA_WORKFLOW: "A workflow is malformed or refers to an unknown name",
   TOSCA_INPUT: "An input value is unknown, missing or wrong",
+  TOSCA_INPUT_NOT_SECRET: "An input is named like a credential, but is not marked as secret",
   TOSCA_CALL_MALFORMED: "A function call shares its map with other keys",
   TOSCA_FUNCTION_UNKNOWN: "No function has this name",
   TOSCA_ARGUMENTS: "A function has the wrong number or kind of arguments",

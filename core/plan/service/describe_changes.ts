@@ -1,5 +1,11 @@
-import { type Json, stableJson } from "../../base/mod.ts";
-import { type Change, type Clout, difference, type VertexDifference } from "../../clout/mod.ts";
+import { type Json, Redactor, stableJson } from "../../base/mod.ts";
+import {
+  type Change,
+  type Clout,
+  difference,
+  secretInputValues,
+  type VertexDifference,
+} from "../../clout/mod.ts";
 import type { Instance } from "../instances/instance.ts";
 import { isBaseTypeGained } from "../graph/node_kinds.ts";
 
@@ -16,13 +22,14 @@ export function describeChanges(
   const changed = before && before !== after
     ? new Map(difference(before, after).changed.map((each) => [each.id, each]))
     : new Map<string, VertexDifference>();
+  const redactor = new Redactor(secretInputValues([before, after]));
   return (old, now) => [
-    ...(old.vertex === now.vertex ? describeVertex(changed.get(now.vertex)) : []),
+    ...(old.vertex === now.vertex ? describeVertex(changed.get(now.vertex), redactor) : []),
     ...describeInstance(old, now),
   ];
 }
 
-function describeVertex(vertex: VertexDifference | undefined): string[] {
+function describeVertex(vertex: VertexDifference | undefined, redactor: Redactor): string[] {
   if (!vertex) return [];
   const changedPaths = new Set(vertex.changes.map(({ path }) => path.join("/")));
   // An attribute that mirrors a property changes with the property, so report only the property.
@@ -32,7 +39,7 @@ function describeVertex(vertex: VertexDifference | undefined): string[] {
     // The list of template-defined names is derived from the types, so its changes are not reported.
     const isOwnMark = part === "own" || (part === "edges" && rest[1] === "own");
     return !isMirrored && !isOwnMark && !isBaseTypeGained(change);
-  }).map(describeChange);
+  }).map((change) => describeChange(redactor.json(change)));
   return vertex.edgeOrder ? [...changes, "its requirements are in another order"] : changes;
 }
 

@@ -74,6 +74,8 @@ export interface AskedSpec {
   readonly parent?: ParentSpec;
   /** An earlier template allowed child services, so children may exist although the current template forbids them. */
   readonly hadChildren?: true;
+  /** The inputs that this request or an earlier request has marked as secret. */
+  readonly secretInputs?: readonly string[];
   /** The recent changes of each input that instances may change, oldest first. */
   readonly inputs?: Readonly<Record<string, readonly InputChange[]>>;
 }

@@ -10,6 +10,7 @@ import type { RelationshipTemplate, ServiceParts, Template } from "../resolve/te
 import { checkAssignments, checkValueNode, reportUndefined } from "./assignments.ts";
 import { checkGroups, checkPolicies } from "./check_groups.ts";
 import { checkArtifact, checkInterfaces } from "./check_interfaces.ts";
+import { checkSecretInputs } from "./check_secret_inputs.ts";
 import { checkSubstitution } from "./check_substitution.ts";
 import { checkWorkflows } from "./check_workflows.ts";
 
@@ -25,6 +26,7 @@ export function checkService(parts: ServiceParts): void {
     const node = output.value.value ?? (output.value.isShort ? output.value.at : undefined);
     if (node) checkValueNode(node, scope, parts.outputs.get(output.name)?.schema, label);
   }
+  checkSecretInputs(parts);
   checkGroups(parts, scope);
   checkPolicies(parts, scope);
   checkWorkflows(parts, scope);

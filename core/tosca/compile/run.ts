@@ -1,4 +1,11 @@
-import { Float, type Json, type JsonObject, type Outcome, type Problem } from "../../base/mod.ts";
+import {
+  Float,
+  type Json,
+  type JsonObject,
+  type Outcome,
+  type Problem,
+  Redactor,
+} from "../../base/mod.ts";
 import type { Clout, Value } from "../../clout/mod.ts";
 import type { YamlNode } from "../../yaml/mod.ts";
 import { checkFiles } from "../check/check_files.ts";
@@ -65,7 +72,8 @@ export async function compile(options: CompileOptions): Promise<Outcome<Clout | 
   service.model.runDeferred();
   if (options.findArtifact) await checkArtifactFiles(service.model, options.findArtifact);
   checkUnused(toscaFile, service.model);
-  return { value: report.errorCount > 0 ? undefined : clout, problems: report.sorted() };
+  const problems = new Redactor(service.model.secretValues).view(report.sorted());
+  return { value: report.errorCount > 0 ? undefined : clout, problems };
 }
 
 /**
@@ -75,7 +83,10 @@ export async function instantiate(
   options: CompileOptions,
 ): Promise<{ readonly service: Instantiation | undefined; readonly problems: readonly Problem[] }> {
   const { service, report } = await prepare(options);
-  return { service, problems: report.sorted() };
+  return {
+    service,
+    problems: new Redactor(service?.model.secretValues ?? []).view(report.sorted()),
+  };
 }
 
 async function prepare(

@@ -1,4 +1,5 @@
-import { Call } from "../../clout/mod.ts";
+import { Redactor } from "../../base/mod.ts";
+import { Call, valueToJson } from "../../clout/mod.ts";
 import type { CallExpression, Expression } from "../read/expression.ts";
 import type { Schema } from "../resolve/model.ts";
 import { baseOf, coerceLiteral } from "./coerce.ts";
@@ -85,11 +86,29 @@ function evaluateCall(
   if (shortcut !== undefined) {
     return new Datum(shortcut, call.at, scope.model.builtIn("boolean").schema);
   }
+  if (call.name === "token" && refuseSecretToken(call, args, scope)) return undefined;
   if (args.some(hasDeferredCall)) return deferred(call, args, custom?.signatures[0]?.result);
   if (builtIn) return run(call, builtIn, args, scope, expected);
   const own = nativeFunction(call.name, custom!);
   if (own) return new Datum(own(args), call.at, scope.model.builtIn("string").schema);
   return deferred(call, args, custom!.signatures[0]?.result);
+}
+
+/** Reports `$token` on a text with a secret input, because redaction would not recognise a part of the value. */
+function refuseSecretToken(
+  call: CallExpression,
+  [text]: readonly Datum[],
+  { model }: Scope,
+): boolean {
+  if (text === undefined || model.secretValues.length === 0) return false;
+  const written = JSON.stringify(valueToJson(toValue(text)));
+  if (new Redactor(model.secretValues).text(written) === written) return false;
+  model.report.error("TOSCA_EVALUATION", call.at, {
+    what: 'Cannot evaluate "$token": its text contains a secret input',
+    why: "A part of a secret value cannot be hidden in plans and messages",
+    fix: 'Use one input for each part, and combine the parts with "$concat"',
+  });
+  return true;
 }
 
 function evaluateArguments(

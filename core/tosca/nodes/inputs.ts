@@ -1,4 +1,5 @@
-import { didYouMean } from "../../base/mod.ts";
+import { didYouMean, redactedCharactersMin } from "../../base/mod.ts";
+import type { Value } from "../../clout/mod.ts";
 import { positionOf } from "../../yaml/mod.ts";
 import { conform } from "../functions/conform.ts";
 import { type Datum, datumWithPositions, fromValue } from "../functions/datum.ts";
@@ -6,6 +7,7 @@ import { deferredInput } from "../functions/deferred_input.ts";
 import { parseExpression } from "../read/expression.ts";
 import { formatNames } from "../read/grammar.ts";
 import { placeOf } from "../read/report.ts";
+import type { Parameter } from "../resolve/model.ts";
 import type { NodeContext } from "./context.ts";
 import { readInputText } from "./input_text.ts";
 import { LazyValue } from "./lazy_value.ts";
@@ -40,11 +42,15 @@ export function checkInputs(service: NodeContext): void {
     const sited = parameter.fixed ?? parameter.default;
     if (value !== undefined) {
       const parsed = readInputText(value, parameter.schema?.type.base);
-      const node = inputNodes?.get(parameter.name);
+      // Problems are printed with their source line, so they must not point to a secret value.
+      const node = parameter.isSecret ? undefined : inputNodes?.get(parameter.name);
       const found = node ? datumWithPositions(parsed, node) : fromValue(parsed, parameter.key);
-      const valid: Datum | undefined = parameter.schema
-        ? conform(found, parameter.schema, scope, label)
-        : found;
+      const valid: Datum | undefined =
+        parameter.isSecret && !acceptSecret(service, parameter, parsed)
+          ? undefined
+          : parameter.schema
+          ? conform(found, parameter.schema, scope, label)
+          : found;
       service.inputs.set(
         parameter.name,
         valid
@@ -77,4 +83,22 @@ export function checkInputs(service: NodeContext): void {
       });
     }
   }
+}
+
+/** Registers the value of a secret input for redaction. Rejects a value that redaction would not recognise. */
+function acceptSecret({ model }: NodeContext, { name, key }: Parameter, value: Value): boolean {
+  const isText = typeof value === "string";
+  if (isText && (value === "" || value.trim().length >= redactedCharactersMin)) {
+    model.secretValues.push(value);
+    return true;
+  }
+  if (model.report.hasErrorIn(key)) return false;
+  model.report.error("TOSCA_INPUT", key, {
+    what: `Cannot use the value of the secret input "${name}"`,
+    why: isText
+      ? `It has fewer than ${redactedCharactersMin} characters, so it cannot be hidden in plans and messages`
+      : "It is not a string",
+    fix: isText ? "Use a longer value" : "Put the value in quotes",
+  });
+  return false;
 }

@@ -275,6 +275,8 @@ export interface Parameter {
   readonly fixed?: ScopedValue;
   /** The attribute selection that stores the parameter's value. */
   readonly mapping?: ScopedValue;
+  /** The definition's metadata has `khutulun.secret: true`. */
+  readonly isSecret?: true;
 }
 
 /** A list of valid types, such as `valid_source_node_types`. An absent list allows all types. */
@@ -534,6 +536,8 @@ export interface Model {
   readonly artifacts: GraphArtifact[];
   /** The names of the artifacts that values refer to, keyed by node id. */
   readonly namedArtifacts: Map<string, Set<string>>;
+  /** The given values of the secret inputs. */
+  readonly secretValues: string[];
   /** The stack of values that are being evaluated, used to detect cycles. */
   readonly evaluating: Evaluated[];
   /** The nesting depth of provisional evaluations (see `LazyValue.preview`). */

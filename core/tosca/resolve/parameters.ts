@@ -92,12 +92,21 @@ function resolveParameter(
     ...optional("default", isRequired ? scoped(definition.default, inherited?.default) : undefined),
     ...optional("fixed", scoped(definition.value, inherited?.fixed)),
     ...optional("mapping", scoped(definition.mapping, inherited?.mapping)),
+    ...(isMarkedSecret(definition) && { isSecret: true }),
   };
   if (schema && result.default) {
     const { default: value } = result;
     model.defer(() => model.checkTypeValue(value, schema, `the default of ${label}`));
   }
   return result;
+}
+
+/** The metadata key that marks a service's input as secret. */
+export const secretMark = "khutulun.secret";
+
+function isMarkedSecret({ metadata }: ParameterDefinition): boolean {
+  const mark = metadata?.kind === "map" ? metadata.entry(secretMark)?.value : undefined;
+  return mark?.kind === "scalar" && mark.value === true;
 }
 
 /** Checks that a parameter's value and mapping suit its direction and do not override a fixed value. */

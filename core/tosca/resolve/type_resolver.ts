@@ -40,6 +40,7 @@ export class TypeResolver implements Model {
   readonly names: Names = new NameResolver();
   readonly artifacts: GraphArtifact[] = [];
   readonly namedArtifacts = new Map<string, Set<string>>();
+  readonly secretValues: string[] = [];
   readonly evaluating: Evaluated[] = [];
   previewDepth = 0;
   readonly #builtIn = builtInDataTypes();

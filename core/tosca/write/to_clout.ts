@@ -8,6 +8,7 @@ import {
   type Operation,
   type OutputTarget,
   type Policy,
+  secretInputsKey,
   separateFirstReleaseValues,
   separateOwnValues,
   type Value,
@@ -50,7 +51,7 @@ export function toClout(service: Instantiation): Clout {
   const clout = {
     service: {
       ...(definition.description ? { description: definition.description.value } : {}),
-      metadata: metadataOf(definition.metadata),
+      metadata: serviceMetadata(service),
       inputs: new Map([...service.inputs].flatMap(([name, lazyValue]) => {
         const value = lazyValue?.value;
         return value ? [[name, toValue(value)] as const] : [];
@@ -63,6 +64,15 @@ export function toClout(service: Instantiation): Clout {
     vertexes,
   };
   return usesFirstRelease(service.parts.toscaFile) ? separateFirstReleaseValues(clout) : clout;
+}
+
+/** Lists the secret inputs in the metadata, which agents of earlier versions preserve. */
+function serviceMetadata({ parts }: Instantiation): ValueMap {
+  const metadata = metadataOf(parts.definition.metadata);
+  const names = [...parts.parameters.values()].filter((each) => each.isSecret).map(({ name }) =>
+    name
+  );
+  return names.length > 0 ? new Map([...metadata, [secretInputsKey, names]]) : metadata;
 }
 
 function outputsOf(service: Instantiation): ValueMap {

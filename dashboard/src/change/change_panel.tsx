@@ -4,7 +4,7 @@ import { affectsService } from "../api/cluster_events.ts";
 import { useQuery } from "../api/use_query.ts";
 import type { PlanView, ServiceOptions, ServiceRef } from "../api/types.ts";
 import { Problems } from "../components/problems.tsx";
-import { InputField, ReplicaField, textOf } from "./fields.tsx";
+import { initialText, InputField, ReplicaField } from "./fields.tsx";
 import { Panel } from "./panel.tsx";
 import { serviceApiUrl, updateOperation } from "./operations.ts";
 
@@ -28,14 +28,15 @@ export function ChangePanel({ serviceRef, onPlans }: {
   const [counts, setCounts] = useState<Edits<number>>({});
   const inputs = changedValues(
     texts,
-    options?.inputs.map((each) => [each.name, textOf(each.value)]),
+    options?.inputs.map((each) => [each.name, initialText(each)]),
   );
   const scale = changedValues(counts, options?.scalable.map((each) => [each.node, each.count]));
   const choice = { ...inputs && { inputs }, ...scale && { scale } };
+  const secret = options?.inputs.filter((each) => each.isSecret).map(({ name }) => name);
   return (
     <Panel
       title={`Change ${formatServiceRef(serviceRef)}`}
-      operation={inputs || scale ? updateOperation(serviceRef, choice) : undefined}
+      operation={inputs || scale ? updateOperation(serviceRef, choice, secret) : undefined}
       onPlans={onPlans}
     >
       {error && !options && <Problems problems={error.problems} />}
@@ -46,7 +47,7 @@ export function ChangePanel({ serviceRef, onPlans }: {
             <InputField
               key={each.name}
               input={each}
-              text={texts[each.name] ?? textOf(each.value)}
+              text={texts[each.name] ?? initialText(each)}
               change={(text) => setTexts({ ...texts, [each.name]: text })}
             />
           ))}

@@ -9,6 +9,16 @@ export function textOf(value: Input["value"]): string {
   return typeof value === "string" ? value : JSON.stringify(value);
 }
 
+/** Returns the text of an input's field before the user edits it. The agent does not send a secret value. */
+export function initialText({ isSecret, value }: Input): string {
+  return isSecret ? "" : textOf(value);
+}
+
+function placeholderOf(input: Input): string {
+  if (input.isSecret && input.value !== undefined) return "unchanged";
+  return input.default === undefined ? "not set" : textOf(input.default);
+}
+
 /** The form field for one service input. The agent parses the text according to the input's type, as for `--input`. */
 export function InputField({ input, text, change }: {
   input: Input;
@@ -35,11 +45,12 @@ export function InputField({ input, text, change }: {
         )
         : (
           <input
+            {...input.isSecret ? { type: "password" } : { type: "text" }}
             value={text}
             dir="auto"
             spellcheck={false}
             autocomplete="off"
-            placeholder={input.default === undefined ? "not set" : textOf(input.default)}
+            placeholder={placeholderOf(input)}
             inputMode={type === "integer" ? "numeric" : type === "float" ? "decimal" : "text"}
             onInput={({ currentTarget }) => change(currentTarget.value)}
           />

@@ -33,8 +33,12 @@ export function serviceApiUrl({ namespace, service }: ServiceRef, more = ""): st
   return `/v1/service/${encodeURIComponent(namespace)}/${encodeURIComponent(service)}${more}`;
 }
 
-/** Changes a service's inputs or replica counts. */
-export function updateOperation(ref: ServiceRef, update: ServiceUpdate): Operation {
+/** Changes a service's inputs or replica counts. The displayed command omits the values of `secretInputs`. */
+export function updateOperation(
+  ref: ServiceRef,
+  update: ServiceUpdate,
+  secretInputs: readonly string[] = [],
+): Operation {
   const name = formatServiceRef(ref);
   const inputs = Object.entries(update.inputs ?? {});
   const scale = Object.entries(update.scale ?? {});
@@ -49,7 +53,7 @@ export function updateOperation(ref: ServiceRef, update: ServiceUpdate): Operati
           name,
           ...inputs.flatMap(([key, value]) => [
             "--input",
-            `${key}=${value}`,
+            `${key}=${secretInputs.includes(key) ? "VALUE" : value}`,
           ]),
         )]
         : [],

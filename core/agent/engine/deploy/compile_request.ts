@@ -1,6 +1,19 @@
 import { hasTrait } from "../../../plugin/mod.ts";
-import { hasErrors, type JsonObject, privateFilesName, type Problem } from "../../../base/mod.ts";
-import { type Artifact, type Clout, flatten, hasType, type Vertex } from "../../../clout/mod.ts";
+import {
+  hasErrors,
+  type JsonObject,
+  privateFilesName,
+  type Problem,
+  Redactor,
+} from "../../../base/mod.ts";
+import {
+  type Artifact,
+  type Clout,
+  flatten,
+  hasType,
+  secretInputValues,
+  type Vertex,
+} from "../../../clout/mod.ts";
 import { withStorage } from "../../../plan/mod.ts";
 import type { GraphSpec } from "../../../store/mod.ts";
 import { isRendered, isUnpacked } from "../../services/items/artifact_names.ts";
@@ -46,7 +59,8 @@ export async function compileRequest(
     const completed = compiled.value && !hasErrors(compiled.problems) &&
       withStorage(withPrivateArtifacts(flatten(compiled.value), request.files, deployed?.clout));
     if (!completed) return { problems: compiled.problems };
-    const problems = [...compiled.problems, ...completed.problems];
+    const redactor = new Redactor(secretInputValues([compiled.value]));
+    const problems = [...compiled.problems, ...redactor.view(completed.problems)];
     return { clout: hasErrors(problems) ? undefined : completed.value, problems };
   };
   const { clout, problems } = await compile(known);

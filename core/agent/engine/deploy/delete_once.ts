@@ -9,6 +9,7 @@ import {
 import { externalNodesIn, planService } from "../../../plan/mod.ts";
 import { skipDamaged, type Store } from "../../../store/mod.ts";
 import { heldData } from "../../services/data/held_data.ts";
+import { inputRedactor } from "../../services/state/secret_inputs.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
 
@@ -75,13 +76,14 @@ export async function deleteOnce(
     return unchangedAnswer(state, deletion);
   }
   const hosts = isEjected ? [] : await drafter.removalPlans(state, instances);
-  const problems = [...service.problems, ...hosts.flatMap((each) => each.problems)];
+  const redactor = await inputRedactor(store, state);
+  const problems = redactor.view([...service.problems, ...hosts.flatMap((each) => each.problems)]);
   const { clout } = state.graph.spec;
-  const plan = toPlanView({ ref }, { service, hosts, problems, clout });
+  const plan = toPlanView({ ref }, { service, hosts, problems, clout, redactor });
   if (saved) checkSavedPlan(saved, plan);
   if (dryRun) return { generation, changed: false, plan, problems };
 
-  const { parent, hadChildren } = state.asked.spec.asked;
+  const { parent, hadChildren, secretInputs } = state.asked.spec.asked;
   const asked = await writeRequest(context, state, {
     ...before,
     deleting: true,
@@ -92,6 +94,7 @@ export async function deleteOnce(
       ...(isProposed && { isProposed }),
       ...(parent && { parent }),
       ...(hadChildren && { hadChildren }),
+      ...(secretInputs && { secretInputs }),
     },
   });
   const graph = {

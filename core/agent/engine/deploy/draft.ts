@@ -5,10 +5,11 @@ import {
   isDnsLabel,
   type JsonObject,
   type Problem,
+  Redactor,
   sameJson,
   type ServiceRef,
 } from "../../../base/mod.ts";
-import { type Clout, cloutToJson } from "../../../clout/mod.ts";
+import { type Clout, cloutToJson, secretInputValues } from "../../../clout/mod.ts";
 import {
   clockChangeProblems,
   type HostPlan,
@@ -24,6 +25,7 @@ import { earlierDataWarnings } from "../../services/data/set_aside.ts";
 import type { ArtifactIndex } from "../../services/items/snapshots.ts";
 import type { PluginResolver } from "../../services/packages/plugin_resolver.ts";
 import { entryOf, type PackageFiles, readUpload } from "../../services/packages/upload.ts";
+import { inputRedactor } from "../../services/state/secret_inputs.ts";
 import { missingSecrets } from "../../services/state/secrets_read.ts";
 import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
@@ -55,9 +57,11 @@ export interface Draft extends Compiled {
   readonly resolver: PluginResolver;
   readonly service: ServicePlan;
   readonly hosts: readonly HostPlan[];
+  /** Hides the secret inputs of this request and of earlier requests. */
+  readonly redactor: Redactor;
 }
 
-type DraftParts = Omit<Draft, "clout" | "service" | "hosts" | "problems">;
+type DraftParts = Omit<Draft, "clout" | "service" | "hosts" | "problems" | "redactor">;
 
 /** A draft before placement. `graph` is absent if the template has errors. */
 export interface PreparedDraft {
@@ -189,8 +193,10 @@ export class Drafter {
   async #finish({ parts, problems: before, graph }: PreparedDraft): Promise<Draft> {
     const { clock, snapshots, store } = this.#context;
     const { state } = parts;
+    const redactor = await inputRedactor(store, state, graph?.clout);
     if (graph === undefined) {
-      return { ...parts, clout: undefined, service: emptyPlan(state), hosts: [], problems: before };
+      const service = emptyPlan(state);
+      return { ...parts, clout: undefined, service, hosts: [], problems: before, redactor };
     }
     const { clout } = graph;
     const service = await this.place(graph);
@@ -206,7 +212,7 @@ export class Drafter {
     ];
     const hosts = hasErrors(problems) ? [] : await this.askHosts(parts, graph, service.instances);
     const hostProblems = uniqueProblems(hosts.flatMap((each) => each.problems));
-    return { ...parts, clout, service, hosts, problems: [...problems, ...hostProblems] };
+    return { ...parts, clout, service, hosts, problems: [...problems, ...hostProblems], redactor };
   }
 
   async #stored(ref: TemplateSource["ref"]): Promise<TemplateSource> {
@@ -260,7 +266,8 @@ export class Drafter {
     const known = await takeInventory(this.#context, inventory);
     const hosts = graph.suppose?.(known, inventory.requests !== undefined) ?? known;
     const plan = planService({ ...placing, hosts });
-    return { ...plan, problems: [...problems, ...plan.problems] };
+    const redactor = new Redactor(secretInputValues([graph.clout]));
+    return { ...plan, problems: redactor.view([...problems, ...plan.problems]) };
   }
 
   /** Asks the hosts for the steps that remove a service, using the plugins that it was deployed with. */

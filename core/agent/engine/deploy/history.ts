@@ -3,10 +3,16 @@ import {
   formatServiceRef,
   type Json,
   type JsonObject,
+  redactedText,
   sameJson,
   type ServiceRef,
 } from "../../../base/mod.ts";
 import { isUserRequest, type ServiceSpec, type Store } from "../../../store/mod.ts";
+import {
+  hideSecretInputs,
+  maskInputs,
+  secretInputsOf,
+} from "../../services/state/secret_inputs.ts";
 import { requireService, type ServiceState } from "../../services/state/service_state.ts";
 import { proposedInputNames } from "./proposed_inputs.ts";
 import type { GenerationView } from "./requests.ts";
@@ -20,6 +26,7 @@ const whyUnknownRequest =
 export async function readHistory(store: Store, ref: ServiceRef): Promise<GenerationView[]> {
   const state = await requireService(store, ref);
   const current = currentGeneration(state);
+  const secret = secretInputsOf(state);
   const views: GenerationView[] = [];
   let before: ServiceSpec | undefined;
   for (const generation of await generationsOf(store, ref)) {
@@ -32,14 +39,14 @@ export async function readHistory(store: Store, ref: ServiceRef): Promise<Genera
       by,
       ...(why !== undefined && { why }),
       template: { name: spec.template.name, digest: spec.template.digest },
-      inputs: spec.inputs,
-      changes: before === undefined ? [] : changesOf(before, spec),
+      inputs: maskInputs(spec.inputs, secret),
+      changes: before === undefined ? [] : changesOf(before, spec, secret),
       isCurrent: generation === current,
       ...(spec.deleting && { deleting: true }),
     });
     before = spec;
   }
-  return views;
+  return await hideSecretInputs(store, state, views);
 }
 
 /** Whether a user has made a request after the given generation. */
@@ -132,7 +139,11 @@ async function generationsOf(store: Store, ref: ServiceRef): Promise<number[]> {
 }
 
 /** Describes the differences between two requests, one line each. */
-function changesOf(before: ServiceSpec, after: ServiceSpec): string[] {
+function changesOf(
+  before: ServiceSpec,
+  after: ServiceSpec,
+  secretInputs: readonly string[] = [],
+): string[] {
   const changes: string[] = [];
   if (before.template.name !== after.template.name) {
     changes.push(`template ${before.template.name} → ${after.template.name}`);
@@ -140,7 +151,12 @@ function changesOf(before: ServiceSpec, after: ServiceSpec): string[] {
     changes.push(`template ${short(before.template.digest)} → ${short(after.template.digest)}`);
   }
   changes.push(
-    ...differences("input", before.inputs, after.inputs, (value) => JSON.stringify(value)),
+    ...differences(
+      "input",
+      before.inputs,
+      after.inputs,
+      (value, name) => secretInputs.includes(name) ? redactedText : JSON.stringify(value),
+    ),
     ...differences("scale", before.scale ?? {}, after.scale ?? {}, String),
     ...differences("plugin", before.plugins, after.plugins, (value) => short(String(value))),
   );
@@ -156,14 +172,14 @@ function differences(
   kind: string,
   before: JsonObject,
   after: JsonObject,
-  show: (value: Json) => string,
+  show: (value: Json, name: string) => string,
 ): string[] {
   const names = [...new Set([...Object.keys(before), ...Object.keys(after)])].sort();
   const changed = names.filter((name) => !sameJson(before[name] ?? null, after[name] ?? null));
   return changed.map((name) => {
-    if (before[name] === undefined) return `${kind} ${name}: ${show(after[name])}`;
+    if (before[name] === undefined) return `${kind} ${name}: ${show(after[name], name)}`;
     if (after[name] === undefined) return `${kind} ${name}: removed`;
-    return `${kind} ${name}: ${show(before[name])} → ${show(after[name])}`;
+    return `${kind} ${name}: ${show(before[name], name)} → ${show(after[name], name)}`;
   });
 }
 

@@ -1,4 +1,5 @@
-import { fail, formatServiceRef, type Problem } from "../../../base/mod.ts";
+import { fail, formatServiceRef, type Problem, Redactor } from "../../../base/mod.ts";
+import { secretInputNames } from "../../../clout/mod.ts";
 import {
   type HostPlan,
   type InstanceChange,
@@ -20,17 +21,22 @@ import type {
 } from "./requests.ts";
 
 type Shown =
-  & Pick<Draft, "service" | "hosts" | "problems" | "clout">
+  & Pick<Draft, "service" | "hosts" | "problems" | "clout" | "redactor">
   & Partial<Pick<Draft, "state" | "settings">>;
 
-/** Converts a draft to the plan that clients see, including the `SavedPlan` for applying it later. */
+/**
+ * Converts a draft to the plan that clients see, with secret inputs redacted. The `SavedPlan` for applying it later
+ * repeats the client's own request, and contains no stored input.
+ */
 export function toPlanView(request: DeployRequest, draft: Shown): PlanView {
   const { service, hosts, problems } = draft;
   const { ref } = request;
   const digest = planDigest({ service, hosts });
   const saved = { ref, baseGeneration: service.baseGeneration, request, digest };
   const shown = hosts.map(withFiles);
-  return { service: { ...service, changes: changesOf(draft) }, hosts: shown, problems, saved };
+  const hasSecretInputs = secretInputNames(draft.clout).length > 0;
+  const view = { service: { ...service, changes: changesOf(draft) }, hosts: shown, problems };
+  return { ...draft.redactor.view(view), ...(hasSecretInputs && { hasSecretInputs }), saved };
 }
 
 /** Attaches each file's current text to the step that writes the file. */
@@ -62,7 +68,7 @@ function changesOf(
 /** Returns the answer to a request that changes nothing. Throws if a saved plan expects changes. */
 export function unchangedAnswer(state: ServiceState, request: PlannedChange): DeployAnswer {
   const draft = { service: emptyPlan(state), hosts: [], problems: [], clout: undefined };
-  const plan = toPlanView({ ref: state.ref }, draft);
+  const plan = toPlanView({ ref: state.ref }, { ...draft, redactor: Redactor.none });
   if (request.plan) checkSavedPlan(request.plan, plan);
   const generation = state.graph?.generation ?? 0;
   return { generation, changed: false, ...(request.dryRun && { plan }), problems: [] };

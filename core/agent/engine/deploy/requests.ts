@@ -177,6 +177,8 @@ export const planView = z.strictObject({
   hosts: z.array(shownHostPlan),
   problems,
   isUpToDate: z.literal(true).optional(),
+  /** The service has secret inputs. Their values are redacted, except those that `saved` repeats from the request. */
+  hasSecretInputs: z.literal(true).optional(),
   saved: savedPlan,
 }).meta({ id: "Plan" });
 export type PlanView = Infer<typeof planView>;

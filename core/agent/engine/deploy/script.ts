@@ -2,6 +2,7 @@ import {
   awaitedNames,
   formatServiceRef,
   parentOf,
+  redactedText,
   shellLine,
   shellQuote as quote,
   visibleLine,
@@ -19,9 +20,14 @@ import { temporaryOf } from "../execute/effects.ts";
 /**
  * Renders host plans as a POSIX shell script with the agent's steps in order. Readiness waits become comments, because
  * a script cannot check them.
+ *
+ * @param hasSecretInputs The steps may have redacted values, with which the script must not run.
  */
-export function renderScript(plans: readonly HostPlan[]): string {
-  const lines = ["#!/bin/sh"];
+export function renderScript(plans: readonly HostPlan[], hasSecretInputs = false): string {
+  const isRedacted = hasSecretInputs && JSON.stringify(plans).includes(redactedText);
+  const advice =
+    `Replace each ${redactedText} with the value of its secret input, then delete this line`;
+  const lines = ["#!/bin/sh", ...isRedacted ? [`echo ${quote(advice)} >&2; exit 1`] : []];
   for (const plan of plans) {
     lines.push(`# Service "${formatServiceRef(plan.ref)}" on host "${plan.host}"`, "set -eu", "");
     for (const step of plan.steps) lines.push(...renderStep(plan, step), "");

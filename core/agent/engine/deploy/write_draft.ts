@@ -16,6 +16,7 @@ import { heldData } from "../../services/data/held_data.ts";
 import { recordRelocation } from "../../services/data/relocation_guard.ts";
 import { isBeingDeleted } from "../../services/state/being_deleted.ts";
 import { rollbackTargetOf } from "../../services/state/rolled_back.ts";
+import { secretInputsOf } from "../../services/state/secret_inputs.ts";
 import { readServiceState, type ServiceState } from "../../services/state/service_state.ts";
 import type { EngineContext } from "../engine_context.ts";
 import { mayHaveChildren } from "./child_services.ts";
@@ -154,8 +155,11 @@ async function buildRequestMetadata(
     { before, after: clout },
     { ...now, ...(isProposed && { isProposed }), ...(isRolledBack && { isRolledBack }) },
   );
+  // The history outlives a deploy during a deletion, so even a new service keeps these names.
+  const secretInputs = secretInputsOf(state, clout);
   return {
     ...now,
+    ...(secretInputs.length > 0 && { secretInputs }),
     ...(why !== undefined && { why }),
     ...(isProposed && { isProposed }),
     ...(parent && { parent }),

@@ -19,6 +19,7 @@ import type {
 import { formatRfc3339 } from "../../runtime/context/agent_context.ts";
 import type { Bus } from "../../runtime/context/bus.ts";
 import type { Recorder } from "../../runtime/context/recorder.ts";
+import type { Redactors } from "../../runtime/context/redactors.ts";
 import type { PluginResponseCache } from "../host_plan/response_cache.ts";
 
 /** How long after a command's start a reconcile pass waits for it, before the pass continues without the result. */
@@ -54,6 +55,7 @@ interface Services {
   readonly background: BackgroundCommands;
   readonly bus: Bus;
   readonly recorder: Pick<Recorder, "record">;
+  readonly redactors?: Redactors;
   readonly responseCache: Pick<PluginResponseCache, "forget">;
 }
 
@@ -264,6 +266,9 @@ export class BackgroundCommandTracker {
   }
 
   #onOutput(run: Run, line: string): void {
+    for (const { ref } of run.requesters.values()) {
+      line = this.#services.redactors?.of(ref).text(line) ?? line;
+    }
     const lastLine = visibleLine(line.trim()).slice(0, lineLengthMax);
     if (lastLine === "" || lastLine === run.lastLine) return;
     run.lastLine = lastLine;

@@ -6,6 +6,7 @@ import {
   type Problem,
   type ProblemCode,
   ProblemError,
+  Redactor,
 } from "../../../base/mod.ts";
 import type {
   ArtifactSource,
@@ -39,6 +40,8 @@ export interface EffectPorts {
   readonly artifacts: Pick<Files, "readPart">;
   readonly openSecret?: (source: SecretSource) => Promise<Uint8Array>;
   readonly host: string;
+  /** Removes secret values from the problems of failed steps. */
+  readonly redactor?: Redactor;
   readonly setAside?: (step: Step, effect: AsideEffect) => Promise<void>;
   /** Removes a step's resources from the ledger, after its command has failed without creating them. */
   readonly disown?: (step: Step) => Promise<void>;
@@ -77,11 +80,12 @@ export async function runStep(step: Step, ports: EffectPorts, signal?: AbortSign
 
 function failStep(
   step: Step,
-  { host }: EffectPorts,
+  { host, redactor = Redactor.none }: EffectPorts,
   details: Pick<Problem, "why" | "fix" | "cause">,
   code: ProblemCode = "AGENT_STEP_FAILED",
 ): never {
-  fail(code, { what: `Cannot ${step.why}`, where: { host, subject: step.item }, ...details });
+  const where = { host, subject: step.item };
+  fail(code, redactor.view({ what: `Cannot ${step.why}`, where, ...details }));
 }
 
 function at(path: string, ports: EffectPorts): EffectPorts {
@@ -104,7 +108,7 @@ async function exec(
   if (effect.whole && hasFailed) await ports.disown?.(step);
   refuseMissing(step, effect.argv, result, ports);
   failStep(step, ports, {
-    why: describeFailure(effect.argv, result, step.timeoutMs),
+    why: describeFailure(effect.argv, result, step.timeoutMs, ports.redactor),
     fix: knownErrors.find(([pattern]) => pattern.test(result.stderr))?.[1] ??
       (result.exit === undefined ? undefined : step.fix) ??
       `Run the command on host "${ports.host}" to see the error; the agent tries again automatically`,
@@ -155,7 +159,7 @@ async function checkFile(step: Step, argv: readonly string[], ports: EffectPorts
   if (result.exit === 0) return;
   refuseMissing(step, argv, result, ports);
   const fix = step.fix ?? "Correct the file in the template, then deploy the service again";
-  failStep(step, ports, { why: describeFailure(argv, result, timeoutMs), fix });
+  failStep(step, ports, { why: describeFailure(argv, result, timeoutMs, ports.redactor), fix });
 }
 
 async function secretBytes(
@@ -171,7 +175,7 @@ async function secretBytes(
   const result = await processes.run({ argv: source.through, stdin: value, timeoutMs });
   if (result.exit === 0 && result.stdout !== "") return result.stdout;
   failStep(step, ports, {
-    why: describeFailure(source.through, result, timeoutMs),
+    why: describeFailure(source.through, result, timeoutMs, new Redactor([value])),
     fix:
       `Run "systemd-creds setup" on host "${host}" to see the error; the agent tries again automatically`,
   });

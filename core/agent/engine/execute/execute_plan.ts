@@ -36,6 +36,7 @@ export async function executePlan(
     filesAt: (path) => filesAt(path, { files, stateFiles, state: options.state }),
     processes,
     host: options.hostName,
+    redactor: context.redactors.of(ref),
     artifacts: stateFiles,
     runInBackground: (step, command, stop) => {
       const requester = hooks.requester?.(step) ?? { isRemoval: true };

@@ -15,8 +15,14 @@ export async function collectFindings(pass: PassState): Promise<Findings> {
     const finding = await findingOf(pass, id, want === "absent");
     const trial = pendingUptimeCheck(pass, id, finding);
     const { busy } = pass.records.of(id);
-    const reported = want === "stopped" ? asStopped(finding) : finding;
-    findings.set(id, { ...reported, trial, busy, restarts: pass.memory.crashLoops.restarts(id) });
+    // Attributes are not redacted, because other instances use their values.
+    const { attributes, ...reported } = want === "stopped" ? asStopped(finding) : finding;
+    findings.set(id, {
+      ...pass.redact({ ...reported, busy }),
+      attributes,
+      trial,
+      restarts: pass.memory.crashLoops.restarts(id),
+    });
   }));
   return findings;
 }

@@ -27,7 +27,8 @@ export class InterimStatus {
 
   constructor(pass: PassState) {
     this.#pass = pass;
-    pass.watch.onWaiting = (id, reason, waitedMs) => this.#recordWait(id, reason, waitedMs);
+    pass.watch.onWaiting = (id, reason, waitedMs) =>
+      this.#recordWait(id, pass.redact(reason), waitedMs);
   }
 
   /** Records why an instance is not ready yet. */

@@ -79,7 +79,12 @@ export class ItemLogs {
     const text = start?.file && sizeBytes !== undefined
       ? lastBytes(stdout, sizeBytes - start.file.sizeBytes)
       : stdout;
-    return foldLines(text.split("\n").map((line) => line.trimEnd()).filter(Boolean), linesShown);
+    const { namespace, service } = built.item;
+    const redacted = this.#context.redactors.of({ namespace, service }).text(text);
+    return foldLines(
+      redacted.split("\n").map((line) => line.trimEnd()).filter(Boolean),
+      linesShown,
+    );
   }
 
   async #sizeOf(path: string): Promise<number | undefined> {

@@ -217,9 +217,10 @@ export class ItemWatch {
   checkRunner(item: string): ((signal: AbortSignal) => Promise<CheckResult>) | undefined {
     const [check, built] = [this.checkOf(item), this.#items.get(item)];
     if (check === undefined || built === undefined) return undefined;
-    const { probes, processes } = this.#context;
+    const { probes, processes, redactors } = this.#context;
     const ports = { probes, processes, enter: this.#enter };
-    return (signal) => runCheck(check, built, ports, signal);
+    const { ref } = this.#state;
+    return (signal) => runCheck(check, built, { ...ports, redactor: redactors.of(ref) }, signal);
   }
 
   async #check(item: string, signal: AbortSignal): Promise<CheckResult | undefined> {

@@ -65,7 +65,7 @@ export async function reportPass(
   const isGone = await finish(status.spec);
   const rollback = signal.aborted ? undefined : await rollBackIfFailed(pass, findings);
   const failed = [...records.all("problem").values(), ...(ledgerProblem ? [ledgerProblem] : [])];
-  const problems = rollback ? [rollback] : [...new Set(failed)];
+  const problems = pass.redact(rollback ? [rollback] : [...new Set(failed)]);
   const after = { ...state, observed: new Map([...state.observed, [host, status.spec]]) };
   const { phase, total, done: doneAfter } = serviceProgress(after);
   const counts = { at, done: doneAfter, total };

@@ -225,7 +225,18 @@ export class PassState {
 
   publishProgress(progress: Extract<Signal, { kind: "progress" }>["progress"]): void {
     const { ref } = this.subject.state;
-    this.context.bus.publish({ kind: "progress", ref, generation: this.generation, progress });
+    const { generation } = this;
+    this.context.bus.publish({
+      kind: "progress",
+      ref,
+      generation,
+      progress: this.redact(progress),
+    });
+  }
+
+  /** Removes the service's secret values from messages, which may quote plugins, commands and evaluated values. */
+  redact<View>(view: View): View {
+    return this.context.redactors.of(this.subject.state.ref).view(view);
   }
 
   /** Notifies the other hosts, and the other services on this host, that this host has written a new status. */

@@ -4,6 +4,7 @@ import { idleDirectories } from "../../services/data/held_data.ts";
 import type { BuiltItem, ServiceSnapshot } from "../../services/items/built_item.ts";
 import { currentSnapshot } from "../../services/items/current_snapshot.ts";
 import { isOpenToOthers } from "../../services/items/find_callers.ts";
+import { loadRedactor } from "../../services/state/redaction.ts";
 import { secretsNamedIn } from "../../services/state/secrets_read.ts";
 import {
   isAsWanted,
@@ -151,6 +152,7 @@ export class ServiceReconciler {
     this.#memory.changedUnits.clear();
     const state = await readServiceState(store, this.#ref, membership);
     await hooks.run("verifyState", state);
+    await loadRedactor(this.#context, state);
     const parentMs = await this.#parent.check(state);
     // Cancel obsolete background commands before planning, so that the plan sees any resources they leave behind.
     const isRemoved = (item: string): boolean => !isWantedOn(host, item, state.instances);
@@ -195,6 +197,7 @@ export class ServiceReconciler {
     const subject = { state, previousStatus, snapshot, waiting, recordNew };
     const pass = new PassState(this.#context, this.#memory, subject, signal);
     const result = await runPass(pass);
+    if (result.isGone) this.#context.redactors.retain(this.#ref, () => false);
     if (!signal.aborted) {
       for (const each of stopped) each.seen();
       lasting.forget(this.#ref, begunMs);
@@ -221,6 +224,7 @@ export class ServiceReconciler {
     const state = await readServiceState(store, this.#ref, membership);
     await hooks.run("verifyState", state);
     if (state.graph === undefined) return;
+    await loadRedactor(this.#context, state);
     // An instance that was ejected while the host was offline starts unchanged.
     if (state.instances.some((each) => each.ejected && each.host === host)) return;
     const forbidden = [

@@ -11,6 +11,7 @@ import type { AgentOptions, AgentPorts } from "./agent_ports.ts";
 import type { Bus } from "./bus.ts";
 import type { Recorder } from "./recorder.ts";
 import type { Counters } from "./counters.ts";
+import type { Redactors } from "./redactors.ts";
 
 /** The runtime layer's context, which every part of the agent can use. `ServicesContext` and `EngineContext` extend it. */
 export interface AgentContext extends
@@ -24,6 +25,7 @@ export interface AgentContext extends
   readonly own: LocalStore;
   readonly bus: Bus;
   readonly recorder: Recorder;
+  readonly redactors: Redactors;
   readonly counters: Counters;
   readonly fence: Fence;
   readonly heartbeat: Heartbeat;

@@ -1,4 +1,4 @@
-import { formatDurationMs } from "../../../base/mod.ts";
+import { formatDurationMs, Redactor } from "../../../base/mod.ts";
 import { type CommandResult, FileError, type Files } from "../../../ports/mod.ts";
 
 /** How many last lines of a failed command's standard error are shown. */
@@ -9,6 +9,7 @@ export function describeFailure(
   argv: readonly string[],
   result: CommandResult,
   timeoutMs: number,
+  redactor: Redactor = Redactor.none,
 ): string {
   const outcome = result.failure === "timeout"
     ? `did not finish within ${formatDurationMs(timeoutMs)}`
@@ -17,11 +18,18 @@ export function describeFailure(
     : result.failure !== undefined
     ? `could not be started (${result.failure})`
     : `ended with exit code ${result.exit}`;
-  const lines = (result.stderr.trim() || result.stdout.trim()).split("\n").slice(-stderrLinesShown);
+  const lines = redactor.text(result.stderr.trim() || result.stdout.trim()).split("\n").slice(
+    -stderrLinesShown,
+  );
   // Skip the progress output before the error line.
   const error = lines.findIndex((line) => /^error: /i.test(line));
   const output = lines.slice(Math.max(error, 0)).join("\n").trim();
-  return `"${argv.join(" ")}" ${outcome}${output ? `: ${output}` : ""}`;
+  return `"${redactor.text(argv.join(" "))}" ${outcome}${output ? `: ${output}` : ""}`;
+}
+
+/** Removes secret values from a command's output. Call it before the output is shortened, which could split a value. */
+export function redactOutput(result: CommandResult, redactor: Redactor): CommandResult {
+  return { ...result, stdout: redactor.text(result.stdout), stderr: redactor.text(result.stderr) };
 }
 
 /** Parses the line `PID STARTTICKS NOTE`. Returns `undefined` if the file is missing or malformed. */

@@ -5,6 +5,7 @@ import type { Bus } from "./bus.ts";
 import { formatEvent } from "./event_text.ts";
 import type { AgentEvent } from "./events.ts";
 import type { Counters } from "./counters.ts";
+import type { Redactors } from "./redactors.ts";
 
 /** How long `record` waits for a write. A slower write continues in the background, so that the event log cannot delay a failover. */
 const writeWaitMs = 1_000;
@@ -15,6 +16,7 @@ interface RecorderParts {
   readonly bus: Bus;
   readonly logger: Logger;
   readonly counters?: Counters;
+  readonly redactors?: Redactors;
 }
 
 /** Writes events to the host's event log, and publishes them to watchers. */
@@ -26,13 +28,21 @@ export class Recorder {
   /** Never fails: an event that cannot be written is only logged. */
   async record(agentEvent: AgentEvent): Promise<void> {
     let isWritten = false;
-    const writing = this.#write(agentEvent).then(() => {
+    const writing = this.#write(this.#redacted(agentEvent)).then(() => {
       isWritten = true;
       this.#isLogSlow = false;
     });
     if (this.#isLogSlow) return;
     await waitAtMost(this.parts.clock, writeWaitMs, writing);
     this.#isLogSlow = !isWritten;
+  }
+
+  /** Removes secret values from the event's reason, which may quote a plugin or a command. */
+  #redacted(agentEvent: AgentEvent): AgentEvent {
+    const { why } = agentEvent.data as JsonObject;
+    const redactor = agentEvent.ref && this.parts.redactors?.of(agentEvent.ref);
+    if (typeof why !== "string" || redactor === undefined) return agentEvent;
+    return { ...agentEvent, data: { ...agentEvent.data, why: redactor.text(why) } } as AgentEvent;
   }
 
   async #write(agentEvent: AgentEvent): Promise<void> {

@@ -1,4 +1,4 @@
-import { assert, type Json, toProblem } from "../../../base/mod.ts";
+import { assert, type Json, type Redactor, toProblem } from "../../../base/mod.ts";
 import type { Clout, Policy, Value } from "../../../clout/mod.ts";
 import { durationMs, partsOfInstanceId } from "../../../plan/mod.ts";
 import type { Item } from "../../../plugin/mod.ts";
@@ -32,6 +32,8 @@ interface Target {
 export interface CheckPorts {
   readonly probes: Probes;
   readonly processes: Pick<Processes, "run">;
+  /** Removes secret values from a command's output. */
+  readonly redactor?: Redactor;
   /** Wraps a command so that it runs with the instance's user, environment and working directory. */
   enter(built: BuiltItem, argv: readonly string[]): Promise<Omit<Command, "timeoutMs">>;
 }
@@ -87,7 +89,7 @@ export async function runCheck(
       const result = await ports.processes.run({ ...entered, timeoutMs }, signal);
       return result.exit === 0
         ? { ok: true, detail: `"${command.join(" ")}" exited with code 0` }
-        : { ok: false, detail: describeFailure(command, result, timeoutMs) };
+        : { ok: false, detail: describeFailure(command, result, timeoutMs, ports.redactor) };
     } catch (error) {
       const { what, why } = toProblem(error, `run "${command.join(" ")}"`);
       return { ok: false, detail: why === undefined ? what : `${what}: ${why}` };

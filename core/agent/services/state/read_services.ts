@@ -1,5 +1,6 @@
 import { didYouMean, fail } from "../../../base/mod.ts";
 import type { MembersContext } from "../../runtime/members/members_context.ts";
+import { hideSecretInputs } from "./secret_inputs.ts";
 import { readServiceStates, type ServiceState } from "./service_state.ts";
 
 type Filter = { readonly namespace?: string; readonly service?: string };
@@ -29,11 +30,14 @@ export async function readNamedServices(
   });
 }
 
-/** Returns the concatenated views of all services that match the filter. */
+/** Returns the concatenated views of all services that match the filter, with secret inputs redacted. */
 export async function viewEachService<View>(
   context: MembersContext,
   filter: Filter,
   view: (state: ServiceState) => Promise<View[]>,
 ): Promise<View[]> {
-  return (await Promise.all((await readServices(context, filter)).map(view))).flat();
+  const views = (await readServices(context, filter)).map(async (state) =>
+    hideSecretInputs(context.store, state, await view(state))
+  );
+  return (await Promise.all(views)).flat();
 }

@@ -25,7 +25,12 @@ export async function planService(
   const code = await printPlan(env, flags, plan, request);
   if (flags.save !== undefined && code === 0) {
     const text = `${JSON.stringify(plan.saved, null, 2)}\n`;
-    await awaitWrite(flags.save, env.files.write(flags.save, text));
+    await awaitWrite(
+      flags.save,
+      plan.hasSecretInputs
+        ? writePrivate(env, flags.save, text)
+        : env.files.write(flags.save, text),
+    );
     env.stderr.write(
       `Saved the plan. To deploy it: khutulun service deploy ${
         formatServiceRef(request.ref)
@@ -33,6 +38,13 @@ export async function planService(
     );
   }
   return code;
+}
+
+/** Writes a file that only this user can read, because a saved plan repeats the inputs of its request. */
+async function writePrivate(env: CliEnvironment, path: string, text: string): Promise<void> {
+  const file = await env.files.begin(path);
+  await file.write(new TextEncoder().encode(text));
+  await file.finish();
 }
 
 export async function scriptService(

@@ -445,6 +445,14 @@ TOSCA_INPUT:
     Check the names under `inputs` in the template. Pass each missing value with `--input
     NAME=VALUE`, or give the input a `default`.
 
+TOSCA_INPUT_NOT_SECRET:
+  cause: >-
+    The name of an input suggests a password, token or key. Unless the input is marked as secret,
+    plans, the history and service views show its value.
+  fix: >-
+    Add `metadata: { khutulun.secret: true }` to the input, or store the value with `khutulun secret
+    set`. If the value may be shown, write `khutulun.secret: false`.
+
 TOSCA_CALL_MALFORMED:
   cause: >-
     A key that begins with `$` is a function call, and must be the only key in its map. Wrong

@@ -22,7 +22,7 @@ export async function rollBackIfFailed(
   if (item === undefined || problem === undefined) return undefined;
   const hasPrevious = subject.state.graph!.spec.previous !== undefined;
   if (!hasPrevious && !rollingUpdate.hasOthersWaiting(item, outdated)) return undefined;
-  return await memory.rollBack(pass.generation, { item, problem });
+  return await memory.rollBack(pass.generation, { item, problem: pass.redact(problem) });
 }
 
 /**

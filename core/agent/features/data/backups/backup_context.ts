@@ -1,5 +1,5 @@
 import { openRepository, type Repository } from "../../../../backup/mod.ts";
-import { fail } from "../../../../base/mod.ts";
+import { fail, Redactor } from "../../../../base/mod.ts";
 import type { Value } from "../../../../clout/mod.ts";
 import { type Instance, partsOfInstanceId, scheduleOf } from "../../../../plan/mod.ts";
 import type { SecretRef } from "../../../../store/mod.ts";
@@ -25,15 +25,28 @@ export interface BackupContext extends DataContext {
 }
 
 export function repositoryOf(
-  { processes, options, openSecret }: BackupContext,
-  { ref: { namespace }, rule }: Series,
+  { processes, options, openSecret, redactors }: BackupContext,
+  { ref, rule }: Series,
   signal: AbortSignal,
 ): Promise<Repository> {
+  const opened: Uint8Array[] = [];
   return openRepository(rule, {
     hostName: options.hostName,
-    processes,
+    processes: {
+      which: (name) => processes.which(name),
+      // Standard output is left unchanged, because the drivers parse it.
+      async run(command, stop) {
+        const result = await processes.run(command, stop);
+        const stderr = redactors.of(ref).text(new Redactor(opened).text(result.stderr));
+        return { ...result, stderr };
+      },
+    },
     caches: `${options.own}/backup-caches`,
-    openSecret: (name) => openSecret({ namespace, name }),
+    async openSecret(name) {
+      const value = await openSecret({ namespace: ref.namespace, name });
+      opened.push(value);
+      return value;
+    },
     signal,
   });
 }

@@ -10,8 +10,10 @@ import {
 } from "../../../../backup/mod.ts";
 import { fail, formatServiceRef, type Problem, toProblem } from "../../../../base/mod.ts";
 import { formatRfc3339 } from "../../../runtime/context/agent_context.ts";
+import { redactOutput } from "../../../runtime/context/commands.ts";
 import type { BackupResult } from "../../../runtime/members/maintenance_requests.ts";
 import { recordMaintenanceFailure } from "../../../services/overview/failures.ts";
+import { loadRedactor } from "../../../services/state/redaction.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import { copySourceId, findCopySource } from "../directories/moved_data.ts";
 import { recordFailure, recordWarning } from "./backup_alerts.ts";
@@ -189,9 +191,10 @@ export class BackupRun {
     const result = await this.#context.processes.run(command, signal);
     if (result.exit === 0) return;
     const service = formatServiceRef(this.#state.ref);
+    const redactor = await loadRedactor(this.#context, this.#state);
     fail("AGENT_BACKUP_FAILED", {
       what: `The command "${name}" of policy "${rule.policy}" failed`,
-      why: whyFailed(policyCommand[0], result),
+      why: whyFailed(policyCommand[0], redactOutput(result, redactor)),
       fix: `Try it: khutulun service exec ${service} ${user.id} -- ${policyCommand[0]} …`,
     });
   }

@@ -16,7 +16,9 @@ import {
   visibleLine,
 } from "../../../../base/mod.ts";
 import { formatRfc3339 } from "../../../runtime/context/agent_context.ts";
+import { redactOutput } from "../../../runtime/context/commands.ts";
 import type { BackupResult } from "../../../runtime/members/maintenance_requests.ts";
+import { loadRedactor } from "../../../services/state/redaction.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import { pathOf, serviceOf } from "../directories/copy_of.ts";
 import {
@@ -179,7 +181,10 @@ async function runCheckCommand(
     commandInstanceOf(state, [series]),
   );
   const argv = command.map((word) => word.replaceAll("%s", () => aside));
-  const result = await context.processes.run({ argv, cwd: aside, timeoutMs: checkMsMax }, signal);
+  const result = redactOutput(
+    await context.processes.run({ argv, cwd: aside, timeoutMs: checkMsMax }, signal),
+    await loadRedactor(context, state),
+  );
   if (result.exit === 0) return { checked: visibleLine(result.stdout.trim().split("\n").at(-1)!) };
   fail("AGENT_BACKUP_FAILED", {
     what: `The check of policy "${rule.policy}" failed for backup ${backup} of ${directory.id}`,

@@ -1,4 +1,11 @@
-import { formatServiceRef, hasErrors, type Problem, ProblemError } from "../../../../base/mod.ts";
+import {
+  formatServiceRef,
+  hasErrors,
+  type Problem,
+  ProblemError,
+  Redactor,
+} from "../../../../base/mod.ts";
+import { secretInputValues } from "../../../../clout/mod.ts";
 import { type Instance, type ServiceHostUsage, usageByHost } from "../../../../plan/mod.ts";
 import { type RehearsedService, withMemory } from "../../../../rehearse/mod.ts";
 import { Drafter, type PreparedDraft } from "../../../engine/deploy/draft.ts";
@@ -67,7 +74,8 @@ export class ServicePreparer {
   ): Promise<void> {
     if (prepared.graph === undefined) return;
     const plans = await this.#drafter.askHosts(prepared.parts, prepared.graph, instances, hosts);
-    this.problems.push(...plans.flatMap(({ problems }) => problems));
+    const redactor = new Redactor(secretInputValues([prepared.graph.clout]));
+    this.problems.push(...redactor.view(plans.flatMap(({ problems }) => problems)));
   }
 
   /** Prepares a service that the rehearsal deploys first. Returns `undefined` if its template has errors. */

@@ -1,4 +1,4 @@
-import { fail, visibleLine } from "../../../../base/mod.ts";
+import { fail, Redactor, visibleLine } from "../../../../base/mod.ts";
 import type { HttpClient, Processes } from "../../../../ports/mod.ts";
 import { changeDocument, type KeySpec, type SecretRef } from "../../../../store/mod.ts";
 import {
@@ -13,6 +13,7 @@ import {
   readCertificate,
 } from "../../../../trust/mod.ts";
 import { type AgentContext, formatRfc3339 } from "../../../runtime/context/agent_context.ts";
+import { redactOutput } from "../../../runtime/context/commands.ts";
 import { requestMaintenance } from "../../../runtime/members/peer_requests.ts";
 import type { MembersContext } from "../../../runtime/members/members_context.ts";
 import type { ChallengeServer } from "./challenge_server.ts";
@@ -197,7 +198,8 @@ function dnsProver(
 ): Prover {
   const run = async (verb: string, { name, authorization }: Proof) => {
     const command = [...argv, verb, `_acme-challenge.${name}`, await dnsValueOf(authorization)];
-    return await processes.run({ argv: command, env, timeoutMs: dnsMsMax }, signal);
+    const result = await processes.run({ argv: command, env, timeoutMs: dnsMsMax }, signal);
+    return redactOutput(result, new Redactor(Object.values(env)));
   };
   return {
     type: "dns-01",

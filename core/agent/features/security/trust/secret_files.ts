@@ -1,6 +1,12 @@
 import { type Problem, problem, ProblemError } from "../../../../base/mod.ts";
 import type { Item } from "../../../../plugin/mod.ts";
 import { FileError, type Files, type Processes } from "../../../../ports/mod.ts";
+import type { Redactors } from "../../../runtime/context/redactors.ts";
+import {
+  readProvidedValues,
+  replacedValuesPath,
+  withReplacedValue,
+} from "../../../services/state/redaction.ts";
 import {
   type SecretVariable,
   valuesFile,
@@ -8,6 +14,7 @@ import {
 } from "../../../services/state/secret_values.ts";
 import {
   secretNamesOf,
+  secretPath,
   secretReaderOf,
   secretsDirectory,
   secretsOf,
@@ -18,6 +25,7 @@ export interface SecretFilesOptions {
   readonly files: Files;
   readonly processes: Processes;
   readonly runtime: string;
+  readonly redactors?: Redactors;
   readonly open: (ref: { namespace: string; name: string }) => Promise<Uint8Array>;
 }
 
@@ -55,6 +63,8 @@ export class SecretFiles {
     const { files, runtime } = this.#options;
     const directory = secretsDirectory(runtime, item);
     if (!await files.stat(directory)) return;
+    const replaced = replacedValuesPath(runtime, item);
+    if (await files.stat(replaced)) await files.remove(replaced);
     for (const name of await files.list(directory)) await files.remove(`${directory}/${name}`);
     await files.removeDirectory(directory);
   }
@@ -75,8 +85,12 @@ export class SecretFiles {
     for (const name of wanted) {
       const value = await open({ namespace: item.namespace, name });
       values.set(name, value);
+      await this.#keepReplaced(item.name, { name, value, uid });
       await this.#files.put(`${directory}/${name}`, value, { uid, owner, mode: reader.mode });
     }
+    const { files, redactors } = this.#options;
+    const ref = { namespace: item.namespace, service: item.service };
+    redactors?.set(ref, item.name, await readProvidedValues(files, runtime, item.name));
     const variables = secretsOf(item, "secret_values").map(([name, secret]): SecretVariable => ({
       name,
       secret,
@@ -86,6 +100,25 @@ export class SecretFiles {
     // The service manager reads this file, so it belongs to the agent's user.
     const text = new TextEncoder().encode(valuesText(variables));
     await this.#files.put(`${directory}/${valuesFile}`, text, { uid, mode: 0o400 });
+  }
+
+  /** Keeps the old value of a secret for redaction, because the running program may still print it. */
+  async #keepReplaced(
+    item: string,
+    { name: secret, value, uid }: {
+      readonly name: string;
+      readonly value: Uint8Array;
+      readonly uid: number;
+    },
+  ): Promise<void> {
+    const { files, runtime } = this.#options;
+    const path = secretPath(runtime, item, secret);
+    const old = (await files.stat(path))?.kind === "file" ? await files.readBytes(path) : undefined;
+    if (old !== undefined && old.toBase64() !== value.toBase64()) {
+      const text = await withReplacedValue(files, { runtime, item, secret }, old);
+      const bytes = new TextEncoder().encode(text);
+      await this.#files.put(replacedValuesPath(runtime, item), bytes, { uid, mode: 0o400 });
+    }
   }
 }
 

@@ -154,7 +154,8 @@ export class SecretHandler {
 
   async #latest(ref: SecretRef) {
     checkName(ref);
-    const latest = await this.#context.store.secret(ref).listed();
+    // A listing may be stale on NFS, and a restart right after `secret set` must get the new value.
+    const latest = await this.#context.store.secret(ref).newest();
     if (latest) return latest;
     const names = (await this.#context.store.secrets(ref.namespace)).map(({ name }) => name);
     const close = nearest(ref.name, names);

@@ -1,5 +1,5 @@
 /** The entry point of `why`. This folder also implements `doctor`, logs, exec, event queries and deploy progress. */
-import type { Problem, ServiceRef } from "../../../../base/mod.ts";
+import { type Problem, Redactor, type ServiceRef } from "../../../../base/mod.ts";
 import { isAbout } from "../../../../plan/mod.ts";
 import type { StatusSource } from "../../../engine/feature.ts";
 import { HookChain } from "../../../engine/hook_chain.ts";
@@ -7,6 +7,7 @@ import type { MembersContext } from "../../../runtime/members/members_context.ts
 import type { ExternalNodes } from "../../../services/items/built_item.ts";
 import { explainOutdatedSecrets } from "../../../services/state/outdated_secrets.ts";
 import { readServices } from "../../../services/state/read_services.ts";
+import { readSecretInputs } from "../../../services/state/secret_inputs.ts";
 import {
   isAsWanted,
   readServiceStates,
@@ -39,9 +40,19 @@ export async function explainByName(
   context: MembersContext,
   name: string,
   namespace: string,
-  { placementFailures, data, externalNodes, features }: Sources,
+  sources: Sources,
 ): Promise<Explanation> {
   const states = await readCandidates(context, name, namespace);
+  const secrets = await Promise.all(states.map((each) => readSecretInputs(context.store, each)));
+  return new Redactor(secrets.flat()).view(await explainAmong(context, name, states, sources));
+}
+
+async function explainAmong(
+  context: MembersContext,
+  name: string,
+  states: readonly ServiceState[],
+  { placementFailures, data, externalNodes, features }: Sources,
+): Promise<Explanation> {
   const unplaced = await explainUnplaced(name, states, placementFailures);
   if (unplaced) return unplaced;
   const connection = findConnection(name, states);

@@ -2,9 +2,11 @@ import { formatServiceRef, type Problem } from "../../../../base/mod.ts";
 import { type Edge, edgeKey } from "../../../../clout/mod.ts";
 import { externalTargets, type Replica } from "../../../../mesh/mod.ts";
 import { type ExternalNode, externalNodesIn, targetsAllReplicas } from "../../../../plan/mod.ts";
+import type { Store } from "../../../../store/mod.ts";
 import type { ExternalNodes } from "../../../services/items/built_item.ts";
 import type { SnapshotBuilder } from "../../../services/items/snapshots.ts";
 import { shortType } from "../../../services/state/make_views.ts";
+import { hideSecretInputs } from "../../../services/state/secret_inputs.ts";
 import { isRemoved, type ServiceState } from "../../../services/state/service_state.ts";
 import { viewConnections } from "../../../services/state/view_connections.ts";
 import type { ConnectionView } from "../../../services/state/views.ts";
@@ -14,13 +16,17 @@ import type { Explanation } from "./views.ts";
 
 /** Returns all connections of a service's instances. Connections to other services come last. */
 export async function readConnections(
-  { snapshots }: { readonly snapshots: Pick<SnapshotBuilder, "elsewhere"> },
+  { snapshots, store }: {
+    readonly snapshots: Pick<SnapshotBuilder, "elsewhere">;
+    readonly store: Pick<Store, "asked">;
+  },
   state: ServiceState,
 ): Promise<ConnectionView[]> {
   const { ref, graph } = state;
   if (graph === undefined) return [];
   const found = await snapshots.elsewhere({ ref, ...graph.spec });
-  return [...viewConnections(state), ...viewExternalConnections(state, found)];
+  const views = [...viewConnections(state), ...viewExternalConnections(state, found)];
+  return await hideSecretInputs(store, state, views);
 }
 
 /** Returns the connections from a service's instances to nodes of other services. */

@@ -11,6 +11,12 @@ import type { OwnedWanted } from "../../../runtime/members/peers.ts";
 import { currentSnapshot } from "../../../services/items/current_snapshot.ts";
 import { checkFilters } from "../../../services/items/run_time_filters.ts";
 import { viewInstances, viewService } from "../../../services/state/make_views.ts";
+import {
+  hideSecretInputs,
+  inputRedactor,
+  maskInputs,
+  secretInputsOf,
+} from "../../../services/state/secret_inputs.ts";
 import { requireService, type ServiceState } from "../../../services/state/service_state.ts";
 import { evaluateAll } from "../../../services/state/values.ts";
 import type { InstanceView } from "../../../services/state/views.ts";
@@ -29,22 +35,24 @@ export async function showService(context: EngineContext, ref: ServiceRef): Prom
     history.push({ generation, at, by });
   }
   const { outputs, waiting, problems } = await outputsOf(context, state);
-  return {
+  return await hideSecretInputs(store, state, {
     ...viewService(state),
-    inputs: state.asked?.spec.inputs ?? {},
+    inputs: maskInputs(state.asked?.spec.inputs ?? {}, secretInputsOf(state)),
     outputs,
     ...(Object.keys(waiting).length > 0 ? { waitingOutputs: waiting } : {}),
     instances: await showInstances(context, [state], ref),
     connections: await readConnections(context, state),
     history,
     problems,
-  };
+  });
 }
 
 /** Returns the outputs of a service that already have a value. */
 export async function readOutputs(context: EngineContext, ref: ServiceRef): Promise<JsonObject> {
   const state = await requireService(context.store, ref, context.membership);
-  return (await outputsOf(context, state)).outputs;
+  return (await inputRedactor(context.store, state)).json(
+    (await outputsOf(context, state)).outputs,
+  );
 }
 
 /** Returns the instances of services, each with the resources that it has created on its host. */
@@ -55,9 +63,11 @@ export async function showInstances(
 ): Promise<InstanceView[]> {
   const hosts = states.flatMap(({ instances }) => instances.map(({ host }) => host));
   const owned = await askOwned(context, hosts, wanted);
-  return states.flatMap((state) =>
-    viewInstances(state, (host, item) => owned(host, formatServiceRef(state.ref), item))
-  );
+  const views = states.map((state) => {
+    const ownedBy = (host: string, item: string) => owned(host, formatServiceRef(state.ref), item);
+    return hideSecretInputs(context.store, state, viewInstances(state, ownedBy));
+  });
+  return (await Promise.all(views)).flat();
 }
 
 /** Evaluates a service's outputs. `waiting` has a reason for each pending output; an invalid output yields a problem. */

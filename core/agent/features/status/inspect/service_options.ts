@@ -1,16 +1,33 @@
-import type { ServiceRef } from "../../../../base/mod.ts";
+import type { JsonObject, ServiceRef } from "../../../../base/mod.ts";
 import { scalableNodes } from "../../../../plan/mod.ts";
 import type { ServicesContext } from "../../../services/services_context.ts";
+import {
+  hideSecretInputs,
+  maskInputs,
+  secretInputsOf,
+} from "../../../services/state/secret_inputs.ts";
 import { requireService, type ServiceState } from "../../../services/state/service_state.ts";
 import { valueToJson } from "../../../services/state/values.ts";
 import type { ServiceInput, ServiceOptions } from "./views.ts";
 
 type Context = Pick<ServicesContext, "store" | "membership" | "profiles" | "language">;
 
-/** Returns the inputs and scalable nodes of a service. Inputs contain only the names of secrets, never their values. */
+/** Returns the inputs and scalable nodes of a service. The values of secret inputs are hidden. */
 export async function readOptions(context: Context, ref: ServiceRef): Promise<ServiceOptions> {
   const state = await requireService(context.store, ref, context.membership);
-  return { inputs: await readInputs(context, state), scalable: scalableIn(state) };
+  const secret = secretInputsOf(state);
+  const inputs = (await readInputs(context, state)).map((each): ServiceInput => {
+    if (!secret.includes(each.name)) return each;
+    const { allowed: _, ...input } = each;
+    return {
+      ...maskInputs(input as JsonObject, ["value", "default"]) as ServiceInput,
+      isSecret: true,
+    };
+  });
+  return {
+    inputs: await hideSecretInputs(context.store, state, inputs),
+    scalable: scalableIn(state),
+  };
 }
 
 async function readInputs(

@@ -22,7 +22,13 @@ import {
 
 export const serviceOptions = z.strictObject({
   inputs: z.array(
-    z.strictObject({ ...valueFields, allowed: z.array(json).optional(), value: json.optional() }),
+    z.strictObject({
+      ...valueFields,
+      allowed: z.array(json).optional(),
+      value: json.optional(),
+      /** The input is marked as secret, so `value` and `default` are placeholders. */
+      isSecret: z.literal(true).optional(),
+    }),
   ),
   scalable: z.array(z.strictObject({
     node: z.string(),

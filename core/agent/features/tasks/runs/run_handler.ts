@@ -18,6 +18,11 @@ import {
 } from "../../../runtime/context/progress.ts";
 import { findHost } from "../../../runtime/members/find_host.ts";
 import {
+  inputRedactor,
+  maskInputs,
+  secretInputsOf,
+} from "../../../services/state/secret_inputs.ts";
+import {
   awayAmong,
   requireService,
   type ServiceState,
@@ -57,10 +62,14 @@ export class RunHandler {
     }
     const steps = buildSteps(await snapshotWithRunState(this.#context, state), language, request);
     const forgotten = await this.#hostsOf(request.forget);
+    const redactor = await inputRedactor(store, state);
     const spec = {
       name: request.name,
       asked: askedNow(this.#context, request.by),
-      inputs: (request.inputs ?? {}) as JsonObject,
+      inputs: maskInputs(
+        redactor.json((request.inputs ?? {}) as JsonObject),
+        secretInputsOf(state),
+      ),
       steps,
       ...(forgotten.length > 0 && { forgotten }),
     };

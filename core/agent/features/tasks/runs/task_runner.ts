@@ -3,6 +3,7 @@ import {
   type Problem,
   problem,
   ProblemError,
+  type Redactor,
   sameJson,
   toProblem,
 } from "../../../../base/mod.ts";
@@ -17,6 +18,7 @@ import { currentSnapshot } from "../../../services/items/current_snapshot.ts";
 import { ItemValues } from "../../../services/items/item_values.ts";
 import { readRunState, runStateOf, withRunOutputs } from "../../../services/items/run_outputs.ts";
 import { endsAsInputs } from "../../../services/state/edge_scripts.ts";
+import { loadRedactor } from "../../../services/state/redaction.ts";
 import { readServiceState, type ServiceState } from "../../../services/state/service_state.ts";
 import { wire } from "../../../services/state/wiring.ts";
 import { taskHostResolver } from "./task_hosts.ts";
@@ -77,8 +79,11 @@ export class TaskRunner {
         };
       }
       const known = new ItemValues(snapshot, this.#hostFacts(snapshot));
-      if (task.does === "check") return { outcome: check(known, instance, task) };
-      return this.#prepareCall(run, task, { known, instance, snapshot });
+      const redactor = await loadRedactor(this.#context, state);
+      const prepared = task.does === "check"
+        ? { outcome: check(known, instance, task) }
+        : this.#prepareCall(run, task, { known, instance, snapshot, redactor });
+      return "outcome" in prepared ? { outcome: redactor.view(prepared.outcome) } : prepared;
     } catch (error) {
       if (error instanceof ProblemError && error.problem.code.startsWith("STATE_")) throw error;
       return { outcome: failed(error, task) };
@@ -98,12 +103,13 @@ export class TaskRunner {
   #prepareCall(
     run: RunState,
     task: RunTask,
-    { known, instance, snapshot }: {
+    { known, instance, snapshot, redactor }: {
       readonly known: ItemValues;
       readonly instance: Instance;
       readonly snapshot: ServiceSnapshot;
+      readonly redactor: Redactor;
     },
-  ): Prepared {
+  ): Exclude<Prepared, "moved"> {
     const vertex = snapshot.clout.vertexes.get(instance.vertex);
     const link = task.link === undefined
       ? undefined
@@ -135,10 +141,10 @@ export class TaskRunner {
     return {
       begin: async (signal) => {
         try {
-          const outputs = await this.#runScript(steps, folder, signal);
+          const outputs = await this.#runScript(steps, folder, redactor, signal);
           if (Object.keys(outputs).length === 0) return { state: "done" };
           if (link === undefined) await this.#persistOutputs(run, instance, outputs, given ?? {});
-          return { state: "done", outputs };
+          return { state: "done", outputs: redactor.json(outputs) };
         } catch (error) {
           return withoutFolder(failed(error, task), folder);
         }
@@ -150,10 +156,11 @@ export class TaskRunner {
   async #runScript(
     steps: readonly Step[],
     folder: string,
+    redactor: Redactor,
     signal: AbortSignal,
   ): Promise<Record<string, string>> {
     const { files, options, processes, stateFiles } = this.#context;
-    const ports = { files, processes, host: options.hostName, artifacts: stateFiles };
+    const ports = { files, processes, host: options.hostName, artifacts: stateFiles, redactor };
     for (const step of steps) await runStep(step, ports, signal);
     return readOutputs(await files.readText(`${folder}/${doneFile}`));
   }
