@@ -118,3 +118,16 @@ Deno.test("changes are rate-limited for each caller without administrator rights
   time.ms += 60_000;
   limiter.admit("operator:bob");
 });
+
+Deno.test("a change beyond the rate limit is audited as refused, and is not executed", async () => {
+  const agent = fakeAgent();
+  const connection = serveInMemory(agent, { caller: host });
+  const init = { method: "POST", body: "{}", headers: { [callerHeader]: "operator:bob" } };
+  const restart = async () => (await connection.fetch(addressOf("restart", path), init)).status;
+  for (let count = 0; count < changesMax; count++) assert.equal(await restart(), 200);
+  const { length } = agent.calls;
+  assert.equal(await restart(), 429);
+  assert.equal(agent.calls.length, length);
+  const [{ who, outcome, code }] = await agent.trust.audited(1);
+  assert.deepEqual([who, outcome, code], ["operator:bob", "refused", "API_TOO_MANY_CHANGES"]);
+});
