@@ -138,6 +138,10 @@ async function rebuild(): Promise<void> {
  */
 async function bundle(folder: string): Promise<void> {
   const workers = [...walkFiles(root, ["core"], "_worker.ts")];
+  const missing = chunkRoots.filter((path) => !existsSync(`${root}${path}`));
+  if (missing.length > 0) {
+    throw new Error(`Cannot bundle: chunkRoots names missing files: ${missing.join(", ")}`);
+  }
   const staged = await stage();
   try {
     const { success, stderr } = await new Deno.Command(Deno.execPath(), {
