@@ -92,7 +92,7 @@ export type * from "./services/state/views.ts";
 export type * from "./features/status/event_summaries/views.ts";
 export { checkShare } from "./features/hosts/enrollment/check_share.ts";
 export { type ApiHandlers, declarations } from "./operations.ts";
-export type { Access, Scope } from "./runtime/api/access.ts";
+export type { Access, Permissions, Scope } from "./runtime/api/access.ts";
 export type { AnyOperation, CallContext, RequestOf } from "./runtime/api/operation.ts";
 export { refOf } from "./runtime/api/operation.ts";
 export { failure, type Infer, jsonObject } from "./runtime/api/schemas.ts";

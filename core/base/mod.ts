@@ -19,8 +19,10 @@ export { compareStrings, type Json, type JsonObject, sameJson, stableJson } from
 export {
   commonNamespace,
   defaultNamespace,
+  describeOtherService,
   formatServiceRef,
   isDnsLabel,
+  namespaceOfName,
   type ServiceRef,
 } from "./names.ts";
 export { livenessText } from "./liveness.ts";

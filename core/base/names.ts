@@ -17,6 +17,23 @@ export interface ServiceRef {
   readonly service: string;
 }
 
+/** Returns the namespace of a name that `formatServiceRef` has formatted. */
+export function namespaceOfName(name: string): string {
+  return name.includes("/") ? name.slice(0, name.indexOf("/")) : defaultNamespace;
+}
+
+/**
+ * Names another service in a message about the service `subject`. A service of another namespace stays anonymous,
+ * because contexts that are limited to the subject's namespace read the message.
+ */
+export function describeOtherService(
+  other: ServiceRef,
+  subject: ServiceRef,
+  name: string = `service "${formatServiceRef(other)}"`,
+): string {
+  return other.namespace === subject.namespace ? name : "a service of another namespace";
+}
+
 /** Formats a service name: `shop`, or `team-a/shop` outside the default namespace. */
 export function formatServiceRef(ref: ServiceRef): string {
   return ref.namespace === defaultNamespace ? ref.service : `${ref.namespace}/${ref.service}`;

@@ -232,6 +232,8 @@ export interface EventQuery {
   readonly item?: string;
   /** Also include events that belong to no service, such as host and package events. */
   readonly withHosts?: boolean;
+  /** A further filter, which applies before the limit. */
+  readonly accepts?: (event: StateEvent) => boolean;
   readonly limit: number;
   /** A cursor from `nextCursor`, or a single event id. */
   readonly after?: string;
@@ -272,7 +274,7 @@ export interface Packages {
   /** Stores one chunk of a large file's upload. Returns the number of bytes received so far. */
   takePart(part: FilePart): Promise<number>;
   /** Returns a large file whose upload is complete. */
-  sentFile(digest: string, executable: boolean): Promise<PackageFile>;
+  sentFile(digest: string, executable: boolean, sender?: string): Promise<PackageFile>;
   /** The absolute path of one file of the package. */
   path(ref: PackageRef, file: string): string;
   remove(ref: PackageRef): Promise<void>;

@@ -432,6 +432,7 @@ export function fakeAgent(
     },
     packages: {
       takePart: ({ offset, bytes }) => Promise.resolve(offset + bytes.length),
+      checkSent: () => Promise.resolve(),
       register: (kind, _upload, where) =>
         Promise.resolve({
           package: {

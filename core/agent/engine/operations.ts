@@ -1,24 +1,33 @@
 /** API operations that plan and change services, and the kernel's peer operations. */
 
 import { z } from "zod";
-import { ProblemError, type ServiceRef } from "../../base/mod.ts";
-import { bindMethods, operationFactory, refOf } from "../runtime/api/operation.ts";
+import { coversNamespace, ProblemError, type ServiceRef } from "../../base/mod.ts";
+import {
+  bindMethods,
+  type CallContext,
+  operationFactory,
+  refOf,
+} from "../runtime/api/operation.ts";
 import { namePath, namespaceQuery, servicePath, serviceQuery } from "../runtime/api/schemas.ts";
 import type { RequestedBy } from "../runtime/context/progress.ts";
 import { hostPlanRequest, ownedThere } from "../runtime/members/peers.ts";
 import { upkeepAnswer, upkeepRequest } from "../runtime/members/maintenance_requests.ts";
+import { checkPlanAccess, checkUpload } from "../services/packages/upload_access.ts";
+import type { packageHandlers } from "../services/packages/operations.ts";
 import { serviceView } from "../services/state/views.ts";
 import { ejectService } from "./deploy/eject.ts";
 import {
   changeFolder,
   type FolderChange,
   folderChange,
+  type FolderView,
   folderView,
   listFolders,
 } from "./deploy/folders.ts";
-import { readHistory } from "./deploy/history.ts";
+import { hideHistoryInputs, readHistory } from "./deploy/history.ts";
 import {
   deleteQuery,
+  type DeployAnswer,
   deployAnswer,
   deployBody,
   type DeployRequest,
@@ -62,30 +71,52 @@ export function engineHandlers(kernel: Kernel) {
   };
 }
 
-const operation = operationFactory<ReturnType<typeof engineHandlers>>();
+const operation = operationFactory<
+  ReturnType<typeof engineHandlers> & ReturnType<typeof packageHandlers>
+>();
 
 const changesService = { response: deployAnswer, hasPlans: true, failsOnErrors: true } as const;
 
+/** A change that operators may make. The steps of its plan contain input values, so operators get only the instances. */
+const operatesService = {
+  ...changesService,
+  hideInputs: ({ plan, ...answer }: DeployAnswer): DeployAnswer => ({
+    ...answer,
+    ...(plan && { plan: { ...plan, hosts: [] } }),
+  }),
+} as const;
+
+/** Returns a folder without the services of other namespaces. */
+function visibleFolder({ name, services, files }: FolderView, call: CallContext): FolderView {
+  const visible = (entries: FolderView["services"]) =>
+    Object.fromEntries(
+      Object.entries(entries).filter(([key]) => coversNamespace(call, key.split("/")[0])),
+    );
+  return { name, services: visible(services), ...(files && { files: visible(files) }) };
+}
+
 export const engineOperations = {
   services: operation({
-    access: { role: "viewer", scope: "cluster" },
+    access: { role: "viewer", scope: "list" },
     query: namespaceQuery,
     response: z.array(serviceView),
     handle: (agent, { query }) => agent.services.list(query.namespace),
   }),
   deploy: operation({
-    access: { role: "admin" },
+    access: { role: "deployer", scope: "namespace" },
     path: servicePath,
     body: deployBody.extend({
       plan: savedPlan.optional(),
       confirm: z.boolean().optional(),
     }),
     ...changesService,
-    handle: (agent, { path, body }, { by }) =>
-      agent.services.deploy({ ref: refOf(path), ...body, by }),
+    async handle(agent, { path, body }, call) {
+      await checkUpload(agent.packages, (body.plan?.request ?? body).template, call);
+      return await agent.services.deploy({ ref: refOf(path), ...body, by: call.by });
+    },
   }),
   delete: operation({
-    access: { role: "admin" },
+    access: { role: "deployer", scope: "namespace" },
     path: servicePath,
     query: deleteQuery,
     ...changesService,
@@ -105,9 +136,10 @@ export const engineOperations = {
     body: deployBody,
     response: planView,
     hasPlans: true,
-    handle(agent, { path, body }, { checkPlanAccess }) {
-      checkPlanAccess(body);
-      return agent.services.plan({ ref: refOf(path), ...body });
+    async handle(agent, { path, body }, call) {
+      await checkPlanAccess(body, "deployer", call);
+      await checkUpload(agent.packages, body.template, call);
+      return await agent.services.plan({ ref: refOf(path), ...body });
     },
   }),
   script: operation({
@@ -115,19 +147,21 @@ export const engineOperations = {
     path: servicePath,
     body: deployBody,
     response: z.strictObject({ script: z.string() }),
-    handle(agent, { path, body }, { checkPlanAccess }) {
-      checkPlanAccess(body);
-      return agent.services.script({ ref: refOf(path), ...body });
+    async handle(agent, { path, body }, call) {
+      await checkPlanAccess(body, "deployer", call);
+      await checkUpload(agent.packages, body.template, call);
+      return await agent.services.script({ ref: refOf(path), ...body });
     },
   }),
   history: operation({
     access: { role: "viewer", scope: "namespace" },
     path: servicePath,
     response: z.array(generationView),
+    hideInputs: (history) => history.map(hideHistoryInputs),
     handle: (agent, { path }) => agent.services.history(refOf(path)),
   }),
   rollback: operation({
-    access: { role: "admin" },
+    access: { role: "deployer", scope: "namespace" },
     path: servicePath,
     body: rollbackOptions,
     ...changesService,
@@ -138,7 +172,7 @@ export const engineOperations = {
     access: { role: "operator", scope: "namespace" },
     path: servicePath,
     body: restartOptions,
-    ...changesService,
+    ...operatesService,
     handle: (agent, { path, body: { instances = [], ...planned } }, { by }) =>
       agent.services.restart(refOf(path), instances, { ...planned, by }),
   }),
@@ -146,27 +180,34 @@ export const engineOperations = {
     access: { role: "operator", scope: "namespace" },
     path: servicePath,
     body: stopOptions,
-    ...changesService,
+    ...operatesService,
     handle: (agent, { path, body }, { by }) => agent.services.stop(refOf(path), { ...body, by }),
   }),
   start: operation({
     access: { role: "operator", scope: "namespace" },
     path: servicePath,
     body: stopOptions,
-    ...changesService,
+    ...operatesService,
     handle: (agent, { path, body }, { by }) => agent.services.start(refOf(path), { ...body, by }),
   }),
   folders: operation({
-    access: { role: "viewer", scope: "cluster" },
+    access: { role: "viewer", scope: "filtered" },
     response: z.array(folderView),
-    handle: (agent) => agent.folders.list(),
+    handle: async (agent, _, call) =>
+      (await agent.folders.list()).map((each) => visibleFolder(each, call))
+        .filter(({ services }) => Object.keys(services).length > 0),
   }),
   changeFolder: operation({
-    access: { role: "admin" },
+    access: { role: "deployer", scope: "filtered" },
     path: namePath,
     body: folderChange,
     response: folderView,
-    handle: (agent, { path, body }) => agent.folders.change(path.name, body),
+    async handle(agent, { path, body }, call) {
+      for (const namespace of new Set(Object.keys(body).map((key) => key.split("/")[0]))) {
+        await call.require("deployer", "record the services of a folder", namespace);
+      }
+      return visibleFolder(await agent.folders.change(path.name, body), call);
+    },
   }),
   hostPlan: operation({
     access: { role: "host" },

@@ -4,26 +4,20 @@ import type { z } from "zod";
 import {
   type AnyOperation,
   type ApiHandlers,
+  type CallContext,
   declarations,
   type PeerHandlers,
   refOf,
 } from "../../agent/mod.ts";
-import { coversNamespace, fail, hasErrors, type Problem, problem } from "../../base/mod.ts";
+import { fail, hasErrors, type Problem, problem } from "../../base/mod.ts";
 import type { AttachedProcess, Logger, TerminalOptions } from "../../ports/mod.ts";
 import { type OperationName, operations, type OperationShape } from "../operations.ts";
 import type { InputOf } from "../operation_types.ts";
 import { statusOf } from "../problem_kind.ts";
 import { toProblems } from "../problems_error.ts";
-import {
-  type Caller,
-  checkPlanned,
-  contextOf,
-  formatCaller,
-  localCaller,
-  roleOf,
-} from "./caller.ts";
+import { type Caller, contextOf, formatCaller, localCaller, roleOf } from "./caller.ts";
 import { attachSocket } from "./attach_socket.ts";
-import { checkNamespace, checkRole, namedNamespaces } from "./authorize.ts";
+import { CallerPermissions, checkRole } from "./authorize.ts";
 import { ChangeLimiter } from "./change_limiter.ts";
 import { compressed } from "./compress.ts";
 import { copyProcess } from "./copy_process.ts";
@@ -150,16 +144,20 @@ export class ApiServer {
     const declaration: AnyOperation = declarations[name];
     const input = await readInput(declaration, context, this.options);
     audit.addRequest(input);
-    for (const namespace of namedNamespaces(input)) checkNamespace(namespace, caller);
+    const permissions = new CallerPermissions(caller, agent);
+    await permissions.checkRequest(declaration.access, shape.summary, input);
+    const call = this.#callContext(caller, permissions, audit);
     if (shape.kind === "events") {
-      return eventStream((signal) => this.#events(name, input, signal), {
+      return eventStream((signal) => this.#events(name, input, signal, call), {
         doing: shape.summary.toLowerCase(),
         closing: this.#closing.signal,
       });
     }
     if (name === "metrics") {
       const { query } = input as InputOf<"metrics">;
-      return metricsResponse(await agent.metrics(query), context.req.header("accept"));
+      const { namespaces } = caller;
+      const families = await agent.metrics({ ...query, ...(namespaces && { namespaces }) });
+      return metricsResponse(families, context.req.header("accept"));
     }
     if (name === "exec") return this.#exec(input as never, context.req.raw, audit);
     if (name === "exportData") {
@@ -180,16 +178,11 @@ export class ApiServer {
       const start = () => Promise.resolve(copyProcess(this.#peer(), id));
       return this.#attach(context.req.raw, start, copyWindowBytes);
     }
-    const response = await declaration.handle!(agent as never, input as never, {
-      by: formatCaller(caller),
-      role: roleOf(caller),
-      covers: (namespace) => coversNamespace(caller, namespace),
-      context: contextOf(caller),
-      audit: (facts) => audit.add(facts),
-      isLocal: caller.from === localCaller.from,
-      checkPlanAccess: (request) => checkPlanned(request, caller),
-      peer: () => this.#peer(),
-    });
+    const response = await permissions.handle(
+      declaration,
+      input,
+      (request) => declaration.handle!(agent as never, request as never, call),
+    );
     const problems = declaration.failsOnErrors
       ? (response as { problems: readonly Problem[] }).problems
       : [];
@@ -199,14 +192,35 @@ export class ApiServer {
     );
   }
 
-  #events(name: OperationName, input: unknown, signal: AbortSignal): AsyncIterable<unknown> {
+  #callContext(
+    caller: Caller,
+    { contextRole, namespaces, may, require }: CallerPermissions,
+    audit: RequestAudit,
+  ): CallContext {
+    return {
+      ...{ contextRole, namespaces, may, require },
+      by: formatCaller(caller),
+      role: roleOf(caller),
+      context: contextOf(caller),
+      audit: (facts) => audit.add(facts),
+      isLocal: caller.from === localCaller.from,
+      peer: () => this.#peer(),
+    };
+  }
+
+  #events(
+    name: OperationName,
+    input: unknown,
+    signal: AbortSignal,
+    call: CallContext,
+  ): AsyncIterable<unknown> {
     const { agent, attach } = this.options;
     if (name === "logs") {
       const { path, query } = input as InputOf<"logs">;
       return readLogs(agent, refOf(path), query, attach, signal);
     }
     const declaration: AnyOperation = declarations[name];
-    const open = () => declaration.stream!(agent as never, input as never, signal);
+    const open = () => declaration.stream!(agent as never, input as never, signal, call);
     return name === "watchEvents" ? withEventIds(open() as AsyncIterable<{ id: string }>) : open();
   }
 

@@ -2,8 +2,16 @@
  * Authorization. The agent that receives a request checks the operation's access declaration, before it opens a stream
  * or a socket. Requests that the agent forwards to other hosts carry the host's certificate, never the caller's.
  */
-import type { Access } from "../../agent/mod.ts";
-import { coversNamespace, fail, includesRole, ProblemError } from "../../base/mod.ts";
+import type { Access, AnyOperation, ApiHandlers, Permissions } from "../../agent/mod.ts";
+import {
+  commonNamespace,
+  type ContextRole,
+  coversNamespace,
+  fail,
+  includesRole,
+  ProblemError,
+  type ServiceRef,
+} from "../../base/mod.ts";
 import type { Caller } from "./caller.ts";
 
 /** Throws unless the caller's role and scope allow the operation. Runs before the request's body is read. */
@@ -32,7 +40,7 @@ export function checkRole({ role, scope }: Access, summary: string, caller: Call
         "or run the command on a host",
     });
   }
-  if (caller.namespaces !== undefined && (scope ?? "cluster") === "cluster") {
+  if (caller.namespaces !== undefined && scope === "cluster") {
     fail("TRUST_ROLE_REFUSED", {
       what,
       why: `This concerns the whole cluster, and ${formatLimit(caller)}`,
@@ -41,20 +49,125 @@ export function checkRole({ role, scope }: Access, summary: string, caller: Call
   }
 }
 
-/** Throws unless the caller's context covers the namespace. The error is the same whether or not the namespace exists. */
-export function checkNamespace(namespace: string, caller: Caller): void {
-  if (coversNamespace(caller, namespace)) return;
-  fail("TRUST_ROLE_REFUSED", {
-    what: `Access denied for "${caller.name}": namespace "${namespace}"`,
-    why: `The request is for another namespace: ${formatLimit(caller)}`,
-    fix: `Use --namespace ${caller.namespaces![0]}, or a context for namespace "${namespace}"`,
-  });
+/** A part of a validated request: its path, query or body. */
+interface RequestPart {
+  readonly namespace?: string;
+  readonly plan?: { readonly ref: ServiceRef; readonly request: { readonly ref: ServiceRef } };
 }
 
-/** Returns the namespaces that a validated request names in its path, query or body. */
-export function namedNamespaces(input: unknown): string[] {
-  return Object.values(input as Record<string, { readonly namespace?: unknown } | undefined>)
-    .flatMap((part) => typeof part?.namespace === "string" ? [part.namespace] : []);
+type ValidatedRequest = Partial<Record<"path" | "query" | "body", RequestPart>>;
+
+type Handler = (request: ValidatedRequest) => Promise<unknown>;
+
+/** The rights of one request's caller in each namespace. */
+export class CallerPermissions implements Permissions {
+  readonly contextRole: ContextRole;
+  readonly namespaces: readonly string[] | undefined;
+
+  constructor(private readonly caller: Caller, private readonly agent: ApiHandlers) {
+    const { role, namespaces } = caller;
+    // A caller without a certificate reaches only `join`, and gets the least role.
+    this.contextRole = role === "host" ? "admin" : role === "none" ? "metrics" : role;
+    this.namespaces = namespaces;
+  }
+
+  /** Throws unless the caller has the declared role in every namespace that the request names. */
+  async checkRequest(access: Access, summary: string, input: unknown): Promise<void> {
+    if (access.scope === undefined) return;
+    for (const namespace of namedNamespaces(input as ValidatedRequest)) {
+      if (access.readsCommon && namespace === commonNamespace) continue;
+      await this.require(access.role, summary, namespace);
+    }
+  }
+
+  readonly may = async (role: ContextRole, namespace: string): Promise<boolean> =>
+    includesRole(this.contextRole, role) && coversNamespace(this, namespace) &&
+    (!this.#needsConfinement(role) || await this.#isOpenToDeployers(namespace));
+
+  /** The error for another namespace is the same whether or not that namespace exists. */
+  readonly require = async (
+    role: ContextRole,
+    action: string,
+    namespace?: string,
+  ): Promise<void> => {
+    const { caller } = this;
+    checkRole(role === "admin" ? { role } : { role, scope: "filtered" }, action, caller);
+    if (namespace === undefined || await this.may(role, namespace)) return;
+    if (!coversNamespace(caller, namespace)) {
+      fail("TRUST_ROLE_REFUSED", {
+        what: `Access denied for "${caller.name}": namespace "${namespace}"`,
+        why: `The request is for another namespace: ${formatLimit(caller)}`,
+        fix: `Use --namespace ${caller.namespaces![0]}, or a context for namespace "${namespace}"`,
+      });
+    }
+    const isCommon = namespace === commonNamespace;
+    fail("TRUST_ROLE_REFUSED", {
+      what: `Access denied for "${caller.name}": ${action.toLowerCase()}`,
+      why: isCommon
+        ? `All namespaces use the packages of "${namespace}", so only administrators change it`
+        : `Namespace "${namespace}" is not confined, and a deployer works only in confined namespaces`,
+      fix: isCommon
+        ? "Use another namespace"
+        : `Ask an administrator to run: khutulun namespace confine ${namespace}`,
+    });
+  };
+
+  /** Calls an operation's handler, and returns the part of the response that the caller may see. */
+  async handle(
+    { access, hideInputs }: AnyOperation,
+    input: unknown,
+    handle: Handler,
+  ): Promise<unknown> {
+    const request = input as ValidatedRequest;
+    if (access.scope === "list") return await this.#list(access.role, request, handle);
+    const isHidden = hideInputs && !await this.may("reader", request.path!.namespace!);
+    const response = await handle(request);
+    return isHidden ? hideInputs(response as never) : response;
+  }
+
+  /** Concatenates the lists of the namespaces in which the caller has `role`. */
+  async #list(role: ContextRole, request: ValidatedRequest, handle: Handler): Promise<unknown> {
+    const isUnlimited = this.namespaces === undefined && !this.#needsConfinement(role);
+    if (isUnlimited || request.query?.namespace !== undefined) return await handle(request);
+    const candidates = this.namespaces ?? (await this.agent.namespaces()).map(({ name }) => name);
+    const rows: unknown[][] = [];
+    let unknownService: ProblemError | undefined;
+    for (const namespace of candidates) {
+      if (!await this.may(role, namespace)) continue;
+      try {
+        rows.push(
+          await handle({ ...request, query: { ...request.query, namespace } }) as unknown[],
+        );
+      } catch (error) {
+        // A named service must exist in only one of the namespaces.
+        if (!(error instanceof ProblemError) || error.problem.code !== "AGENT_SERVICE_UNKNOWN") {
+          throw error;
+        }
+        unknownService ??= error;
+      }
+    }
+    if (rows.length === 0 && unknownService) throw unknownService;
+    return rows.flat();
+  }
+
+  /** Outside confined namespaces, a deployer has only the rights of an operator. */
+  #needsConfinement(role: ContextRole): boolean {
+    return this.contextRole === "deployer" && !includesRole("operator", role);
+  }
+
+  async #isOpenToDeployers(namespace: string): Promise<boolean> {
+    return namespace !== commonNamespace && await this.agent.confinement.isConfined(namespace);
+  }
+}
+
+/** A deploy runs the request inside its saved plan, so the plan's namespaces count too. */
+function namedNamespaces({ path, query, body }: ValidatedRequest): ReadonlySet<string> {
+  const named = [path, query, body].flatMap((part) => [
+    part?.namespace,
+    part?.plan?.ref.namespace,
+    part?.plan?.request.ref.namespace,
+  ]);
+  return new Set(named.filter((each) => each !== undefined));
 }
 
 function formatLimit({ namespaces = [] }: Caller): string {

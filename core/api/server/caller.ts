@@ -1,5 +1,5 @@
 import type { CallContext } from "../../agent/mod.ts";
-import { type ContextRole, fail, isContextRole, type Problem } from "../../base/mod.ts";
+import { type ContextRole, isContextRole, type Problem } from "../../base/mod.ts";
 
 /** The identity of the sender of a request. */
 export interface Caller {
@@ -46,20 +46,4 @@ export function contextOf({ role, name, notBeforeMs }: Caller): CallContext["con
 /** Returns the caller's role as API responses name it. */
 export function roleOf({ role }: Caller): "administrator" | "reader" {
   return role === "admin" || role === "host" ? "administrator" : "reader";
-}
-
-/**
- * Rejects a plan request in which a reader supplies a template or inputs, because the plan could reveal files on hosts.
- */
-export function checkPlanned(
-  { template, inputs }: { readonly template?: unknown; readonly inputs?: unknown },
-  caller: Caller,
-): void {
-  if (roleOf(caller) === "administrator") return;
-  if (template === undefined && inputs === undefined) return;
-  fail("TRUST_ROLE_REFUSED", {
-    what: `Access denied for "${caller.name}": plan with a different template or different inputs`,
-    why: "A read-only context can plan services only as they are deployed",
-    fix: "Use a context with full access (khutulun context create, on a host)",
-  });
 }

@@ -1,4 +1,4 @@
-import type { ServiceRef } from "../../base/mod.ts";
+import { describeOtherService, type ServiceRef } from "../../base/mod.ts";
 import { hashText } from "./hash.ts";
 import type { Claim, ClaimWanted } from "../instances/instance.ts";
 import type { HostInventory } from "./inventory.ts";
@@ -38,8 +38,9 @@ export class HostState {
     for (const claim of host.claims) {
       const key = `${claim.kind}/${claim.key}`;
       const isOwn = claim.namespace === ref.namespace && claim.service === ref.service;
+      const holder = `instance "${claim.instance}" of service "${claim.service}"`;
       if (isOwn) this.#own.set(key, claim.instance);
-      else this.#others.set(key, `instance "${claim.instance}" of service "${claim.service}"`);
+      else this.#others.set(key, describeOtherService(claim, ref, holder));
     }
     for (const each of host.listeners) {
       const { key } = each;

@@ -185,7 +185,8 @@ export function nextCursor(cursor: string | undefined, events: readonly StateEve
   return [...byBoot.values()].slice(-idsMax).join(",");
 }
 
-function matches(event: StateEvent, { ref, item, withHosts }: EventQuery): boolean {
+function matches(event: StateEvent, { ref, item, withHosts, accepts }: EventQuery): boolean {
+  if (accepts?.(event) === false) return false;
   const { namespace, service } = event;
   if (withHosts && service === undefined) return true;
   if (item !== undefined && event.item !== item) return false;

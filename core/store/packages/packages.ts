@@ -155,8 +155,8 @@ export class DirectoryPackages implements Packages {
     return guarded(this.#context, what, () => this.#sent.take(part));
   }
 
-  sentFile(digest: string, executable: boolean): Promise<PackageFile> {
-    return guarded(this.#context, "find a file", () => this.#sent.find(digest, executable));
+  sentFile(digest: string, executable: boolean, sender?: string): Promise<PackageFile> {
+    return guarded(this.#context, "find a file", () => this.#sent.find(digest, executable, sender));
   }
 
   path(ref: PackageRef, file: string): string {

@@ -5,7 +5,12 @@ import { makeDurableDirectory, removeIfThere } from "../files/directories.ts";
 import { listAndSweep } from "../files/temporary_files.ts";
 import { type FileDigests, readPieces } from "../files/file_digests.ts";
 import { Layout } from "../files/layout.ts";
-import { checkPackageSize, type LargeFile, type PackageFile } from "./package_digest.ts";
+import {
+  bytesDigest,
+  checkPackageSize,
+  type LargeFile,
+  type PackageFile,
+} from "./package_digest.ts";
 
 /** An uploaded file is deleted after this host has seen it unused by any package for this long. */
 const unusedMsMax = 24 * 60 * 60 * 1_000;
@@ -21,6 +26,15 @@ export interface FilePart {
   readonly offset: number;
   /** An empty chunk only queries the number of bytes received so far. */
   readonly bytes: Uint8Array;
+  /** A sender must upload the whole file once, even if the store already has the file. */
+  readonly sender?: string;
+}
+
+const receiptSuffix = ".by-";
+
+/** Returns the path of the empty file that records that a sender has uploaded the file at `path`. */
+function receiptOf(path: string, sender: string): string {
+  return `${path}${receiptSuffix}${bytesDigest(new TextEncoder().encode(sender)).slice(-32)}`;
 }
 
 /** Returns a `LargeFile` that streams its content from `path`. */
@@ -55,10 +69,12 @@ export class UploadedFiles {
    */
   async take(part: FilePart): Promise<number> {
     const { files } = this.#context;
-    const { digest, executable, attempt, sizeBytes, offset, bytes } = part;
+    const { digest, executable, attempt, sizeBytes, offset, bytes, sender } = part;
     checkPackageSize(sizeBytes);
     const path = this.#pathOf(digest, executable);
-    if (await this.#verifiedAt(path, digest)) return sizeBytes;
+    if (await this.#isSentBy(path, sender) && await this.#verifiedAt(path, digest)) {
+      return sizeBytes;
+    }
     const temporary = path.replace(/[^/]+$/, (name) => `.${name}.${attempt}.tmp`);
     const thereBytes = (await files.stat(temporary))?.sizeBytes ?? 0;
     if (bytes.length === 0 || thereBytes !== offset) return thereBytes;
@@ -68,6 +84,9 @@ export class UploadedFiles {
       // Sync every chunk, because syncing the whole file at the end could exceed the storage timeout.
       await files.append(temporary, bytes, { mode: executable ? 0o755 : 0o644, sync: true });
       if (isLast) await this.#finish(temporary, path, digest);
+      if (isLast && sender !== undefined) {
+        await files.append(receiptOf(path, sender), new Uint8Array(), { mode: 0o644, sync: true });
+      }
     } catch (error) {
       await removeIfThere(this.#context, temporary).catch(() => {}); // Remove the partial upload, which could keep a full disk full.
       throw error;
@@ -75,9 +94,12 @@ export class UploadedFiles {
     return offset + bytes.length;
   }
 
-  /** Returns a completely uploaded file as a package file. */
-  async find(digest: string, executable: boolean): Promise<PackageFile> {
-    const large = await this.#verifiedAt(this.#pathOf(digest, executable), digest);
+  /** Returns a completely uploaded file as a package file. With `sender`, only a file that this sender has uploaded. */
+  async find(digest: string, executable: boolean, sender?: string): Promise<PackageFile> {
+    const path = this.#pathOf(digest, executable);
+    const large = await this.#isSentBy(path, sender)
+      ? await this.#verifiedAt(path, digest)
+      : undefined;
     if (large === undefined) {
       fail("STATE_PACKAGE_MISSING", {
         what: `Cannot find the file of digest "${digest}" of the package`,
@@ -101,11 +123,19 @@ export class UploadedFiles {
     return undefined;
   }
 
+  async #isSentBy(path: string, sender: string | undefined): Promise<boolean> {
+    return sender === undefined ||
+      await this.#context.files.stat(receiptOf(path, sender)) !== undefined;
+  }
+
   async #begin(): Promise<void> {
     const { files, observedAge: knownSince } = this.#context;
     await makeDurableDirectory(this.#context, this.#directory);
     for (const name of await listAndSweep(this.#context, this.#directory)) {
       const path = `${this.#directory}/${name}`;
+      // A receipt stays as long as its file.
+      const [file] = name.split(receiptSuffix);
+      if (file !== name && await files.stat(`${this.#directory}/${file}`)) continue;
       const info = await files.stat(path);
       const isUnused = info?.links === 1 && knownSince.fileMs(path, info) > unusedMsMax;
       if (isUnused) await removeIfThere(this.#context, path);
@@ -122,6 +152,8 @@ export class UploadedFiles {
         fix: "Upload the file again",
       });
     }
+    // Keep an existing copy, which packages share by hard links.
+    if (await this.#verifiedAt(path, digest)) return await removeIfThere(this.#context, temporary);
     await files.rename(temporary, path);
     await files.syncDirectory(this.#directory);
   }

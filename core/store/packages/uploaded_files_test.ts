@@ -109,3 +109,23 @@ for (const skewMs of [2 * dayMs, -2 * dayMs]) {
     })());
   });
 }
+
+Deno.test("a named sender can use a stored file only after sending its whole content", async () => {
+  const state = await MemoryState.seeded();
+  await state.clock.run((async () => {
+    const { packages } = await openStore(state.life().options);
+    const bytes = new Uint8Array([1, 2]);
+    const file = { digest: bytesDigest(bytes), executable: false, sizeBytes: 2, attempt: "one" };
+    const send = (sender: string | undefined, sent: Uint8Array) =>
+      packages.takePart({ ...file, offset: 0, bytes: sent, sender });
+    const find = (sender: string) => packages.sentFile(file.digest, false, sender);
+    await send(undefined, bytes);
+    assert.equal(await send("ann", new Uint8Array()), 0);
+    assert.equal(await problemCodeOf(send("ann", new Uint8Array([9, 9]))), "STATE_PACKAGE_DAMAGED");
+    assert.equal(await problemCodeOf(find("ann")), "STATE_PACKAGE_MISSING");
+    assert.equal(await send("ann", bytes), 2);
+    assert.equal(await send("ann", new Uint8Array()), 2);
+    assert.equal((await find("ann")).large?.digest, file.digest);
+    assert.equal(await problemCodeOf(find("bob")), "STATE_PACKAGE_MISSING");
+  })());
+});

@@ -37,6 +37,7 @@ const roleTexts: Readonly<Record<Access["role"], string>> = {
 
 const scopeTexts: Readonly<Record<Scope, string>> = {
   namespace: "A context with namespaces must name one of its namespaces in the path.",
+  list: "For a context with namespaces, the route lists only those namespaces.",
   filtered: "For a context with namespaces, the route covers only those namespaces.",
   shared: "The route is also open to a context with namespaces.",
   cluster: "The route is refused to a context with namespaces.",

@@ -8,6 +8,7 @@ import {
   type ServiceRef,
 } from "../../../base/mod.ts";
 import { isUserRequest, type ServiceSpec, type Store } from "../../../store/mod.ts";
+import { hideValues } from "../../services/state/hidden_inputs.ts";
 import {
   hideSecretInputs,
   maskInputs,
@@ -47,6 +48,12 @@ export async function readHistory(store: Store, ref: ServiceRef): Promise<Genera
     before = spec;
   }
   return await hideSecretInputs(store, state, views);
+}
+
+/** Keeps the names of a request's inputs and of its changed inputs, but not their values. */
+export function hideHistoryInputs(view: GenerationView): GenerationView {
+  const changes = view.changes.map((line) => line.replace(/^(input [^:]*):.*/s, "$1: changed"));
+  return { ...view, inputs: hideValues(view.inputs), changes };
 }
 
 /** Whether a user has made a request after the given generation. */

@@ -73,15 +73,18 @@ export const dataOperations = {
     handle: (agent, { path, body }, { by }) => agent.services.move(refOf(path), { ...body, by }),
   }),
   restoreData: operation({
-    access: { role: "admin" },
+    access: { role: "deployer", scope: "namespace" },
     path: servicePath,
     body: restoreDataOptions,
     response: deployAnswer,
     failsOnErrors: true,
-    handle: (agent, { path, body }, { by }) => agent.data.restore(refOf(path), { ...body, by }),
+    async handle(agent, { path, body }, call) {
+      if (body.from) await call.require("admin", "restore data from a path on a host");
+      return await agent.data.restore(refOf(path), { ...body, by: call.by });
+    },
   }),
   exportData: operation({
-    access: { role: "admin" },
+    access: { role: "deployer", scope: "namespace" },
     path: z.strictObject({
       namespace: dnsLabel,
       name: dnsLabel,
@@ -91,19 +94,22 @@ export const dataOperations = {
     response: z.never(),
   }),
   data: operation({
-    access: { role: "viewer", scope: "cluster" },
+    access: { role: "viewer", scope: "list" },
     query: serviceQuery,
     response: z.array(dataView),
     handle: (agent, { query }) => agent.data.list(query),
   }),
   purgeData: operation({
-    access: { role: "admin" },
+    access: { role: "deployer", scope: "filtered" },
     body: purgeDataFilter,
     response: purgeDataAnswer,
-    handle: (agent, { body }) => agent.data.purge(body),
+    async handle(agent, { body }, call) {
+      if (body.namespace === undefined) await call.require("admin", "purge data of all namespaces");
+      return await agent.data.purge(body);
+    },
   }),
   backups: operation({
-    access: { role: "viewer", scope: "cluster" },
+    access: { role: "viewer", scope: "list" },
     query: serviceQuery,
     response: z.array(backupView),
     handle: ({ backups }, { query }) => backups.list(query),
@@ -113,17 +119,22 @@ export const dataOperations = {
     path: servicePath,
     body: backupOptions,
     response: backupOutcome,
-    handle: ({ backups }, { path, body }, { by }) => backups.make(refOf(path), { ...body, by }),
+    async handle({ backups }, { path, body }, call) {
+      if (body.newRepository) {
+        await call.require("deployer", "start a new backup repository", path.namespace);
+      }
+      return await backups.make(refOf(path), { ...body, by: call.by });
+    },
   }),
   tryBackup: operation({
-    access: { role: "admin" },
+    access: { role: "deployer", scope: "namespace" },
     path: servicePath,
     body: backupOptions,
     response: backupOutcome,
     handle: ({ backups }, { path, body }) => backups.trial(refOf(path), body),
   }),
   restoreBackup: operation({
-    access: { role: "admin" },
+    access: { role: "deployer", scope: "namespace" },
     path: servicePath,
     body: backupOptions,
     response: backupOutcome,

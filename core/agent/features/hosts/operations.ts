@@ -5,6 +5,7 @@ import type { Kernel } from "../../engine/mod.ts";
 import { bindMethods, operationFactory } from "../../runtime/api/operation.ts";
 import { dnsLabel } from "../../runtime/api/schemas.ts";
 import { usedMemory } from "../../runtime/members/peers.ts";
+import { checkPlanAccess } from "../../services/packages/upload_access.ts";
 import type { HostHandler } from "./admin/host_handler.ts";
 import { listHosts } from "./admin/list_hosts.ts";
 import { type RehearsalRequest, rehearsalRequest, rehearsalView } from "./rehearsal/views.ts";
@@ -17,8 +18,8 @@ export function hostHandlers(kernel: Kernel, admin: HostHandler, reboots: Reboot
   return {
     hosts: kernel.isolation.guardAll({
       ...bindMethods(admin, "change", "lose", "remove"),
-      list: () => listHosts(kernel),
-      get: (host: string) => admin.show(host),
+      list: (namespaces?: readonly string[]) => listHosts(kernel, namespaces),
+      get: (host: string, namespaces?: readonly string[]) => admin.show(host, namespaces),
       rehearse: (request: RehearsalRequest) => rehearse(kernel, request),
     }),
     reboots: kernel.isolation.guardAll(bindMethods(reboots, "begin", "get", "cancel")),
@@ -31,15 +32,15 @@ const operation = operationFactory<ReturnType<typeof hostHandlers>>();
 
 export const hostOperations = {
   hosts: operation({
-    access: { role: "viewer", scope: "cluster" },
+    access: { role: "viewer", scope: "filtered" },
     response: z.array(hostView),
-    handle: (agent) => agent.hosts.list(),
+    handle: (agent, _, { namespaces }) => agent.hosts.list(namespaces),
   }),
   host: operation({
-    access: { role: "viewer", scope: "cluster" },
+    access: { role: "viewer", scope: "filtered" },
     path: hostPath,
     response: hostDetail,
-    handle: (agent, { path }) => agent.hosts.get(path.host),
+    handle: (agent, { path }, { namespaces }) => agent.hosts.get(path.host, namespaces),
   }),
   changeHost: operation({
     access: { role: "admin" },
@@ -81,9 +82,9 @@ export const hostOperations = {
     access: { role: "viewer", scope: "cluster" },
     body: rehearsalRequest,
     response: rehearsalView,
-    handle(agent, { body }, { checkPlanAccess }) {
-      if (body.service) checkPlanAccess(body.service);
-      return agent.hosts.rehearse(body);
+    async handle(agent, { body }, call) {
+      if (body.service) await checkPlanAccess(body.service, "admin", call);
+      return await agent.hosts.rehearse(body);
     },
   }),
   memoryUsed: operation({

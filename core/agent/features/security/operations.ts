@@ -88,13 +88,13 @@ const operation = operationFactory<ReturnType<typeof securityHandlers>>();
 
 export const securityOperations = {
   certificates: operation({
-    access: { role: "viewer", scope: "cluster" },
+    access: { role: "viewer", scope: "list" },
     query: serviceQuery,
     response: z.array(certificateView),
     handle: ({ certificates }, { query }) => certificates.list(query),
   }),
   renewCertificates: operation({
-    access: { role: "admin" },
+    access: { role: "operator", scope: "namespace" },
     path: servicePath,
     body: z.strictObject({ node: z.string().min(1).max(255).optional() }),
     response: z.array(certificateView),
@@ -199,26 +199,26 @@ export const securityOperations = {
     },
   }),
   secrets: operation({
-    access: { role: "admin" },
+    access: { role: "deployer", scope: "list" },
     query: namespaceQuery,
     response: z.array(secretView),
     handle: ({ trust }, { query }) => trust.secrets(query.namespace),
   }),
   setSecret: operation({
-    access: { role: "admin" },
+    access: { role: "deployer", scope: "namespace" },
     path: servicePath,
     body: secretRequest,
     response: secretView,
     handle: ({ trust }, { path, body }, { by }) => trust.setSecret(path, body, by),
   }),
   revealSecret: operation({
-    access: { role: "admin" },
+    access: { role: "deployer", scope: "namespace" },
     path: servicePath,
     response: z.strictObject({ base64: z.string() }),
     handle: ({ trust }, { path }) => trust.revealSecret(path),
   }),
   removeSecret: operation({
-    access: { role: "admin" },
+    access: { role: "deployer", scope: "namespace" },
     path: servicePath,
     response: z.null(),
     async handle({ trust }, { path }) {

@@ -1,13 +1,24 @@
 /** API operations that report on the cluster, and those on alert receivers. */
 
 import { z } from "zod";
-import { commonNamespace, defaultNamespace, type ServiceRef } from "../../../base/mod.ts";
+import {
+  commonNamespace,
+  coversNamespace,
+  defaultNamespace,
+  isLimitable,
+  type ServiceRef,
+} from "../../../base/mod.ts";
 import type { PackageRef, StateEvent, Store } from "../../../store/mod.ts";
 import type { StatusSource } from "../../engine/feature.ts";
 import { HookChain } from "../../engine/hook_chain.ts";
 import type { Kernel } from "../../engine/mod.ts";
 import type { ReconcileQueue } from "../../engine/reconcile/reconcile_queue.ts";
-import { bindMethods, operationFactory, refOf } from "../../runtime/api/operation.ts";
+import {
+  bindMethods,
+  type CallContext,
+  operationFactory,
+  refOf,
+} from "../../runtime/api/operation.ts";
 import {
   dnsLabel,
   jsonObject,
@@ -22,6 +33,7 @@ import type { ExecOptions, LogOptions } from "../../runtime/members/attach.ts";
 import type { ExternalNodes } from "../../services/items/built_item.ts";
 import { clusterOverview, doctorFinding } from "../../services/overview/views.ts";
 import { closedExternalPorts } from "../../services/state/external_ports.ts";
+import { hideValues, hideValuesWithInputs } from "../../services/state/hidden_inputs.ts";
 import { readNamedServices } from "../../services/state/read_services.ts";
 import type { ServiceState } from "../../services/state/service_state.ts";
 import { connectionView, instanceView } from "../../services/state/views.ts";
@@ -54,11 +66,13 @@ import {
   logLine,
   type NamespaceView,
   namespaceView,
+  type ServiceDetail,
   serviceDetail,
   serviceOptions,
   stateEvent,
 } from "./inspect/views.ts";
-import { isWanted, readEvents, watchEvents } from "./inspect/watch_events.ts";
+import { hideEventValues } from "./inspect/visible_events.ts";
+import { readEvents, watchFilteredEvents } from "./inspect/watch_events.ts";
 import { MetricsHandler, type MetricsOptions } from "./metrics/metrics_handler.ts";
 import { findTargets, metricsTargets, type TargetKind } from "./metrics/targets.ts";
 import type { OverviewHandler } from "./overview/overview_handler.ts";
@@ -78,7 +92,7 @@ export function statusHandlers(
   alertController: AlertController,
 ) {
   const alerts = new AlertHandler(kernel, alertController);
-  const metrics = new MetricsHandler(kernel, () => overview.board(), sources);
+  const metrics = new MetricsHandler(kernel, (namespaces) => overview.board(namespaces), sources);
   const eventSummaries = new EventSummaryHandler(kernel);
   const { deployer, isolation, store, summaries } = kernel;
   return {
@@ -108,18 +122,20 @@ export function statusHandlers(
       const others = isolation.problem ? [] : await new HookChain(sources).run("doctor");
       return [...findings, ...others.flat()];
     },
-    board: () => overview.board(),
+    board: (namespaces?: readonly string[]) => overview.board(namespaces),
     metrics: (options: MetricsOptions) => metrics.metrics(options),
     found: (name: string) =>
       findService(kernel, new HostCheckPlugins(kernel, kernel.ports.pluginRuntime), name),
     watchEvents: (filter: EventFilter, signal: AbortSignal): AsyncIterable<StateEvent> =>
-      watchEvents(kernel, (event) => isWanted(event, filter), signal, filter.after),
+      watchFilteredEvents(kernel, filter, signal),
     ...isolation.guardAll({
-      cluster: async () =>
+      cluster: async (namespaces?: readonly string[]) =>
         buildClusterStatus(kernel, {
-          hosts: await listHosts(kernel),
-          services: (await summaries.all()).map(({ view }) => view),
-          causes: await overview.causes(),
+          hosts: await listHosts(kernel, namespaces),
+          services: (await summaries.all()).map(({ view }) => view).filter(({ ref }) =>
+            coversNamespace({ namespaces }, ref.namespace)
+          ),
+          causes: await overview.causes(namespaces),
         }),
       metricsTargets: (kind: TargetKind) => findTargets(kernel, kind),
       namespaces: () => listNamespaces(store),
@@ -160,11 +176,33 @@ async function readAgentStatus(
   };
 }
 
-/** Combines a query's `namespace` and `service` into a `ref`. */
-function toFilter<Query extends ServiceFilter>({ namespace, service, ...rest }: Query) {
+/** Combines a query's `namespace` and `service` into a `ref`. A limited context's default is its first namespace. */
+function toFilter<Query extends ServiceFilter>(
+  { namespace, service, ...query }: Query,
+  { contextRole, namespaces }: CallContext,
+) {
+  // Deployers read values from the history, which checks the namespace's confinement.
+  const rest = {
+    ...query,
+    ...(isLimitable(contextRole) && { hidesValues: true }),
+    ...(namespaces && { namespaces }),
+  };
   return service !== undefined
-    ? { ...rest, ref: { namespace: namespace ?? defaultNamespace, service } }
+    ? { ...rest, ref: { namespace: namespace ?? namespaces?.[0] ?? defaultNamespace, service } }
     : { ...rest, namespace };
+}
+
+function describeCaller(
+  { role, contextRole, namespaces }: CallContext,
+  deploysIn?: readonly string[],
+): Pick<AgentStatus, "context"> & Pick<CallContext, "role"> {
+  return isLimitable(contextRole)
+    ? { role, context: { role: contextRole, namespaces, deploysIn } }
+    : { role };
+}
+
+function hideServiceInputs({ inputs, outputs, ...detail }: ServiceDetail): ServiceDetail {
+  return { ...detail, inputs: hideValues(inputs), outputs: hideValuesWithInputs(outputs, inputs) };
 }
 
 const eventQuery = serviceQuery.extend({
@@ -182,7 +220,7 @@ export const statusOperations = {
   status: operation({
     access: { role: "viewer", scope: "shared" },
     response: agentStatus,
-    handle: async (agent, _, { role }) => ({ ...await agent.status(), role }),
+    handle: async (agent, _, call) => ({ ...await agent.status(), ...describeCaller(call) }),
   }),
   doctor: operation({
     access: { role: "viewer", scope: "cluster" },
@@ -193,6 +231,7 @@ export const statusOperations = {
     access: { role: "viewer", scope: "namespace" },
     path: z.strictObject({ namespace: dnsLabel, name: z.string() }),
     response: explanation,
+    hideInputs: (answer) => ({ ...answer, events: answer.events.map(hideEventValues) }),
     handle: (agent, { path }) => agent.why(path.name, path.namespace),
   }),
   found: operation({
@@ -205,10 +244,11 @@ export const statusOperations = {
     access: { role: "viewer", scope: "namespace" },
     path: servicePath,
     response: serviceDetail,
+    hideInputs: hideServiceInputs,
     handle: (agent, { path }) => agent.services.get(refOf(path)),
   }),
   options: operation({
-    access: { role: "viewer", scope: "namespace" },
+    access: { role: "reader", scope: "namespace" },
     path: servicePath,
     response: serviceOptions,
     handle: (agent, { path }) => agent.services.options(refOf(path)),
@@ -217,7 +257,10 @@ export const statusOperations = {
     access: { role: "viewer", scope: "namespace" },
     path: servicePath,
     response: jsonObject,
-    handle: (agent, { path }) => agent.services.outputs(refOf(path)),
+    handle: async (agent, { path }, call) =>
+      await call.may("reader", path.namespace)
+        ? await agent.services.outputs(refOf(path))
+        : hideServiceInputs(await agent.services.get(refOf(path))).outputs,
   }),
   follow: operation({
     access: { role: "viewer", scope: "namespace" },
@@ -242,7 +285,7 @@ export const statusOperations = {
     response: logLine,
   }),
   exec: operation({
-    access: { role: "admin" },
+    access: { role: "deployer", scope: "namespace" },
     path: servicePath,
     query: z.strictObject({
       instance: z.string(),
@@ -255,64 +298,80 @@ export const statusOperations = {
     response: z.never(),
   }),
   instances: operation({
-    access: { role: "viewer", scope: "cluster" },
+    access: { role: "viewer", scope: "list" },
     query: serviceQuery,
     response: z.array(instanceView),
     handle: (agent, { query }) => agent.services.instances(query),
   }),
   connections: operation({
-    access: { role: "viewer", scope: "cluster" },
+    access: { role: "viewer", scope: "list" },
     query: serviceQuery,
     response: z.array(connectionView),
     handle: (agent, { query }) => agent.services.connections(query),
   }),
   cluster: operation({
-    access: { role: "viewer", scope: "cluster" },
+    access: { role: "viewer", scope: "filtered" },
     response: clusterStatus,
-    handle: (agent) => agent.cluster(),
+    handle: (agent, _, { namespaces }) => agent.cluster(namespaces),
   }),
   board: operation({
-    access: { role: "viewer", scope: "cluster" },
+    access: { role: "viewer", scope: "filtered" },
     response: clusterOverview,
-    handle: async (agent, _, { role }) => ({ ...await agent.board(), role }),
+    async handle(agent, _, call) {
+      const board = await agent.board(call.namespaces);
+      if (call.contextRole !== "deployer" || board.isolated) {
+        return { ...board, ...describeCaller(call) };
+      }
+      const deploysIn: string[] = [];
+      for (
+        const each of new Set(board.services.map(({ namespace }) => namespace ?? defaultNamespace))
+      ) {
+        if (await call.may("deployer", each)) deploysIn.push(each);
+      }
+      return { ...board, ...describeCaller(call, deploysIn) };
+    },
   }),
   metrics: operation({
-    access: { role: "metrics", scope: "cluster" },
+    access: { role: "metrics", scope: "filtered" },
     query: z.strictObject({ services: z.stringbool().optional() }),
     response: z.string(),
   }),
   metricsTargets: operation({
-    access: { role: "metrics", scope: "cluster" },
+    access: { role: "metrics", scope: "filtered" },
     query: z.strictObject({ of: z.enum(["services", "agents"]).optional() }),
     response: z.array(metricsTargets),
-    handle: (agent, { query }) => agent.metricsTargets(query.of ?? "services"),
+    handle: async (agent, { query }, call) =>
+      (await agent.metricsTargets(query.of ?? "services")).filter(({ labels }) =>
+        query.of === "agents" || coversNamespace(call, labels.namespace)
+      ),
   }),
   namespaces: operation({
-    access: { role: "viewer", scope: "cluster" },
+    access: { role: "viewer", scope: "filtered" },
     response: z.array(namespaceView),
-    handle: (agent) => agent.namespaces(),
+    handle: async (agent, _, call) =>
+      (await agent.namespaces()).filter(({ name }) => coversNamespace(call, name)),
   }),
   events: operation({
-    access: { role: "viewer", scope: "cluster" },
+    access: { role: "viewer", scope: "filtered" },
     query: eventQuery,
     response: z.array(stateEvent),
-    handle: (agent, { query }) => agent.events(toFilter(query)),
+    handle: (agent, { query }, call) => agent.events(toFilter(query, call)),
   }),
   watchEvents: operation({
-    access: { role: "viewer", scope: "cluster" },
+    access: { role: "viewer", scope: "filtered" },
     query: eventQuery,
     response: stateEvent,
-    stream: (agent, { query }, signal) => agent.watchEvents(toFilter(query), signal),
+    stream: (agent, { query }, signal, call) => agent.watchEvents(toFilter(query, call), signal),
   }),
   stories: operation({
-    access: { role: "viewer", scope: "cluster" },
+    access: { role: "viewer", scope: "filtered" },
     query: serviceQuery.extend({
       host: dnsLabel.optional(),
       after: z.iso.datetime({ offset: true }).optional(),
       limit: z.coerce.number().int().min(0).max(1_000).optional(),
     }),
     response: z.array(eventSummary),
-    handle: (agent, { query }) => agent.stories(toFilter(query)),
+    handle: (agent, { query }, call) => agent.stories(toFilter(query, call)),
   }),
   receivers: operation({
     access: { role: "admin" },

@@ -11,10 +11,11 @@ import {
   shortText,
 } from "../../runtime/api/schemas.ts";
 import { type Progress, progress } from "../../runtime/context/progress.ts";
+import { hideValues } from "../../services/state/hidden_inputs.ts";
 import { readNamedServices } from "../../services/state/read_services.ts";
 import type { JobHandler } from "./jobs/job_handler.ts";
 import { jobAnswer, jobRunView, jobView } from "./jobs/views.ts";
-import { runChange, runRequest, runView } from "./runs/requests.ts";
+import { runChange, runRequest, type RunView, runView } from "./runs/requests.ts";
 import type { RunHandler } from "./runs/run_handler.ts";
 
 export function taskHandlers(
@@ -44,9 +45,17 @@ const runPath = servicePath.extend({ id: z.string().min(1).max(64) });
 
 const operation = operationFactory<ReturnType<typeof taskHandlers>>();
 
+/** The outputs of a task are hidden too, because operations often derive them from inputs. */
+function hideRunInputs(run: RunView): RunView {
+  const tasks = run.tasks.map((task) =>
+    task.outputs ? { ...task, outputs: hideValues(task.outputs) } : task
+  );
+  return { ...run, inputs: hideValues(run.inputs), tasks };
+}
+
 export const taskOperations = {
   run: operation({
-    access: { role: "admin" },
+    access: { role: "deployer", scope: "namespace" },
     path: servicePath,
     body: runRequest,
     response: runView,
@@ -56,16 +65,18 @@ export const taskOperations = {
     access: { role: "viewer", scope: "namespace" },
     path: servicePath,
     response: z.array(runView),
+    hideInputs: (runs) => runs.map(hideRunInputs),
     handle: (agent, { path }) => agent.services.runs(refOf(path)),
   }),
   runOf: operation({
     access: { role: "viewer", scope: "namespace" },
     path: runPath,
     response: runView,
+    hideInputs: hideRunInputs,
     handle: (agent, { path }) => agent.services.runOf(refOf(path), path.id),
   }),
   changeRun: operation({
-    access: { role: "admin" },
+    access: { role: "deployer", scope: "namespace" },
     path: runPath,
     body: runChange,
     response: runView,
@@ -79,7 +90,7 @@ export const taskOperations = {
     stream: (agent, { path }, signal) => agent.services.followRun(refOf(path), path.id, signal),
   }),
   jobs: operation({
-    access: { role: "viewer", scope: "cluster" },
+    access: { role: "viewer", scope: "list" },
     query: serviceQuery,
     response: z.array(jobView),
     handle: (agent, { query }) => agent.jobs.list(query),

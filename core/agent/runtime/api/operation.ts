@@ -3,24 +3,20 @@
 import type { z } from "zod";
 import type { ServiceRef } from "../../../base/mod.ts";
 import type { PeerHandlers } from "../members/peers.ts";
-import type { Access } from "./access.ts";
+import type { Access, Permissions } from "./access.ts";
 import type { Infer } from "./schemas.ts";
 
 /** Information about the caller, which the API server passes to each handler. */
-export interface CallContext {
+export interface CallContext extends Permissions {
   /** The caller's name in the audit log, such as `admin:root`. */
   readonly by: string;
   readonly role: "administrator" | "reader";
-  /** Whether the caller's context covers a namespace. Operations with the scope `filtered` must use this check. */
-  covers(namespace: string): boolean;
   /** The caller's certificate, if the caller is a remote context. */
   readonly context?: CallingContext;
   /** Adds facts to the request's audit entry. `name` completes a subject that the path does not name. */
   audit(facts: { readonly name?: string; readonly [key: string]: unknown }): void;
   /** The request arrived on the agent's Unix socket. */
   readonly isLocal: boolean;
-  /** Throws if a reader supplies a template or inputs, because the plan could reveal files on hosts. */
-  checkPlanAccess(request: { readonly template?: unknown; readonly inputs?: unknown }): void;
   /** Returns the handlers for requests from other agents. */
   peer(): PeerHandlers;
 }
@@ -50,6 +46,8 @@ interface Operation<Handlers, Path, Query, Body, Response, Input = Request<Path,
   readonly failsOnErrors?: true;
   /** A valid request for the API tests. Required only if the default path parameters and an empty body are not valid. */
   readonly example?: object;
+  /** Removes input values from the response, for a caller who lacks the rights of a reader in the path's namespace. */
+  readonly hideInputs?: (response: NoInfer<Infer<Response>>) => NoInfer<Infer<Response>>;
   readonly handle?: (
     handlers: Handlers,
     request: Input,
@@ -59,11 +57,14 @@ interface Operation<Handlers, Path, Query, Body, Response, Input = Request<Path,
     handlers: Handlers,
     request: Input,
     signal: AbortSignal,
+    call: CallContext,
   ) => AsyncIterable<NoInfer<Infer<Response>>>;
 }
 
 type Schema = z.ZodType | undefined;
-export type AnyOperation = Operation<never, Schema, Schema, Schema, z.ZodType, never>;
+export type AnyOperation =
+  & Omit<Operation<never, Schema, Schema, Schema, z.ZodType, never>, "hideInputs">
+  & { readonly hideInputs?: (response: never) => unknown };
 
 /** The validated request of a declared operation. */
 export type RequestOf<Declared extends AnyOperation> = Parameters<

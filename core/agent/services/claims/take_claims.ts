@@ -1,4 +1,10 @@
-import { fail, formatServiceRef, ProblemError, type ServiceRef } from "../../../base/mod.ts";
+import {
+  describeOtherService,
+  fail,
+  formatServiceRef,
+  ProblemError,
+  type ServiceRef,
+} from "../../../base/mod.ts";
 import type { Claim, Instance } from "../../../plan/mod.ts";
 import { type AgentContext, formatRfc3339 } from "../../runtime/context/agent_context.ts";
 import { isAway } from "../../runtime/members/liveness.ts";
@@ -51,10 +57,11 @@ export async function takeClaims(
         continue;
       }
       await freeTakenClaims(context, ref, taken);
+      const holder = `"${result.by.instance}" of service "${formatServiceRef(result.by)}"`;
       fail("AGENT_CLAIM_HELD", {
         what: `Cannot reserve ${kind} ${key} for "${instance.id}"`,
         where: { host, subject: instance.id },
-        why: `"${result.by.instance}" of service "${formatServiceRef(result.by)}" holds it`,
+        why: `It is held by ${describeOtherService(result.by, ref, holder)}`,
         fix: "Deploy again: a different value is chosen, unless the template requires this value",
       });
     }

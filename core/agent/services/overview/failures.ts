@@ -22,23 +22,32 @@ export async function recordMaintenanceFailure(
   });
 }
 
+/** A maintenance failure, with the namespace of its service, if it has one. */
+export interface FailureCause {
+  readonly namespace?: string;
+  readonly cause: CauseView;
+}
+
 /** Returns the recorded maintenance failures as causes. */
-export async function failuresAsCauses(store: Store): Promise<CauseView[]> {
+export async function failuresAsCauses(store: Store): Promise<FailureCause[]> {
   const { failures = {} } = (await store.maintenance.failures().listed())?.spec ?? {};
   return (await relevantFailures(store, failures)).map((
     [key, { kind, of, title, why, fix, since }],
   ) => ({
-    id: causeId(kind, key),
-    kind,
-    title,
-    since,
-    reason: why,
-    ...(fix !== undefined && { fix }),
-    log: [],
-    failed: [],
-    count: 0,
-    waiting: [],
-    ...(of && { command: `khutulun why ${formatServiceRef(of.ref)}` }),
+    namespace: of?.ref.namespace,
+    cause: {
+      id: causeId(kind, key),
+      kind,
+      title,
+      since,
+      reason: why,
+      ...(fix !== undefined && { fix }),
+      log: [],
+      failed: [],
+      count: 0,
+      waiting: [],
+      ...(of && { command: `khutulun why ${formatServiceRef(of.ref)}` }),
+    },
   }));
 }
 

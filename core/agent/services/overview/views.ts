@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { callerContext } from "../../runtime/api/access.ts";
 import { type Infer, problem, serviceRef, texts } from "../../runtime/api/schemas.ts";
 
 /** A problem that needs an operator, with the instances that the problem affects. */
@@ -48,6 +49,7 @@ export const clusterOverview = z.strictObject({
   agent: z.strictObject({ host: z.string(), version: z.string() }),
   at: z.string(),
   role: z.enum(["administrator", "reader"]),
+  context: callerContext.optional(),
   /** Set while shared storage is unreachable; the other fields then hold the last known state. */
   isolated: problem.optional(),
   /** The number of ready instances. Counts programs only, not ports or directories. */

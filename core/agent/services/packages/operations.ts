@@ -3,17 +3,24 @@
  */
 
 import { z } from "zod";
-import { defaultNamespace } from "../../../base/mod.ts";
+import {
+  commonNamespace,
+  coversNamespace,
+  defaultNamespace,
+  namespaceOfName,
+} from "../../../base/mod.ts";
 import type { FilePart } from "../../../store/mod.ts";
-import { bindMethods, operationFactory } from "../../runtime/api/operation.ts";
+import { bindMethods, type CallContext, operationFactory } from "../../runtime/api/operation.ts";
 import { dnsLabel, namespaceQuery, packageKind } from "../../runtime/api/schemas.ts";
 import { PackageHandler } from "./package_handler.ts";
 import { asRegistered } from "./profiles.ts";
 import { listTypes, showType } from "./types.ts";
+import { checkUpload, senderOf } from "./upload_access.ts";
 import {
   fileDigest,
   filePart,
   packageDetail,
+  type PackageView,
   packageView,
   registerAnswer,
   registeredProfile,
@@ -21,6 +28,7 @@ import {
   type TypeFilter,
   typeFilter,
   typeSummary,
+  type Upload,
   upload,
 } from "./views.ts";
 
@@ -33,6 +41,13 @@ export function packageHandlers(
       ...bindMethods(packages, "list", "register", "remove"),
       get: packages.show.bind(packages),
       takePart: (part: FilePart) => context.store.packages.takePart(part),
+      async checkSent({ files }: Upload, sender: string) {
+        for (const file of Object.values(files)) {
+          if ("digest" in file) {
+            await context.store.packages.sentFile(file.digest, file.executable, sender);
+          }
+        }
+      },
       profiles: async (namespace: string = defaultNamespace) =>
         (await context.profiles.of(namespace)).map(asRegistered),
       types: (filter: TypeFilter) => listTypes(context, filter),
@@ -45,75 +60,103 @@ const packagePath = z.strictObject({ kind: packageKind, namespace: dnsLabel, nam
 
 const operation = operationFactory<ReturnType<typeof packageHandlers>>();
 
+/** Omits the services of other namespaces that use a common package. */
+function withVisibleUsers<View extends PackageView>(view: View, call: CallContext): View {
+  const usedBy = view.usedBy.filter((name) => coversNamespace(call, namespaceOfName(name)));
+  return { ...view, usedBy };
+}
+
+/** Plugins run as root, and profiles define the types that confinement relies on. */
+async function checkKind(kind: PackageView["kind"], call: CallContext): Promise<void> {
+  if (kind !== "template") await call.require("admin", `register or remove a ${kind}`);
+}
+
+/** For a limited context, the default is the context's first namespace. */
+function inOwnNamespace(query: TypeFilter, { namespaces }: CallContext): TypeFilter {
+  return namespaces ? { ...query, namespace: query.namespace ?? namespaces[0] } : query;
+}
+
 export const packageOperations = {
   packages: operation({
-    access: { role: "viewer", scope: "cluster" },
+    access: { role: "viewer", scope: "filtered", readsCommon: true },
     path: z.strictObject({ kind: packageKind }),
     query: namespaceQuery,
     response: z.array(packageView),
-    handle: (agent, { path, query }) => agent.packages.list(path.kind, query.namespace),
+    handle: async (agent, { path, query }, call) =>
+      (await agent.packages.list(path.kind, query.namespace))
+        .filter(({ namespace }) =>
+          namespace === commonNamespace || coversNamespace(call, namespace)
+        )
+        .map((each) => withVisibleUsers(each, call)),
   }),
   package: operation({
-    access: { role: "viewer", scope: "namespace" },
+    access: { role: "viewer", scope: "namespace", readsCommon: true },
     path: packagePath,
     response: packageDetail,
-    handle: (agent, { path }) => agent.packages.get(path.kind, path.name, path.namespace),
+    handle: async (agent, { path }, call) =>
+      withVisibleUsers(await agent.packages.get(path.kind, path.name, path.namespace), call),
   }),
   register: operation({
-    access: { role: "admin" },
+    access: { role: "deployer", scope: "namespace" },
     path: z.strictObject({ kind: packageKind, namespace: dnsLabel }),
     body: z.strictObject({ upload, name: z.string().optional() }),
     response: registerAnswer,
     failsOnErrors: true,
-    async handle(agent, { path, body }, { audit, by }) {
+    async handle(agent, { path, body }, call) {
+      await checkKind(path.kind, call);
+      await checkUpload(agent.packages, body, call);
       const answer = await agent.packages.register(path.kind, body.upload, {
         namespace: path.namespace,
         name: body.name,
-        by,
+        by: call.by,
       });
-      audit({ name: answer.package.name, digest: answer.package.digest });
+      call.audit({ name: answer.package.name, digest: answer.package.digest });
       return answer;
     },
   }),
   sendFile: operation({
-    access: { role: "admin" },
+    access: { role: "deployer", scope: "shared" },
     path: z.strictObject({ digest: fileDigest }),
     body: filePart,
     response: z.strictObject({ receivedBytes: z.number() }),
-    handle: async (agent, { path, body: { base64, ...part } }) => ({
+    handle: async (agent, { path, body: { base64, ...part } }, call) => ({
       receivedBytes: await agent.packages.takePart({
         ...part,
         digest: path.digest,
+        ...(senderOf(call) !== undefined && { sender: senderOf(call) }),
         bytes: Uint8Array.fromBase64(base64),
       }),
     }),
   }),
   removePackage: operation({
-    access: { role: "admin" },
+    access: { role: "deployer", scope: "namespace" },
     path: packagePath,
     response: z.null(),
-    handle: async (agent, { path }, { by }) => {
-      await agent.packages.remove(path.kind, path.name, path.namespace, { by });
+    handle: async (agent, { path }, call) => {
+      await checkKind(path.kind, call);
+      await agent.packages.remove(path.kind, path.name, path.namespace, { by: call.by });
       return null;
     },
   }),
   profiles: operation({
-    access: { role: "viewer", scope: "cluster" },
+    access: { role: "viewer", scope: "filtered", readsCommon: true },
     query: namespaceQuery,
     response: z.array(registeredProfile),
-    handle: (agent, { query }) => agent.packages.profiles(query.namespace),
+    handle: (agent, { query }, call) =>
+      agent.packages.profiles(inOwnNamespace(query, call).namespace),
   }),
   types: operation({
-    access: { role: "viewer", scope: "cluster" },
+    access: { role: "viewer", scope: "filtered", readsCommon: true },
     query: typeFilter,
     response: z.array(typeSummary),
-    handle: (agent, { query }) => agent.packages.types(query),
+    handle: (agent, { query }, call) => agent.packages.types(inOwnNamespace(query, call)),
   }),
   type: operation({
-    access: { role: "viewer", scope: "cluster" },
+    access: { role: "viewer", scope: "filtered", readsCommon: true },
     path: z.strictObject({ name: z.string() }),
     query: typeFilter,
     response: typeDetail,
-    handle: (agent, { path, query }) => agent.packages.type(path.name, query),
+    handle: (agent, { path, query }, call) =>
+      agent.packages.type(path.name, inOwnNamespace(query, call)),
   }),
 };

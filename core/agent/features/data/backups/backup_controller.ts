@@ -100,7 +100,8 @@ export class BackupController {
 
   /** Returns `undefined` while the task is running. A backup continues even if the client has disconnected. */
   runTask(task: BackupTask): Promise<readonly BackupResult[] | undefined> {
-    return this.#tasks.poll(task.id, {
+    // The client chooses the id, so the key includes the service: a request must not get another service's results.
+    return this.#tasks.poll(`${formatServiceRef(task.ref)} ${task.id}`, {
       run: (abandoned) =>
         task.do === "make" ? this.#mutex.run(() => this.#make(task)) : this.#read(task, abandoned),
       drop: (results) =>

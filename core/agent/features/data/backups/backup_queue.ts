@@ -7,7 +7,7 @@
  *
  * A host that was wrongly declared dead can overlap with the next holder. The locks of restic and borg still protect the repository then.
  */
-import { formatServiceRef, sameJson } from "../../../../base/mod.ts";
+import { describeOtherService, formatServiceRef, sameJson } from "../../../../base/mod.ts";
 import type { Random } from "../../../../ports/mod.ts";
 import {
   type BackupClaimSpec,
@@ -182,25 +182,27 @@ export function describeWait(
   const claim = ofHost.find((each) => each.policy === waiter.policy && isSameService(each, waiter));
   if (claim === undefined) {
     const current = isRequested && waiter.purpose === "backup" ? ofHost.at(0) : undefined;
-    return current && describeBlocker(claims, current, "a host makes one backup at a time");
+    return current && describeBlocker(claims, current, waiter, "a host makes one backup at a time");
   }
   const blocker = blockerOf(claims, claim);
   if (blocker === undefined) return claim.waitsFor;
   const rule = blocker.repository === claim.repository
     ? `hosts use "${claim.repository}" one at a time`
     : "hosts stop the service's programs one at a time";
-  return describeBlocker(claims, blocker, rule);
+  return describeBlocker(claims, blocker, waiter, rule);
 }
 
 function describeBlocker(
   claims: readonly BackupClaimSpec[],
   blocker: BackupClaimSpec,
+  waiter: Waiter,
   rule: string,
 ): string {
   const { purpose, ref, host } = blocker;
   const work = purpose === "trial" ? "trial restore" : purpose;
   const earlier = blockerOf(claims, blocker);
   const cause = earlier ? `host "${earlier.host}"` : blocker.waitsFor;
-  return `the ${work} of ${formatServiceRef(ref)} on host "${host}", because ${rule}` +
+  const service = describeOtherService(ref, waiter.ref, formatServiceRef(ref));
+  return `the ${work} of ${service} on host "${host}", because ${rule}` +
     (cause === undefined ? "" : `. That ${work} waits for ${cause}`);
 }

@@ -5,7 +5,7 @@ import {
   type StoredBackup,
   withoutLogin,
 } from "../../../../backup/mod.ts";
-import { fail, formatServiceRef } from "../../../../base/mod.ts";
+import { describeOtherService, fail, formatServiceRef } from "../../../../base/mod.ts";
 import { readServiceStates } from "../../../services/state/service_state.ts";
 import { type BackupContext, repositoryOf } from "./backup_context.ts";
 import type { ReportWait } from "./backup_queue.ts";
@@ -84,9 +84,10 @@ async function refuseIfRecorded(
   const { kept = [], last } = await readRecord(store, missing) ?? {};
   const to = withoutLogin(rule.to);
   if (kept.length === 0 || (last?.to ?? to) !== to) return;
+  const directory = `${missing.directory.id} of ${formatServiceRef(missing.ref)}`;
   fail("AGENT_BACKUP_FAILED", {
     what: `Cannot use "${to}"`,
-    why: `The earlier backups of ${missing.directory.id} of ${formatServiceRef(missing.ref)} ` +
+    why: `The earlier backups of ${describeOtherService(missing.ref, ref, directory)} ` +
       `are missing there; the last was ${kept.at(-1)}`,
     fix: `${to.startsWith("/") ? "Mount the disk" : "Check the server"} that has the backups. ` +
       "If they are lost, start over: " +

@@ -1,4 +1,9 @@
-import { formatServiceRef, type JsonObject, type ServiceRef } from "../../../../base/mod.ts";
+import {
+  describeOtherService,
+  formatServiceRef,
+  type JsonObject,
+  type ServiceRef,
+} from "../../../../base/mod.ts";
 import {
   contentKind,
   type DirectoryDisposal,
@@ -127,7 +132,7 @@ export class DisposalPlanner {
     if (path === `${dataDirectory}/${item.name}`) return undefined;
     for (const other of await own.ledger.services()) {
       if (formatServiceRef(other) === formatServiceRef(ref)) continue;
-      const service = `service "${formatServiceRef(other)}"`;
+      const service = describeOtherService(other, ref);
       const applied = await own.placements(other).read().catch((error) => {
         skipDamaged(error);
         return "damaged" as const;

@@ -4,6 +4,7 @@
  */
 
 import {
+  coversNamespace,
   fail,
   formatDurationMs,
   formatServiceRef,
@@ -44,9 +45,13 @@ interface HostHandlerParts {
 export class HostHandler {
   constructor(private readonly kernel: Kernel, private readonly parts: HostHandlerParts) {}
 
-  async show(name: string): Promise<HostDetail> {
-    const host = await this.#find(name);
-    return { ...host, placed: await this.#placed(host.id) };
+  async show(name: string, namespaces?: readonly string[]): Promise<HostDetail> {
+    const host = await this.#find(name, namespaces);
+    const placed = await this.#placed(host.id);
+    return {
+      ...host,
+      placed: placed.filter(({ ref }) => coversNamespace({ namespaces }, ref.namespace)),
+    };
   }
 
   /** Updates a host's desired state, and replans the affected services. */
@@ -146,8 +151,11 @@ export class HostHandler {
     return undefined;
   }
 
-  async #find(wanted: string): Promise<HostView> {
-    return findHost(wanted, await this.kernel.isolation.guard(() => listHosts(this.kernel)));
+  async #find(wanted: string, namespaces?: readonly string[]): Promise<HostView> {
+    return findHost(
+      wanted,
+      await this.kernel.isolation.guard(() => listHosts(this.kernel, namespaces)),
+    );
   }
 
   async #placed(host: string): Promise<InstanceView[]> {

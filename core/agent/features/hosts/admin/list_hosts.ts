@@ -1,20 +1,25 @@
-import { didYouMean, fail, formatServiceRef } from "../../../../base/mod.ts";
+import { coversNamespace, didYouMean, fail, formatServiceRef } from "../../../../base/mod.ts";
 import type { HostSpec } from "../../../../store/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { HostView } from "./views.ts";
 
-/** Returns all hosts with their desired state, claims and load. */
+/** Returns all hosts with their desired state, claims and load. With `namespaces`, only their claims and instances count. */
 export async function listHosts(
   { loads, membership, store, summaries }: EngineContext,
+  namespaces?: readonly string[],
 ): Promise<HostView[]> {
-  const shares = (await summaries.all()).flatMap(({ hosts }) => hosts);
+  const isVisible = ({ namespace }: { readonly namespace: string }): boolean =>
+    coversNamespace({ namespaces }, namespace);
+  const shares = (await summaries.all()).filter(({ view }) => isVisible(view.ref)).flatMap((
+    { hosts },
+  ) => hosts);
   const views: HostView[] = [];
   const ids = await store.hosts();
   const hostLoads = await loads.of(ids);
   for (const id of ids) {
     const spec = await store.host(id).read();
     if (spec === undefined) continue;
-    const claims = await store.claims(id).list();
+    const claims = (await store.claims(id).list()).filter(({ holder }) => isVisible(holder));
     const wanted = (await store.wanted(id).listed())?.spec;
     const load = hostLoads.get(id);
     views.push({

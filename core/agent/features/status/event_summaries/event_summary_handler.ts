@@ -2,6 +2,7 @@ import { formatServiceRef, type ServiceRef } from "../../../../base/mod.ts";
 import type { StateEvent } from "../../../../store/mod.ts";
 import type { Kernel } from "../../../engine/mod.ts";
 import { requireService } from "../../../services/state/service_state.ts";
+import { hideEventValues, isVisibleEvent } from "../inspect/visible_events.ts";
 import { RecentEvents } from "./recent_events.ts";
 import type { SummaryDraft } from "./summary_draft.ts";
 import { summariseEvents } from "./summarise_events.ts";
@@ -22,7 +23,9 @@ export class EventSummaryHandler {
 
   async read(filter: EventSummaryFilter): Promise<EventSummaryView[]> {
     const { ref, limit = defaultLimit } = filter;
-    const events = await this.#events(ref);
+    const events = (await this.#events(ref)).filter((each) =>
+      isVisibleEvent(each, filter.namespaces)
+    ).map((each) => filter.hidesValues ? hideEventValues(each) : each);
     // A deleted service still has events, so a name without events is probably mistyped.
     const isUnknown = ref && !events.some(({ service }) => service !== undefined);
     if (isUnknown) await requireService(this.context.store, ref);

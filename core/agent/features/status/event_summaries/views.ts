@@ -20,6 +20,10 @@ export type EventSummaryView = Infer<typeof eventSummary>;
 
 export interface EventSummaryFilter {
   readonly namespace?: string;
+  /** The namespaces to which the caller is limited. */
+  readonly namespaces?: readonly string[];
+  /** Omits property values, which can come from inputs. */
+  readonly hidesValues?: boolean;
   /** Also matches host summaries that affected this service. */
   readonly ref?: ServiceRef;
   readonly host?: string;

@@ -3,6 +3,7 @@
 import { z } from "zod";
 import type { ServiceRef } from "../../../../base/mod.ts";
 import type { StateEvent } from "../../../../store/mod.ts";
+import { callerContext } from "../../../runtime/api/access.ts";
 import {
   type Infer,
   json,
@@ -108,6 +109,7 @@ export const agentStatus = z.strictObject({
   cluster: z.strictObject({ id: z.string(), name: z.string(), mode: z.enum(["system", "user"]) }),
   /** The caller's role. Older agents omit it and accept only administrators. */
   role: z.enum(["administrator", "reader"]).optional(),
+  context: callerContext.optional(),
   state: z.string(),
   systemd: z.enum(["system", "user", "none"]),
   /** Set while shared storage is unreachable. */
@@ -133,6 +135,10 @@ export type MergedEvent = Explanation["events"][number];
 export interface EventFilter {
   readonly ref?: ServiceRef;
   readonly namespace?: string;
+  /** The namespaces to which the caller is limited. */
+  readonly namespaces?: readonly string[];
+  /** Omits property values, which can come from inputs. */
+  readonly hidesValues?: boolean;
   readonly item?: string;
   readonly limit?: number;
   readonly after?: string;

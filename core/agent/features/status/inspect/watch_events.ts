@@ -3,6 +3,7 @@ import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { MembersContext } from "../../../runtime/members/members_context.ts";
 import { readNamedServices } from "../../../services/state/read_services.ts";
 import type { EventFilter } from "./views.ts";
+import { hideEventValues, isVisibleEvent } from "./visible_events.ts";
 
 /** The interval for polling other hosts' events if no gossip notification arrives. */
 const pollIntervalMs = 2_000;
@@ -85,14 +86,38 @@ export async function readEvents(
   filter: EventFilter,
 ): Promise<StateEvent[]> {
   const { ref, item, after, limit = eventsDefault } = filter;
-  const found = (await context.store.events.read({ ref, item, after, limit }))
-    .filter((each) => isWanted(each, filter));
+  const found = await context.store.events.read({
+    ref,
+    item,
+    after,
+    limit,
+    accepts: (each) => isWanted(each, filter),
+  });
   // A deleted service still has events, so a name without events is probably mistyped.
   if (ref && found.length === 0 && after === undefined) await readNamedServices(context, ref);
-  return found;
+  return filter.hidesValues ? found.map(hideEventValues) : found;
 }
 
-export function isWanted(event: StateEvent, { ref, namespace, item }: EventFilter): boolean {
+/** Streams the events that match a filter. */
+export function watchFilteredEvents(
+  context: EngineContext,
+  filter: EventFilter,
+  signal: AbortSignal,
+): AsyncIterable<StateEvent> {
+  // Subscribe now, not at the first read.
+  const events = watchEvents(context, (event) => isWanted(event, filter), signal, filter.after);
+  return filter.hidesValues ? withoutValues(events) : events;
+}
+
+async function* withoutValues(events: AsyncIterable<StateEvent>): AsyncIterable<StateEvent> {
+  for await (const event of events) yield hideEventValues(event);
+}
+
+export function isWanted(
+  event: StateEvent,
+  { ref, namespace, namespaces, item }: EventFilter,
+): boolean {
+  if (!isVisibleEvent(event, namespaces)) return false;
   if (ref && (event.namespace !== ref.namespace || event.service !== ref.service)) return false;
   if (namespace !== undefined && event.namespace !== namespace) return false;
   return item === undefined || event.item === item;

@@ -12,31 +12,33 @@ const storageTimeoutMs = 5_000;
 export interface MetricsOptions {
   /** Whether to include per-service metrics. */
   readonly services?: boolean;
+  /** Limits the metrics to the services of these namespaces. The agent's own metrics are then omitted. */
+  readonly namespaces?: readonly string[];
 }
 
 /** Collects this agent's metrics for a scrape. */
 export class MetricsHandler {
   constructor(
     private readonly context: Kernel,
-    private readonly readOverview: () => Promise<MetricsOverview>,
+    private readonly readOverview: (namespaces?: readonly string[]) => Promise<MetricsOverview>,
     private readonly sources: readonly StatusSource[],
   ) {}
 
-  async metrics({ services = false }: MetricsOptions): Promise<MetricFamily[]> {
+  async metrics({ services = false, namespaces }: MetricsOptions): Promise<MetricFamily[]> {
     const { heartbeat: { load }, host, isolation, options: { version }, counters } = this.context;
     const { gauges } = this.context.ports;
     const [overview, ...others] = await Promise.all([
-      this.#readShared(this.readOverview),
+      this.#readShared(() => this.readOverview(namespaces)),
       ...this.sources.flatMap(({ metrics }) =>
         metrics ? [this.#readShared(() => metrics(services))] : []
       ),
     ]);
     const isIsolated = isolation.problem !== undefined;
     return [
-      ...localMetrics({ version, isIsolated, counters, load, gauges }),
+      ...(namespaces ? [] : localMetrics({ version, isIsolated, counters, load, gauges })),
       ...(overview ? clusterMetrics(overview, host) : []),
       ...(overview && services ? serviceMetrics(overview) : []),
-      ...others.flatMap((families) => families ?? []),
+      ...inNamespaces(others.flatMap((families) => families ?? []), namespaces),
     ];
   }
 
@@ -50,4 +52,16 @@ export class MetricsHandler {
     });
     return await waitAtMost(clock, storageTimeoutMs, work) ? result : undefined;
   }
+}
+
+/** Keeps the samples whose label `namespace` is one of `namespaces`. Totals over all namespaces are dropped. */
+function inNamespaces(
+  families: MetricFamily[],
+  namespaces: readonly string[] | undefined,
+): MetricFamily[] {
+  if (namespaces === undefined) return families;
+  return families.map((family) => ({
+    ...family,
+    samples: family.samples.filter(({ labels }) => namespaces.includes(labels?.namespace ?? "")),
+  })).filter(({ samples }) => samples.length > 0);
 }

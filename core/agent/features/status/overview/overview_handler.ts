@@ -10,8 +10,8 @@ import { skipDamaged } from "../../../../store/mod.ts";
 import { type AgentContext, formatRfc3339 } from "../../../runtime/context/agent_context.ts";
 import { writtenAt } from "../../../runtime/members/heartbeat_words.ts";
 import type { HostFacts } from "../../../services/overview/cause.ts";
-import { failuresAsCauses } from "../../../services/overview/failures.ts";
-import { findCauses } from "../../../services/overview/find_causes.ts";
+import { type FailureCause, failuresAsCauses } from "../../../services/overview/failures.ts";
+import { findCauses, type Symptoms } from "../../../services/overview/find_causes.ts";
 import type { CauseView, ClusterOverview, OverviewHost } from "../../../services/overview/views.ts";
 import type { ServiceSummary } from "../../../services/state/summary_cache.ts";
 import type { ServiceSummaries } from "../../../services/state/summaries.ts";
@@ -41,6 +41,15 @@ interface OverviewInputs {
   readonly unwritten: Problem | undefined;
 }
 
+/** The overview of the whole cluster, with the data from which the overview of some namespaces is built. */
+interface Snapshot {
+  readonly facts: OverviewInputs;
+  readonly symptoms: Symptoms;
+  readonly failures: readonly FailureCause[];
+  readonly overview: CachedOverview;
+  readonly withFailures: CachedOverview;
+}
+
 /** The maximum number of concurrent reads from shared storage. */
 const readsMax = 32;
 
@@ -50,21 +59,18 @@ const readsMax = 32;
  */
 export class OverviewHandler {
   readonly #placementFailures: PlacementFailureCache;
-  #last: {
-    readonly facts: OverviewInputs;
-    readonly overview: CachedOverview;
-    readonly withFailures: CachedOverview;
-  } | undefined;
-  #pending: Promise<CachedOverview> | undefined;
+  #last: Snapshot | undefined;
+  #pending: Promise<Snapshot> | undefined;
 
   constructor(private readonly context: OverviewContext, private readonly parts: OverviewOptions) {
     this.#placementFailures = new PlacementFailureCache(parts.refusals, context.clock);
   }
 
-  async board(): Promise<Omit<ClusterOverview, "role">> {
+  /** With `namespaces`, the overview has only the services of these namespaces, and their causes. */
+  async board(namespaces?: readonly string[]): Promise<Omit<ClusterOverview, "role">> {
     const { clock, cluster, host, options } = this.context;
-    const overview = await this.#current().catch((error) => {
-      if (this.#last && this.parts.isolated()) return this.#last.withFailures;
+    const snapshot = await this.#current().catch((error) => {
+      if (this.#last && this.parts.isolated()) return this.#last;
       throw error;
     });
     const isolated = this.parts.isolated();
@@ -73,37 +79,37 @@ export class OverviewHandler {
       agent: { host, version: options.version },
       at: formatRfc3339(clock.nowMs()),
       ...(isolated && { isolated }),
-      ...overview,
+      ...overviewOf(snapshot, namespaces),
     };
   }
 
-  async causes(): Promise<readonly CauseView[]> {
-    return (await this.#current()).causes;
+  async causes(namespaces?: readonly string[]): Promise<readonly CauseView[]> {
+    return overviewOf(await this.#current(), namespaces).causes;
   }
 
   /** Concurrent callers share one computation. */
-  #current(): Promise<CachedOverview> {
+  #current(): Promise<Snapshot> {
     this.#pending ??= this.parts.guard(() => this.#build())
       .finally(() => this.#pending = undefined);
     return this.#pending;
   }
 
-  async #build(): Promise<CachedOverview> {
+  async #build(): Promise<Snapshot> {
     const [hosts, services] = await Promise.all([this.#hosts(), this.context.summaries.all()]);
     const facts = { hosts, services, unwritten: this.parts.unwritten() };
-    const last = this.#last;
-    const overview = last && isSame(last.facts, facts)
-      ? { ...last.overview, hosts }
-      : { ...buildOverview(services, hosts), causes: await this.#causesOf(facts) };
+    const same = this.#last && isSame(this.#last.facts, facts) ? this.#last : undefined;
+    const symptoms = same?.symptoms ?? await this.#symptomsOf(facts);
+    const overview = same
+      ? { ...same.overview, hosts }
+      : { ...buildOverview(services, hosts), causes: findCauses(symptoms) };
     const failures = await failuresAsCauses(this.context.store);
     const withFailures = failures.length > 0
-      ? { ...overview, causes: [...overview.causes, ...failures] }
+      ? { ...overview, causes: [...overview.causes, ...failures.map(({ cause }) => cause)] }
       : overview;
-    this.#last = { facts, overview, withFailures };
-    return withFailures;
+    return this.#last = { facts, symptoms, failures, overview, withFailures };
   }
 
-  async #causesOf({ hosts, services, unwritten }: OverviewInputs): Promise<CauseView[]> {
+  async #symptomsOf({ hosts, services, unwritten }: OverviewInputs): Promise<Symptoms> {
     const refusals = await this.#placementFailures.of(services, hosts).catch((error) => {
       if (error instanceof ProblemError) return [];
       throw error;
@@ -115,13 +121,13 @@ export class OverviewHandler {
         : undefined;
       return { id, name, liveness, isLost, since };
     });
-    return findCauses({
+    return {
       services: services.map(({ view: { ref }, standing }) => ({ ref, ...standing })),
       hosts: await Promise.all(facts),
       refusals,
       backedUp: await this.#backedUp(services),
       unwritten,
-    });
+    };
   }
 
   /** Returns the directories that have a backup, for the services whose data is on a host that is down. */
@@ -164,6 +170,25 @@ export class OverviewHandler {
     });
     return found.filter((each) => each !== undefined);
   }
+}
+
+/** Filters the symptoms before they are grouped, because one cause can join the services of several namespaces. */
+function overviewOf(
+  { facts, symptoms, failures, withFailures }: Snapshot,
+  namespaces: readonly string[] | undefined,
+): CachedOverview {
+  if (namespaces === undefined) return withFailures;
+  const isVisible = ({ namespace }: { readonly namespace?: string }): boolean =>
+    namespace !== undefined && namespaces.includes(namespace);
+  const causes = findCauses({
+    ...symptoms,
+    services: symptoms.services.filter(({ ref }) => isVisible(ref)),
+    refusals: symptoms.refusals?.filter(({ ref }) => isVisible(ref)),
+  });
+  return {
+    ...buildOverview(facts.services.filter(({ view }) => isVisible(view.ref)), facts.hosts),
+    causes: [...causes, ...failures.filter(isVisible).map(({ cause }) => cause)],
+  };
 }
 
 /**

@@ -1,0 +1,26 @@
+/** Removes input values from responses, for the roles that may not read them. */
+import type { Json, JsonObject } from "../../../base/mod.ts";
+
+const hiddenValue = "(hidden)";
+
+/** Keeps the names, and replaces every value. */
+export function hideValues(values: JsonObject): JsonObject {
+  return Object.fromEntries(Object.keys(values).map((name) => [name, hiddenValue]));
+}
+
+/** Replaces the values that contain the text of an input, such as an output that is a URL with a password. */
+export function hideValuesWithInputs(values: JsonObject, inputs: JsonObject): JsonObject {
+  const inputTexts = textsIn(inputs).filter((text) => text !== "");
+  const hasInput = (text: string): boolean => inputTexts.some((input) => text.includes(input));
+  return Object.fromEntries(
+    Object.entries(values).map((
+      [name, value],
+    ) => [name, textsIn(value).some(hasInput) ? hiddenValue : value]),
+  );
+}
+
+/** Returns the strings and numbers in a value, as text. */
+function textsIn(value: Json): string[] {
+  if (value === null || typeof value === "boolean") return [];
+  return typeof value === "object" ? Object.values(value).flatMap(textsIn) : [String(value)];
+}
