@@ -9,6 +9,7 @@ import { HostCheckPlugins } from "../../../services/packages/host_check_plugins.
 import { readServiceState } from "../../../services/state/service_state.ts";
 import type { DataContext } from "../../data/directories/data_context.ts";
 import type { HostTrust } from "../../security/trust/host_trust.ts";
+import { examineAccess } from "./examine_access.ts";
 import { examinePlugins } from "./examine_plugins.ts";
 import { examineShareServer } from "./examine_share.ts";
 import { examineSystem } from "./examine_system.ts";
@@ -42,6 +43,7 @@ export async function examine(
     }),
     ...await examineShareServer(context),
     ...await examineTrust(context, trust),
+    ...await examineAccess(context),
     ...await examineVersions(context),
     await examineCommands(context),
     ...await examinePlugins(context, new HostCheckPlugins(context, ports.pluginRuntime)),
