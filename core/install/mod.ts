@@ -8,6 +8,13 @@
 export { agentUnit } from "./agent_unit.ts";
 export { type InstallFacts, type InstallRequest, planInstall } from "./plan_install.ts";
 export { chooseResolver, dnsConfigPaths, usesHostResolver } from "./dns_steps.ts";
+export {
+  nfsGuardPaths,
+  nfsGuardSteps,
+  nfsGuardUnit,
+  nfsGuardUnitName,
+  removeNfsGuardSteps,
+} from "./nfs_guard_steps.ts";
 export { executeInstall } from "./execute_install.ts";
 export { executableInUnit, installedPaths, packagedExecutable } from "./installed_paths.ts";
 

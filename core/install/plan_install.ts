@@ -6,6 +6,7 @@ import { updateMountLines } from "./agent_unit.ts";
 import { dnsSteps, type HostResolver, removeDnsSteps } from "./dns_steps.ts";
 import { executableInUnit, installedPaths, updateExecutable } from "./installed_paths.ts";
 import { installSteps, uninstallSteps, upgradeSteps } from "./install_steps.ts";
+import { removeNfsGuardSteps } from "./nfs_guard_steps.ts";
 
 export type InstallRequest =
   | {
@@ -49,6 +50,7 @@ export interface InstallFacts {
   readonly isAskedByContainers: boolean;
   /** The resolvers that already forward the cluster's zone. */
   readonly named: readonly HostResolver[];
+  readonly hasNfsGuard: boolean;
   readonly userName: string;
   /** The systemd manager that will run the agent, or the reason why there is none. */
   readonly manager:
@@ -90,7 +92,10 @@ export function planInstall(request: InstallRequest, facts: InstallFacts): Step[
     });
   }
   if (request.kind === "uninstall") {
-    return [...noNames, ...uninstallSteps({ mode, home, environment, replaced })];
+    const [stop, ...rest] = uninstallSteps({ mode, home, environment, replaced });
+    // A running agent would restore the guard.
+    const noGuard = mode === "system" && facts.hasNfsGuard ? removeNfsGuardSteps() : [];
+    return [...noNames, stop, ...noGuard, ...rest];
   }
   const { executable } = facts;
   if (executable === undefined) {

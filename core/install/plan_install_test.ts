@@ -17,6 +17,7 @@ const facts: InstallFacts = {
   isOpenToContainers: true,
   isAskedByContainers: false,
   named: [],
+  hasNfsGuard: false,
   userName: "root",
   manager: { kind: "system", environment: {} },
 };
@@ -72,6 +73,13 @@ Deno.test("planInstall() reports the reason and the fix if the installation is i
       return true;
     });
   }
+});
+
+Deno.test("uninstalling removes the NFS guard after the agent has stopped", () => {
+  const keys = (hasNfsGuard: boolean) =>
+    planInstall({ kind: "uninstall" }, { ...facts, hasNfsGuard }).map(({ key }) => key).join(" ");
+  assert.match(keys(true), /^install:stop .*install:nfs-rules .*install:nfs-script /);
+  assert.doesNotMatch(keys(false), /nfs/);
 });
 
 Deno.test("an upgrade replaces RequiresMountsFor= in the unit of an older agent", () => {

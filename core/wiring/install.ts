@@ -8,6 +8,7 @@ import {
   installedPaths,
   type InstallFacts,
   isUnitStarting,
+  nfsGuardPaths,
   packagedExecutable,
   planInstall,
   type UnitWatchOptions,
@@ -176,6 +177,7 @@ async function readInstallFacts(source: URL, mode: "system" | "user"): Promise<I
     isOpenToContainers: !/^ENABLED=yes/m.test(await textOf("/etc/ufw/ufw.conf") ?? ""),
     isAskedByContainers: await anyContainerUsesHostDns([paths.units, paths.quadlets ?? ""]),
     named: (["resolved", "dnsmasq"] as const).filter((each) => exists(dnsConfigPaths[each])),
+    hasNfsGuard: exists(nfsGuardPaths.script),
     userName: facts.userName,
     manager: chooseManager(mode, facts),
   };

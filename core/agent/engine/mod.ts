@@ -26,6 +26,7 @@ import { RenderedFiles } from "./host_plan/rendered_files.ts";
 export interface Kernel extends EngineContext {
   readonly ports: AgentPorts;
   readonly deployer: Deployer;
+  readonly peerAddresses: PeerAddresses;
 }
 
 export function createKernel(
@@ -35,7 +36,7 @@ export function createKernel(
     readonly facts: HostFacts;
     readonly writer: Parameters<typeof fileClock>[0]["writer"];
   },
-): Kernel & { readonly peerAddresses: PeerAddresses } {
+): Kernel {
   const { catalog, clock, files, logger, options, processes, random, stateFiles, store, counters } =
     services;
   const peerAddresses = new PeerAddresses(services);

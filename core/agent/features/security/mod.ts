@@ -1,9 +1,11 @@
 /**
  * Security: the cluster's certificate authority, join tokens, gossip keys, secrets and the audit log (`trust/`), and the certificates
  * of Certificate nodes, including ACME (`certificates/`). Its hooks give instances their secrets, certificates and access to their data.
+ * `nfs_guard/` keeps workloads away from the NFS server of the state.
  */
 
 import type { SecretRef } from "../../../store/mod.ts";
+import { runStep } from "../../engine/execute/effects.ts";
 import type { Feature } from "../../engine/feature.ts";
 import type { ReconcileHooks } from "../../engine/hooks.ts";
 import type { Kernel } from "../../engine/mod.ts";
@@ -13,6 +15,7 @@ import { ChallengeServer } from "./certificates/challenge_server.ts";
 import { isObsolete } from "./certificates/renewal.ts";
 import { SealedKeys } from "./certificates/sealed_keys.ts";
 import { certificateMetrics, certificateNotes } from "./certificates/certificate_status.ts";
+import { NfsGuard } from "./nfs_guard/nfs_guard.ts";
 import { securityHandlers } from "./operations.ts";
 import { auditOfGossip } from "./trust/audit_trail.ts";
 import { DataAccess } from "./trust/data_access.ts";
@@ -42,6 +45,16 @@ export async function securityFeature(
     http: ports.http,
     openSecret,
   });
+  const nfsGuard = new NfsGuard({
+    ...kernel,
+    runStep: (step) =>
+      runStep(step, {
+        files: kernel.files,
+        processes: kernel.processes,
+        host,
+        artifacts: kernel.stateFiles,
+      }),
+  });
   const maintain = () =>
     trust.maintain().then(() => keys.maintain((spec) => isObsolete(spec, clock.nowMs())));
   return {
@@ -49,7 +62,7 @@ export async function securityFeature(
     openSecret,
     controllers: [
       certificates.controller(),
-      ...hostTrust ? [trustController(kernel, maintain)] : [],
+      ...hostTrust ? [trustController(kernel, maintain), ...nfsGuard.controllers(kernel)] : [],
     ],
     hooks: await securityHooks(kernel, trust, certificates),
     handlers: securityHandlers(kernel, { trust, certificates, keys }),
@@ -60,6 +73,7 @@ export async function securityFeature(
     },
     status: {
       why: async (state) => ({ lines: await certificateNotes(kernel, state) }),
+      doctor: () => nfsGuard.doctor(),
       metrics: (perService) => certificateMetrics(kernel, perService),
     },
     subscribe: () => [
