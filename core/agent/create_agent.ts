@@ -19,6 +19,7 @@ import { findExec } from "./features/status/inspect/attach_commands.ts";
 import { attachAnywhere } from "./features/status/inspect/remote_commands.ts";
 import { statusFeature } from "./features/status/mod.ts";
 import { tasksFeature } from "./features/tasks/mod.ts";
+import { usersFeature } from "./features/users/mod.ts";
 import { kernelHandlers, kernelPeerHandlers, mergeHandlers } from "./operations.ts";
 import type { AgentOptions, AgentPorts } from "./runtime/context/agent_ports.ts";
 import { ControllerRunner } from "./runtime/controllers/controller_runner.ts";
@@ -88,7 +89,8 @@ async function assemble(
     confinementFeature(kernel),
     statusFeature(kernel, { data, security, sources, loop: queue }),
   ] as const;
-  installHooks(kernel, features);
+  // Accounts must exist before other features give files to them.
+  installHooks(kernel, [usersFeature(kernel), ...features]);
 
   return {
     membership,

@@ -66,6 +66,7 @@ const exceptions: Partial<Record<ProblemCode, ProblemKind>> = {
   AGENT_ALREADY_SEEDED: "not-member",
   AGENT_PACKAGE_USED: "conflict",
   AGENT_SERVICE_USED: "conflict",
+  AGENT_SERVICE_USER: "conflict",
   PLAN_DATA_EMPTY: "conflict",
   CLI_PRUNE_MANY: "conflict",
   AGENT_EJECT: "conflict",

@@ -34,6 +34,7 @@ export function agentOptions(
     config: paths.config,
     mode,
     systemd,
+    isRelocated,
     hostName,
     ...(machine !== undefined && { machine }),
     boot,

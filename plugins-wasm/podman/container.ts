@@ -2,7 +2,8 @@ import { Host, Item, Json, panic, Relation } from "../../plugin-pdk/assemblyscri
 import { durationMs } from "../_shared/duration";
 import { addNetworks } from "./network";
 import { Options } from "./options";
-import { addPod } from "./pod";
+import { addPod, podOf } from "./pod";
+import { addContainerPrivileges, hasServiceUser } from "./privileges";
 import { Reload } from "./reload";
 import { Variables } from "./variables";
 
@@ -131,7 +132,11 @@ export class Container {
       // Bind-mount an explicit path instead of using a volume, so that the image changes neither its owner nor its
       // content.
       if (properties.has("path")) this.mount(path, inside, end);
-      else {
+      else if (hasServiceUser(this.item)) {
+        // Podman would give a volume the owner that its mount point has in the image.
+        const flags = end.length > 0 || this.label.length == 0 ? end : ":rw";
+        this.mount(path, inside, flags + this.label);
+      } else {
         const name = podmanName(path.substring(path.lastIndexOf("/") + 1));
         this.volumes.push(new Volume(name, path));
         this.mount(name, inside, end);
@@ -194,7 +199,8 @@ export class Container {
 
   private addRest(): void {
     const properties = this.item.properties;
-    this.addText(this.hasUserLine ? "User" : "", "--user", "user");
+    if (!hasServiceUser(this.item)) this.addText(this.hasUserLine ? "User" : "", "--user", "user");
+    addContainerPrivileges(this.options, this.item, podOf(this.item));
     this.addText("", "--workdir", "working_directory");
     this.addTexts("AddDevice", "--device", "devices");
     this.addTexts("AddCapability", "--cap-add", "add_capabilities");

@@ -1,5 +1,5 @@
 name: podman
-version: 0.1.0
+version: 0.2.0
 contract: 2
 description: Runs podman containers as ordinary systemd units
 realises:

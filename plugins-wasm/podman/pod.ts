@@ -5,6 +5,7 @@ import { addHostNames } from "./host_resolver";
 import { addNetworks, networkType, placeOnNetworks } from "./network";
 import { Options, quoteAll } from "./options";
 import { addOwnAddress } from "./own_address";
+import { addPodPrivileges } from "./privileges";
 import { unitSection } from "./unit_texts";
 
 /** Resource prefix for a podman pod that an item owns. */
@@ -120,6 +121,7 @@ function podOptions(item: Item): Options {
     }
   }
   addNetworks(options, item);
+  addPodPrivileges(options, item);
   options.addWords(properties.textsOr("podman_arguments", []));
   return options;
 }

@@ -30,6 +30,7 @@ import { setLimits } from "./limits";
 import { Program } from "./program";
 import { reloadableFiles, reloadSignal } from "./reload";
 import { packageType, replacedUnit, setReplaced } from "./replaced";
+import { sandboxOf } from "./sandbox";
 import { scriptResources, Scripts } from "./scripts";
 import { Enclosure } from "./enclosure";
 
@@ -161,6 +162,12 @@ class Process extends Plugin {
         .setText("secretValuesFile", program.secretValuesFile)
         .set("environmentFiles", Json.texts(program.environmentFiles))
         .set("before", Json.texts(program.prefix));
+      const sandbox = sandboxOf(request.items[i], request.host);
+      if (sandbox !== null) {
+        const bindsLowPorts = program.user.length > 0 && hasLowPort(request.items[i]);
+        properties.set("sandbox", sandbox).set("settings", program.settings)
+          .set("bindsLowPorts", Json.boolean(bindsLowPorts));
+      }
       given.push(Json.object().setText("id", request.items[i].id).set("properties", properties));
     }
     return commandsOf(request, callPlugin("systemd", "interact", given, request.options));
@@ -307,6 +314,8 @@ function describeProgram(item: Item, program: Program, host: Host, unit: Json | 
   if (program.user.length > 0 && program.user != "root" && hasLowPort(item)) {
     definition.set("bindsLowPorts", Json.boolean(true));
   }
+  const sandbox = sandboxOf(item, host);
+  if (sandbox !== null) definition.set("sandbox", sandbox);
   if (program.enclosure.leave.length > 0) {
     definition.set("afterStop", Json.texts(program.enclosure.leave));
   }

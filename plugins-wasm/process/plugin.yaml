@@ -1,5 +1,5 @@
 name: process
-version: 0.1.0
+version: 0.2.0
 contract: 1
 description: Runs programs and scripts directly on the host, with the template's artifacts
 realises:

@@ -1,4 +1,5 @@
 import { Host, Item, Json, panic } from "../../plugin-pdk/assemblyscript/mod";
+import { runAsOf } from "../_shared/run_as";
 import { isShellVariable } from "../_shared/variables";
 import { checkJob, isJob } from "./job";
 import { reloadSignal } from "./reload";
@@ -66,6 +67,7 @@ export class Program {
 
   /** Rejects settings that are invalid, or unsupported on this host. */
   check(host: Host): void {
+    runAsOf(this.item);
     checkJob(this.item);
     if (this.restart != "always" && this.restart != "on-failure" && this.restart != "no") {
       this.reject(`restart must be "always", "on-failure" or "no", found "${this.restart}"`);

@@ -53,3 +53,9 @@ function switchUserScript(group: string, environment: Json, bindsLowPorts: bool)
   );
   return lines.join("\n");
 }
+
+/** The only part of a sandbox that works without systemd. It applies to a command that switches to another user. */
+export function withoutNewPrivileges(isSandboxed: bool, user: string, command: string[]): string[] {
+  if (!isSandboxed || user.length == 0) return command;
+  return ["sh", "-c", 'exec "$(command -pv setpriv)" --no-new-privs -- "$@"', "sh"].concat(command);
+}

@@ -8,7 +8,7 @@ const defaultStopMs: i64 = 90_000;
  * The definition of a program, which calling plugins pass as an item's properties:
  *
  *     {description, command, environment, environmentFiles?, settings?, secretValues?, secretValuesFile?,
- *      workingDirectory?, user?, group?, restart, restartMs, stopMs, bindsLowPorts?, afterStop?,
+ *      workingDirectory?, user?, group?, restart, restartMs, stopMs, bindsLowPorts?, afterStop?, sandbox?,
  *      fenced?, unwell?, startLimit?, startLimitMs?, memoryMax?, cpusMax?, replaces?, replacedUnit?,
  *      content: {name: digest}, needs: [step key], after: [unit], boundTo?: [unit],
  *      reload?: {signal, files, needs: [step key]}, job?: see `Job`}
@@ -34,6 +34,8 @@ export class Definition {
   readonly group: string;
   /** Whether the program may listen on ports below 1024 as a non-root user. */
   readonly bindsLowPorts: bool;
+  /** See `sandboxLines`. Empty if the program has no sandbox. */
+  readonly sandbox: Json;
   /** A command that runs after every stop or exit. Empty if there is none. */
   readonly afterStop: string[];
   /** `always`, `on-failure` or `no`. Empty for a supplied unit that is not a program, such as a mount. */
@@ -92,6 +94,7 @@ export class Definition {
     this.user = json.textOr("user", "");
     this.group = json.textOr("group", "");
     this.bindsLowPorts = json.booleanOr("bindsLowPorts", false);
+    this.sandbox = json.objectOr("sandbox");
     this.afterStop = json.textsOr("afterStop", []);
     const restart = isGiven ? json.textOr("restart", "") : json.at("restart").asText();
     const isProgram = restart.length > 0;

@@ -16,10 +16,20 @@ export class ExecRequest {
    * `PATH`.
    */
   readonly argv: string[];
+  readonly isSandboxed: bool;
 
-  /** @param isCheck Whether the command is a health check, which runs often and must not fill the journal. */
-  constructor(item: Item, argv: string[], readonly isCheck: bool = false) {
+  /**
+   * @param isCheck Whether the command is a health check, which runs often and must not fill the journal.
+   * @param timeoutMs The time limit of a health check.
+   */
+  constructor(
+    item: Item,
+    readonly command: string[],
+    readonly isCheck: bool,
+    readonly timeoutMs: i64,
+  ) {
     const json = item.properties;
+    this.isSandboxed = json.has("sandbox");
     const directory = json.textOr("workingDirectory", "");
     this.directory = directory.length > 0 ? directory : "/";
     this.environmentFiles = json.textsOr("environmentFiles", []);
@@ -36,6 +46,6 @@ export class ExecRequest {
       else rest.set(names[i], value);
     }
     this.environment = rest;
-    this.argv = path.concat(json.textsOr("before", [])).concat(argv);
+    this.argv = path.concat(json.textsOr("before", [])).concat(command);
   }
 }

@@ -8,6 +8,9 @@ import { LogOptions, Provider } from "./provider";
 import { Supervisor } from "./supervisor";
 import { ExecRequest } from "./exec_request";
 
+/** The time limit of a health check whose caller gives none. */
+const checkTimeoutMs: i64 = 60_000;
+
 class Systemd extends Plugin {
   describe(): string {
     return "Runs programs as systemd units";
@@ -45,11 +48,11 @@ class Systemd extends Plugin {
     const provider = providerOf(request);
     const argv = request.options.at("argv").asTexts();
     const isCheck = request.options.booleanOr("check", false);
+    const timeoutMs = request.options.integerOr("timeoutMs", checkTimeoutMs);
     const answers: Answer[] = [];
     for (let i = 0; i < request.items.length; i++) {
-      answers.push(
-        provider.interact(request.items[i], new ExecRequest(request.items[i], argv, isCheck)),
-      );
+      const item = request.items[i];
+      answers.push(provider.interact(item, new ExecRequest(item, argv, isCheck, timeoutMs)));
     }
     return answers;
   }

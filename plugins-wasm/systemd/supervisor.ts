@@ -7,7 +7,7 @@ import {
   readFile,
   Request,
 } from "../../plugin-pdk/assemblyscript/mod";
-import { asUser } from "./as_user";
+import { asUser, withoutNewPrivileges } from "./as_user";
 import { Definition } from "./definition";
 import { withEnvironmentFiles } from "./environment_files";
 import { ineffectiveLimits, ineffectiveSuffix, missingControllers, reportLimits } from "./limits";
@@ -116,7 +116,11 @@ export class Supervisor extends Provider {
   override interact(item: Item, execRequest: ExecRequest): Answer {
     const argv = withSecretValues(
       execRequest.secretValuesFile,
-      asUser(execRequest.user, execRequest.group, execRequest.argv, execRequest.environment),
+      withoutNewPrivileges(
+        execRequest.isSandboxed,
+        execRequest.user,
+        asUser(execRequest.user, execRequest.group, execRequest.argv, execRequest.environment),
+      ),
     );
     return new Answer(item.id)
       .command(
@@ -245,7 +249,10 @@ export class Supervisor extends Provider {
       definition.environment,
       definition.bindsLowPorts,
     );
-    const argv = withSecretValues(definition.secretValuesFile, command);
+    const argv = withSecretValues(
+      definition.secretValuesFile,
+      withoutNewPrivileges(definition.sandbox.has("isolates"), definition.user, command),
+    );
     const spawned = Json.object()
       .set("argv", Json.texts(withEnvironmentFiles(definition.environmentFiles, argv)))
       .set("env", definition.environment).setText("logPath", this.logPath(item))

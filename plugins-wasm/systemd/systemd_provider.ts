@@ -34,6 +34,7 @@ import { LogOptions, Provider } from "./provider";
 import { hasStarted, isKilled, reportPhase } from "./unit_phase";
 import { programText } from "./program_text";
 import { findReplaced, replacedIn, ReplacedUnit } from "./replaced_unit";
+import { sandboxedCommand } from "./sandboxed_command";
 import { withSecretValues } from "./secret_values";
 import { ranLongEnough, restartBackoffMs } from "./restart_backoff";
 import { UnitFileChange } from "./unit_file";
@@ -320,6 +321,10 @@ export class SystemdProvider extends Provider {
    * because systemd would log each run.
    */
   override interact(item: Item, execRequest: ExecRequest): Answer {
+    if (execRequest.isSandboxed) {
+      const argv = sandboxedCommand(item, execRequest, this.unitOf(item), this.request.host);
+      return new Answer(item.id).command(argv, Json.object(), "/");
+    }
     if (execRequest.isCheck) {
       const command = asUser(
         execRequest.user,

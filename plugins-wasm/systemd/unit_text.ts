@@ -12,6 +12,7 @@ import { Definition } from "./definition";
 import { limitLines } from "./limits";
 import { lowPorts } from "./program_text";
 import { replacedLines } from "./replaced_unit";
+import { sandboxLines } from "./sandbox";
 import { Sections } from "./sections";
 import { timeSpan } from "./time_span";
 
@@ -119,6 +120,9 @@ function programLines(definition: Definition, variables: string[]): string[] {
   if (definition.afterStop.length > 0) {
     lines.push(`ExecStopPost=-${commandLine(definition.afterStop)}`);
   }
+  lines = lines.concat(
+    sandboxLines(definition.sandbox, definition.settings, definition.bindsLowPorts, "%%"),
+  );
   const keys = definition.settings.keys();
   for (let i = 0; i < keys.length; i++) {
     lines.push(`${keys[i]}=${definition.settings.at(keys[i]).asText()}`);

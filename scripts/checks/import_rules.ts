@@ -69,6 +69,7 @@ export const submodules: Readonly<Record<string, ImportTable>> = {
     "features/tasks": agentKernel,
     "features/confinement": agentKernel,
     "features/mesh": agentKernel,
+    "features/users": agentKernel,
     "features/security": agentKernel,
     "features/hosts": [...agentKernel, "features/data", "features/security"],
     "features/recovery": [...agentKernel, "features/data", "features/hosts"],

@@ -8,6 +8,7 @@ import { ProfileCatalog } from "./packages/profiles.ts";
 import { SubstituteCatalog } from "./packages/substitutes.ts";
 import { SummaryCache } from "./state/summary_cache.ts";
 import { ServiceSummaries } from "./state/summaries.ts";
+import { UserIds } from "./users/user_ids.ts";
 
 /** The runtime's context, with the registered packages and the read models of services. */
 export interface ServicesContext extends AgentContext {
@@ -18,17 +19,22 @@ export interface ServicesContext extends AgentContext {
   readonly snapshots: SnapshotBuilder;
   readonly summaries: ServiceSummaries;
   readonly listeners: Listeners;
+  /** Absent if this agent creates no accounts. */
+  readonly userIds?: UserIds;
 }
 
 export function createServicesContext(context: AgentContext, language: Language): ServicesContext {
   const { cluster, files, membership, options: { own, version }, processes, store } = context;
+  const { isRelocated, mode } = context.options;
+  const userIds = mode === "system" && !isRelocated ? new UserIds(store, processes) : undefined;
   return {
     ...context,
+    userIds,
     catalog: new PluginCatalog(store, new PluginServers(context)),
     profiles: new ProfileCatalog(store),
     substitutes: new SubstituteCatalog(store),
     language,
-    snapshots: new SnapshotBuilder(store, language, membership, cluster.name),
+    snapshots: new SnapshotBuilder(store, language, membership, cluster.name, userIds),
     summaries: new ServiceSummaries(
       store,
       membership,

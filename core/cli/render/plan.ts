@@ -39,6 +39,15 @@ export function formatPlan(
   return lines.map((line) => `${line.trimEnd()}\n`).join("");
 }
 
+/** Names the processes that run as root by default. Empty if there are none. */
+export function formatRootNotice({ asRoot, service }: PlanView): string {
+  if (asRoot === undefined) return "";
+  const { nodes, fix } = asRoot;
+  return `Note: in "${formatServiceRef(service.ref)}", ${nodes.join(", ")} ${
+    nodes.length === 1 ? "runs" : "run"
+  } as root, with full control of the cluster.\n${fix}\n`;
+}
+
 /** Formats one line per instance with its planned change. */
 export function formatChanges(changes: readonly Change[], paint: Paint): string[] {
   const width = Math.max(0, ...changes.map((each) => each.id.length));

@@ -26,6 +26,7 @@ import type {
   RotationSpec,
   StateBackupsSpec,
 } from "../schemas/maintenance.ts";
+import type { UserIdSpec } from "../schemas/service_users.ts";
 
 /** Access to the maintenance documents. Agents of earlier versions do not read these documents. */
 export class MaintenanceFiles {
@@ -54,6 +55,10 @@ export class MaintenanceFiles {
 
   confinement(namespace: string): Generations<ConfinementSpec> {
     return this.#generations(this.#layout.upkeep("confinement"), namespace, "confinement");
+  }
+
+  userId(id: number): Generations<UserIdSpec> {
+    return this.#generations(this.#layout.upkeep("users"), String(id), "user-id");
   }
 
   receivers(): Generations<ReceiversSpec> {

@@ -69,7 +69,12 @@ node_types:
       enter it.
     derived_from: khutulun-1.0:Directory
     properties:
+      mode:
+        description: >-
+          The octal permission bits, as for chmod. Without `owner`, 0750 is not applied to a directory that existed
+          before, or that a container uses as the user of its image.
+        default: "0750"
       owner:
         description: >-
-          The owner, as user or user:group. Defaults to the user of the processes that use the directory, which is
-          usually the user of the service.
+          The owner, as user or user:group. Defaults to the user of the processes that write to the directory, which is
+          usually the user of the service. A directory that existed before keeps its owner.

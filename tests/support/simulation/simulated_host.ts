@@ -87,6 +87,7 @@ function optionsOf(hostName: string, address: string): AgentOptions {
     config: "/etc/khutulun",
     mode: "system",
     systemd: "none",
+    isRelocated: true,
     hostName,
     boot: "boot-1",
     facts: {},

@@ -44,6 +44,7 @@ import type {
   PlanView,
   StopOptions,
 } from "./requests.ts";
+import { rootNotice } from "./root_notice.ts";
 import { isDeployed, isSamePlacement, isUpToDate } from "./same_request.ts";
 import { announceGeneration, askedNow, type RequestOrigin, writeDraft } from "./write_draft.ts";
 
@@ -90,7 +91,11 @@ export class Deployer {
 
   async plan(request: DeployRequest): Promise<PlanView> {
     const draft = await this.#drafter.draft(request);
-    return { ...toPlanView(request, draft), ...(isUpToDate(draft) && { isUpToDate: true }) };
+    return {
+      ...toPlanView(request, draft),
+      ...rootNotice(this.#context, draft.clout),
+      ...(isUpToDate(draft) && { isUpToDate: true }),
+    };
   }
 
   /** Plans as if the hosts had no resources of the service yet. The service keeps its claims. */

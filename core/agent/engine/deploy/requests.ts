@@ -179,6 +179,8 @@ export const planView = z.strictObject({
   isUpToDate: z.literal(true).optional(),
   /** The service has secret inputs. Their values are redacted, except those that `saved` repeats from the request. */
   hasSecretInputs: z.literal(true).optional(),
+  /** The process nodes that run as root although their template does not say `user: root`. */
+  asRoot: z.object({ nodes: z.array(z.string()), fix: z.string() }).optional(),
   saved: savedPlan,
 }).meta({ id: "Plan" });
 export type PlanView = Infer<typeof planView>;

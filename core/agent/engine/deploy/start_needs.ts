@@ -3,6 +3,7 @@ import { hasType } from "../../../clout/mod.ts";
 import type { Step } from "../../../plan/mod.ts";
 import { hasTrait, type Item } from "../../../plugin/mod.ts";
 import type { CommandResult } from "../../../ports/mod.ts";
+import { runAsOf } from "../../services/users/run_as.ts";
 import type { EngineContext } from "../engine_context.ts";
 
 const typed = (name: string) => `org.khutulun:1.0::${name}`;
@@ -47,11 +48,14 @@ export async function unmetStartNeeds(
     if (created.some((path) => `${directory}/`.startsWith(`${path}/`))) return false;
     return await files.stat(directory).then((found) => found === undefined, () => false);
   };
-  const check = async ({ id, properties }: Item): Promise<Problem[]> => {
+  const check = async ({ id, properties, types }: Item): Promise<Problem[]> => {
     const { group, settings, user, working_directory: path } = properties;
     if (Object.keys(settings ?? {}).some((each) => selfProvisioningSettings.test(each))) return [];
     const unmet: [what: string, command: string][] = [];
-    if (await isUnknown("passwd", user)) unmet.push([`user "${user}"`, `useradd --system ${user}`]);
+    const isCreated = runAsOf({ types, properties }) === "service";
+    if (!isCreated && await isUnknown("passwd", user)) {
+      unmet.push([`user "${user}"`, `useradd --system ${user}`]);
+    }
     if (await isUnknown("group", group)) {
       unmet.push([`group "${group}"`, `groupadd --system ${group}`]);
     }

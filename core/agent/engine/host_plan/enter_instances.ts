@@ -3,6 +3,7 @@ import type { Verb } from "../../../plugin/mod.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
 import type { CheckPorts } from "../../services/items/health.ts";
 import type { PluginResolver } from "../../services/packages/plugin_resolver.ts";
+import { runAsOf } from "../../services/users/run_as.ts";
 import type { PluginResponses } from "./response_cache.ts";
 
 interface Planner {
@@ -23,8 +24,11 @@ export function enterInstances(
   planner: Planner,
   resolver: Pick<PluginResolver, "pins">,
 ): CheckPorts["enter"] {
-  const enter: CheckPorts["enter"] = async (built, argv) => {
-    const options = { argv: [...argv], check: true };
+  const enter: CheckPorts["enter"] = async (built, argv, timeoutMs) => {
+    // A check in a sandbox is a unit of its own, which systemd must stop.
+    const limit = runAsOf(built.item) && timeoutMs !== undefined &&
+      { timeoutMs: Math.ceil(timeoutMs) };
+    const options = { argv: [...argv], check: true, ...limit };
     const { responses, problems } = await planner.ask("interact", resolver, [built], options);
     const found = problems.get(built.item.id);
     // Plugins need not support `interact` for every instance, or at all.
@@ -33,10 +37,10 @@ export function enterInstances(
     return responses.get(built.item.id)?.command ?? { argv };
   };
   const known = new WeakMap<BuiltItem, ReturnType<CheckPorts["enter"]>>();
-  return (built, argv) => {
+  return (built, argv, timeoutMs) => {
     const before = known.get(built);
     if (before) return before;
-    const entered = enter(built, argv);
+    const entered = enter(built, argv, timeoutMs);
     known.set(built, entered);
     entered.catch(() => known.delete(built));
     return entered;

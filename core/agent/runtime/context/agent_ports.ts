@@ -71,6 +71,8 @@ export interface AgentOptions {
   readonly config: string;
   readonly mode: "system" | "user";
   readonly systemd: "system" | "user" | "none";
+  /** Whether `--root` has moved the agent's files. Such an agent creates no accounts on the machine. */
+  readonly isRelocated?: boolean;
   /** The host's display name. The id is in `agent.yaml`. */
   readonly hostName: string;
   /** The machine id, if the machine has one. */

@@ -9,6 +9,7 @@ import type { Callers, ExternalCaller } from "../state/open_ports.ts";
 import type { ServiceState } from "../state/service_state.ts";
 import type { TrustedNeeds } from "../state/trusted_ends.ts";
 import type { KnownValues } from "../state/values.ts";
+import type { ServiceUser } from "../users/service_user.ts";
 import type { MeshSocket } from "./mesh_socket.ts";
 
 /** An item that is sent to a plugin, with the facts about it that only the agent needs. */
@@ -81,6 +82,8 @@ export interface ServiceSnapshot {
   readonly jobs?: ReadonlyMap<string, JsonObject>;
   /** Determines which replicas receive traffic. Without it, the ready replicas do. */
   readonly steadiness?: Pick<FlapDamper, "isServing">;
+  /** Absent if the graph needs no such user, or if this agent creates no accounts. */
+  readonly serviceUser?: ServiceUser;
   /** The cluster's DNS zone. */
   readonly zone?: Zone;
   /** Looks up a file in the service's package. */

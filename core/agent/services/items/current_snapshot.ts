@@ -24,5 +24,5 @@ export async function currentSnapshot(
       request ? await snapshots.artifactsOf(request.spec.template) : new Map(),
       graph!.spec.clout,
     ),
-  });
+  }, "reserve");
 }

@@ -35,7 +35,11 @@ export interface CheckPorts {
   /** Removes secret values from a command's output. */
   readonly redactor?: Redactor;
   /** Wraps a command so that it runs with the instance's user, environment and working directory. */
-  enter(built: BuiltItem, argv: readonly string[]): Promise<Omit<Command, "timeoutMs">>;
+  enter(
+    built: BuiltItem,
+    argv: readonly string[],
+    timeoutMs?: number,
+  ): Promise<Omit<Command, "timeoutMs">>;
 }
 
 const healthCheckType = "org.khutulun:1.0::HealthCheck";
@@ -85,7 +89,7 @@ export async function runCheck(
   const { timeoutMs } = check;
   if (command !== undefined) {
     try {
-      const entered = isInside ? { argv: command } : await ports.enter(built, command);
+      const entered = isInside ? { argv: command } : await ports.enter(built, command, timeoutMs);
       const result = await ports.processes.run({ ...entered, timeoutMs }, signal);
       return result.exit === 0
         ? { ok: true, detail: `"${command.join(" ")}" exited with code 0` }
@@ -115,7 +119,7 @@ export async function commandOf(
   if (typeof found === "string") return undefined;
   if (found.command !== undefined) {
     if (found.isInside) return found.command;
-    const { argv, env = {}, cwd = "/" } = await enter(built, found.command);
+    const { argv, env = {}, cwd = "/" } = await enter(built, found.command, check.timeoutMs);
     const variables = Object.entries(env).map(([name, value]) => `${name}=${value}`);
     return ["env", `--chdir=${cwd}`, ...variables, ...argv];
   }

@@ -8,11 +8,19 @@ import {
   scheduleOf,
   targetsAllReplicas,
 } from "../../../plan/mod.ts";
-import { hasTrait, type HostFacts, type Item, type SeenInstance } from "../../../plugin/mod.ts";
+import {
+  hasTrait,
+  type HostFacts,
+  type Item,
+  type Manifest,
+  type SeenInstance,
+} from "../../../plugin/mod.ts";
 import { type Callers, callersOf } from "../state/open_ports.ts";
 import { valuesFile } from "../state/secret_values.ts";
 import { secretPath, secretsOf } from "../state/secrets_read.ts";
-import type { BuiltItem, ServiceSnapshot } from "./built_item.ts";
+import { trustedDirectory } from "../state/trusted_ends.ts";
+import { isSandboxed, runAsOf, withRunAs } from "../users/run_as.ts";
+import type { BuiltItem, Obstacle, ServiceSnapshot } from "./built_item.ts";
 import { edgeItems } from "./edge_items.ts";
 import { tlsMountProperties, tlsNeedsOf, tlsObstacle } from "./tls_needs.ts";
 import {
@@ -72,14 +80,21 @@ function instanceItem(known: ItemValues, instance: Instance): BuiltItem[] {
   );
   const { hosts: callers, leaving = [] } = callersAt(known, instance) ?? {};
   const artifacts = known.artifacts(instance);
-  const declared = valuesForPlugin(withPartialValues(properties), vertex, plugin);
+  const declared = withRunAs(
+    vertex,
+    valuesForPlugin(withPartialValues(properties), vertex, plugin),
+    snapshot.serviceUser,
+  );
+  const described = { ...of, properties: declared };
   const item: Item = {
     ...known.head(instance, instance.id),
     kind: "instance",
     types: vertex?.types ?? [],
     want: instance.want,
     properties: {
-      ...withSocket(withSecrets(known, instance, { ...of, properties: declared }), socket),
+      ...withSocket(withSecrets(known, instance, described), socket),
+      ...(isSandboxed(described) &&
+        { visible_paths: visiblePaths(known, instance, declared, trusted !== undefined) }),
       ...(vertex && ruledProperties(snapshot.clout, vertex.name)),
       ...(callers && { callers }),
       ...(trusted && tlsMountProperties(known, instance)),
@@ -116,7 +131,36 @@ function instanceItem(known: ItemValues, instance: Instance): BuiltItem[] {
     ...(trusted && tlsObstacle(known, instance, trusted)),
     ...(instance.want !== "absent" && obstacle),
     ...obstacleOf(instance, properties),
+    ...(snapshot.serviceUser && runAsOf(item) && instance.want !== "absent" &&
+      outdatedPlugin(plugin.manifest)),
   }];
+}
+
+/** The first version of the built-in plugins ignores the safe defaults of the profile 1.1. */
+function outdatedPlugin({ name, version }: Manifest): Obstacle {
+  if (!["podman", "process"].includes(name) || version !== "0.1.0") return {};
+  return { problem: `the profile org.khutulun:1.1 needs plugin "${name}" 0.2.0 or newer` };
+}
+
+/**
+ * Returns the parts of the data directory that a sandboxed process may read: its own files and certificates, and the files of the
+ * service's instances that its properties refer to.
+ */
+function visiblePaths(
+  { host: { paths: { data } }, snapshot }: ItemValues,
+  { id }: Instance,
+  properties: JsonObject,
+  hasCertificates: boolean,
+): string[] {
+  const text = JSON.stringify(properties);
+  const isMentioned = (path: string): boolean =>
+    text.split(JSON.stringify(path).slice(1, -1)).slice(1).some((rest) => !/^[\w-]/.test(rest));
+  const paths = snapshot.instances.flatMap((each) => {
+    const path = `${data}/${snapshot.nameOf(each.id)}`;
+    return each.id === id || isMentioned(path) ? [path] : [];
+  });
+  const certificates = hasCertificates ? [trustedDirectory(data, snapshot.nameOf(id))] : [];
+  return [...new Set([...paths, ...certificates])];
 }
 
 /**

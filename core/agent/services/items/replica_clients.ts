@@ -85,9 +85,16 @@ export function qualifiedName(name: string, owner: ServiceRef, viewer: ServiceRe
   return owner.service === viewer.service ? name : `${owner.service}/${name}`;
 }
 
+/** Returns the key of the step that stops a program before its data changes its owner. The step has no gate. */
+export function ownerChangeStopKey(item: string): string {
+  return `stop ${item} to change owners`;
+}
+
 /** Whether a step stops or restarts a running program. */
-export function stopsProgram({ gate, do: effect }: Pick<Step, "gate" | "do">): boolean {
-  if (gate === undefined) return false;
+export function stopsProgram(
+  { gate, item = "", key, do: effect }: Pick<Step, "gate" | "do"> & Partial<Step>,
+): boolean {
+  if (gate === undefined) return key === ownerChangeStopKey(item);
   return gate === "stop" || "end" in effect || isCommandOf("restart", effect);
 }
 

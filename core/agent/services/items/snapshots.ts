@@ -9,6 +9,8 @@ import { profilesWithFilesIn } from "../packages/profile_files.ts";
 import { substitutesIn } from "../packages/substitutes.ts";
 import type { PackageFiles } from "../packages/upload.ts";
 import type { ServiceState } from "../state/service_state.ts";
+import { needsServiceUser } from "../users/run_as.ts";
+import type { UserIds } from "../users/user_ids.ts";
 import type { ExternalNodes, RemoteServices, ServiceSnapshot } from "./built_item.ts";
 import { findCallers, readConsumerServices } from "./find_callers.ts";
 import { findExternalNodes, serviceReplicas, type Sources } from "./external_nodes.ts";
@@ -33,18 +35,26 @@ export class SnapshotBuilder {
     private readonly language: Language,
     private readonly membership: Pick<Membership, "api" | "liveness">,
     cluster: string,
+    private readonly userIds?: UserIds,
   ) {
     this.#zone = new Zone(cluster);
     this.#sources = { store, presence: membership, addressesOf: (all) => this.#addressesOf(all) };
   }
 
-  async make(parts: SnapshotParts): Promise<ServiceSnapshot> {
+  /** @param userId A plan only predicts the id of a new service user, because a plan writes nothing. */
+  async make(
+    parts: SnapshotParts,
+    userId: "predict" | "reserve" = "predict",
+  ): Promise<ServiceSnapshot> {
     const { artifacts, ...rest } = parts;
     await this.language.load();
     const { copies, openedBy, ...remote } = await this.elsewhere(parts);
     return {
       ...rest,
       zone: this.#zone,
+      serviceUser: needsServiceUser(parts.clout)
+        ? await this.userIds?.of(parts.ref, userId)
+        : undefined,
       addresses: await this.#addressesOf(parts.instances),
       elsewhere: copies,
       remote,

@@ -3,6 +3,7 @@ import type { Clout } from "../../../clout/mod.ts";
 import { isCertificate, isWorkload, readBackups } from "../../../plan/mod.ts";
 import { hasTrait, type Item, pluginSecretOf } from "../../../plugin/mod.ts";
 import type { SecretRef, Store } from "../../../store/mod.ts";
+import { runAsOf } from "../users/run_as.ts";
 
 /** In a workload's variables, `secrets` passes the paths of secret files, and `secret_values` passes the values. */
 const properties = ["secrets", "secret_values"] as const;
@@ -41,7 +42,8 @@ export interface SecretReader {
 export function secretReaderOf(
   { types, properties }: Pick<Item, "types" | "properties">,
 ): SecretReader {
-  if (hasTrait({ types }, "foreignUsers")) return { mode: 0o444 };
+  const isUserKnown = runAsOf({ types, properties }) === "service";
+  if (hasTrait({ types }, "foreignUsers") && !isUserKnown) return { mode: 0o444 };
   const { user } = properties;
   return { ...(typeof user === "string" && { user }), mode: 0o400 };
 }

@@ -11,6 +11,7 @@ import { readDesiredFolder } from "./read_folder.ts";
 import { pause } from "../../client/reconnect.ts";
 import { painter } from "../../render/terminal/style.ts";
 import { printData } from "../../render/output.ts";
+import { formatRootNotice } from "../../render/plan.ts";
 import { printProblems } from "../../render/problems.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import {
@@ -182,6 +183,9 @@ async function printPlan(env: CliEnvironment, flags: ApplyFlags, plan: FolderPla
   }
   const options = { leaving: removalMode(flags), isWide: output === "wide" };
   env.stdout.write(formatFolder(plan, painter(env, env.stdout), options));
+  for (const { change, plan: shown } of plan.services) {
+    if (shown && change !== "unchanged") env.stderr.write(formatRootNotice(shown));
+  }
 }
 
 /** Prints the failures of an apply, and returns the exit code. */

@@ -3,7 +3,7 @@ import { exitCodeOf, type PlanView } from "../../../api/mod.ts";
 import type { InputFlags, OutputFlags } from "../../parser/flags.ts";
 import { painter } from "../../render/terminal/style.ts";
 import { printData } from "../../render/output.ts";
-import { formatPlan } from "../../render/plan.ts";
+import { formatPlan, formatRootNotice } from "../../render/plan.ts";
 import { printProblems } from "../../render/problems.ts";
 import { buildRequest, type SourcedRequest } from "../../client/deploy_request.ts";
 import type { ServiceFlags } from "../../parser/service_flags.ts";
@@ -103,6 +103,7 @@ export async function printPlan(
     env.stdout.write(
       formatPlan(plan, painter(env, env.stdout), { isWide: flags.output === "wide" }),
     );
+    env.stderr.write(formatRootNotice(plan));
   }
   return exitCodeOf(problems);
 }

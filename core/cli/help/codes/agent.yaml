@@ -123,6 +123,14 @@ AGENT_NEVER_DONE:
     Check that no other tool, such as a configuration manager, reverts the agent's changes on the
     host. Otherwise, send the output of `khutulun why SERVICE` to the plugin's author.
 
+AGENT_SERVICE_USER:
+  cause: >-
+    Each service has a system user with the same id on every host, from 70000 to 99999. Another user
+    or group of this host already has that id, or no id is free.
+  fix: >-
+    Give the other account a different id, or exclude the host with a Placement policy. To use an
+    existing account instead, set the property `user`.
+
 AGENT_START_UNMET:
   cause: >-
     The template names a user, group or directory that is missing on the instance's host. This is a

@@ -18,6 +18,7 @@ import {
   secretsDirectory,
   secretsOf,
 } from "../../../services/state/secrets_read.ts";
+import { isSandboxed } from "../../../services/users/run_as.ts";
 import type { HostEncryption } from "./host_encryption.ts";
 import {
   bootNeedsOf,
@@ -236,6 +237,7 @@ export class StartFiles {
     return renderStartScript({
       title: `${item.id} of ${item.service}`,
       mode: systemd === "user" ? "user" : "system",
+      isSandboxed: isSandboxed(item),
       ...(secrets.length > 0 && {
         secrets: {
           directory: secretsDirectory(runtime, item.name),

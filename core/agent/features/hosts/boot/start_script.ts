@@ -8,6 +8,8 @@ export interface StartScript {
   readonly mode: "system" | "user";
   /** Mount points that must be mounted. */
   readonly mounts?: readonly string[];
+  /** The script then runs in the program's mount namespace, where each of its directories is a mount point. */
+  readonly isSandboxed?: boolean;
   readonly secrets?: {
     /**
      * The directory from which the instance reads its secrets. `above` lists the parent directories that the agent
@@ -50,7 +52,7 @@ export function renderStartScript(script: StartScript): string {
     `# ${visibleLine(`Runs before each start of ${script.title}. It needs nothing of Khutulun.`)}`,
     "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
     "unset LD_LIBRARY_PATH LD_PRELOAD",
-    ...script.mounts?.length ? mountLines(script.mounts) : [],
+    ...script.mounts?.length ? mountLines(script.mounts, script.isSandboxed ? "1" : "self") : [],
     ...script.secrets ? secretLines(script.secrets) : [],
     ...script.awaited.length > 0 ? awaitLines(script) : [],
     "",
@@ -65,14 +67,14 @@ export function secretLine({ name, setAt, open }: ScriptSecret): string {
 }
 
 /** `RequiresMountsFor=` is not enough: it has no effect in a user's manager, or for a disk that was mounted by hand. */
-function mountLines(mounts: readonly string[]): string[] {
+function mountLines(mounts: readonly string[], process: string): string[] {
   // The mount table has octal escapes for these characters: see proc_pid_mountinfo(5).
   const escaped = (at: string): string =>
     at.replaceAll(/[ \t\n\\]/g, (each) => `\\${each.charCodeAt(0).toString(8).padStart(3, "0")}`);
   return [
     "",
     "mounted() {",
-    `  cut -d ' ' -f 5 /proc/self/mountinfo | grep -qxF -- "$1" && return`,
+    `  cut -d ' ' -f 5 /proc/${process}/mountinfo | grep -qxF -- "$1" && return`,
     `  printf 'Not started: the data disk "%s" is not mounted. Tries again in ${retrySeconds} seconds\\n' "$1" >&2`,
     `  sleep ${retrySeconds}; exit 1`,
     "}",

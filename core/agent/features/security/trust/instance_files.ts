@@ -2,6 +2,7 @@
 import { hasTrait, type Item } from "../../../../plugin/mod.ts";
 import type { Files, Processes } from "../../../../ports/mod.ts";
 import { findUser, type HostUser } from "../../../runtime/context/find_user.ts";
+import { runAsOf } from "../../../services/users/run_as.ts";
 import { hasDynamicUser, userOf } from "./workload_users.ts";
 
 interface FilePorts {
@@ -72,7 +73,8 @@ export async function setArtifactModes(
     const mode = parseInt(text, 8);
     const found = await files.stat(hostPath);
     if (found?.kind !== "file" || (found.mode === mode && !setsOwners)) continue;
-    const user = isProcess && (mode & 0o004) === 0 ? await accountOf(ports, item) : undefined;
+    const isUserKnown = isProcess || runAsOf(item) === "service";
+    const user = isUserKnown && (mode & 0o004) === 0 ? await accountOf(ports, item) : undefined;
     if (user && found.uid !== user.uid) await files.setOwner(hostPath, user.uid, user.gid);
     if (found.mode !== mode) await files.setMode(hostPath, mode);
   }

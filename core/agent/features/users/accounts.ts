@@ -1,0 +1,112 @@
+/** Creates and removes the local accounts of service users. */
+import { fail, formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
+import { resourceName, type Step } from "../../../plan/mod.ts";
+import { FileError } from "../../../ports/mod.ts";
+import { runStep } from "../../engine/execute/effects.ts";
+import type { AgentContext } from "../../runtime/context/agent_context.ts";
+import { Mutex } from "../../runtime/controllers/mutex.ts";
+import {
+  accountComment,
+  findConflict,
+  type ServiceUser,
+  serviceUserOf,
+} from "../../services/users/service_user.ts";
+
+type Context = Pick<AgentContext, "files" | "logger" | "options" | "processes">;
+
+const commandMsMax = 60_000;
+
+/** The exit code of `groupadd` if the group exists, as it does after a crash between the two commands. */
+const groupExistsExit = 9;
+
+/** Returns the steps that create an account. It has no password, no shell and no home directory of its own. */
+export function creationSteps(ref: ServiceRef, { id, name }: ServiceUser, item: string): Step[] {
+  const common = { item, owns: [], timeoutMs: commandMsMax };
+  const group = ["groupadd", "--system", `--gid=${id}`, name];
+  // With the range set to the id, useradd does not warn that the id is above the system ids.
+  const user = [
+    ...["useradd", "--system", `--key=SYS_UID_MAX=${id}`, `--uid=${id}`, `--gid=${id}`],
+    ...["--no-create-home", "--no-log-init", "--home-dir=/", "--shell=/usr/sbin/nologin"],
+    ...[`--comment=${accountComment(ref)}`, name],
+  ];
+  return [{
+    ...common,
+    key: `create group ${name}`,
+    why: `create the group of service "${formatServiceRef(ref)}"`,
+    needs: [],
+    do: { exec: { argv: group, okExit: [0, groupExistsExit] } },
+  }, {
+    ...common,
+    key: `create user ${name}`,
+    why: `create the user of service "${formatServiceRef(ref)}"`,
+    needs: [`create group ${name}`],
+    do: { exec: { argv: user } },
+  }];
+}
+
+export class Accounts {
+  /** The tools lock `/etc/passwd`, and fail if they wait too long for each other. */
+  readonly #mutex = new Mutex();
+
+  constructor(private readonly context: Context) {}
+
+  /** Returns the steps that this host still needs for the account. Throws if another account has its id or name. */
+  async missingSteps(ref: ServiceRef, user: ServiceUser, item: string): Promise<Step[]> {
+    const { options: { hostName: host }, processes } = this.context;
+    if ((await this.#accountsOf(ref)).some(({ id }) => id === user.id)) return [];
+    const conflict = await findConflict(processes, ref, user);
+    if (conflict === undefined) return creationSteps(ref, user, item);
+    fail("AGENT_SERVICE_USER", {
+      what: `Cannot create the user of service "${formatServiceRef(ref)}"`,
+      where: { host, subject: item },
+      why: `It needs the name "${user.name}" and the id ${user.id}, but the host has ${conflict}`,
+      fix: "Give that account another id, or exclude the host with a Placement policy",
+    });
+  }
+
+  ensure(ref: ServiceRef, user: ServiceUser, item: string): Promise<void> {
+    const { files, options: { hostName: host }, processes } = this.context;
+    return this.#mutex.run(async () => {
+      for (const step of await this.missingSteps(ref, user, item)) {
+        await runStep(step, { files, processes, host, artifacts: files });
+      }
+    });
+  }
+
+  /** Removes a service's account, unless units of the service remain, as after an eject. Its files keep the reserved id. */
+  remove(ref: ServiceRef): Promise<void> {
+    const { files, logger, options, processes } = this.context;
+    return this.#mutex.run(async () => {
+      for (const { name } of await this.#accountsOf(ref)) {
+        const { units } = options.paths;
+        const prefix = resourceName(ref, "");
+        for (const unit of await files.list(units).catch(ifMissing<string[]>([]))) {
+          if (!unit.startsWith(prefix) || !unit.endsWith(".service")) continue;
+          const text = await files.readText(`${units}/${unit}`).catch(ifMissing(""));
+          if (text.includes(`\nUser=${name}\n`)) return;
+        }
+        const run = (command: string) =>
+          processes.run({ argv: [command, name], timeoutMs: commandMsMax });
+        const { exit, stderr } = await run("userdel");
+        // Depending on login.defs(5), userdel has already removed the group.
+        if (exit === 0) await run("groupdel");
+        else logger.log("warning", `Cannot remove the user "${name}"`, { ...ref, why: stderr });
+      }
+    });
+  }
+
+  /** Reads the file instead of running `getent`, because every reconcile pass checks the account. */
+  async #accountsOf(ref: ServiceRef): Promise<ServiceUser[]> {
+    const text = await this.context.files.readText("/etc/passwd").catch(ifMissing(""));
+    return [...text.matchAll(/^khutulun-(\d+):[^:\n]*:\1:\1:([^:\n]*):/gm)]
+      .filter(([, , comment]) => comment === accountComment(ref))
+      .map(([, id]) => serviceUserOf(Number(id)));
+  }
+}
+
+export function ifMissing<T>(value: T): (error: unknown) => T {
+  return (error) => {
+    if (error instanceof FileError && error.code === "ENOENT") return value;
+    throw error;
+  };
+}

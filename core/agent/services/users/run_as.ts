@@ -1,0 +1,72 @@
+/** The safe defaults of the profile `org.khutulun:1.1`, as the properties that the agent adds for plugins. */
+import type { JsonObject } from "../../../base/mod.ts";
+import { type Clout, hasType, type Vertex } from "../../../clout/mod.ts";
+import { isInside } from "../../../plan/mod.ts";
+import type { Item } from "../../../plugin/mod.ts";
+import type { ServiceUser } from "./service_user.ts";
+
+const processType = "org.khutulun:1.1::Process";
+const containerType = "org.khutulun:1.1::Container";
+const directoryType = "org.khutulun:1.1::Directory";
+
+/**
+ * The value of the property `run_as`. The plugins refuse a 1.1 item without it, because an earlier agent would run the item as root.
+ *
+ * - `service`: the service's user. `user` holds its name, and `user_id` its id.
+ * - `named`: the account that the template names.
+ * - `agent`: the agent's user instead of the service's user, because this agent creates no accounts.
+ * - `unchanged`: as in 1.0. The program runs as root, inside another instance, or as the user of its image.
+ */
+export type RunAs = "service" | "named" | "agent" | "unchanged";
+
+export function runAsOf(item: Pick<Item, "types" | "properties">): RunAs | undefined {
+  const isCurrent = hasType(item, processType) || hasType(item, containerType);
+  return isCurrent ? item.properties.run_as as RunAs | undefined : undefined;
+}
+
+/** Whether a process sees only its own part of the data directory, if the host has a system manager. */
+export function isSandboxed(item: Pick<Item, "types" | "properties">): boolean {
+  const runAs = runAsOf(item);
+  return hasType(item, processType) && (runAs === "service" || runAs === "named");
+}
+
+/** Whether a graph may need its service's user. A property may be a function call, whose value is known only later. */
+export function needsServiceUser({ vertexes }: Clout): boolean {
+  return [...vertexes.values()].some((vertex) =>
+    hasType(vertex, processType) ||
+    hasType(vertex, containerType) && (vertex.properties.get("service_user") ?? false) !== false
+  );
+}
+
+/** Returns the properties with `run_as` and the user. `user` is `undefined` if this agent creates no accounts. */
+export function withRunAs(
+  vertex: Vertex | undefined,
+  properties: JsonObject,
+  user: ServiceUser | undefined,
+): JsonObject {
+  if (vertex === undefined) return properties;
+  if (hasType(vertex, directoryType)) return withDirectoryMode(properties);
+  const isProcess = hasType(vertex, processType);
+  if (!isProcess && !hasType(vertex, containerType)) return properties;
+  const as = (run_as: RunAs, more?: JsonObject): JsonObject => ({ ...properties, ...more, run_as });
+  if (isProcess ? vertex.edges.some(isInside) : properties.service_user !== true) {
+    return as("unchanged");
+  }
+  const named = String(properties.user ?? "");
+  if (named !== "") return as(isProcess && /^(root|0+)$/.test(named) ? "unchanged" : "named");
+  return user ? as("service", { user: user.name, user_id: user.id }) : as("agent");
+}
+
+/**
+ * The default mode 0750 suits only a directory whose owner is known. Without `owner`, the plugin gets its own default, which it never
+ * enforces, and `is_closed` makes the agent close the directory together with the change of its owner.
+ */
+function withDirectoryMode(properties: JsonObject): JsonObject {
+  const { mode, owner } = properties;
+  const isDefault = mode === "0750" && owner === undefined;
+  return {
+    ...properties,
+    mode: isDefault ? "0755" : mode === "0755" ? "755" : mode,
+    is_closed: isDefault,
+  };
+}

@@ -1,0 +1,18 @@
+import { Item, panic } from "../../plugin-pdk/assemblyscript/mod";
+
+/**
+ * Returns the user that the agent has chosen for a 1.1 item: `service`, `named`, `agent` or `unchanged`. Items of 1.0 are `unchanged`.
+ * An agent that does not know 1.1 chooses nothing, and would run the program as root.
+ */
+export function runAsOf(item: Item): string {
+  const isCurrent = item.types.includes("org.khutulun:1.1::Process") ||
+    item.types.includes("org.khutulun:1.1::Container");
+  if (!isCurrent) return "unchanged";
+  if (!item.properties.has("run_as")) {
+    panic(
+      `${item.id}: this host's agent is too old for the profile org.khutulun:1.1`,
+      "Upgrade Khutulun on this host, or exclude the host with a Placement policy",
+    );
+  }
+  return item.properties.at("run_as").asText();
+}

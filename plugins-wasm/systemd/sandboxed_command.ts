@@ -1,0 +1,54 @@
+/** Runs `service exec` and health checks in a transient service with the sandbox of their program. A scope cannot have a sandbox. */
+import { Host, Item } from "../../plugin-pdk/assemblyscript/mod";
+import { variablesPath } from "../_shared/variables";
+import { ExecRequest } from "./exec_request";
+import { lowPorts } from "./program_text";
+import { accessSettings, sandboxLines } from "./sandbox";
+import { managerVersion } from "./version";
+
+/**
+ * Runs the client in a scope that the service is bound to, so that the service stops if the client is killed. $0 holds the options
+ * of the scope.
+ */
+const boundToClient = "scope=run-khutulun-$$-$(date +%s%N).scope; client=$1; shift; " +
+  'exec "$client" $0 --scope --quiet --collect --description="Client of a command" --unit="$scope" -- ' +
+  '"$client" --property=BindsTo="$scope" --property=After="$scope" "$@"';
+
+export function sandboxedCommand(
+  item: Item,
+  request: ExecRequest,
+  unit: string,
+  host: Host,
+): string[] {
+  const json = item.properties;
+  const settings = json.objectOr("settings");
+  const bindsLowPorts = json.booleanOr("bindsLowPorts", false);
+  // The variables come from the unit's files, because every user can read the arguments and `Environment=`.
+  let properties = [`PartOf=${unit}`, `JoinsNamespaceOf=${unit}`];
+  const files = [`-${variablesPath(item, host)}`].concat(request.environmentFiles);
+  if (request.secretValuesFile.length > 0) files.push(request.secretValuesFile);
+  for (let i = 0; i < files.length; i++) properties.push(`EnvironmentFile=${files[i]}`);
+  properties.push(`WorkingDirectory=${request.directory}`);
+  if (request.user.length > 0) properties.push(`User=${request.user}`);
+  if (request.group.length > 0) properties.push(`Group=${request.group}`);
+  if (bindsLowPorts) properties.push(lowPorts);
+  properties = properties.concat(sandboxLines(json.at("sandbox"), settings, bindsLowPorts, "%"))
+    .concat(accessSettings(settings));
+  const user: string[] = host.systemd == "user" ? ["--user"] : [];
+  let argv = ["systemd-run"].concat(user).concat(["--quiet", "--collect", "--wait", "--pipe"]);
+  if (request.isCheck) {
+    // systemd would log each run of a health check.
+    properties.push("LogLevelMax=err");
+    properties.push(`RuntimeMaxSec=${request.timeoutMs}ms`);
+    properties.push("KillSignal=SIGKILL");
+  } else argv.push("--pty");
+  argv.push(`--description=Command in ${item.id} of ${item.service}`);
+  for (let i = 0; i < properties.length; i++) argv.push(`--property=${properties[i]}`);
+  // The shell searches the program's PATH. systemd expands variables in the arguments, unless "$" is doubled.
+  const command = ["/bin/sh", "-c", 'exec "$@"', "sh"].concat(request.command);
+  argv.push("--");
+  for (let i = 0; i < command.length; i++) argv.push(command[i].split("$").join("$$"));
+  if (request.isCheck) return argv;
+  if (managerVersion(host) >= 254) user.push("--expand-environment=no");
+  return ["sh", "-c", boundToClient, user.join(" ")].concat(argv);
+}
