@@ -9,6 +9,7 @@ import { HomePage } from "./home/home_page.tsx";
 import { HostPage } from "./host/host_page.tsx";
 import { ShortcutsDialog } from "./shortcuts/shortcuts_dialog.tsx";
 import { handleShortcut } from "./shortcuts/shortcuts.ts";
+import { hasRole } from "./permissions.ts";
 import { Nav } from "./nav.tsx";
 import { ErrorPage } from "./components/error_page.tsx";
 import { Problems } from "./components/problems.tsx";
@@ -59,7 +60,7 @@ function Layout({ events }: { events: ClusterEvents }) {
     ...{ events, route, navigate, setParams },
     ...board && { board },
     isLive: connection.isLive,
-    hasButtons: board?.role === "administrator" && !isWall,
+    offers: (role, namespace) => board !== undefined && !isWall && hasRole(board, role, namespace),
     canAct: connection.isLive && !board?.isolated,
   };
   return (

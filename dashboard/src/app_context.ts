@@ -1,4 +1,5 @@
 import { createContext } from "preact";
+import type { ContextRole } from "../../core/base/mod.ts";
 import type { ClusterEvents } from "./api/cluster_events.ts";
 import type { ClusterOverview } from "./api/types.ts";
 import type { Route } from "./routes.ts";
@@ -11,8 +12,8 @@ export interface AppState {
   readonly board?: ClusterOverview;
   /** False while the agent is unreachable and the page shows stale data. */
   readonly isLive: boolean;
-  /** Whether buttons that make changes are shown. They are hidden from read-only users. */
-  readonly hasButtons: boolean;
+  /** Whether the actions of a role are shown. A wall display shows none. */
+  offers(role: ContextRole, namespace?: string): boolean;
   /** Whether buttons that make changes are enabled. */
   readonly canAct: boolean;
   /** Navigates to another page of the dashboard. */

@@ -3,6 +3,7 @@ import type { Connection } from "../client.ts";
 import { toProblems } from "../problems_error.ts";
 import { compressed } from "../server/compress.ts";
 import { readBytes } from "../server/read_body.ts";
+import { checkDashboardRequest } from "./dashboard_requests.ts";
 import { keepOpen } from "./keep_open.ts";
 import { acceptsHtml, problemResponse, redirectPage } from "./problem_page.ts";
 import type { Site } from "./site.ts";
@@ -76,7 +77,7 @@ export class BrowserProxy {
         fix: "Use a terminal: khutulun service exec",
       });
     }
-    return await this.#forward(request, `${pathname}${search}`);
+    return await this.#forward(request, pathname, search);
   }
 
   /** Rejects unknown host names (DNS rebinding) and cross-origin changes (CSRF). */
@@ -126,7 +127,7 @@ export class BrowserProxy {
     return (headers.get("cookie") ?? "").split("; ").includes(`${name}=${value}`);
   }
 
-  async #forward(request: Request, address: string): Promise<Response> {
+  async #forward(request: Request, pathname: string, search: string): Promise<Response> {
     const headers = new Headers();
     for (const name of forwardedHeaders) {
       const value = request.headers.get(name);
@@ -136,7 +137,12 @@ export class BrowserProxy {
     const body = request.body === null
       ? undefined
       : new TextDecoder().decode(await readBytes(request, bodyBytesMax));
-    const response = await this.options.connection.fetch(address, { method, headers, body });
+    checkDashboardRequest(method, pathname, body);
+    const response = await this.options.connection.fetch(`${pathname}${search}`, {
+      method,
+      headers,
+      body,
+    });
     if (!response.ok && acceptsHtml(request)) {
       const problems = await problemsIn(response.clone());
       if (problems) return problemResponse(request, problems);

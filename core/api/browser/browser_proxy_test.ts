@@ -187,3 +187,34 @@ Deno.test("BrowserProxy forwards no cookies, rejects commands, and resumes event
   await events.body!.cancel();
   assert.deepEqual([...asked[0]], [["last-event-id", "7"]]);
 });
+
+Deno.test("BrowserProxy forwards only the requests of the dashboard's pages, and no templates", async () => {
+  const agent = fakeAgent();
+  const { visit, enter } = openDoor(serveInMemory(agent));
+  const headers = { ...await enter(), origin: url };
+  const status = async (method: string, address: string, body?: object) =>
+    (await visit(address, { method, headers, body: body && JSON.stringify(body) })).status;
+  const refused = [
+    "POST /v1/secret/default/key/value",
+    "GET /v1/secret",
+    "POST /v1/token",
+    "POST /v1/context",
+    "GET /v1/receiver",
+    "POST /v1/package/plugin/common",
+    "POST /v1/service/default/hello/run",
+    "GET /service/../v1/token",
+    "GET /v1/%74oken",
+  ];
+  for (const line of refused) {
+    const [method, address] = line.split(" ");
+    assert.equal(await status(method, address), 404, line);
+  }
+  const hello = "/v1/service/default/hello";
+  const ref = { namespace: "default", service: "hello" };
+  const template = { name: "other" };
+  const plan = { ref, baseGeneration: 1, request: { ref, template }, digest: "" };
+  assert.equal(await status("PUT", hello, { template }), 400);
+  assert.equal(await status("PUT", hello, { plan }), 400);
+  assert.deepEqual(agent.calls, []);
+  assert.equal(await status("PUT", hello, { plan: { ...plan, request: { ref } } }), 200);
+});

@@ -14,8 +14,8 @@ export function ActionButton({ isActive, isQuiet, hotkey, press, children }: {
   press(): void;
   children: ComponentChildren;
 }) {
-  const { canAct, hasButtons } = useContext(AppContext);
-  if (!hasButtons) return null;
+  const { canAct, offers } = useContext(AppContext);
+  if (!offers("operator")) return null;
   return (
     <button
       type="button"

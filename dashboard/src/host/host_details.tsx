@@ -75,7 +75,11 @@ function systemFacts({ facts }: HostDetail): Record<string, string> {
  * pass.
  */
 function Doctor() {
-  const { value } = useQuery<DoctorFinding[]>("/v1/doctor", { refetchOn: () => false });
+  const isLimited = useContext(AppContext).board?.context?.namespaces !== undefined;
+  const { value } = useQuery<DoctorFinding[]>(isLimited ? undefined : "/v1/doctor", {
+    refetchOn: () => false,
+  });
+  if (isLimited) return <p class="why">Diagnostics need a context for the whole cluster.</p>;
   if (!value) return <p class="why" aria-busy="true">Running checks…</p>;
   const found = value.filter(({ status }) => status === "failed" || status === "warning");
   if (found.length === 0) return <p class="why">All {value.length} checks passed.</p>;

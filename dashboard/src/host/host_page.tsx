@@ -83,8 +83,8 @@ function hostState({ liveness, lost, drained, cordoned, restarting }: HostDetail
 function Actions(
   { host: { cordoned, drained, liveness, lost, restarting } }: { host: HostDetail },
 ) {
-  const { route, setParams, hasButtons } = useContext(AppContext);
-  if (!hasButtons) return null;
+  const { route, setParams, offers } = useContext(AppContext);
+  if (!offers("admin")) return null;
   const open = route.query.get("do");
   const act = (action: string, text: string) => (
     <ActionButton

@@ -5,7 +5,7 @@ import { OverflowMenu } from "../components/overflow_menu.tsx";
 
 /** The action buttons of the service page. Each button opens a panel that shows the plan first. */
 export function ServiceActions({ isStopped }: { isStopped: boolean }) {
-  const { route, setParams, hasButtons } = useContext(AppContext);
+  const { route, setParams, offers } = useContext(AppContext);
   const open = route.query.get("do");
   const act = (action: string, text: string, hotkey?: string) => (
     <ActionButton
@@ -17,16 +17,19 @@ export function ServiceActions({ isStopped }: { isStopped: boolean }) {
       {text}
     </ActionButton>
   );
-  if (!hasButtons) return null;
+  if (!offers("operator")) return null;
+  const mayDeploy = offers("deployer", route.ref?.namespace);
   return (
     <div class="actions">
-      {act("change", "Change…", "c")}
+      {mayDeploy && act("change", "Change…", "c")}
       {isStopped ? act("start", "Start…") : act("restart", "Restart…")}
-      {act("back", "Roll back…")}
-      <OverflowMenu>
-        {!isStopped && act("stop", "Stop…")}
-        {act("delete", "Delete…")}
-      </OverflowMenu>
+      {mayDeploy && act("back", "Roll back…")}
+      {(mayDeploy || !isStopped) && (
+        <OverflowMenu>
+          {!isStopped && act("stop", "Stop…")}
+          {mayDeploy && act("delete", "Delete…")}
+        </OverflowMenu>
+      )}
     </div>
   );
 }

@@ -23,7 +23,7 @@ export function InstanceDetails({ instance, port, dependencies, isFirst }: {
   /** Whether the sidebar comes before the graph on a phone, because the instance was selected or is unhealthy. */
   isFirst: boolean;
 }) {
-  const { hasButtons } = useContext(AppContext);
+  const { offers } = useContext(AppContext);
   const name = formatServiceRef(instance.ref);
   // Connections, port and logs belong to the instance on its new host, so hide them for the leftover on the old host.
   const hasMoved = instance.state === "moved";
@@ -59,7 +59,7 @@ export function InstanceDetails({ instance, port, dependencies, isFirst }: {
           <h3>CLI commands</h3>
           <div class="commands">
             <CopyCommand text={command("service", "logs", name, instance.id, "-f")} />
-            {hasButtons && (
+            {offers("deployer", instance.ref.namespace) && (
               <CopyCommand
                 text={command("service", "exec", "-it", name, instance.id, "--", "sh")}
               />
