@@ -68,6 +68,7 @@ const env: CliEnvironment = {
     return await isAgentStarting(isSystem ? "system" : "user");
   },
   connectContext: contextConnection,
+  selectedContext: contextOf,
   async sshSession() {
     return (await import("./core/platform/mod.ts")).sshSession();
   },

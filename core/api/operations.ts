@@ -36,6 +36,10 @@ export const operations = {
   eject: post(`${service}/eject`, "Stop managing a service, and leave it running on its hosts"),
   plan: preview(`${service}/plan`, "Show the steps of a deploy on each host, without running them"),
   script: preview(`${service}/script`, "Write the first deploy of a service as a shell script"),
+  compare: preview(
+    `${service}/compare`,
+    "Compare a template, inputs and counts with the deployed request",
+  ),
   options: get(`${service}/options`, "List the inputs of a service, and which nodes can be scaled"),
   history: get(`${service}/history`, "List the deploy requests of a service, oldest first"),
   rollback: post(`${service}/rollback`, "Roll back to an earlier deploy request"),

@@ -49,6 +49,7 @@ export {
   contextRoles,
   coversNamespace,
   formatGrant,
+  formatGrantOptions,
   type Grant,
   includesRole,
   isContextRole,

@@ -59,3 +59,8 @@ export function coversNamespace(
 export function formatGrant({ role, namespaces }: Grant): string {
   return namespaces === undefined ? role : `${role} in ${namespaces.join(", ")}`;
 }
+
+/** Returns the options of `context create` that give a context these rights. */
+export function formatGrantOptions({ role, namespaces = [] }: Grant): string {
+  return [`--role ${role}`, ...namespaces.map((each) => `--namespace ${each}`)].join(" ");
+}

@@ -207,6 +207,8 @@ export interface CliEnvironment {
   openBrowser(url: string): boolean;
   /** Connects to the remote cluster of a named context. */
   connectContext(name: string): Connection;
+  /** Returns the context that `context use` or `KHUTULUN_CONTEXT` has selected, unless a root overrides it. */
+  selectedContext(root: string | undefined): string | undefined;
   readonly contexts: ContextFiles;
   /** Generates a context's private key and certificate signing request, in PEM format. */
   makeContextKey(

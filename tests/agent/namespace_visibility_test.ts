@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { type AnyOperation, declarations, toscaLanguage } from "../../core/agent/mod.ts";
 import { addressOf, type OperationName, operations } from "../../core/api/operations.ts";
 import type { Caller } from "../../core/api/server/mod.ts";
+import { bytesDigest } from "../../core/store/packages/package_digest.ts";
 import { serveInMemory } from "../support/fake_agent.ts";
 import { SimulatedHost, uploadOf } from "../support/simulation/simulated_host.ts";
 import { readTree } from "../tosca/files.ts";
@@ -17,6 +18,7 @@ imports: [ { profile: "org.khutulun:1.0" } ]
 service_template:
   inputs:
     password: { type: string }
+    token: { type: string, metadata: { khutulun.secret: true } }
     port: { type: integer }
     program: { type: string, default: web }
   node_templates:
@@ -99,7 +101,10 @@ async function withTeams(run: (send: Send) => Promise<void>): Promise<void> {
       ["zebra", "zebra-failing", { port: 8004, program: "broken" }],
     ] as const;
     for (const [namespace, name, inputs] of services) {
-      const body = { template: { name: "base" }, inputs: { password, ...inputs } };
+      const body = {
+        template: { name: "base" },
+        inputs: { password, token: "right-token", ...inputs },
+      };
       await must("deploy", { path: { namespace, name }, body });
       await host.clock.run(host.clock.sleep(30_000));
     }
@@ -126,6 +131,7 @@ const requests: readonly (readonly [OperationName, Request])[] = [
   ["package", { path: { namespace: "common", name: "base" } }],
   ["plan", {}],
   ["script", {}],
+  ["compare", { body: { template: { name: "base" } } }],
   ["restart", { body: { dryRun: true } }],
   ["stop", { body: { dryRun: true } }],
   ["delete", { query: { dryRun: true } }],
@@ -171,6 +177,48 @@ Deno.test("no response to a limited context names another namespace, and only a 
     assert.deepEqual(counts(JSON.parse(await send(admin, "board"))), [2]);
     const board = await read("deployer", "board");
     assert.deepEqual([counts(board), board.context.deploysIn], [[1], ["shop"]]);
+
+    // A comparison gives the same answer for a right and a wrong secret input.
+    const deployed = { password, token: "right-token", port: 8001 };
+    const compare = (body: object) =>
+      read("viewer", "compare", {
+        body: { template: { name: "base" }, inputs: deployed, ...body },
+      });
+    const same = { differences: [], uncompared: ["token"] };
+    assert.deepEqual(await compare({}), same);
+    assert.deepEqual(await compare({ inputs: { ...deployed, token: "wrong-token" } }), same);
+    assert.deepEqual(
+      await compare({ template: { upload: uploadOf({ "app.yaml": template }) } }),
+      same,
+    );
+    const changed = {
+      template: {
+        upload: {
+          files: { "app.yaml": { digest: `sha256:${"0".repeat(64)}`, executable: false } },
+        },
+      },
+      inputs: { ...deployed, port: 1 },
+      scale: { web: 2 },
+    };
+    assert.deepEqual((await compare(changed)).differences, ["template", "inputs", "scale"]);
+
+    // A deployer can refer only to large files that she has sent.
+    const file = { digest: bytesDigest(new Uint8Array(3)), executable: false };
+    const part = {
+      executable: false,
+      sizeBytes: 3,
+      attempt: "0b8c9a52-4d0e-4c0a-9d0e-0b8c9a524d0e",
+      offset: 0,
+      base64: "AAAA",
+    };
+    const sending = { path: { digest: file.digest }, body: part };
+    const upload = { files: { ...uploadOf({ "app.yaml": template }).files, data: file } };
+    const plan = () =>
+      send(limited("deployer"), "plan", { body: { template: { upload }, inputs: deployed } });
+    await send(admin, "sendFile", sending);
+    assert.match(await plan(), /STATE_PACKAGE_MISSING/);
+    await send(limited("deployer"), "sendFile", sending);
+    assert.match(await plan(), /"saved"/);
 
     // Errors and suggestions.
     const typo = { query: { service: "zebro-app" } };

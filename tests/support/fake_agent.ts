@@ -365,6 +365,7 @@ export function fakeAgent(
         yield { at, kind: "step", item: "web-0", message: "start web-0", done: 1, total: 2 };
         yield { at, kind: "settled", message: "every instance is ready", done: 2, total: 2 };
       },
+      compare: () => Promise.resolve({ differences: [], uncompared: [] }),
       script: () => Promise.resolve({ script: "#!/bin/sh\ntrue\n" }),
       list: () => Promise.resolve([service]),
       get: () =>

@@ -15,6 +15,12 @@ import { upkeepAnswer, upkeepRequest } from "../runtime/members/maintenance_requ
 import { checkPlanAccess, checkUpload } from "../services/packages/upload_access.ts";
 import type { packageHandlers } from "../services/packages/operations.ts";
 import { serviceView } from "../services/state/views.ts";
+import {
+  compareBody,
+  type CompareRequest,
+  compareRequest,
+  comparison,
+} from "./deploy/compare_request.ts";
 import { ejectService } from "./deploy/eject.ts";
 import {
   changeFolder,
@@ -60,6 +66,7 @@ export function engineHandlers(kernel: Kernel) {
       },
       eject: (ref: ServiceRef, options: EjectOptions & RequestedBy) =>
         ejectService(kernel, deployer, ref, options),
+      compare: (ref: ServiceRef, request: CompareRequest) => compareRequest(store, ref, request),
       history: (ref: ServiceRef) => readHistory(store, ref),
       rollback: (ref: ServiceRef, options: RollbackOptions & RequestedBy) =>
         rollBackTo(kernel, deployer, ref, options),
@@ -152,6 +159,14 @@ export const engineOperations = {
       await checkUpload(agent.packages, body.template, call);
       return await agent.services.script({ ref: refOf(path), ...body });
     },
+  }),
+  compare: operation({
+    access: { role: "viewer", scope: "namespace" },
+    path: servicePath,
+    body: compareBody,
+    response: comparison,
+    example: { body: { template: { name: "hello" } } },
+    handle: (agent, { path, body }) => agent.services.compare(refOf(path), body),
   }),
   history: operation({
     access: { role: "viewer", scope: "namespace" },

@@ -35,7 +35,7 @@ const table: readonly Expectation[] = [
     allowed: viewers,
     limited: "own",
     operations:
-      `why services service history runs runOf followRun outputs follow logs data backups jobs jobRuns
+      `why services service compare history runs runOf followRun outputs follow logs data backups jobs jobRuns
       instances connections events watchEvents stories certificates packages package profiles types type`,
   },
   {
@@ -91,6 +91,7 @@ function validParts(namespace: string): Partial<Record<OperationName, Parts>> {
   return {
     follow: { query: { generation: 1 } },
     exec: { query: { instance: "web-0", argv: "id" } },
+    compare: { body: { template: { name: "hello" } } },
     run: { body: { name: "admin.backup" } },
     ...{ makeBackup: backup, tryBackup: backup, restoreBackup: backup },
     purgeData: { body: { namespace, service: "hello" } },

@@ -2,6 +2,7 @@ import { formatServiceRef } from "../../base/mod.ts";
 import { type Client, type DataView, typeKinds } from "../../api/mod.ts";
 import type { CliContext } from "../parser/command.ts";
 import { parseRef } from "../parser/service_ref.ts";
+import { contextNamespace } from "../client/context_namespace.ts";
 import { withAgentNow } from "../client/with_agent.ts";
 
 /** Completion must feel instant, so a slower agent is treated as unreachable. */
@@ -18,8 +19,8 @@ type Candidates = Promise<readonly string[]>;
 
 /** Completes service names, as `NAME` or `NAMESPACE/NAME`. */
 export function serviceNames(this: CliContext): Candidates {
-  return fetchCandidates(this, async (client, signal) => {
-    const query = { namespace: typedOption(this, "namespace", "n") };
+  return fetchCandidates(this, async (client, signal, namespace) => {
+    const query = { namespace };
     return (await client.call("services", { query }, signal)).map((each) =>
       formatServiceRef(each.ref)
     );
@@ -29,8 +30,8 @@ export function serviceNames(this: CliContext): Candidates {
 /** Completes the instances of the service named earlier on the command line. */
 export function instanceNames(this: CliContext): Candidates {
   const [service] = typedArguments(this);
-  return fetchCandidates(this, async (client, signal) => {
-    const query = parseRef(service, typedOption(this, "namespace", "n"));
+  return fetchCandidates(this, async (client, signal, namespace) => {
+    const query = parseRef(service, namespace);
     return (await client.call("instances", { query }, signal)).map((each) => each.id);
   });
 }
@@ -38,8 +39,8 @@ export function instanceNames(this: CliContext): Candidates {
 /** Completes the jobs of the service named earlier on the command line. */
 export function jobNames(this: CliContext): Candidates {
   const [service] = typedArguments(this);
-  return fetchCandidates(this, async (client, signal) => {
-    const query = parseRef(service, typedOption(this, "namespace", "n"));
+  return fetchCandidates(this, async (client, signal, namespace) => {
+    const query = parseRef(service, namespace);
     return (await client.call("jobs", { query }, signal)).map((each) => each.job);
   });
 }
@@ -57,8 +58,8 @@ export function serviceAndOneInstanceName(this: CliContext): Candidates {
 
 /** Completes the argument of `why`: any service or instance. */
 export async function subjectNames(this: CliContext): Candidates {
-  const instances = await fetchCandidates(this, async (client, signal) => {
-    const query = { namespace: typedOption(this, "namespace", "n") };
+  const instances = await fetchCandidates(this, async (client, signal, namespace) => {
+    const query = { namespace };
     return (await client.call("instances", { query }, signal)).map((each) => each.id);
   });
   return [...await serviceNames.call(this), ...instances];
@@ -67,8 +68,8 @@ export async function subjectNames(this: CliContext): Candidates {
 /** Completes the outputs of the service named earlier on the command line. */
 export function outputNames(this: CliContext): Candidates {
   const [service] = typedArguments(this);
-  return fetchCandidates(this, async (client, signal) => {
-    const ref = parseRef(service, typedOption(this, "namespace", "n"));
+  return fetchCandidates(this, async (client, signal, namespace) => {
+    const ref = parseRef(service, namespace);
     const path = { namespace: ref.namespace, name: ref.service };
     return Object.keys(await client.call("outputs", { path }, signal));
   });
@@ -77,8 +78,8 @@ export function outputNames(this: CliContext): Candidates {
 /** Completes the run ids of the service named earlier on the command line. */
 export function runNames(this: CliContext): Candidates {
   const [service] = typedArguments(this);
-  return fetchCandidates(this, async (client, signal) => {
-    const ref = parseRef(service, typedOption(this, "namespace", "n"));
+  return fetchCandidates(this, async (client, signal, namespace) => {
+    const ref = parseRef(service, namespace);
     const path = { namespace: ref.namespace, name: ref.service };
     return (await client.call("runs", { path }, signal)).map(({ id }) => id);
   });
@@ -94,8 +95,8 @@ export function runnableNames(this: CliContext): Candidates {
 /** Completes the generations of the service named earlier on the command line. */
 export function generationNames(this: CliContext): Candidates {
   const [service] = typedArguments(this);
-  return fetchCandidates(this, async (client, signal) => {
-    const ref = parseRef(service, typedOption(this, "namespace", "n"));
+  return fetchCandidates(this, async (client, signal, namespace) => {
+    const ref = parseRef(service, namespace);
     const path = { namespace: ref.namespace, name: ref.service };
     return (await client.call("service", { path }, signal)).history.map((each) =>
       String(each.generation)
@@ -105,18 +106,18 @@ export function generationNames(this: CliContext): Candidates {
 
 /** Completes type names from the registered profiles, filtered by `--kind` if it is given. */
 export function typeNames(this: CliContext): Candidates {
-  return fetchCandidates(this, async (client, signal) => {
+  return fetchCandidates(this, async (client, signal, namespace) => {
     const wanted = typedOption(this, "kind", "k");
     const kind = typeKinds.find((each) => each === wanted);
-    const query = { namespace: typedOption(this, "namespace", "n"), kind };
+    const query = { namespace, kind };
     return (await client.call("types", { query }, signal)).map((each) => each.name);
   });
 }
 
 /** Completes services that have data, including deleted services. */
 export function dataServiceNames(this: CliContext): Candidates {
-  return fetchCandidates(this, async (client, signal) => {
-    const query = { namespace: typedOption(this, "namespace", "n") };
+  return fetchCandidates(this, async (client, signal, namespace) => {
+    const query = { namespace };
     const rows = await client.call("data", { query }, signal);
     return [...new Set(rows.map((each) => formatServiceRef(each.ref)))];
   });
@@ -130,8 +131,8 @@ export async function copiedDirectoryNames(this: CliContext): Candidates {
 /** Completes the directories in use by the service named earlier on the command line. */
 export function usedDirectoryNames(this: CliContext): Candidates {
   const [service] = typedArguments(this);
-  return fetchCandidates(this, async (client, signal) => {
-    const query = parseRef(service, typedOption(this, "namespace", "n"));
+  return fetchCandidates(this, async (client, signal, namespace) => {
+    const query = parseRef(service, namespace);
     const rows = await client.call("data", { query }, signal);
     return rows.filter(({ state }) => state === "used").map((each) => each.directory);
   });
@@ -146,8 +147,7 @@ export async function copyNames(this: CliContext): Candidates {
 
 function fetchCopies(context: CliContext): Promise<readonly DataView[]> {
   const [service] = typedArguments(context);
-  return fetchCandidates(context, async (client, signal) => {
-    const namespace = typedOption(context, "namespace", "n");
+  return fetchCandidates(context, async (client, signal, namespace) => {
     const query = service === undefined ? { namespace } : parseRef(service, namespace);
     const rows = await client.call("data", { query }, signal);
     return rows.filter((each) => each.copy !== undefined);
@@ -184,13 +184,23 @@ export function packageNames(kind: "template" | "profile" | "plugin") {
 /** Fetches completion candidates from the agent. Any failure, including a timeout, yields no candidates. */
 async function fetchCandidates<T = string>(
   context: CliContext,
-  ask: (client: Client, signal: AbortSignal) => Promise<readonly T[]>,
+  ask: (
+    client: Client,
+    signal: AbortSignal,
+    namespace: string | undefined,
+  ) => Promise<readonly T[]>,
 ): Promise<readonly T[]> {
   const controller = new AbortController();
   const timer = setTimeout(() => controller.abort(), timeoutMs);
   try {
     const flags = { root: typedOption(context, "root") };
-    return await withAgentNow(context.env, flags, (client) => ask(client, controller.signal));
+    const namespace = typedOption(context, "namespace", "n") ??
+      await contextNamespace(context.env, flags);
+    return await withAgentNow(
+      context.env,
+      flags,
+      (client) => ask(client, controller.signal, namespace),
+    );
   } catch {
     return [];
   } finally {

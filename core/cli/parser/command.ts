@@ -8,6 +8,7 @@ import {
   type TypedCommandParameters,
 } from "@stricli/core";
 import { exitCodeOf, toProblems } from "../../api/mod.ts";
+import { contextNamespace } from "../client/context_namespace.ts";
 import { printProblems } from "../render/problems.ts";
 import type { CliEnvironment } from "../environment.ts";
 import { commandHelp, formatHelp, type HelpPage } from "./help.ts";
@@ -60,7 +61,17 @@ export function command<
       return async function (this: CliContext, flags: Flags, ...args: Args) {
         this.exitCode = await runAction(
           this.env,
-          () => action(this.env, flags, ...args),
+          async () =>
+            await action(
+              this.env,
+              await withContextNamespace(
+                this.env,
+                parts.parameters,
+                flags as object,
+                args,
+              ) as Flags,
+              ...args,
+            ),
         );
       };
     },
@@ -111,6 +122,21 @@ export function group<const Routes extends Record<string, RoutingTarget>>(parts:
 }
 
 type RoutingTarget = Command<CliContext> | RouteMap<CliContext>;
+
+/** Gives `--namespace` the default of the context in use, unless the first argument has the form `NAMESPACE/NAME`. */
+async function withContextNamespace(
+  env: CliEnvironment,
+  parameters: object,
+  flags: { readonly root?: string; readonly namespace?: string },
+  [first]: BaseArgs,
+): Promise<object> {
+  const declared = (parameters as { flags?: { namespace?: { hasContextDefault?: boolean } } }).flags
+    ?.namespace;
+  const isQualified = typeof first === "string" && /^[a-z0-9-]+\//.test(first);
+  if (!declared?.hasContextDefault || flags.namespace !== undefined || isQualified) return flags;
+  const namespace = await contextNamespace(env, flags);
+  return namespace === undefined ? flags : { ...flags, namespace };
+}
 
 async function runAction(
   env: CliEnvironment,

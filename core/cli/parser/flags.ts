@@ -33,7 +33,7 @@ export const rootFlag = {
   brief: "Use the agent with this root directory (default: KHUTULUN_ROOT)",
 } as const;
 
-export const namespaceFlag = {
+export const exactNamespaceFlag = {
   kind: "parsed",
   parse: parseLabel,
   proposeCompletions: namespaceNames,
@@ -41,6 +41,9 @@ export const namespaceFlag = {
   placeholder: "NAMESPACE",
   brief: "Use this namespace",
 } as const;
+
+/** A context that is limited to one namespace supplies the default of this option. */
+export const namespaceFlag = { ...exactNamespaceFlag, hasContextDefault: true } as const;
 
 export const outputFlag = {
   kind: "enum",

@@ -7,7 +7,7 @@ import {
   type TextOutput,
 } from "../../../core/cli/mod.ts";
 import type { Connection } from "../../../core/api/mod.ts";
-import type { Problem } from "../../../core/base/mod.ts";
+import type { Grant, Problem } from "../../../core/base/mod.ts";
 
 export interface CliRun {
   readonly code: number;
@@ -18,6 +18,10 @@ export interface CliRun {
 
 export interface FakeCliOptions {
   readonly connection?: Connection;
+  /** The user's context files, by name. */
+  readonly contextFiles?: Readonly<Record<string, string>>;
+  /** The rights that every certificate has. */
+  readonly grant?: Grant;
   /** File contents by path. A folder exists if it contains a file. */
   readonly files?: Readonly<Record<string, string>>;
   /** Binary files. */
@@ -160,7 +164,8 @@ export async function runInMemory(
     isAgentStarting: () => Promise.resolve(world.isAgentStarting?.() ?? false),
     connectContext: (name) =>
       world.contexts?.[name] ?? Promise.reject(new Error("no such context")) as never,
-    contexts: fakeContexts(written),
+    selectedContext: () => undefined,
+    contexts: fakeContexts(written, world.contextFiles),
     serveDashboard: (connection, options) => {
       if (!world.serveDashboard) throw new Error("no dashboard in this test");
       return world.serveDashboard(connection, options);
@@ -168,7 +173,8 @@ export async function runInMemory(
     sshSession: () => Promise.resolve(world.sshSession),
     openBrowser: (url) => world.openBrowser?.(url) ?? false,
     makeContextKey: (name) => Promise.resolve({ request: `request of ${name}`, privateKey: "key" }),
-    readCertificate: () => Promise.resolve({ notAfterMs: Date.parse("2026-02-02T03:05:05.000Z") }),
+    readCertificate: () =>
+      Promise.resolve({ ...world.grant, notAfterMs: Date.parse("2026-02-02T03:05:05.000Z") }),
     restoreState: () => Promise.reject(new Error("The test has no state to restore")),
     join: world.join ??
       (() => Promise.resolve({ host: "beta", cluster: "home", by: "alpha" })),
@@ -218,12 +224,15 @@ export function interruptOnOutput(pattern: RegExp): Pick<FakeCliOptions, "interr
 }
 
 /** Stores contexts in the map of written files. */
-function fakeContexts(written: Map<string, string>): ContextFiles {
+function fakeContexts(
+  written: Map<string, string>,
+  existing: Readonly<Record<string, string>> = {},
+): ContextFiles {
   let current: string | undefined;
   return {
     list: () =>
       Promise.resolve([...written.keys()].flatMap((path) => path.split("contexts/")[1] ?? [])),
-    read: (name) => Promise.resolve(written.get(`contexts/${name}`)),
+    read: (name) => Promise.resolve(written.get(`contexts/${name}`) ?? existing[name]),
     write: (name, text) => Promise.resolve(void written.set(`contexts/${name}`, text)),
     writeTo: (path, text) => Promise.resolve(void written.set(path, text)),
     writeFolder: (path, files) => {

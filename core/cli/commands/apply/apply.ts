@@ -142,8 +142,10 @@ async function withPlan<T>(
 ): Promise<T> {
   const wanted = await readDesiredFolder(env, path);
   return await withAgent(env, flags, async (client) => {
-    const plan = await planFolder(env, client, wanted).catch(explainOldAgent("apply a folder"));
     const { prune = false, confirm, dryRun, check } = flags;
+    const plan = await planFolder(env, client, wanted, { isPreview: dryRun || check }).catch(
+      explainOldAgent("apply a folder"),
+    );
     const isRefused = !confirm && !dryRun && !check;
     return await action(withConfirmations(plan, { prune, isRefused }), client);
   });
@@ -160,10 +162,11 @@ function removalMode({ prune, release }: ApplyFlags): RemovalMode {
 function summarizePlan({ name, services, problems }: FolderPlan) {
   return {
     name,
-    services: services.map(({ ref, change, drift, plan }) => ({
+    services: services.map(({ ref, change, drift, plan, differences }) => ({
       ref,
       change,
       drift,
+      ...(differences && { differences }),
       instances: plan?.service.changes ?? [],
     })),
     problems,

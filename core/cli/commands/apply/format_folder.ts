@@ -49,8 +49,12 @@ export function formatFolder(
     .map((line) => `${line.trimEnd()}\n`).join("");
 }
 
-function formatDetails({ plan }: PlannedService, paint: Paint, isWide: boolean): string[] {
-  if (plan === undefined) return [];
+function formatDetails(
+  { plan, differences = [] }: PlannedService,
+  paint: Paint,
+  isWide: boolean,
+): string[] {
+  if (plan === undefined) return differences.map((line) => `  ${line}`);
   if (isWide) return formatPlan(plan, paint, { isWide }).split("\n").slice(2);
   const changes = plan.service.changes.filter(({ change }) => change !== "unchanged");
   return changes.length > 0 ? formatChanges(changes, paint) : ["  No instance restarts"];

@@ -4,6 +4,7 @@ import type { SourcedRequest } from "../../client/deploy_request.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { type SourceUpload, uploadTemplate } from "../../files/upload.ts";
 import { sendPreUploads } from "../../client/with_upload.ts";
+import { compareService, mayPlan } from "./compare_service.ts";
 import type { DesiredFolder, DesiredService } from "./read_folder.ts";
 
 /** The planned change for one service of a folder. */
@@ -15,6 +16,8 @@ export interface PlannedService {
   readonly drift: readonly string[];
   readonly request?: SourcedRequest;
   readonly plan?: PlanView;
+  /** Replaces `plan` if the caller may not plan: the parts that differ from the deployed request. */
+  readonly differences?: readonly string[];
 }
 
 export interface FolderPlan {
@@ -29,6 +32,8 @@ export interface FolderPlan {
   readonly recordedFiles: Readonly<Record<string, string>>;
   readonly problems: readonly Problem[];
 }
+
+type Answer = Pick<PlannedService, "plan" | "differences"> & Pick<FolderPlan, "problems">;
 
 /** Maximum number of concurrent plan requests. */
 const plansMax = 4;
@@ -46,7 +51,9 @@ export async function planFolder(
   env: CliEnvironment,
   client: Client,
   { name, services: wanted }: DesiredFolder,
+  { isPreview = false }: { readonly isPreview?: boolean } = {},
 ): Promise<FolderPlan> {
+  const isComparing = isPreview && !await mayPlan(client);
   const folders = await client.call("folders", {});
   checkOwnership(wanted, folders.filter((each) => each.name !== name));
   const { services: recorded = {}, files: recordedFiles = {} } =
@@ -55,13 +62,25 @@ export async function planFolder(
   const deployed = new Map(
     views.filter(({ phase }) => phase !== "deleting").map((each) => [serviceKey(each.ref), each]),
   );
-  const sources = await readSources(env, client, wanted);
+  const sources = await readSources(env, isComparing ? undefined : client, wanted);
   const problems: Problem[] = [];
   const planned = await mapConcurrently(wanted, plansMax, async (each): Promise<PlannedService> => {
     const { ref } = each;
     const request = deployRequest(each, sources.get(each.template));
-    const plan = await planOne(client, request, { wanted: each, problems });
     const now = deployed.get(serviceKey(ref));
+    const ask = async (): Promise<Answer> => {
+      const compare = () => now ? compareService(client, request) : { problems: [] };
+      if (isComparing) return await compare();
+      const path = { namespace: ref.namespace, name: ref.service };
+      const plan = await client.call("plan", { path, body: request.body }).catch((error) => {
+        // A deployer may not plan in a namespace that is not confined.
+        if (!isPreview || toProblems(error, "plan")[0].code !== "TRUST_ROLE_REFUSED") throw error;
+      });
+      if (plan === undefined) return await compare();
+      // An up-to-date service's warnings were already shown when it was deployed.
+      return { plan, problems: plan.isUpToDate ? [] : plan.problems };
+    };
+    const { plan, differences } = await collectProblems(ask, request, { wanted: each, problems });
     if (now === undefined) {
       const drift = recorded[serviceKey(ref)] ? ["It was deleted by another command"] : [];
       return { ref, change: "create", drift, request, plan };
@@ -69,9 +88,11 @@ export async function planFolder(
     const stopped = (now.stopped ?? []).map(({ instance, by }) =>
       `${instance} was stopped by ${by}, and stays stopped`
     );
-    if (plan?.isUpToDate) return { ref, change: "unchanged", drift: stopped };
+    if (plan?.isUpToDate || differences?.length === 0) {
+      return { ref, change: "unchanged", drift: stopped };
+    }
     const changed = await describeDrift(client, ref, { left: recorded[serviceKey(ref)], now });
-    return { ref, change: "update", drift: [...changed, ...stopped], request, plan };
+    return { ref, change: "update", drift: [...changed, ...stopped], request, plan, differences };
   });
   const keys = new Set(wanted.map(({ ref }) => serviceKey(ref)));
   const left = [...deployed].filter(([key]) => key in recorded && !keys.has(key))
@@ -103,17 +124,17 @@ function checkOwnership(wanted: readonly DesiredService[], others: readonly Fold
   }
 }
 
-/** Reads each template once, even if several services use it. */
+/** Reads each template once, even if several services use it. With `client`, also sends its large files. */
 async function readSources(
   env: CliEnvironment,
-  client: Client,
+  client: Client | undefined,
   wanted: readonly DesiredService[],
 ): Promise<ReadonlyMap<string, SourceUpload>> {
   const sources = new Map<string, SourceUpload>();
   for (const { template, isRegistered } of wanted) {
     if (isRegistered || sources.has(template)) continue;
     const source = await uploadTemplate(env, template);
-    await sendPreUploads(env, client, source);
+    if (client) await sendPreUploads(env, client, source);
     sources.set(template, source);
   }
   return sources;
@@ -130,15 +151,14 @@ function deployRequest(
 }
 
 /**
- * Plans one service and appends its problems to `problems`. A problem without a position points to the service's entry
+ * Runs the request for one service, and appends its problems to `problems`. A problem without a position points to the service's entry
  * in `services.yaml`.
  */
-async function planOne(
-  client: Client,
-  { ref, body, source }: SourcedRequest,
+async function collectProblems(
+  ask: () => Promise<Answer>,
+  { ref, source }: SourcedRequest,
   { wanted, problems }: { readonly wanted: DesiredService; readonly problems: Problem[] },
-): Promise<PlanView | undefined> {
-  const path = { namespace: ref.namespace, name: ref.service };
+): Promise<Partial<Answer>> {
   const add = (found: readonly Problem[]) => {
     for (const each of found.map((one) => source?.toLocalPaths(one) ?? one)) {
       const what = `${serviceKey(ref)}: ${each.what}`;
@@ -147,14 +167,14 @@ async function planOne(
     }
   };
   try {
-    const plan = await client.call("plan", { path, body });
-    // An up-to-date service's warnings were already shown when it was deployed.
-    if (!plan.isUpToDate) add(plan.problems);
-    return plan;
+    const answer = await ask();
+    add(answer.problems);
+    return answer;
   } catch (error) {
     const found = toProblems(error, `plan service "${serviceKey(ref)}"`);
     if (/^(API|STATE)_|^AGENT_ISOLATED$/.test(found[0].code)) throw error;
     add(found);
+    return {};
   }
 }
 

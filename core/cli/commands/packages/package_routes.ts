@@ -2,7 +2,7 @@ import { command, group } from "../../parser/command.ts";
 import type { PackageFlags, PackageKind, RegisterFlags } from "./packages.ts";
 import { packageNames } from "../../completion/live_names.ts";
 import {
-  namespaceFlag,
+  exactNamespaceFlag,
   type NamespaceFlags,
   outputFlag,
   rootFlag,
@@ -21,7 +21,7 @@ const briefs = {
 
 /** Declares the command group `template`, `profile` or `plugin`. */
 export function packageRoutes(kind: PackageKind) {
-  const flags = { root: rootFlag, namespace: namespaceFlag, output: outputFlag } as const;
+  const flags = { root: rootFlag, namespace: exactNamespaceFlag, output: outputFlag } as const;
   const aliases = { n: "namespace", o: "output" } as const;
   const name = {
     kind: "tuple",
@@ -71,7 +71,7 @@ export function packageRoutes(kind: PackageKind) {
         brief: `Remove an unused ${kind}`,
         load: async () => (await actions()).removePackage(kind),
         parameters: {
-          flags: { root: rootFlag, namespace: namespaceFlag },
+          flags: { root: rootFlag, namespace: exactNamespaceFlag },
           aliases: { n: "namespace" },
           positional: name,
         },

@@ -6,6 +6,7 @@ import { type Listing, printData } from "../../render/output.ts";
 import { printProblems } from "../../render/problems.ts";
 import { table } from "../../render/table/table.ts";
 import { ago } from "../../render/times.ts";
+import { contextNamespace } from "../../client/context_namespace.ts";
 import { showRows } from "../../client/show_rows.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { uploadFolder, uploadPlugin, uploadTemplate } from "../../files/upload.ts";
@@ -19,10 +20,15 @@ export type PackageFlags = AgentFlags & NamespaceFlags & OutputFlags;
 export type RegisterFlags = PackageFlags & { readonly name?: string };
 
 /**
- * Without `--namespace`, templates go to the default namespace, and profiles and plugins are shared by all namespaces.
+ * Without `--namespace`, templates go to the context's or the default namespace, and profiles and plugins are shared by all namespaces.
  */
-function namespaceOf(kind: PackageKind, flags: NamespaceFlags): string {
-  return flags.namespace ?? (kind === "template" ? defaultNamespace : commonNamespace);
+async function namespaceOf(
+  env: CliEnvironment,
+  kind: PackageKind,
+  flags: AgentFlags & NamespaceFlags,
+): Promise<string> {
+  if (kind !== "template") return flags.namespace ?? commonNamespace;
+  return flags.namespace ?? await contextNamespace(env, flags) ?? defaultNamespace;
 }
 
 const uploads = { template: uploadTemplate, profile: uploadFolder, plugin: uploadPlugin } as const;
@@ -31,7 +37,7 @@ export function registerPackage(kind: PackageKind) {
   return async (env: CliEnvironment, flags: RegisterFlags, path: string): Promise<void> => {
     const source = await uploads[kind](env, path);
     const input = {
-      path: { kind, namespace: namespaceOf(kind, flags) },
+      path: { kind, namespace: await namespaceOf(env, kind, flags) },
       body: { upload: source.upload, name: flags.name ?? nameOf(kind, source.upload.entry) },
     };
     const answer = await withSources(
@@ -69,7 +75,7 @@ export function listPackages(kind: PackageKind) {
 
 export function showPackage(kind: PackageKind) {
   return async (env: CliEnvironment, flags: PackageFlags, name: string): Promise<void> => {
-    const path = { kind, namespace: namespaceOf(kind, flags), name };
+    const path = { kind, namespace: await namespaceOf(env, kind, flags), name };
     const detail = await withAgent(env, flags, (client) => client.call("package", { path }));
     if (flags.output === "json" || flags.output === "yaml") {
       return await printData(env, flags.output, detail);
@@ -102,7 +108,7 @@ export function removePackage(kind: PackageKind) {
     flags: AgentFlags & NamespaceFlags,
     name: string,
   ): Promise<void> => {
-    const path = { kind, namespace: namespaceOf(kind, flags), name };
+    const path = { kind, namespace: await namespaceOf(env, kind, flags), name };
     await withAgent(env, flags, (client) => client.call("removePackage", { path }));
     env.stdout.write(`Removed ${kind} "${name}"\n`);
   };

@@ -1,15 +1,22 @@
 /** The role and the namespaces that `context create` requests. */
+import { type Client, toProblems } from "../../../api/mod.ts";
 import {
   contextNamespacesMax,
   type ContextRole,
   fail,
+  formatGrant,
+  formatGrantOptions,
   type Grant,
+  isContextRole,
   isLimitable,
 } from "../../../base/mod.ts";
+import { parseContext } from "../../context.ts";
+import type { CliEnvironment } from "../../environment.ts";
 
 export interface GrantFlags {
   readonly role?: ContextRole;
   readonly namespace?: readonly string[];
+  readonly allNamespaces?: boolean;
   readonly readOnly?: boolean;
 }
 
@@ -24,6 +31,12 @@ export function grantOf({ readOnly, namespace = [], ...flags }: GrantFlags): Gra
   }
   const namespaces = [...new Set(namespace)].sort();
   if (namespaces.length === 0) return { role };
+  if (flags.allNamespaces) {
+    fail("CLI_USAGE", {
+      what: "Cannot use --namespace and --all-namespaces together",
+      fix: "Use only one of these options",
+    });
+  }
   if (!isLimitable(role)) {
     fail("CLI_USAGE", {
       what: `Cannot limit the role "${role}" to namespaces`,
@@ -39,4 +52,75 @@ export function grantOf({ readOnly, namespace = [], ...flags }: GrantFlags): Gra
     });
   }
   return { role, namespaces };
+}
+
+/**
+ * Refuses to recreate a context with wider rights because an option was left out. An explicit `--role` or
+ * `--all-namespaces` may widen the rights.
+ */
+export async function checkNotWidened(
+  env: CliEnvironment,
+  client: Client,
+  name: string,
+  flags: GrantFlags & { readonly pem?: string },
+): Promise<void> {
+  const { role, namespaces } = grantOf(flags);
+  const isRoleImplied = flags.role === undefined && !flags.readOnly;
+  const areAllImplied = isLimitable(role) && namespaces === undefined && !flags.allNamespaces;
+  if (!isRoleImplied && !areAllImplied) return;
+  const earlier = await earlierGrant(env, client, name, flags.pem);
+  if (earlier === undefined) return;
+  if (isRoleImplied ? earlier.role === "admin" : earlier.namespaces === undefined) return;
+  fail("CLI_USAGE", {
+    what: `Cannot create context "${name}" again with wider rights`,
+    why: `The earlier context is ${formatGrant(earlier)}, and the new context would be ${role}` +
+      (isRoleImplied ? "" : " in all namespaces"),
+    fix: `To keep the rights, add: ${formatGrantOptions(earlier)}. ` +
+      `To widen them, add: ${isRoleImplied ? "--role admin" : "--all-namespaces"}`,
+  });
+}
+
+/** Returns the rights of the newest context with this name. Older agents record no contexts, so local files count too. */
+async function earlierGrant(
+  env: CliEnvironment,
+  client: Client,
+  name: string,
+  pem: string | undefined,
+): Promise<Grant | undefined> {
+  const issued = await client.call("contexts", {}).catch((error) => {
+    if (toProblems(error, "list the contexts")[0].code !== "API_NOT_FOUND") throw error;
+    return [];
+  });
+  const { role, namespaces } = issued.findLast((each) => each.name === name) ??
+    await localGrant(env, name, pem);
+  return isContextRole(role) ? { role, namespaces } : undefined;
+}
+
+async function localGrant(
+  env: CliEnvironment,
+  name: string,
+  pem: string | undefined,
+): Promise<{ readonly role?: string; readonly namespaces?: readonly string[] }> {
+  try {
+    return await env.readCertificate(
+      pem === undefined
+        ? parseContext(await env.contexts.read(name) ?? "", name).certificate
+        : new TextDecoder().decode(await env.files.read(`${pem}/cert.pem`)),
+    );
+  } catch {
+    return {}; // There is no earlier file, or the file is damaged and is being replaced.
+  }
+}
+
+/** Returns an error handler that explains an older agent's refusal of a role that it does not know. */
+export function explainUnknownRole({ role }: Grant): (error: unknown) => never {
+  return (error) => {
+    const [{ code }] = toProblems(error, "create a context");
+    if (code !== "TRUST_REQUEST_INVALID" || !isLimitable(role)) throw error;
+    fail("AGENT_HOST_OLDER", {
+      what: `Cannot create a context with the role "${role}"`,
+      why: "The agent runs an older version of Khutulun, which has only the roles admin and reader",
+      fix: "Upgrade all hosts first: khutulun install",
+    });
+  };
 }

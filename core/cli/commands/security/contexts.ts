@@ -7,7 +7,7 @@ import { awaitWrite, readFile } from "../../files/user_files.ts";
 import type { OutputFlags, WatchFlags } from "../../parser/flags.ts";
 import { formatCount } from "../../render/count.ts";
 import { type Listing, printRows } from "../../render/output.ts";
-import { type GrantFlags, grantOf } from "./context_grant.ts";
+import { checkNotWidened, explainUnknownRole, type GrantFlags, grantOf } from "./context_grant.ts";
 
 export type ContextCreateFlags = AgentFlags & GrantFlags & {
   readonly ttl: number;
@@ -30,9 +30,10 @@ interface Row {
 
 export async function createContext(
   env: CliEnvironment,
-  { pem, readOnly, role, namespace, to, ttl, ...flags }: ContextCreateFlags,
+  flags: ContextCreateFlags,
   name: string,
 ): Promise<void> {
+  const { pem, to, ttl } = flags;
   checkName(name);
   if (pem !== undefined && to !== undefined) {
     fail("CLI_USAGE", {
@@ -40,11 +41,14 @@ export async function createContext(
       fix: "Use only one of these options",
     });
   }
-  const grant = grantOf({ readOnly, role, namespace });
+  const grant = grantOf(flags);
   // The private key never leaves this machine: the agent receives only a certificate signing request.
   const { request, privateKey } = await env.makeContextKey(name, grant);
   const body = { request, ttlMs: ttl };
-  const answer = await withAgent(env, flags, (client) => client.call("createContext", { body }));
+  const answer = await withAgent(env, flags, async (client) => {
+    await checkNotWidened(env, client, name, flags);
+    return await client.call("createContext", { body }).catch(explainUnknownRole(grant));
+  });
   const context: Context = { format: 1, name, ...answer, privateKey };
   const secret = `Keep ${pem === undefined ? "it" : "them"} secret: ` +
     `${pem === undefined ? "it gives" : "they give"} ${formatAccess({ role: grant.role })} ` +

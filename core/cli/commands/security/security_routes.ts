@@ -7,6 +7,7 @@ import type { SecretFlags, SecretSetFlags, SecretShowFlags } from "./secrets.ts"
 import type { TokenFlags } from "./tokens.ts";
 import {
   argument,
+  exactNamespaceFlag,
   namespaceFlag,
   type NamespaceFlags,
   outputFlag,
@@ -139,13 +140,17 @@ export const contextRoutes = group({
             kind: "enum",
             values: contextRoleNames,
             optional: true,
+            placeholder: "ROLE",
             brief: "Give the context this role (default: admin)",
           },
           namespace: {
-            ...namespaceFlag,
+            ...exactNamespaceFlag,
             variadic: true,
             brief: "Limit the context to this namespace (repeatable; not for admin and reader)",
           },
+          allNamespaces: switchFlag(
+            "Confirm that an earlier context of this name loses its limit to namespaces",
+          ),
           readOnly: switchFlag("Let the context see everything and change nothing: --role reader"),
         },
         positional: argument("NAME", "Name of the context, also shown in the audit log"),

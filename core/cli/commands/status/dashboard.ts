@@ -17,7 +17,7 @@ const defaultPort = 8_321;
 /** Serves the dashboard to the user's browser until Ctrl-C. */
 export async function openDashboard(env: CliEnvironment, flags: DashboardFlags): Promise<void> {
   const options = listenOptions(flags);
-  const { host, cluster, role } = await withAgent(
+  const { host, cluster, role, context } = await withAgent(
     env,
     flags,
     (client) => client.call("status", {}),
@@ -25,7 +25,8 @@ export async function openDashboard(env: CliEnvironment, flags: DashboardFlags):
   const connection = env.connect(flags.root);
   try {
     await checkPages(connection, host);
-    if (flags.listen !== undefined && role !== "reader") refuseFullAccess(env, flags);
+    const isReadOnly = role === "reader" && (context === undefined || context.role === "viewer");
+    if (flags.listen !== undefined && !isReadOnly) refuseFullAccess(env, flags);
     const printNextUrl = () =>
       flags.listen !== undefined && printUrl(env, "For another device:", server.invite());
     const server = await env.serveDashboard(connection, { ...options, onEntered: printNextUrl });
@@ -72,7 +73,7 @@ function refuseFullAccess(env: CliEnvironment, { listen, behindProxy }: Dashboar
     ...["dashboard", "--listen", listen!, "--behind-proxy", behindProxy!],
   );
   fail("CLI_USAGE", {
-    what: "Cannot show the dashboard to other devices with full access",
+    what: "Cannot show the dashboard to other devices with a context that can make changes",
     why: "Anyone with access to such a device could change the cluster",
     fix: `Use a read-only context: khutulun context create wall --read-only, then ${retryCommand}`,
   });

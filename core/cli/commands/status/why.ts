@@ -4,6 +4,7 @@ import type { NamespaceFlags, OutputFlags } from "../../parser/flags.ts";
 import { type Paint, painter, styleOf } from "../../render/terminal/style.ts";
 import { printData } from "../../render/output.ts";
 import type { CliEnvironment } from "../../environment.ts";
+import { contextNamespace } from "../../client/context_namespace.ts";
 import { type AgentFlags, withAgent } from "../../client/with_agent.ts";
 
 export async function why(
@@ -14,7 +15,8 @@ export async function why(
   const answer = await withAgent(
     env,
     flags,
-    (client) => fetchExplanation(client, flags.namespace, name),
+    async (client) =>
+      await fetchExplanation(client, flags.namespace, name, await contextNamespace(env, flags)),
   );
   if (flags.output === "json" || flags.output === "yaml") {
     return await printData(env, flags.output, answer);
@@ -52,9 +54,12 @@ export async function fetchExplanation(
   client: Client,
   namespace: string | undefined,
   name: string,
+  ownNamespace?: string,
 ): Promise<Explanation> {
   const slash = name.indexOf("/");
-  if (namespace === undefined && slash >= 0) {
+  // A context with one namespace would be refused any other namespace, so `a` is then a service.
+  const isQualified = slash >= 0 && (ownNamespace ?? name.slice(0, slash)) === name.slice(0, slash);
+  if (namespace === undefined && isQualified) {
     try {
       const path = { namespace: name.slice(0, slash), name: name.slice(slash + 1) };
       return await client.call("why", { path });
@@ -63,5 +68,7 @@ export async function fetchExplanation(
       if (code !== "AGENT_INSTANCE_UNKNOWN") throw error;
     }
   }
-  return await client.call("why", { path: { namespace: namespace ?? defaultNamespace, name } });
+  return await client.call("why", {
+    path: { namespace: namespace ?? ownNamespace ?? defaultNamespace, name },
+  });
 }

@@ -151,11 +151,13 @@ TRUST_STATE_DIFFERS:
 
 TRUST_ROLE_REFUSED:
   cause: >-
-    The context is read-only, or the request is reserved for agents. `khutulun leave` is also
-    refused through any remote context. Nothing was changed.
+    The context's role or namespaces do not allow the request, a deployer's namespace is not
+    confined, or the request is reserved for agents. `khutulun leave` is also refused through any
+    remote context. Nothing was changed.
   fix: >-
-    Run the command directly on a host, or use a context that was created without `--read-only`. Run
-    `khutulun leave` on the host that is leaving. See operate/remote-access.md in the manual.
+    `khutulun context list` shows the context's rights. Use a context with the required role, or run
+    the command directly on a host. Run `khutulun leave` on the host that is leaving. See
+    operate/remote-access.md in the manual.
 
 TRUST_KEYS_INVALID:
   cause: >-
