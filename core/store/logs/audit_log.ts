@@ -2,8 +2,9 @@
  * The audit log. Each host writes separate logs, which rotate separately, so that a caller without administrator rights
  * cannot push out the entries of other callers:
  *
- *     audit/<host>.jsonl                 changes by administrators and hosts
+ *     audit/<host>.jsonl                 changes by administrators, and joins
  *     audit/<host>+<role>:<name>.jsonl   changes by one context with another role
+ *     audit/<host>+hosts.jsonl           requests from other hosts, which any caller's change can cause
  *     audit/<host>+instances.jsonl       changes by programs
  *     audit/<host>+refused.jsonl         refused requests
  *
@@ -99,8 +100,8 @@ function suffixOf(entry: AuditEntry): string {
   if (isRefused(entry)) return "+refused";
   const [role] = entry.who.split(":");
   // The only change by `nobody` is a join, which needs a token.
-  if (role === "admin" || role === "host" || role === "nobody") return "";
-  if (role === "instance") return "+instances";
+  if (role === "admin" || role === "nobody") return "";
+  if (role === "host" || role === "instance") return `+${role}s`;
   // Encode dots, so that the log of `ci.1` is not a rotated log of `ci`.
   return `+${encodeKey(entry.who).replaceAll(".", "%2E")}`;
 }

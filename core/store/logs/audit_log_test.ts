@@ -19,13 +19,13 @@ Deno.test("refused requests and callers without administrator rights rotate only
     for (const entry of kept) await audit.append(entry);
     // Each of these entries fills a file, so five of them rotate all earlier entries out of their log.
     const subject = "x".repeat(4 * 1_024 * 1_024);
-    const floods = [refused, { who: "deployer:ci", outcome: "failed" }] as const;
+    const floods = [refused, { who: "deployer:ci", outcome: "failed" }, { who: "host:b" }] as const;
     for (const parts of floods) {
       for (let count = 0; count < 5; count++) await audit.append(entryAt(3, { ...parts, subject }));
     }
     const { files, root } = state.life().options;
     const names = await files.list(`${root}/audit`);
-    assert.equal(names.length, 2 + 2 * 4, "each flooded log keeps four rotated files");
+    assert.equal(names.length, 2 + floods.length * 4, "each flooded log keeps four rotated files");
     for (const name of names.filter((name) => /\.\d\.jsonl$/.test(name))) {
       await files.remove(`${root}/audit/${name}`);
     }
