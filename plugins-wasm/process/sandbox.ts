@@ -9,7 +9,7 @@ const directory = "org.khutulun:1.0::Directory";
  */
 export function sandboxOf(item: Item, host: Host): Json | null {
   const runAs = runAsOf(item);
-  if (runAs == "unchanged") return null;
+  if (runAs == "unchanged" || !item.properties.booleanOr("sandbox", true)) return null;
   const writable: string[] = [];
   const readable = item.properties.textsOr("visible_paths", []);
   for (let i = 0; i < item.relations.length; i++) {

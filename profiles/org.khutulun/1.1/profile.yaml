@@ -8,7 +8,7 @@ description: >-
 
 metadata:
   khutulun.supersedes: org.khutulun:1.0
-  khutulun.added: [ Container, Container.allow_new_privileges, Container.service_user, Pod, Pod.allow_new_privileges, Process.settings ]
+  khutulun.added: [ Container, Container.allow_new_privileges, Container.service_user, Pod, Pod.allow_new_privileges, Process.sandbox, Process.settings ]
 
 imports:
 - profile: org.khutulun:1.0
@@ -26,6 +26,12 @@ node_types:
         description: >-
           The user that the process runs as. Defaults to the user of the service, which has the same id on every host.
           `root` also turns the sandbox off. Any user may listen on reserved ports below 1024.
+      sandbox:
+        description: >-
+          Whether the process runs in the sandbox. With `false`, the process keeps its user, and can do everything that
+          the user can do on the host. To lift a single restriction, use `settings` instead.
+        type: boolean
+        default: true
       settings:
         description: >-
           Additional directives for the unit's [Service] section (systemd.exec(5)). A directive replaces the sandbox's

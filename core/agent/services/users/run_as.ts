@@ -27,7 +27,8 @@ export function runAsOf(item: Pick<Item, "types" | "properties">): RunAs | undef
 /** Whether a process sees only its own part of the data directory, if the host has a system manager. */
 export function isSandboxed(item: Pick<Item, "types" | "properties">): boolean {
   const runAs = runAsOf(item);
-  return hasType(item, processType) && (runAs === "service" || runAs === "named");
+  return hasType(item, processType) && item.properties.sandbox !== false &&
+    (runAs === "service" || runAs === "named");
 }
 
 /** Whether a graph may need its service's user. A property may be a function call, whose value is known only later. */
