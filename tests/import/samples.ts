@@ -113,7 +113,7 @@ let known: ReturnType<typeof findProfiles> | undefined;
 function profiles() {
   return known ??= findProfiles(
     new Map(
-      [...walkFiles(root, ["profiles/org.khutulun/1.0"], ".yaml")].map((path) => [
+      [...walkFiles(root, ["profiles/org.khutulun"], ".yaml")].map((path) => [
         path.slice("profiles/".length),
         Deno.readFileSync(root + path),
       ]),

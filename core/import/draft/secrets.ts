@@ -13,6 +13,11 @@ export function looksSecret(name: string, value: string): boolean {
   return secretName.test(name) && !notSecret.test(name) && !/^\/[\w./-]+$/.test(value);
 }
 
+/** Guesses from an input's name whether its value is a secret. Returns `undefined` if the name mentions no credential. */
+export function isSecretInput(name: string): boolean | undefined {
+  return secretName.test(name) ? !notSecret.test(name) : undefined;
+}
+
 /** How a variable gets its value from a secret. */
 export interface SecretUse {
   readonly property: "secrets" | "secret_values";

@@ -1,6 +1,7 @@
 import { type Layout, pathKey, type Writable, writeCommented } from "../../yaml/mod.ts";
 import { type CommentedFile, placeComments } from "./place_comments.ts";
-import type { Draft, NodeDraft, TemplatePath } from "./draft.ts";
+import type { Draft, InputDraft, NodeDraft, TemplatePath } from "./draft.ts";
+import { isSecretInput } from "./secrets.ts";
 import type { Names } from "./values.ts";
 
 /** Node types that are written in block style. Other nodes are short enough for flow style. */
@@ -25,7 +26,7 @@ export function writeTemplate(
   const top = head.map((line) => `# ${line}`.trimEnd() + "\n").join("");
   const text = writeCommented({
     tosca_definitions_version: "tosca_2_0",
-    imports: [{ profile: "org.khutulun:1.0" }],
+    imports: [{ profile: "org.khutulun:1.1" }],
     service_template: service as unknown as Writable,
   }, withBlockLayout(layout, nodes, draft.inputs.size > 0));
   return { template: top === "" ? text : `${top}\n${text}`, settings };
@@ -59,7 +60,7 @@ function withBlockLayout(
 
 /** Property order: the image and command first, and raw podman and systemd settings last. */
 const firstProperties = ["image", "pull", "entrypoint", "command"];
-const lastProperties = ["podman_arguments", "settings"];
+const lastProperties = ["allow_new_privileges", "sandbox", "podman_arguments", "settings"];
 
 function inOrder(properties: Names): Names {
   const rank = (name: string) =>
@@ -69,8 +70,10 @@ function inOrder(properties: Names): Names {
   return new Map([...properties].sort(([a], [b]) => rank(a) - rank(b)));
 }
 
-function inputOf([name, input]: readonly [string, object]): [string, Writable] {
-  return [name, { ...input } as Writable];
+function inputOf([name, input]: readonly [string, InputDraft]): [string, Writable] {
+  const isSecret = input.type === "string" ? isSecretInput(name) : undefined;
+  const metadata = isSecret === undefined ? undefined : { "khutulun.secret": isSecret };
+  return [name, { ...input, metadata } as Writable];
 }
 
 /** A requirement is optional if its target may have the count 0, as a service of a compose profile may. */

@@ -93,7 +93,23 @@ function importUnit(
     }
   }
   const path = reader.files.absolute(unit.path);
+  keepPrivileges(draft, node, unit, path);
   if (start && /\/systemd\/(system|user)\//.test(path)) replace(draft, node, unit, start);
+}
+
+/** Opts out of the profile's sandbox and service user, because the unit's program was not set up for either. */
+function keepPrivileges(draft: Draft, node: NodeDraft, unit: UnitFile, path: string): void {
+  const isDynamic = /^(1|y|yes|t|true|on)$/i.test(unit.last("Service", "DynamicUser")?.value ?? "");
+  const isUserUnit = path.includes("/systemd/user/");
+  if (!node.properties.has("user") && !isDynamic && !isUserUnit) {
+    node.properties.set("user", "root");
+    const remark = "as in the unit; without this line, the service's own user in a sandbox";
+    draft.remarks.push([node.at("properties", "user"), remark]);
+  } else if (!["root", "0"].includes(String(node.properties.get("user")))) {
+    node.properties.set("sandbox", false);
+    const remark = "as in the unit; without this line, only the node's directories are writable";
+    draft.remarks.push([node.at("properties", "sandbox"), remark]);
+  }
 }
 
 /** Sets `replaces`, because the installed unit would otherwise keep running alongside the imported process. */

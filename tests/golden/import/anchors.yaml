@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   node_templates:
@@ -13,6 +13,7 @@ service_template:
       properties:
         image: registry.example.org/app:3
         restart: always
+        allow_new_privileges: true
 
     web:
       copy: common

@@ -4,7 +4,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   node_templates:
@@ -15,6 +15,7 @@ service_template:
       properties:
         image: docker.io/library/redis:8
         restart: always
+        allow_new_privileges: true
       requirements:
         - network: net
         - directory: { node: redisdata, relationship: { properties: { inside: /data } } }
@@ -32,6 +33,7 @@ service_template:
           # cluster state
           # khutulun secret set archive-db, then import again with --replace --secret POSTGRES_PASSWORD=archive-db
           POSTGRES_PASSWORD: letters # change this before the first start
+        allow_new_privileges: true
       requirements:
         - network: net
         - directory: { node: pgdata, relationship: { properties: { inside: /var/lib/postgresql } } }
@@ -48,6 +50,7 @@ service_template:
           LETTERS_REDIS: redis://broker:6379
           LETTERS_DBHOST: db
           LETTERS_READER: http://reader:9998
+        allow_new_privileges: true
       requirements:
         - network: net
         - dependency: db
@@ -76,6 +79,7 @@ service_template:
         # Scripts of the documents must not run.
         command: [converter, --disable-javascript=true]
         restart: always
+        allow_new_privileges: true
       requirements:
         - network: net
 
@@ -85,5 +89,6 @@ service_template:
         # decide: the image has no pinned version, so hosts may pull different versions
         image: registry.example.org/reader
         restart: always
+        allow_new_privileges: true
       requirements:
         - network: net

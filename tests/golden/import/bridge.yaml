@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   node_templates:
@@ -9,11 +9,13 @@ service_template:
       type: Container
       properties:
         image: registry.example.org/a:1
+        allow_new_privileges: true
 
     b:
       type: Container
       properties:
         image: registry.example.org/b:1
+        allow_new_privileges: true
         podman_arguments: [--network, none]
 
     # lost: network_mode "container:elsewhere": the container is not in this file
@@ -21,3 +23,4 @@ service_template:
       type: Container
       properties:
         image: registry.example.org/c:1
+        allow_new_privileges: true

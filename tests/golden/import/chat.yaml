@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   inputs:
@@ -20,6 +20,7 @@ service_template:
           MONGO_URL: mongodb://mongo:27017/chat?replicaSet=rs0
           ROOT_URL: { $get_input: ROOT_URL }
           PORT: "3000"
+        allow_new_privileges: true
       requirements:
         - network: net
         - port: { node: http, relationship: { properties: { inside: 3000 } } }
@@ -32,6 +33,7 @@ service_template:
       properties:
         image: docker.io/library/mongo:8
         command: [mongod, --replSet, rs0, --bind_ip_all]
+        allow_new_privileges: true
       requirements:
         - network: net
         - directory: { node: mongo-data, relationship: { properties: { inside: /data/db } } }

@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   node_templates:
@@ -15,6 +15,7 @@ service_template:
         restart: always
         environment: { MYSQL_ROOT_PASSWORD: "", MYSQL_PASSWORD: "", MYSQL_DATABASE: cloud }
         aliases: [mysql]
+        allow_new_privileges: true
       requirements:
         - network: net
         - directory: { node: db-data, relationship: { properties: { inside: /var/lib/mysql } } }
@@ -25,6 +26,7 @@ service_template:
       properties:
         image: docker.io/library/redis:alpine
         restart: always
+        allow_new_privileges: true
       requirements:
         - network: net
 
@@ -34,6 +36,7 @@ service_template:
         image: docker.io/example/cloud:31-apache
         restart: always
         environment: { MYSQL_HOST: mysql }
+        allow_new_privileges: true
       requirements:
         - network: net
         - port: { node: http, relationship: { properties: { inside: 80 } } }
@@ -47,6 +50,7 @@ service_template:
         image: docker.io/example/cloud:31-apache
         entrypoint: [/cron.sh]
         restart: always
+        allow_new_privileges: true
       requirements:
         - network: net
         - directory: { node: cloud, relationship: { properties: { inside: /var/www/html } } }

@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   node_templates:
@@ -18,4 +18,5 @@ service_template:
           # decide: ./missing.conf is missing: the container mounts /srv/colocated-files/missing.conf
           # from its host
           /etc/missing.conf: /srv/colocated-files/missing.conf
+        allow_new_privileges: true
       artifacts: { default: { type: File, file: colocated_files/nginx/default.conf } }

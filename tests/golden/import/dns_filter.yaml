@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   node_templates:
@@ -12,6 +12,7 @@ service_template:
         environment: { TZ: Europe/Vienna }
         add_capabilities: [NET_ADMIN, SYS_TIME, SYS_NICE]
         restart: always
+        allow_new_privileges: true
         podman_arguments: [--dns, "127.0.0.1", --dns, "9.9.9.9"]
       requirements:
         - port: dns

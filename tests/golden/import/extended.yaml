@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   node_templates:
@@ -13,6 +13,7 @@ service_template:
         image: registry.example.org/app:3
         environment: { A: "1", B: "2" }
         restart: always
+        allow_new_privileges: true
         podman_arguments: [--read-only]
       requirements:
         - network: net
@@ -31,6 +32,7 @@ service_template:
       properties:
         image: registry.example.org/tool:1
         files: { /etc/tool.ini: settings }
+        allow_new_privileges: true
       artifacts: { settings: { type: File, file: extended/parts/settings.ini } }
       requirements:
         - network: net

@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   node_templates:
@@ -23,6 +23,7 @@ service_template:
           # state
           # khutulun secret set feeds-admin-password, then import again with --replace --secret ADMIN_PASSWORD=feeds-admin-password
           ADMIN_PASSWORD: test123
+        allow_new_privileges: true
       requirements:
         - network: net
         - port: { node: http, relationship: { properties: { inside: 8080 } } }
@@ -39,6 +40,7 @@ service_template:
           # cluster state
           # khutulun secret set feeds-db, then import again with --replace --secret POSTGRES_PASSWORD=feeds-db
           POSTGRES_PASSWORD: secret
+        allow_new_privileges: true
       requirements:
         - network: net
         - directory:

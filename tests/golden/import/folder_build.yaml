@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   node_templates:
@@ -14,6 +14,7 @@ service_template:
         # folder
         # Build it on the hosts that run it: podman build --tag example/site folder_build
         image: docker.io/example/site
+        allow_new_privileges: true
       requirements:
         - network: net
         - port: { node: http, relationship: { properties: { inside: 80 } } }
@@ -27,5 +28,6 @@ service_template:
         # Build it on the hosts that run it: podman build --tag localhost/folder-build-tool --file folder_build/tool/Containerfile.tool folder_build/tool
         image: localhost/folder-build-tool:latest
         pull: never
+        allow_new_privileges: true
       requirements:
         - network: net

@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   node_templates:
@@ -23,6 +23,7 @@ service_template:
           FORGE__database__PASSWD: forge
         restart: always
         files: { /etc/timezone: /etc/timezone, /etc/localtime: /etc/localtime }
+        allow_new_privileges: true
       requirements:
         - network: forge
         - directory: { node: server-data, relationship: { properties: { inside: /data } } }
@@ -47,6 +48,7 @@ service_template:
           # khutulun secret set forge-server, then import again with --replace --secret POSTGRES_PASSWORD=forge-server
           POSTGRES_PASSWORD: forge
           POSTGRES_DB: forge
+        allow_new_privileges: true
       requirements:
         - network: forge
         - directory:

@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   inputs:
@@ -21,6 +21,7 @@ service_template:
           ADMIN_MAIL: { $get_input: ADMIN_MAIL }
           PRICE: 5$
         restart: on-failure
+        allow_new_privileges: true
         podman_arguments: [--hostname, forum.example.org]
       requirements:
         - port: { node: http, relationship: { properties: { inside: 80 } } }

@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   node_templates:
@@ -13,3 +13,4 @@ service_template:
         # Toolkit defines
         # On each host: nvidia-ctk cdi generate --output=/etc/cdi/nvidia.yaml
         devices: [nvidia.com/gpu=all]
+        allow_new_privileges: true

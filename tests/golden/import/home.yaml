@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   node_templates:
@@ -14,6 +14,7 @@ service_template:
         files: { /etc/localtime: /etc/localtime }
         restart: always
         devices: ["/dev/serial/by-id/usb-stick:/dev/ttyUSB0"]
+        allow_new_privileges: true
         podman_arguments: [--volume, "/run/dbus:/run/dbus:ro", --privileged]
       requirements:
         - directory:
@@ -26,6 +27,7 @@ service_template:
       properties:
         image: docker.io/library/eclipse-mosquitto:2
         command: [mosquitto, -c, /mosquitto-no-auth.conf]
+        allow_new_privileges: true
       requirements:
         - port: mqtt
     mqtt: { type: Port, properties: { port: 1883 } }

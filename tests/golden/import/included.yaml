@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   # lost: the included file, "https://example.org/compose.yaml", was not read, because it is
@@ -15,6 +15,7 @@ service_template:
       properties:
         image: docker.io/library/postgres:17
         files: { /docker-entrypoint-initdb.d/init.sql: init }
+        allow_new_privileges: true
       artifacts: { init: { type: File, file: included/database/init.sql } }
       requirements:
         - network: net
@@ -23,6 +24,7 @@ service_template:
       type: Container
       properties:
         image: registry.example.org/app:1
+        allow_new_privileges: true
       requirements:
         - network: net
         - dependency: db

@@ -3,7 +3,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   # differs: volume "data" is used by no service, and left out
@@ -14,6 +14,7 @@ service_template:
         image: registry.example.org/web:1
         command: [serve, --reload]
         environment: { MODE: production, DEBUG: "1" }
+        allow_new_privileges: true
       requirements:
         - port: { node: http, relationship: { properties: { inside: 80 } } }
         - directory: { node: data, relationship: { properties: { inside: /data } } }

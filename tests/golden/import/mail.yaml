@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   node_templates:
@@ -14,6 +14,7 @@ service_template:
         restart: always
         stop_timeout: 1 m
         add_capabilities: [NET_ADMIN]
+        allow_new_privileges: true
         podman_arguments: [--hostname, mail.example.org]
       artifacts: { mailserver: { type: File, file: mail/mailserver.env } }
       requirements:

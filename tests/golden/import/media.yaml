@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   inputs:
@@ -18,6 +18,7 @@ service_template:
         host_network: true
         devices: ["/dev/dri:/dev/dri"]
         environment: { PUID: { $get_input: PUID }, PGID: { $get_input: PGID } }
+        allow_new_privileges: true
         podman_arguments: [--group-add, "109"]
       requirements:
         - directory: { node: player-config, relationship: { properties: { inside: /config } } }

@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   node_templates:
@@ -14,6 +14,7 @@ service_template:
         command: [migrate, --all]
         schedule: once
         retries: 2
+        allow_new_privileges: true
       requirements:
         - network: net
         - dependency: db
@@ -22,6 +23,7 @@ service_template:
       type: Container
       properties:
         image: registry.example.org/shop:7
+        allow_new_privileges: true
       requirements:
         - network: net
         - port: { node: http, relationship: { properties: { inside: 80 } } }
@@ -32,5 +34,6 @@ service_template:
       type: Container
       properties:
         image: docker.io/library/postgres:17
+        allow_new_privileges: true
       requirements:
         - network: net

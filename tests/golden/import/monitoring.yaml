@@ -3,7 +3,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   node_templates:
@@ -16,6 +16,7 @@ service_template:
         command: [--config.file=/etc/prometheus/prometheus.yml, --storage.tsdb.retention.time=30d]
         user: "65534:65534"
         files: { /etc/prometheus/prometheus.yml: prometheus }
+        allow_new_privileges: true
         # differs: "127.0.0.1:9090:9090" is published directly by podman: the port is not reserved,
         # so a deploy cannot detect conflicts
         podman_arguments: [--publish, "127.0.0.1:9090:9090"]
@@ -34,6 +35,7 @@ service_template:
           # the cluster state
           # khutulun secret set monitoring-grafana, then import again with --replace --secret GF_SECURITY_ADMIN_PASSWORD=monitoring-grafana
           GF_SECURITY_ADMIN_PASSWORD: admin
+        allow_new_privileges: true
       requirements:
         - network: net
         - dependency: prometheus
@@ -47,4 +49,5 @@ service_template:
         command: [--path.rootfs=/host]
         # differs: the container uses the host's network, so its ports are not reserved
         host_network: true
+        allow_new_privileges: true
         podman_arguments: [--pid, host, --volume, "/:/host:ro,rslave"]

@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   node_templates:
@@ -13,6 +13,7 @@ service_template:
       type: Container
       properties:
         image: registry.example.org/proxy:1
+        allow_new_privileges: true
       requirements:
         - network: front
         - network: back
@@ -22,6 +23,7 @@ service_template:
       properties:
         image: registry.example.org/app:1
         aliases: [api, backend, the-app]
+        allow_new_privileges: true
       requirements:
         - network: back
 
@@ -30,6 +32,7 @@ service_template:
       properties:
         image: registry.example.org/db:1
         aliases: [database]
+        allow_new_privileges: true
         podman_arguments: [--ip, "172.30.0.10"]
       requirements:
         - network: back

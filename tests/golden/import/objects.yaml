@@ -3,12 +3,12 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   inputs:
     ROOT_USER: { type: string, default: admin }
-    ROOT_PASSWORD: { type: string, default: change-me-please }
+    ROOT_PASSWORD: { type: string, default: change-me-please, metadata: { khutulun.secret: true } }
 
   node_templates:
     store:
@@ -22,6 +22,7 @@ service_template:
           # cluster state
           # khutulun secret set objects-store, then import again with --replace --secret STORE_ROOT_PASSWORD=objects-store
           STORE_ROOT_PASSWORD: { $get_input: ROOT_PASSWORD }
+        allow_new_privileges: true
         # differs: "9000-9001:9000-9001" is published directly by podman: the port is not reserved,
         # so a deploy cannot detect conflicts
         podman_arguments: [--publish, "9000-9001:9000-9001"]

@@ -3,7 +3,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   node_templates:
@@ -25,6 +25,7 @@ service_template:
           # state
           # khutulun secret set old-habits-mysql-password, then import again with --replace --secret MYSQL_PASSWORD=old-habits-mysql-password
           MYSQL_PASSWORD: wordpress
+        allow_new_privileges: true
       requirements:
         - network: net
         - directory: { node: db_data, relationship: { properties: { inside: /var/lib/mysql } } }
@@ -43,6 +44,7 @@ service_template:
           # cluster state
           # khutulun secret set old-habits-mysql-password, then import again with --replace --secret WORDPRESS_DB_PASSWORD=old-habits-mysql-password
           WORDPRESS_DB_PASSWORD: wordpress
+        allow_new_privileges: true
       requirements:
         - network: net
         - dependency: db

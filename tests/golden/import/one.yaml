@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   node_templates:
@@ -10,6 +10,7 @@ service_template:
       properties:
         # decide: the image has no pinned version, so hosts may pull different versions
         image: docker.io/library/nginx
+        allow_new_privileges: true
       requirements:
         - port: { node: http, relationship: { properties: { inside: 80 } } }
     http: { type: Port }

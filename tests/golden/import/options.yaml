@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   node_templates:
@@ -31,8 +31,6 @@ service_template:
           - nproc=65535
           - --ulimit
           - nofile=20000:40000
-          - --security-opt
-          - no-new-privileges:true
           - --add-host
           - host.docker.internal:host-gateway
           - --add-host

@@ -3,12 +3,12 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   inputs:
     PHOTOS_VERSION: { type: string, default: release }
-    DB_PASSWORD: { type: string }
+    DB_PASSWORD: { type: string, metadata: { khutulun.secret: true } }
     DB_USERNAME: { type: string, default: postgres }
     DB_DATABASE_NAME: { type: string, default: photos }
 
@@ -26,6 +26,7 @@ service_template:
         # Set a secret for it, then import again with --replace --secret VARIABLE=SECRET
         environment_files: [env]
         restart: always
+        allow_new_privileges: true
       artifacts: { env: { type: File, file: photos/.env } }
       requirements:
         - network: net
@@ -45,6 +46,7 @@ service_template:
         image: docker.io/valkey/valkey:8@sha256:81db6d39e1bba3b3ff32bd3a1b19a6d69690f94a3954ec131277b9a26b95b3aa
         aliases: [photos_redis]
         restart: always
+        allow_new_privileges: true
       requirements:
         - network: net
 
@@ -61,6 +63,7 @@ service_template:
           POSTGRES_USER: { $get_input: DB_USERNAME }
           POSTGRES_DB: { $get_input: DB_DATABASE_NAME }
         restart: always
+        allow_new_privileges: true
         podman_arguments: [--shm-size, 128mb]
       requirements:
         - network: net

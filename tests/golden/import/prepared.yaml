@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   node_templates:
@@ -15,6 +15,7 @@ service_template:
         schedule: once
         # differs: other services wait for this job, so it is retried at most 3 times
         retries: 3
+        allow_new_privileges: true
       requirements:
         - network: net
         - directory: { node: data, relationship: { properties: { inside: /data } } }
@@ -25,6 +26,7 @@ service_template:
       properties:
         image: registry.example.org/app:1
         user: "1000"
+        allow_new_privileges: true
       requirements:
         - network: net
         - directory: { node: data, relationship: { properties: { inside: /data } } }

@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   inputs:
@@ -17,6 +17,7 @@ service_template:
       type: Container
       properties:
         image: registry.example.org/app:1
+        allow_new_privileges: true
       requirements:
         - network: net
 
@@ -26,6 +27,7 @@ service_template:
       count: { $get_input: debug }
       properties:
         image: registry.example.org/debugger:1
+        allow_new_privileges: true
       requirements:
         - network: net
         - dependency: app

@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   node_templates:
@@ -12,6 +12,7 @@ service_template:
       properties:
         image: docker.io/library/traefik:v3.5
         command: [--providers.docker=true, "--entrypoints.web.address=:80"]
+        allow_new_privileges: true
         # decide: the container controls the container engine as root, and gets podman's socket
         # instead of Docker's
         # To allow this: systemctl enable --now podman.socket
@@ -39,5 +40,6 @@ service_template:
         labels:
           traefik.enable: "true"
           traefik.http.routers.whoami.rule: Host(`whoami.example.org`)
+        allow_new_privileges: true
       requirements:
         - network: net

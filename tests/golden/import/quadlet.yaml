@@ -3,7 +3,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   node_templates:
@@ -16,6 +16,7 @@ service_template:
         environment: { TZ: Europe/Berlin, GREETING: hello world }
         labels: { org.example.team: office }
         restart: always
+        allow_new_privileges: true
       requirements:
         - port: { node: http, relationship: { properties: { inside: 80 } } }
         - directory:

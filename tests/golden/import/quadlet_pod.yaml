@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   node_templates:
@@ -10,6 +10,7 @@ service_template:
     site:
       type: Pod
       properties:
+        allow_new_privileges: true
         podman_arguments: [--sysctl, net.core.somaxconn=1024]
       requirements:
         - network: inner
@@ -19,6 +20,7 @@ service_template:
       type: Container
       properties:
         image: registry.example.org/cache:1
+        allow_new_privileges: true
       requirements:
         - pod: site
     http: { type: Port, properties: { port: 8080 } }
@@ -27,5 +29,6 @@ service_template:
       type: Container
       properties:
         image: registry.example.org/web:1
+        allow_new_privileges: true
       requirements:
         - pod: site

@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   node_templates:
@@ -40,8 +40,6 @@ service_template:
           - --publish
           - "127.0.0.1:8080:8080"
           - --read-only
-          - --security-opt
-          - no-new-privileges
           - --cpus
           - "2"
           - --memory-swap=-1
@@ -62,6 +60,7 @@ service_template:
         image: docker.io/library/postgres
         aliases: [database]
         stop_timeout: 90 s
+        allow_new_privileges: true
       requirements:
         - network: inner
         - directory:

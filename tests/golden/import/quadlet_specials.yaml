@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   node_templates:
@@ -14,6 +14,7 @@ service_template:
         command: [echo $HOME; exec serve]
         # differs: the container uses the host's network, so its ports are not reserved
         host_network: true
+        allow_new_privileges: true
         podman_arguments: [--mount, "type=tmpfs,destination=/scratch", --tz, local]
       requirements:
         - directory: { node: data, relationship: { properties: { inside: /data } } }

@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   node_templates:
@@ -18,6 +18,7 @@ service_template:
           # khutulun secret set queue-rabbit, then import again with --replace --secret RABBITMQ_DEFAULT_PASS=queue-rabbit
           RABBITMQ_DEFAULT_PASS: password
         memory_limit: 1 GiB
+        allow_new_privileges: true
         podman_arguments: [--hostname, rabbit] # the data is kept under this name
       requirements:
         - network: net
@@ -34,6 +35,7 @@ service_template:
       type: Container
       properties:
         image: registry.example.org/worker:1
+        allow_new_privileges: true
       requirements:
         - network: net
         - dependency: rabbit

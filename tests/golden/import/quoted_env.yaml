@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   node_templates:
@@ -15,3 +15,4 @@ service_template:
           # khutulun secret set quoted-env-app, then import again with --replace --secret TOKEN=quoted-env-app
           TOKEN: a$b
           LEVEL: high
+        allow_new_privileges: true

@@ -1,11 +1,14 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   inputs:
-    RUNNER_TOKEN: { type: string, description: from the settings of the forge }
+    RUNNER_TOKEN:
+      type: string
+      description: from the settings of the forge
+      metadata: { khutulun.secret: true }
 
   node_templates:
     runner:
@@ -19,6 +22,7 @@ service_template:
           # state
           # khutulun secret set runner-runner-token, then import again with --replace --secret RUNNER_TOKEN=runner-runner-token
           RUNNER_TOKEN: { $get_input: RUNNER_TOKEN }
+        allow_new_privileges: true
         # decide: the container controls the container engine as root, and gets podman's socket
         # instead of Docker's
         # To allow this: systemctl enable --now podman.socket

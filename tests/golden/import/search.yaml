@@ -1,12 +1,12 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   inputs:
     STACK_VERSION: { type: string, default: "8.19.0" }
-    ELASTIC_PASSWORD: { type: string, default: "" }
+    ELASTIC_PASSWORD: { type: string, default: "", metadata: { khutulun.secret: true } }
     ES_PORT: { type: integer, default: 9200 }
 
   node_templates:
@@ -21,6 +21,7 @@ service_template:
           ELASTIC_PASSWORD: { $get_input: ELASTIC_PASSWORD }
         # differs: MEM_LIMIT cannot be an input here, so the value is fixed as "1073741824"
         memory_limit: 1 GiB
+        allow_new_privileges: true
         podman_arguments: [--ulimit, "memlock=-1:-1"]
       requirements:
         - port: { node: search-9200, relationship: { properties: { inside: 9200 } } }

@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   node_templates:
@@ -19,4 +19,5 @@ service_template:
           # decide: secret "api-key" has to be set
           # printf %s "$API_KEY" | khutulun secret set api-key
           API_KEY_FILE: api-key
+        allow_new_privileges: true
       artifacts: { app: { type: File, file: settings/app.toml } }

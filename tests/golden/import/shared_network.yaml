@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   node_templates:
@@ -13,5 +13,6 @@ service_template:
       type: Container
       properties:
         image: registry.example.org/app:1
+        allow_new_privileges: true
       requirements:
         - network: proxy

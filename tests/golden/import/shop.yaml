@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   node_templates:
@@ -15,6 +15,7 @@ service_template:
           # decide: secret "db-password" has to be set
           # khutulun secret set db-password --file shop/db/password.txt
           DB_PASSWORD_FILE: db-password
+        allow_new_privileges: true
       artifacts:
         containerfile:
           type: Containerfile
@@ -37,6 +38,7 @@ service_template:
           # khutulun secret set db-password --file shop/db/password.txt
           MYSQL_ROOT_PASSWORD_FILE: db-password
         environment: { MYSQL_DATABASE: example }
+        allow_new_privileges: true
       requirements:
         - network: net
         - directory: { node: db-data, relationship: { properties: { inside: /var/lib/mysql } } }
@@ -47,6 +49,7 @@ service_template:
       properties:
         image: docker.io/library/nginx:1.29
         files: { /etc/nginx/conf.d/default.conf: nginx }
+        allow_new_privileges: true
       artifacts: { nginx: { type: File, file: shop/proxy/nginx.conf } }
       requirements:
         - network: net

@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   node_templates:
@@ -9,6 +9,7 @@ service_template:
       type: Container
       properties:
         image: registry.example.org/files:1
+        allow_new_privileges: true
         podman_arguments: [--tmpfs, /tmp, --tmpfs, /run, --tmpfs, "/var/tmp:size=64m"]
       requirements:
         - directory: { node: library, relationship: { properties: { inside: /library } } }

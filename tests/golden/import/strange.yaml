@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   inputs:
@@ -30,6 +30,7 @@ service_template:
           A: ""
           B: { $get_input: LEVEL }
           C: { $get_input: LEVEL }
+        allow_new_privileges: true
         # differs: "3000-3005:3000-3005" is published directly by podman: the port is not reserved,
         # so a deploy cannot detect conflicts
         # differs: "[::1]:81:80" is published directly by podman: the port is not reserved, so a

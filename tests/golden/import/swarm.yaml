@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   node_templates:
@@ -21,6 +21,7 @@ service_template:
         memory_limit: 50 MiB
         cpus: 0.25
         memory: 20 MiB
+        allow_new_privileges: true
       requirements:
         - network: front
         - port: { node: http, relationship: { properties: { inside: 80 } } }
@@ -30,6 +31,7 @@ service_template:
       type: Container
       properties:
         image: registry.example.org/collector:1
+        allow_new_privileges: true
 
   policies:
     - web-copies: { type: Redundancy, targets: [web], properties: { min: 1, max: 3 } }

@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   inputs:
@@ -18,6 +18,7 @@ service_template:
       properties:
         image: docker.io/library/redis:6.2.14-alpine
         restart: always
+        allow_new_privileges: true
         podman_arguments: [--ulimit, "nofile=10032:10032"]
       requirements:
         - network: net
@@ -29,6 +30,7 @@ service_template:
         image: { $get_input: TRACKER_IMAGE }
         environment: { TRACKER_CONF: /etc/tracker }
         restart: always
+        allow_new_privileges: true
 
     web:
       copy: defaults

@@ -1,18 +1,23 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   inputs:
     VPN_TYPE: { type: string, default: wireguard }
-    WIREGUARD_PRIVATE_KEY: { type: string, description: the key of your provider }
+    WIREGUARD_PRIVATE_KEY:
+      type: string
+      description: the key of your provider
+      metadata: { khutulun.secret: true }
     SERVER_CITIES: { type: string, description: a city }
     DOWNLOADS: { type: string, default: /srv/downloads }
 
   node_templates:
     tunnel-pod:
       type: Pod
+      properties:
+        allow_new_privileges: true
       requirements:
         - port: http
         - port: tunnel-6881
@@ -32,6 +37,7 @@ service_template:
           WIREGUARD_PRIVATE_KEY: { $get_input: WIREGUARD_PRIVATE_KEY }
           SERVER_CITIES: { $get_input: SERVER_CITIES }
         restart: always
+        allow_new_privileges: true
       requirements:
         - pod: tunnel-pod
     http: { type: Port, properties: { port: 8080 } } # web interface of the client
@@ -44,6 +50,7 @@ service_template:
         image: docker.io/example/client:5.1
         environment: { PUID: "1000", UMASK: "002" }
         restart: always
+        allow_new_privileges: true
       requirements:
         - pod: tunnel-pod
         - directory: { node: client-config, relationship: { properties: { inside: /config } } }

@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   node_templates:
@@ -16,3 +16,5 @@ service_template:
         retries: 3
         retry_delay: 30 s
         time_limit: 3 h
+        # as in the unit; without this line, the service's own user in a sandbox
+        user: root

@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   node_templates:
@@ -10,3 +10,5 @@ service_template:
       properties:
         command: [/usr/bin/clean]
         schedule: by-hand
+        # as in the unit; without this line, the service's own user in a sandbox
+        user: root

@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   node_templates:
@@ -9,3 +9,5 @@ service_template:
       type: Process
       properties:
         command: [/usr/bin/env, python3, -c, print(1)]
+        # as in the unit; without this line, the service's own user in a sandbox
+        user: root

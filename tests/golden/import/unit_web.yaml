@@ -3,7 +3,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   node_templates:
@@ -31,6 +31,8 @@ service_template:
         stop_timeout: 90 s
         memory_limit: 512 MiB
         cpu_limit: 0.5
+        # as in the unit; without this line, only the node's directories are writable
+        sandbox: false
         settings:
           ExecStartPre: /usr/bin/test -d /srv/www ; /usr/bin/test -w /srv/log
           ExecReload: /bin/kill -HUP $MAINPID

@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   node_templates:
@@ -17,6 +17,7 @@ service_template:
           # state
           # khutulun secret set vault-admin-token, then import again with --replace --secret ADMIN_TOKEN=vault-admin-token
           ADMIN_TOKEN: $$argon2id$v=19$m=65540,t=3,p=4$c2FsdA$aGFzaA
+        allow_new_privileges: true
         # differs: "127.0.0.1:8000:80" is published directly by podman: the port is not reserved, so
         # a deploy cannot detect conflicts
         podman_arguments: [--publish, "127.0.0.1:8000:80"]

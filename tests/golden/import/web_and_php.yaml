@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   inputs:
@@ -16,6 +16,7 @@ service_template:
       properties:
         image: docker.io/library/nginx:alpine
         files: { /etc/nginx/conf.d/default.conf: nginx }
+        allow_new_privileges: true
       artifacts: { nginx: { type: File, file: web_and_php/docker/nginx.conf } }
       requirements:
         - network: net
@@ -31,6 +32,7 @@ service_template:
       type: Container
       properties:
         user: { $concat: [{ $get_input: UID }, ":", { $get_input: GID }] }
+        allow_new_privileges: true
       artifacts: { containerfile: { type: File, file: web_and_php/docker/php/Dockerfile } }
       requirements:
         - network: net

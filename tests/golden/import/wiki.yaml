@@ -1,11 +1,11 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   inputs:
-    WIKI_DB_PASSWORD: { type: string }
+    WIKI_DB_PASSWORD: { type: string, metadata: { khutulun.secret: true } }
 
   node_templates:
     net: { type: Network } # members run on one host, and reach each other by name
@@ -21,6 +21,7 @@ service_template:
           # decide: DB_PASS looks like a secret, and would be stored unencrypted in the cluster state
           # khutulun secret set wiki-db-pass, then import again with --replace --secret DB_PASS=wiki-db-pass
           DB_PASS: { $get_input: WIKI_DB_PASSWORD }
+        allow_new_privileges: true
       requirements:
         - network: net
         - port: http
@@ -36,6 +37,7 @@ service_template:
           # cluster state
           # khutulun secret set wiki-db-pass, then import again with --replace --secret POSTGRES_PASSWORD=wiki-db-pass
           POSTGRES_PASSWORD: { $get_input: WIKI_DB_PASSWORD }
+        allow_new_privileges: true
       requirements:
         - network: net
         - directory:

@@ -38,7 +38,7 @@ export function generateTemplate(found: FoundService, name: string): string {
     } of host ${found.host}${from}, as it ran before`,
     "tosca_definitions_version: tosca_2_0",
     "imports:",
-    "  - profile: org.khutulun:1.0",
+    "  - profile: org.khutulun:1.1",
     "service_template:",
     "  node_templates:",
     ...ports.map(([node, key]) => {

@@ -1,0 +1,28 @@
+import type { Writable } from "../../yaml/mod.ts";
+import type { NodeDraft } from "../draft/mod.ts";
+import type { ProjectContext } from "./service_import.ts";
+
+/**
+ * Keeps the privileges of imported containers. Compose and podman let programs gain privileges through setuid bits and
+ * file capabilities unless the file says `no-new-privileges`. The profile has the opposite default.
+ */
+export function keepPrivileges({ draft, services, pods }: ProjectContext): void {
+  for (const name of services.keys()) {
+    const node = draft.nodes.get(name)!;
+    if (removeNoNewPrivileges(node)) continue;
+    node.properties.set("allow_new_privileges", true);
+    pods.get(name)?.properties.set("allow_new_privileges", true);
+  }
+}
+
+/** Removes the podman option `--security-opt no-new-privileges`, and returns whether the node had that option. */
+function removeNoNewPrivileges({ properties }: NodeDraft): boolean {
+  const words = properties.get("podman_arguments") as Writable[] | undefined ?? [];
+  const at = words.findIndex((word, at) =>
+    words[at - 1] === "--security-opt" && /^no-new-privileges([:=]true)?$/.test(String(word))
+  );
+  if (at < 0) return false;
+  if (words.length === 2) properties.delete("podman_arguments");
+  else properties.set("podman_arguments", words.toSpliced(at - 1, 2));
+  return true;
+}

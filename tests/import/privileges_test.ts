@@ -1,0 +1,56 @@
+import { deepEqual } from "node:assert/strict";
+import { parse } from "yaml";
+import { importFiles } from "../../core/import/mod.ts";
+import { defaultOptions, memoryImport, problemsOf } from "./samples.ts";
+
+const names = ["user", "sandbox", "allow_new_privileges", "podman_arguments"];
+
+/** Imports one file, and returns the properties that determine privileges, for each node that has any. */
+async function privilegesOf(path: string, text: string) {
+  const { template } = await importFiles(memoryImport({ [path]: text }), [path], defaultOptions);
+  deepEqual(await problemsOf(template), [], template);
+  const { imports, service_template: { node_templates: nodes } } = parse(template);
+  deepEqual(imports, [{ profile: "org.khutulun:1.1" }]);
+  return Object.values<{ type: string; properties?: object }>(nodes).flatMap(
+    ({ type, properties }) => {
+      const found = Object.entries(properties ?? {}).filter(([name]) => names.includes(name));
+      return found.length > 0 ? [{ type, ...Object.fromEntries(found) }] : [];
+    },
+  );
+}
+
+Deno.test("import: a container may gain privileges unless its file forbids that", async () => {
+  const compose = (options: string) =>
+    privilegesOf("compose.yaml", `services: { web: { image: a/b, security_opt: [${options}] } }`);
+  const type = "Container";
+  deepEqual(await compose(""), [{ type, allow_new_privileges: true }]);
+  deepEqual(await compose("no-new-privileges"), []);
+  deepEqual(await compose('"label=disable", "no-new-privileges:true"'), [
+    { type, podman_arguments: ["--security-opt", "label=disable"] },
+  ]);
+  deepEqual(
+    await privilegesOf("web.container", "[Container]\nImage=a/b\nNoNewPrivileges=true\n"),
+    [],
+  );
+});
+
+Deno.test("import: a pod allows new privileges if one of its containers does", async () => {
+  const text = `services:
+  web: { image: a/b, security_opt: [no-new-privileges] }
+  helper: { image: a/c, network_mode: "service:web" }`;
+  deepEqual(await privilegesOf("compose.yaml", text), [
+    { type: "Pod", allow_new_privileges: true },
+    { type: "Container", allow_new_privileges: true },
+  ]);
+});
+
+Deno.test("import: a unit keeps its user, and gets no sandbox", async () => {
+  const unit = (line: string, path = "web.service") =>
+    privilegesOf(path, `[Service]\nExecStart=/bin/web\n${line}\n`);
+  const type = "Process";
+  deepEqual(await unit(""), [{ type, user: "root" }]);
+  deepEqual(await unit("User=root"), [{ type, user: "root" }]);
+  deepEqual(await unit("User=www-data"), [{ type, user: "www-data", sandbox: false }]);
+  deepEqual(await unit("DynamicUser=yes"), [{ type, sandbox: false }]);
+  deepEqual(await unit("", ".config/systemd/user/web.service"), [{ type, sandbox: false }]);
+});
