@@ -4,7 +4,7 @@ description: >-
   An autoscaled web server. Each replica reports its load, and a ten-line script adjusts the number of replicas.
 
 imports:
-- profile: org.khutulun:1.0
+- profile: org.khutulun:1.1
 
 service_template:
 

@@ -4,7 +4,7 @@ description: >-
   haproxy in front of three web server replicas. Its configuration follows the replicas, so scaling and updates lose no request.
 
 imports:
-- profile: org.khutulun:1.0
+- profile: org.khutulun:1.1
 
 service_template:
 

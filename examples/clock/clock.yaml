@@ -1,7 +1,7 @@
 tosca_definitions_version: tosca_2_0
 
 imports:
-- profile: org.khutulun:1.0
+- profile: org.khutulun:1.1
 
 service_template:
   inputs:

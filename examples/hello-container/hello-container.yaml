@@ -4,7 +4,7 @@ description: >-
   A web server in a container, and a client that runs as a process.
 
 imports:
-- profile: org.khutulun:1.0
+- profile: org.khutulun:1.1
 
 service_template:
 

@@ -4,7 +4,7 @@ description: >-
   A small web server and a client. Both are processes, and the client connects to a reserved port of the server.
 
 imports:
-- profile: org.khutulun:1.0
+- profile: org.khutulun:1.1
 
 service_template:
 

@@ -5,7 +5,7 @@ description: >-
   executable "khutulun" and will hold the second cluster's state. Each host needs the image, and a bridge to a network with DHCP.
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   inputs:

@@ -4,7 +4,7 @@ description: >-
   A client with two database replicas, and an operator that switches the client to the other replica if the primary fails.
 
 imports:
-- profile: org.khutulun:1.0
+- profile: org.khutulun:1.1
 
 service_template:
 

@@ -3,7 +3,7 @@ tosca_definitions_version: tosca_2_0
 description: Runs a Python plugin on every host.
 
 imports:
-  - profile: org.khutulun:1.0
+  - profile: org.khutulun:1.1
 
 service_template:
   node_templates:

@@ -4,7 +4,7 @@ description: >-
   A web shop with a web container, a database container with persistent data, and a process that simulates a customer.
 
 imports:
-- profile: org.khutulun:1.0
+- profile: org.khutulun:1.1
 
 service_template:
 

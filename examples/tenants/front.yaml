@@ -4,7 +4,7 @@ description: >-
   A web server that deploys and deletes a child service for each customer.
 
 imports:
-- profile: org.khutulun:1.0
+- profile: org.khutulun:1.1
 
 service_template:
 

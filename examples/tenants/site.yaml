@@ -4,7 +4,7 @@ description: >-
   The site of one customer. Register this template as "site" before you deploy front.yaml.
 
 imports:
-- profile: org.khutulun:1.0
+- profile: org.khutulun:1.1
 
 service_template:
 

@@ -87,20 +87,23 @@ vertexes:
       metadata:
         khutulun.follows: host
       types:
+        org.khutulun:1.1::Directory:
+          description: ""
+          metadata: {}
         org.khutulun:1.0::Directory:
           description: ""
           metadata: {}
       directives: []
       properties:
         mode:
-          $primitive: "0755"
+          $primitive: "0750"
         content:
           $primitive: scratch
         keep:
           $primitive: false
       attributes:
         mode:
-          $primitive: "0755"
+          $primitive: "0750"
         content:
           $primitive: scratch
         keep:
@@ -130,6 +133,9 @@ vertexes:
       description: ""
       metadata: {}
       types:
+        org.khutulun:1.1::Process:
+          description: ""
+          metadata: {}
         org.khutulun:1.0::Process:
           description: ""
           metadata: {}
@@ -138,6 +144,8 @@ vertexes:
           metadata: {}
       directives: []
       properties:
+        sandbox:
+          $primitive: true
         command:
           $list:
             - $primitive: sh
@@ -183,6 +191,8 @@ vertexes:
         exclusive:
           $primitive: false
       attributes:
+        sandbox:
+          $primitive: true
         command:
           $list:
             - $primitive: sh
@@ -345,6 +355,9 @@ vertexes:
       description: ""
       metadata: {}
       types:
+        org.khutulun:1.1::Process:
+          description: ""
+          metadata: {}
         org.khutulun:1.0::Process:
           description: ""
           metadata: {}
@@ -353,6 +366,8 @@ vertexes:
           metadata: {}
       directives: []
       properties:
+        sandbox:
+          $primitive: true
         command:
           $list:
             - $primitive: sh
@@ -401,6 +416,8 @@ vertexes:
         exclusive:
           $primitive: false
       attributes:
+        sandbox:
+          $primitive: true
         command:
           $list:
             - $primitive: sh

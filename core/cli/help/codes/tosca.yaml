@@ -116,7 +116,7 @@ TOSCA_IMPORT_TEMPLATE:
 TOSCA_PROFILE_UNKNOWN:
   cause: >-
     The imported profile is neither built in nor registered. The name must match exactly, including
-    the version, as in `org.khutulun:1.0`.
+    the version, as in `org.khutulun:1.1`.
   fix: >-
     Check the name with `khutulun profile list`. Add the profile with `khutulun profile register`,
     or import its file with `url`.
@@ -148,7 +148,7 @@ TOSCA_TYPE_UNKNOWN:
     as a policy type used for a node.
   fix: >-
     Check the name with `khutulun type list`. For the built-in types, add `- profile:
-    org.khutulun:1.0` under `imports`.
+    org.khutulun:1.1` under `imports`.
 
 TOSCA_TYPE_RESERVED:
   cause: >-
