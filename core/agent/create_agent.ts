@@ -86,7 +86,7 @@ async function assemble(
   const sources = reporting.flatMap((each: Feature) => each.status ?? []);
   const features = [
     ...reporting,
-    confinementFeature(kernel),
+    confinementFeature(kernel, security.status.doctor),
     statusFeature(kernel, { data, security, sources, loop: queue }),
   ] as const;
   // Accounts must exist before other features give files to them.

@@ -70,6 +70,7 @@ export type * from "./features/data/backups/views.ts";
 export type { CertificateView } from "./features/security/certificates/certificate_status.ts";
 export type * from "./services/overview/views.ts";
 export { type RestoredState, restoreState } from "./features/recovery/restore_state.ts";
+export type * from "./features/confinement/views.ts";
 export type * from "./features/recovery/views.ts";
 export type * from "./features/hosts/admin/views.ts";
 export type * from "./features/hosts/rehearsal/views.ts";

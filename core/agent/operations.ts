@@ -6,7 +6,10 @@ import type { Feature } from "./engine/feature.ts";
 import { HookChain } from "./engine/hook_chain.ts";
 import type { Kernel } from "./engine/mod.ts";
 import { engineHandlers, engineOperations } from "./engine/operations.ts";
-import type { confinementHandlers } from "./features/confinement/operations.ts";
+import {
+  type confinementHandlers,
+  confinementOperations,
+} from "./features/confinement/operations.ts";
 import { type dataHandlers, dataOperations } from "./features/data/operations.ts";
 import { type hostHandlers, hostOperations } from "./features/hosts/operations.ts";
 import { type recoveryHandlers, recoveryOperations } from "./features/recovery/operations.ts";
@@ -26,6 +29,7 @@ export const declarations = {
   ...hostOperations,
   ...recoveryOperations,
   ...securityOperations,
+  ...confinementOperations,
   ...statusOperations,
 };
 

@@ -13,6 +13,7 @@ export type {
   CauseView,
   ClusterOverview,
   ClusterStatus,
+  ConfinementView,
   ConnectionView,
   DataView,
   Dependents,

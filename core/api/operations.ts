@@ -17,6 +17,7 @@ export interface OperationShape {
 }
 
 const service = "/v1/service/{namespace}/{name}";
+const confinement = "/v1/namespace/{namespace}/confinement";
 const secret = "/v1/secret/{namespace}/{name}";
 
 /** All API operations, by operation id. */
@@ -124,6 +125,9 @@ export const operations = {
     "List the Prometheus scrape targets of services or agents",
   ),
   namespaces: get("/v1/namespace", "List namespaces"),
+  confinement: get(confinement, "Show the limits of a namespace"),
+  confine: put(confinement, "Limit a namespace to an allow-list of types and properties"),
+  unconfine: del(confinement, "Remove the limits of a namespace"),
   events: get("/v1/event", "List events"),
   watchEvents: events("/v1/event/watch", "Watch events"),
   stories: get("/v1/story", "List event summaries, newest first"),

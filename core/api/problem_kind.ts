@@ -69,6 +69,7 @@ const exceptions: Partial<Record<ProblemCode, ProblemKind>> = {
   AGENT_SERVICE_USER: "conflict",
   PLAN_DATA_EMPTY: "conflict",
   CLI_PRUNE_MANY: "conflict",
+  AGENT_CONFINEMENT: "conflict",
   AGENT_EJECT: "conflict",
   AGENT_ADOPT: "not-found",
   AGENT_NO_SUCH_HOST: "not-found",

@@ -38,7 +38,7 @@ const embedded = [
 
 /** The bundle's source paths, excluding third-party packages. */
 const sources = [
-  ...["main.ts", "deno.json", "deno.lock", "profiles/traits.json"],
+  ...["main.ts", "deno.json", "deno.lock", "profiles/traits.json", "profiles/confinement.json"],
   ...["core", "dashboard", "scripts"],
 ];
 

@@ -67,10 +67,10 @@ export const submodules: Readonly<Record<string, ImportTable>> = {
     engine: ["runtime", "services"],
     "features/data": agentKernel,
     "features/tasks": agentKernel,
-    "features/confinement": agentKernel,
     "features/mesh": agentKernel,
     "features/users": agentKernel,
     "features/security": agentKernel,
+    "features/confinement": [...agentKernel, "features/security"],
     "features/hosts": [...agentKernel, "features/data", "features/security"],
     "features/recovery": [...agentKernel, "features/data", "features/hosts"],
     "features/status": [

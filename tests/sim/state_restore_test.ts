@@ -1,7 +1,14 @@
 /** The state is restored from a backup while the services keep running. */
 import { deepEqual, equal, match, ok, rejects } from "node:assert/strict";
 import { SimulatedCluster } from "../../core/sim/cluster/mod.ts";
-import { guardName, SeededRandom } from "../../core/sim/mod.ts";
+import {
+  guardName,
+  MemoryDisk,
+  MemoryFiles,
+  MemoryLocks,
+  SeededRandom,
+} from "../../core/sim/mod.ts";
+import { openStore } from "../../core/store/mod.ts";
 import { ProcessChecker } from "../support/cluster/cluster_checkers.ts";
 import {
   clusterParts,
@@ -106,6 +113,31 @@ Deno.test("after a restore, the hosts add their changes since the backup and tou
   );
   await deploy("new", "v2", 3, { content: "data" });
   ok((await facts()).services.includes("new ready 2"));
+});
+
+Deno.test("a restore keeps a change of a namespace's confinement that is newer than the backup", async () => {
+  const { clock, cluster, deploy, handlers, lose, settle } = await started();
+  await deploy("web", "v1", 1);
+  // The simulated hosts have no systemd, so the API would refuse to confine the namespace.
+  const mounts = [{ at: "/state", disk: cluster.shared }];
+  const files = new MemoryFiles(new MemoryDisk(), undefined, mounts);
+  const ports = { clock, files, locks: new MemoryLocks(files), random: new SeededRandom("test") };
+  const writer = { host: "test", boot: "test" };
+  const store = await clock.run(openStore({ ...ports, root: "/state", writer }));
+  const spec = {
+    stage: "confined",
+    backupPlaces: [],
+    certificateNames: [],
+    at: "",
+    by: "",
+  } as const;
+  await clock.run(store.maintenance.confinement("default").write(spec, 0));
+  const backup = backUpState(cluster);
+  ok(await clock.run(handlers().confinement.isConfined("default")));
+  await settle(handlers().confinement.unconfine("default"));
+  for (const mount of await lose(backup)) mount();
+  await clock.advance(300_000);
+  equal(await clock.run(handlers().confinement.isConfined("default")), false);
 });
 
 Deno.test("a restore waits for a live host that has not mounted the new share, and names it", async () => {

@@ -223,6 +223,13 @@ export const round = {
   state: "done",
 } as const;
 
+const unconfined = {
+  stage: "unconfined",
+  backupPlaces: [],
+  certificateNames: [],
+  problems: [],
+} as const;
+
 /** Creates a fake agent. `calls` records each call in order: its name (`services.deploy`), then its arguments. */
 export function fakeAgent(
   overrides: FakeAnswers = {},
@@ -549,6 +556,12 @@ export function fakeAgent(
       list: () => Promise.resolve([{ name: "home", services: { "default/hello": at } }]),
       change: (name) => Promise.resolve({ name, services: {} }),
     },
+    confinement: {
+      show: (namespace) => Promise.resolve({ ...unconfined, namespace }),
+      confine: (namespace) => Promise.resolve({ ...unconfined, namespace, stage: "confined" }),
+      unconfine: (namespace) => Promise.resolve({ ...unconfined, namespace }),
+      isConfined: () => Promise.resolve(false),
+    },
     stateBackups: {
       list: () =>
         Promise.resolve([{ host: "alpha", to: "/var/backups", schedule: "hourly", keep: 48 }]),
@@ -603,6 +616,7 @@ export function fakeAgent(
     packages,
     trust,
     stateBackups,
+    confinement,
     ...rest
   } = overrides;
   return {
@@ -612,6 +626,7 @@ export function fakeAgent(
     alerts: record({ ...answers.alerts, ...alerts }, "alerts."),
     backups: record({ ...answers.backups, ...backups }, "backups."),
     stateBackups: record({ ...answers.stateBackups, ...stateBackups }, "stateBackups."),
+    confinement: { ...answers.confinement, ...confinement },
     reboots: record({ ...answers.reboots, ...reboots }, "reboots."),
     certificates: record({ ...answers.certificates, ...certificates }, "certificates."),
     data: record({ ...answers.data, ...data }, "data."),

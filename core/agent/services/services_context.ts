@@ -1,5 +1,6 @@
 import type { AgentContext } from "../runtime/context/agent_context.ts";
 import { Listeners } from "./claims/listeners.ts";
+import { ConfinementCache } from "./confinement/confinement_cache.ts";
 import { SnapshotBuilder } from "./items/snapshots.ts";
 import type { Language } from "./packages/language.ts";
 import { PluginCatalog } from "./packages/plugin_catalog.ts";
@@ -15,6 +16,7 @@ export interface ServicesContext extends AgentContext {
   readonly catalog: PluginCatalog;
   readonly profiles: ProfileCatalog;
   readonly substitutes: SubstituteCatalog;
+  readonly confinements: ConfinementCache;
   readonly language: Language;
   readonly snapshots: SnapshotBuilder;
   readonly summaries: ServiceSummaries;
@@ -27,14 +29,23 @@ export function createServicesContext(context: AgentContext, language: Language)
   const { cluster, files, membership, options: { own, version }, processes, store } = context;
   const { isRelocated, mode } = context.options;
   const userIds = mode === "system" && !isRelocated ? new UserIds(store, processes) : undefined;
+  const confinements = new ConfinementCache(store, context.clock);
   return {
     ...context,
     userIds,
+    confinements,
     catalog: new PluginCatalog(store, new PluginServers(context)),
     profiles: new ProfileCatalog(store),
     substitutes: new SubstituteCatalog(store),
     language,
-    snapshots: new SnapshotBuilder(store, language, membership, cluster.name, userIds),
+    snapshots: new SnapshotBuilder(
+      store,
+      language,
+      membership,
+      cluster.name,
+      confinements,
+      userIds,
+    ),
     summaries: new ServiceSummaries(
       store,
       membership,

@@ -34,8 +34,8 @@ const table: readonly Expectation[] = [
   {
     allowed: viewers,
     limited: "own",
-    operations:
-      `why services service compare history runs runOf followRun outputs follow logs data backups jobs jobRuns
+    operations: `confinement
+      why services service compare history runs runOf followRun outputs follow logs data backups jobs jobRuns
       instances connections events watchEvents stories certificates packages package profiles types type`,
   },
   {
@@ -60,8 +60,8 @@ const table: readonly Expectation[] = [
   { allowed: "outsider deployer admin host", limited: "always", operations: "sendFile" },
   {
     allowed: "admin host",
-    operations:
-      `found eject move changeHost loseHost removeHost reboot beginReboot cancelReboot createStateBackup
+    operations: `confine unconfine
+      found eject move changeHost loseHost removeHost reboot beginReboot cancelReboot createStateBackup
       scheduleStateBackup unscheduleStateBackup receivers addReceiver removeReceiver testReceiver leave tokens
       createToken revokeToken keys rotateKeys rotateAuthority createContext contexts revokeContext audit`,
   },

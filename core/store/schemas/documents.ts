@@ -426,6 +426,8 @@ export interface HostSpec {
   readonly ejects?: true;
   /** The agent takes part in a restore of the state. Older agents do not. */
   readonly mirrors?: true;
+  /** Whether the agent can run the services of confined namespaces. Older agents omit the field, and ignore confinements. */
+  readonly confines?: boolean;
   readonly boot: string;
   readonly facts: JsonObject;
 }

@@ -14,7 +14,7 @@ export interface GenerationCopy {
 export interface ServiceCopy {
   readonly graph: GenerationCopy;
   readonly request: GenerationCopy;
-  /** The sealed secrets and certificate authorities of the service. */
+  /** The sealed secrets and certificate authorities of the service, and the confinement of its namespace. */
   readonly sealed: readonly GenerationCopy[];
   /** The texts of the status files that this host has written, by relative path. */
   readonly status: Readonly<Record<string, string>>;

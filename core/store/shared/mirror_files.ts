@@ -98,6 +98,7 @@ export class MirrorFiles {
       const sealed: GenerationCopy[] = [];
       for (
         const base of [
+          `${this.#layout.upkeep("confinement")}/${encodeName(ref.namespace)}`,
           `${this.#layout.trustedOf(ref.namespace)}/${encodeName(ref.service)}/nodes`,
           ...secrets.map((name) => `${this.#layout.secretsOf(ref.namespace)}/${encodeName(name)}`),
         ]

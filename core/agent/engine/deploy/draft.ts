@@ -32,6 +32,7 @@ import type { EngineContext } from "../engine_context.ts";
 import { changedSources } from "./changed_sources.ts";
 import { childServiceWarnings } from "./child_services.ts";
 import { type Compiled, compileRequest } from "./compile_request.ts";
+import { confinedRequestProblems } from "./confined_request.ts";
 import { emptiedData } from "./emptied_data.ts";
 import {
   findTemplate,
@@ -147,7 +148,7 @@ export class Drafter {
     const templateArtifacts = snapshots.indexOf(template, files);
     const isAsBefore = hasSameSources(state, { template, inputs, plugins: resolver.pins });
     const graph = await this.#graph(parts, clout, templateArtifacts, { isAsBefore });
-    return { parts, problems, graph };
+    return await this.#unlessRefused({ parts, problems, graph });
   }
 
   /** Plans a change to a deployed service. Compiles only if the change has a different template, inputs or plugins. */
@@ -176,7 +177,15 @@ export class Drafter {
     if (clout === undefined) return { parts, problems };
     const templateArtifacts = await snapshots.artifactsOf(template);
     const graph = await this.#graph(parts, clout, templateArtifacts, { ...change, isAsBefore });
-    return { parts, problems, graph: { ...graph, ...(suppose && { suppose }) } };
+    const supposed = { ...graph, ...(suppose && { suppose }) };
+    return await this.#unlessRefused({ parts, problems, graph: supposed });
+  }
+
+  /** Drops a graph that its confined namespace refuses, so that no plugin or host receives the graph. */
+  async #unlessRefused(draft: Required<PreparedDraft>): Promise<PreparedDraft> {
+    const refusals = await confinedRequestProblems(this.#context.store, draft.graph);
+    if (refusals.length === 0) return draft;
+    return { parts: draft.parts, problems: [...draft.problems, ...refusals] };
   }
 
   async #graph(

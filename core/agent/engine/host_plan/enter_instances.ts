@@ -1,4 +1,4 @@
-import { type JsonObject, ProblemError } from "../../../base/mod.ts";
+import { fail, type JsonObject, ProblemError } from "../../../base/mod.ts";
 import type { Verb } from "../../../plugin/mod.ts";
 import type { BuiltItem } from "../../services/items/built_item.ts";
 import type { CheckPorts } from "../../services/items/health.ts";
@@ -17,8 +17,8 @@ interface Planner {
 
 /**
  * Returns a function that asks an instance's plugin how to run a command with the instance's user, environment and
- * directory. If the plugin cannot, the command runs unchanged on the host. Results are cached, because health checks
- * repeat.
+ * directory. If the plugin cannot, the command runs unchanged on the host, except in a confined namespace. Results are
+ * cached, because health checks repeat.
  */
 export function enterInstances(
   planner: Planner,
@@ -33,8 +33,13 @@ export function enterInstances(
     const found = problems.get(built.item.id);
     // Plugins need not support `interact` for every instance, or at all.
     const isUnsupported = found?.code === "PLUGIN_PANIC" || found?.code === "PLUGIN_REFUSED";
-    if (found && !isUnsupported) throw new ProblemError(found);
-    return responses.get(built.item.id)?.command ?? { argv };
+    if (found && (!isUnsupported || built.confinement)) throw new ProblemError(found);
+    const command = responses.get(built.item.id)?.command;
+    if (command !== undefined || !built.confinement) return command ?? { argv };
+    fail("AGENT_CONFINEMENT", {
+      what: `Cannot run a command in "${built.item.id}"`,
+      why: "The namespace is confined, and the command would run as root",
+    });
   };
   const known = new WeakMap<BuiltItem, ReturnType<CheckPorts["enter"]>>();
   return (built, argv, timeoutMs) => {

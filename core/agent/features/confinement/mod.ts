@@ -1,9 +1,20 @@
-/** Confined namespaces, whose services may use only an allow-list of types and properties. */
+/**
+ * Confined namespaces, whose services may use only an allow-list of types and properties. This feature changes and shows a
+ * namespace's confinement. The rules are in `services/confinement/`, because the engine enforces them.
+ */
 
 import type { Feature } from "../../engine/feature.ts";
 import type { Kernel } from "../../engine/mod.ts";
+import { ConfinementHandler, type ExamineGuard } from "./confinement_handler.ts";
 import { confinementHandlers } from "./operations.ts";
 
-export function confinementFeature(kernel: Kernel) {
-  return { handlers: confinementHandlers(kernel) } satisfies Feature;
+/** @param examineGuard Returns the `doctor` findings of this host's NFS guard. */
+export function confinementFeature(kernel: Kernel, examineGuard: ExamineGuard) {
+  const { confinements, membership } = kernel;
+  return {
+    handlers: confinementHandlers(kernel, new ConfinementHandler(kernel, examineGuard)),
+    subscribe: () => [membership.onHint(({ ref, observer }) => {
+      if (observer === undefined) confinements.invalidate(ref.namespace);
+    })],
+  } satisfies Feature;
 }

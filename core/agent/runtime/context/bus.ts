@@ -7,6 +7,7 @@ type ReconcileReason =
   | "certificate"
   | "firewall"
   | "move"
+  | "confinement"
   | "peer-addresses"
   | "plugins"
   | "run-output"

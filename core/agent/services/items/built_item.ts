@@ -3,6 +3,7 @@ import type { Clout, Edge, Value } from "../../../clout/mod.ts";
 import type { ExternalReplicas, FlapDamper, ObservedService, Zone } from "../../../mesh/mod.ts";
 import type { Instance } from "../../../plan/mod.ts";
 import type { Item, SeenInstance } from "../../../plugin/mod.ts";
+import type { ConfinementGrants } from "../../../store/mod.ts";
 import type { PinnedPlugin, PluginResolver } from "../packages/plugin_resolver.ts";
 import type { Evaluate } from "../state/evaluation.ts";
 import type { Callers, ExternalCaller } from "../state/open_ports.ts";
@@ -42,6 +43,8 @@ export interface BuiltItem {
   readonly leaving?: Callers["leaving"];
   /** `problem` may resolve when other instances appear, so it does not block changes such as a failover. */
   readonly mayPass?: boolean;
+  /** Set in a confined namespace. With a `violation`, no command may run in the instance. */
+  readonly confinement?: { readonly violation?: string };
 }
 
 export type Obstacle = Pick<BuiltItem, "waitsFor" | "problem">;
@@ -84,6 +87,8 @@ export interface ServiceSnapshot {
   readonly steadiness?: Pick<FlapDamper, "isServing">;
   /** Absent if the graph needs no such user, or if this agent creates no accounts. */
   readonly serviceUser?: ServiceUser;
+  /** Set if the service's namespace is confined. */
+  readonly confinement?: ConfinementGrants;
   /** The cluster's DNS zone. */
   readonly zone?: Zone;
   /** Looks up a file in the service's package. */

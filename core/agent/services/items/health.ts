@@ -142,7 +142,11 @@ function hostIn(address: string): string {
 }
 
 /** Evaluates a check's target for one instance. Returns the reason as a string if that fails. */
-function targetOf({ properties }: HealthCheck, { item, evaluate }: BuiltItem): Target | string {
+function targetOf(
+  { properties }: HealthCheck,
+  { confinement, item, evaluate }: BuiltItem,
+): Target | string {
+  if (confinement?.violation !== undefined) return confinement.violation;
   assert(evaluate !== undefined, "only instances have health checks");
   const { json, waits, problems } = evaluate(properties);
   for (const [name, why] of waits) return `property "${name}" waits for ${why}`;

@@ -15,6 +15,7 @@ import {
   type Manifest,
   type SeenInstance,
 } from "../../../plugin/mod.ts";
+import { confineItems } from "../confinement/confined_items.ts";
 import { type Callers, callersOf } from "../state/open_ports.ts";
 import { valuesFile } from "../state/secret_values.ts";
 import { secretPath, secretsOf } from "../state/secrets_read.ts";
@@ -57,7 +58,7 @@ export function buildItems(snapshot: ServiceSnapshot, host: HostFacts): BuiltIte
     const owned = (snapshot.owned.get(each.item.id) ?? []) as ResourceId[];
     return { ...each, item: { ...each.item, owned } };
   });
-  return left ? [...items, ...left] : items;
+  return confineItems(left ? [...items, ...left] : items, snapshot);
 }
 
 /** Returns the instances of a snapshot as the host function `lookup` shows them. */

@@ -4,6 +4,7 @@ import { type ServiceView, Zone } from "../../../mesh/mod.ts";
 import { type Instance, isOpenToServices, resourceName } from "../../../plan/mod.ts";
 import { digestOfFile, type PackageRef, skipDamaged, type Store } from "../../../store/mod.ts";
 import type { Membership } from "../../runtime/members/membership.ts";
+import type { ConfinementCache } from "../confinement/confinement_cache.ts";
 import type { Language } from "../packages/language.ts";
 import { profilesWithFilesIn } from "../packages/profile_files.ts";
 import { substitutesIn } from "../packages/substitutes.ts";
@@ -35,6 +36,7 @@ export class SnapshotBuilder {
     private readonly language: Language,
     private readonly membership: Pick<Membership, "api" | "liveness">,
     cluster: string,
+    private readonly confinements: Pick<ConfinementCache, "of">,
     private readonly userIds?: UserIds,
   ) {
     this.#zone = new Zone(cluster);
@@ -55,6 +57,7 @@ export class SnapshotBuilder {
       serviceUser: needsServiceUser(parts.clout)
         ? await this.userIds?.of(parts.ref, userId)
         : undefined,
+      confinement: await this.confinements.of(parts.ref.namespace, parts.clout),
       addresses: await this.#addressesOf(parts.instances),
       elsewhere: copies,
       remote,

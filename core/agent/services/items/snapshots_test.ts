@@ -17,7 +17,8 @@ Deno.test("make() caches a host's address until the host's endpoint changes", as
     }),
   } as unknown as Store;
   const membership = { api: () => api, liveness: () => "alive" as const };
-  const snapshots = new SnapshotBuilder(store, modelLanguage, membership, "home");
+  const confinements = { of: () => Promise.resolve(undefined) };
+  const snapshots = new SnapshotBuilder(store, modelLanguage, membership, "home", confinements);
   const parts = {
     ref: { namespace: "default", service: "shop" },
     clout: { vertexes: new Map() },

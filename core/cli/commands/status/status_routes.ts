@@ -1,3 +1,4 @@
+import { confinementCommands } from "../security/namespace_routes.ts";
 import { command, group } from "../../parser/command.ts";
 import { subjectNames } from "../../completion/live_names.ts";
 import {
@@ -48,13 +49,14 @@ export const connectionRoutes = group({
 });
 
 export const namespaceRoutes = group({
-  brief: "List namespaces of services and packages",
+  brief: "List and confine namespaces of services and packages",
   routes: {
     list: command<WatchedFlags, []>({
       brief: "List namespaces",
       load: async () => (await import("./inventory.ts")).listNamespaces,
       parameters: watchedFlags,
     }),
+    ...confinementCommands,
   },
 });
 

@@ -668,6 +668,15 @@ AGENT_HOST_USED:
     off, run `khutulun host lost HOST --confirm`, then restore or delete the services that the
     message names. See operate/recover-host.md in the manual.
 
+AGENT_CONFINEMENT:
+  cause: >-
+    A namespace cannot be confined while one of its services is not ready, if the cluster depends on
+    the namespace, or if an agent runs without root or systemd. In a confined namespace, commands
+    are refused for an instance that breaks the rules or is being removed.
+  fix: >-
+    Follow the fix in the message. `khutulun namespace show NAME` lists the services that break the
+    rules. See operate/share-cluster.md in the manual.
+
 AGENT_CLAIM_HELD:
   cause: >-
     Another instance reserved the same port or path on the host, usually because two deploys ran at

@@ -108,6 +108,16 @@ PLAN_FOLLOWS:
     nodes need it, define a separate node for each. If a name is taken, rename the node that the
     message names.
 
+PLAN_CONFINED:
+  cause: >-
+    The namespace is confined, and the template has a type, property, script or value that could
+    give root's rights or that exceeds the namespace's ports, backup places or certificate names.
+    The rules also apply to administrators and to rollbacks.
+  fix: >-
+    Import `org.khutulun:1.1`, and remove or change the part that the message names. To see the
+    namespace's limits, run `khutulun namespace show NAME`. See operate/share-cluster.md in the
+    manual.
+
 PLAN_CONNECTIONS:
   cause: >-
     The service would exceed a limit on relationships or connections, so the change was refused.

@@ -128,7 +128,11 @@ export class StartFiles {
       }));
       surrounding.set(
         built.item.id,
-        await this.#surroundingSteps(built.item, secrets, { awaited: commands.flat(), mounts }),
+        await this.#surroundingSteps(built.item, secrets, {
+          awaited: commands.flat(),
+          mounts,
+          clearsEnvironment: built.confinement !== undefined,
+        }),
       );
     }
     const names = new Set(prepared.map(({ item }) => item.name));
@@ -168,7 +172,7 @@ export class StartFiles {
   async #surroundingSteps(
     item: Item,
     secrets: readonly string[],
-    conditions: Pick<StartScript, "awaited" | "mounts">,
+    conditions: Pick<StartScript, "awaited" | "clearsEnvironment" | "mounts">,
   ): Promise<SurroundingSteps> {
     const directory = this.#directoryOf(item);
     const existing = await this.#list(directory);
@@ -231,7 +235,7 @@ export class StartFiles {
   #scriptOf(
     item: Item,
     secrets: readonly ScriptSecret[],
-    conditions: Pick<StartScript, "awaited" | "mounts">,
+    conditions: Pick<StartScript, "awaited" | "clearsEnvironment" | "mounts">,
   ): string {
     const { paths: { runtime }, systemd } = this.parts.host;
     return renderStartScript({

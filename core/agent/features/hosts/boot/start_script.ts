@@ -6,6 +6,8 @@ export interface StartScript {
   /** For example `redis-0 of shop`. */
   readonly title: string;
   readonly mode: "system" | "user";
+  /** The unit's variables are not trusted, so the script's commands must not inherit them. */
+  readonly clearsEnvironment?: boolean;
   /** Mount points that must be mounted. */
   readonly mounts?: readonly string[];
   /** The script then runs in the program's mount namespace, where each of its directories is a mount point. */
@@ -50,6 +52,7 @@ export function renderStartScript(script: StartScript): string {
   return [
     "#!/bin/sh",
     `# ${visibleLine(`Runs before each start of ${script.title}. It needs nothing of Khutulun.`)}`,
+    ...script.clearsEnvironment ? ['[ $# = 1 ] || exec /usr/bin/env -i /bin/sh "$0" cleared'] : [],
     "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
     "unset LD_LIBRARY_PATH LD_PRELOAD",
     ...script.mounts?.length ? mountLines(script.mounts, script.isSandboxed ? "1" : "self") : [],

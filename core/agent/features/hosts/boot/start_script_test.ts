@@ -42,6 +42,25 @@ const secretsIn = (folder: string): Partial<StartScript> => ({
   },
 });
 
+Deno.test("the start script of a confined instance passes none of the unit's variables to its commands", async () => {
+  const variablesSeen = async (clearsEnvironment: boolean): Promise<string> => {
+    let seen = "";
+    const each = [{ name: "seen", setAt: "2026-12-18", open: ["env"] }];
+    const make = (folder: string): Partial<StartScript> => ({
+      clearsEnvironment,
+      secrets: { directory: folder, above: [], mode: 0o400, each },
+    });
+    await withScript(make, async (folder) => {
+      const env = { CURL_HOME: "/tmp" };
+      await new Deno.Command("sh", { args: [`${folder}/start`], env }).output();
+      seen = await Deno.readTextFile(`${folder}/seen`);
+    });
+    return seen;
+  };
+  assert.match(await variablesSeen(false), /CURL_HOME/);
+  assert.doesNotMatch(await variablesSeen(true), /CURL_HOME/);
+});
+
 Deno.test("the start script installs secrets with private permissions and keeps existing files", async () => {
   await withScript(secretsIn, async (folder, start) => {
     await Deno.writeTextFile(`${folder}/kept`, "tiger\n\0");

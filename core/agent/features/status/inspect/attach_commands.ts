@@ -49,6 +49,14 @@ export async function findLocalCommands(
     item.kind === "instance" && (instance === undefined || item.id === instance)
   );
   if (items.length === 0) failUnknownInstance(state, instance, host);
+  const violation = items.map(({ confinement }) => confinement?.violation).find(Boolean);
+  if (verb === "interact" && violation !== undefined) {
+    fail("AGENT_CONFINEMENT", {
+      what: `Cannot run a command in "${instance}"`,
+      why: violation,
+      fix: `See: khutulun why ${formatServiceRef(ref)}`,
+    });
+  }
   const requests = typeof options === "function"
     ? items.map((each) => ({ asked: [each], options: options(each.item.id) }))
     : [{ asked: items, options }];

@@ -1,0 +1,29 @@
+import type { BuiltItem, ServiceSnapshot } from "../items/built_item.ts";
+import { confinementProblems, finalValueViolation } from "./violations.ts";
+
+/**
+ * The host's check of a confined service. It repeats the planner's check, because a graph can be written concurrently with the
+ * confinement or by an older agent, and it checks values that depend on attributes.
+ *
+ * An item with a violation gets a `problem`, so the host neither starts nor changes it. The item can still be removed.
+ */
+export function confineItems(items: BuiltItem[], snapshot: ServiceSnapshot): BuiltItem[] {
+  const { clout, confinement: grants, ref: { namespace }, resolver } = snapshot;
+  if (grants === undefined) return items;
+  const [first] = confinementProblems(clout, { namespace, grants, resolver });
+  return items.map((built): BuiltItem => {
+    const { item, waitsFor } = built;
+    // A removed instance may date from before the confinement, and its node may no longer be in the graph.
+    if (item.want === "absent") {
+      return { ...built, confinement: { violation: "The instance is being removed" } };
+    }
+    const violation = first
+      ? `${first.what}: ${first.why}`
+      : item.kind === "instance"
+      ? finalValueViolation(item, item.properties, grants)
+      : undefined;
+    // An item that waits has placeholders for unknown values, and is not reconciled anyway.
+    const isProblem = violation !== undefined && (first !== undefined || waitsFor === undefined);
+    return { ...built, confinement: { violation }, ...(isProblem && { problem: violation }) };
+  });
+}

@@ -1,0 +1,203 @@
+/**
+ * The checks of restricted properties. They do not rely on the profile's validation clauses, which apply neither to values from
+ * attributes nor to a template's own definition of a built-in name. Messages quote no values, because an input may be secret.
+ */
+
+import { Call, hasType, type Value, type ValueMap, type Vertex } from "../../../clout/mod.ts";
+import type { ConfinementGrants } from "../../../store/mod.ts";
+
+export interface CheckContext {
+  readonly grants: ConfinementGrants;
+  /** All properties of the element. */
+  readonly properties: ValueMap;
+  /** The names of a node's artifacts. */
+  readonly artifacts?: readonly string[];
+  /** The nodes that a policy targets. */
+  readonly targets?: readonly Vertex[];
+}
+
+/** Returns the reason why a value is refused, or `undefined`. Parts of the value that are not known yet pass. */
+export type ValueCheck = (value: Value, context: CheckContext) => string | undefined;
+
+/** The range from which a Port gets its number by default. */
+const defaultPorts = { from: 20_000, to: 29_999 };
+const acmeHttpPort = 80n;
+
+/** Podman gets a longer value, or a value with line breaks, through its own environment instead of a file. */
+const containerVariableLengthMax = 16_384;
+
+/**
+ * Variables that change the behavior of the dynamic loader, the C library, a shell or systemd's tools. The start script of a unit
+ * runs as root, and its shell starts with the unit's variables.
+ */
+const loaderVariable = new RegExp(
+  "^((LD|GLIBC|GCONV|BASH|SYSTEMD|DBUS)_\\w*|BASHOPTS|GETCONF_DIR|HOSTALIASES|IFS|LOCALDOMAIN|LOCPATH|" +
+    "MALLOC_TRACE|NIS_PATH|NLSPATH|PS4|RESOLV_HOST_CONF|RES_OPTIONS|SHELLOPTS|TZDIR)$",
+);
+
+/** The names that podman, which runs as root, may have in its own environment. Podman and its helpers read many other names. */
+const podmanVariable = /^([A-Z0-9]+_)*(PASSWORD|PASS|SECRET|TOKEN|KEY|CERTIFICATE|DSN|URL|URI)$/;
+const podmanVariableText =
+  "a name whose last word is PASSWORD, PASS, SECRET, TOKEN, KEY, CERTIFICATE, DSN, URL or URI";
+
+/** Other variables of restic and borg name commands and files. */
+const backupVariable =
+  /^(AWS_(ACCESS_KEY_ID|SECRET_ACCESS_KEY|DEFAULT_REGION)|B2_ACCOUNT_(ID|KEY)|RESTIC_REST_(USERNAME|PASSWORD))$/;
+
+/** The first part must look like a host, so that it is neither a transport such as `dir:` nor the local store, `localhost/`. */
+const registryImage = /^([a-z0-9][a-z0-9-]*(\.[a-z0-9-]+)+(:\d+)?|localhost:\d+)\/\w[\w./:@-]*$/;
+
+function known(check: ValueCheck): ValueCheck {
+  return (value, context) => value instanceof Call ? undefined : check(value, context);
+}
+
+function text(isValid: RegExp | ((text: string) => boolean), expected: string): ValueCheck {
+  const test = isValid instanceof RegExp ? (each: string) => isValid.test(each) : isValid;
+  return known((value) =>
+    typeof value === "string" && test(value) ? undefined : `The value must be ${expected}`
+  );
+}
+
+function list(check: ValueCheck): ValueCheck {
+  return known((value, context) =>
+    Array.isArray(value)
+      ? value.map((each) => check(each, context)).find(Boolean)
+      : "The value must be a list"
+  );
+}
+
+function map(
+  check: (key: string, value: Value, context: CheckContext) => string | undefined,
+): ValueCheck {
+  return known((value, context) =>
+    value instanceof Map
+      ? [...value].map(([key, each]) => check(key, each, context)).find(Boolean)
+      : "The value must be a map"
+  );
+}
+
+const word = text(/^\w[\w.-]*$/, 'a name of letters, digits, "_", "." and "-"');
+const path = text(/^\/[\w ./@+=,~-]*$/, "an absolute path without special characters");
+const mountPoint = text(
+  (each) =>
+    /^(\/(?!\.\.?(\/|$))[\w .@+=~-]+)+\/?$/.test(each) && !/^\/(dev|proc|sys)(\/|$)/.test(each),
+  "a plain absolute path outside /dev, /proc and /sys",
+);
+
+function variableName(name: string, pattern: RegExp): string | undefined {
+  return pattern.test(name) ? undefined : `${JSON.stringify(name)} is not a valid variable name`;
+}
+
+function processVariable(name: string, value: Value): string | undefined {
+  // The C library loads a locale from any path.
+  const isLocalePath = /^(LANG|LANGUAGE|LC_\w+)$/.test(name) && String(value).includes("/");
+  return loaderVariable.test(name) || isLocalePath
+    ? `The variable "${name}" would also affect the start script, which runs as root. Set it with env in the command`
+    : variableName(name, /^[A-Za-z_]\w*$/);
+}
+
+function containerVariable(name: string, value: Value): string | undefined {
+  const isOneLine = typeof value !== "string" ||
+    name.length + value.length <= containerVariableLengthMax && !/[\r\n]/.test(value);
+  return variableName(name, /^[A-Za-z_][\w.-]*$/) ??
+    (isOneLine || podmanVariable.test(name)
+      ? undefined
+      : `Podman, which runs as root, would inherit the long or multi-line variable "${name}". Use a file, or ${podmanVariableText}`);
+}
+
+function port(value: Value, { grants: { ports } }: CheckContext): string | undefined {
+  if (ports === undefined) return "The namespace has no range of fixed ports";
+  const isGranted = typeof value === "bigint" && value >= ports.from && value <= ports.to;
+  return isGranted ? undefined : `The namespace has the ports ${ports.from} to ${ports.to}`;
+}
+
+function portRange(value: Value, context: CheckContext): string | undefined {
+  const { properties } = context;
+  const isDefault = (["from", "to"] as const).every((end) =>
+    (properties.get(end) ?? BigInt(defaultPorts[end])) === BigInt(defaultPorts[end])
+  );
+  if (isDefault) return undefined;
+  return properties.has("from") && properties.has("to")
+    ? port(value, context)
+    : 'A range needs both "from" and "to"';
+}
+
+function certificateName(value: Value, { grants }: CheckContext): string | undefined {
+  const name = String(value).toLowerCase();
+  const isGranted = grants.certificateNames.some((each) =>
+    each === name || each.startsWith("*.") && name.endsWith(each.slice(1))
+  );
+  return isGranted ? undefined : describeGrant("certificate names", grants.certificateNames);
+}
+
+function backupPlace(value: Value, { grants }: CheckContext): string | undefined {
+  return grants.backupPlaces.some((each) => each === value)
+    ? undefined
+    : `The destination is not one of the namespace's backup places`;
+}
+
+function describeGrant(plural: string, granted: readonly string[]): string {
+  return granted.length === 0
+    ? `The namespace has no ${plural}`
+    : `The namespace has the ${plural} ${granted.join(", ")}`;
+}
+
+function checkCommand(_: Value, { targets = [] }: CheckContext): string | undefined {
+  const other = targets.find((each) =>
+    !["Process", "Container"].some((type) => hasType(each, `org.khutulun:1.0::${type}`))
+  );
+  return other && `The target "${other.name}" has no program whose user could run the command`;
+}
+
+/** The checks by the names that `profiles/confinement.json` uses. */
+export const valueChecks: Readonly<Record<string, ValueCheck>> = {
+  backupPlace,
+  backupVariables: map((name) =>
+    backupVariable.test(name)
+      ? undefined
+      : `The backup tool runs as root, and "${name}" is not a variable for credentials of S3, B2 or a REST server`
+  ),
+  certificateNames: list(certificateName),
+  challengePort: (value, context) => value === acmeHttpPort ? undefined : port(value, context),
+  checkCommand,
+  clients: list(text(/^(all|cluster|connections|[0-9a-fA-F:.]+(\/\d+)?)$/, "a client or a subnet")),
+  // systemd reads "+", "!" and other characters before the program as options.
+  command: known((value, context) =>
+    text(/^([\w/.]|$)/, "a list that starts with a program")(
+      Array.isArray(value) ? value[0] ?? null : null,
+      context,
+    )
+  ),
+  containerSecretFiles: map((name, value, context) =>
+    containerVariable(name, "") ?? word(value, context)
+  ),
+  containerSecretValues: map((name, value, context) =>
+    podmanVariable.test(name)
+      ? word(value, context)
+      : `Podman, which runs as root, would inherit the variable "${name}". Use "secrets", or ${podmanVariableText}`
+  ),
+  containerVariables: map(containerVariable),
+  content: text(/^(data|scratch)$/, '"data" or "scratch"'),
+  files: map((inside, name, context) =>
+    mountPoint(inside, context) ??
+      text((each) => context.artifacts?.includes(each) ?? false, "the name of an artifact")(
+        name,
+        context,
+      )
+  ),
+  httpsUrl: text(/^https:\/\/\S+$/, "an HTTPS URL"),
+  image: text(registryImage, "an image with its registry, such as docker.io/library/redis:7"),
+  mode: text(/^0?[0-7]{3}$/, "a mode without setuid, setgid and sticky bits"),
+  mountPoint,
+  path,
+  port,
+  portRange,
+  processSecrets: map((name, value, context) => processVariable(name, "/") ?? word(value, context)),
+  processVariables: map(processVariable),
+  pull: text(/^(missing|always)$/, '"missing" or "always"'),
+  secretName: word,
+  true: (value) => value === true ? undefined : "The value must be true",
+  urlPath: text(/^\/\S*$/, 'a path that starts with "/"'),
+  word,
+  words: list(word),
+};

@@ -1,0 +1,53 @@
+import { command } from "../../parser/command.ts";
+import { argument, outputFlag, type QueryFlags, rootFlag, textFlag } from "../../parser/flags.ts";
+import type { ConfineFlags } from "./confinement.ts";
+
+const parameters = {
+  flags: { root: rootFlag, output: outputFlag },
+  aliases: { o: "output" },
+  positional: argument("NAME", "Name of the namespace"),
+} as const;
+
+export const confinementCommands = {
+  show: command<QueryFlags, [string]>({
+    brief: "Show whether a namespace is confined, and its limits",
+    load: async () => (await import("./confinement.ts")).showNamespace,
+    parameters,
+  }),
+  confine: command<ConfineFlags, [string]>({
+    brief: "Limit a namespace to services that cannot become root",
+    details: "The rules bind every request in the namespace, including those of administrators. " +
+      "To change the limits, repeat the command with all options.",
+    load: async () => (await import("./confinement.ts")).confineNamespace,
+    parameters: {
+      ...parameters,
+      flags: {
+        ...parameters.flags,
+        ports: {
+          ...textFlag("FROM-TO", "Allow these fixed ports, besides automatically chosen ports"),
+          parse: parsePorts,
+        },
+        backupTo: {
+          ...textFlag("PLACE", "Allow backups to this folder or repository (repeatable)"),
+          variadic: true,
+        },
+        certificateName: {
+          ...textFlag("NAME", "Allow certificates for this name, or for *.DOMAIN (repeatable)"),
+          variadic: true,
+        },
+      },
+    },
+  }),
+  unconfine: command<QueryFlags, [string]>({
+    brief: "Remove the limits of a namespace, and refuse its deployers",
+    load: async () => (await import("./confinement.ts")).unconfineNamespace,
+    parameters,
+  }),
+};
+
+function parsePorts(text: string): NonNullable<ConfineFlags["ports"]> {
+  const [, first, last = first] = /^(\d+)(?:-(\d+))?$/.exec(text) ?? [];
+  const [from, to] = [Number(first), Number(last)];
+  if (from >= 1_024 && from <= to && to <= 65_535) return { from, to };
+  throw new SyntaxError(`"${text}" is not a range of ports from 1024 to 65535, such as 8000-8099`);
+}
