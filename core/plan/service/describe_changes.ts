@@ -46,6 +46,14 @@ function describeVertex(vertex: VertexDifference | undefined, redactor: Redactor
 /** Describes one change as a phrase: `property "port" changes from 8080 to 8081`. */
 function describeChange({ path, from, to }: Change): string {
   const [part, ...rest] = path;
+  const [before, after] = [from, to].map((types) =>
+    part === "types" && Array.isArray(types)
+      ? /^(org\.khutulun:[\d.]+)::(.+)/.exec(String(types[0]))
+      : null
+  );
+  if (before && after && before[2] === after[2] && before[1] !== after[1]) {
+    return `its profile changes from ${before[1]} to ${after[1]}`;
+  }
   const subject = rest.length === 0
     ? `"${part}"`
     : `${nouns[part] ?? part} "${rest.map((each) => each.replace(/\.0$/, "")).join(".")}"`;

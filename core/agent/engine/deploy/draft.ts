@@ -45,6 +45,7 @@ import { compileWithProposedInputs } from "./proposed_inputs.ts";
 import { type PlacementChange, type PlacementRequest, preparePlacement } from "./placement.ts";
 import { planLocalHost } from "./local_plan.ts";
 import type { DeployRequest } from "./requests.ts";
+import { withUpgradeHint } from "./upgrade_hint.ts";
 
 /** A planned deploy that has not been written yet. */
 export interface Draft extends Compiled {
@@ -144,7 +145,9 @@ export class Drafter {
     const parts = { state, template, upload, inputs, settings, resolver, comparable, profiles };
     const warnings = request.template && !known.source ? childServiceWarnings(state) : [];
     const problems = [...compiled.problems, ...warnings];
-    if (clout === undefined) return { parts, problems };
+    if (clout === undefined) {
+      return { parts, problems: await withUpgradeHint(this.#context, problems) };
+    }
     const templateArtifacts = snapshots.indexOf(template, files);
     const isAsBefore = hasSameSources(state, { template, inputs, plugins: resolver.pins });
     const graph = await this.#graph(parts, clout, templateArtifacts, { isAsBefore });

@@ -14,6 +14,7 @@ import { planRemoval, replacedItems } from "../host_plan/applied_items.ts";
 import { replacingSteps } from "../host_plan/replacing_steps.ts";
 import { currentFiles } from "./current_files.ts";
 import { unmetStartNeeds } from "./start_needs.ts";
+import { unwritableDirectories } from "./unwritable_directories.ts";
 
 /** Returns the steps that the request would run on the local host. */
 export async function planLocalHost(
@@ -33,6 +34,9 @@ export async function planLocalHost(
   const plan = { ...basePlan, problems };
   if (request.isFresh) return plan;
   const unmet = await unmetStartNeeds(context, items.map(({ item }) => item), basePlan.steps);
+  unmet.push(
+    ...await unwritableDirectories(context, items.map(({ item }) => item), basePlan.steps),
+  );
   const previewed = (await context.hooks.run("previewSteps", predicted)).flat();
   const replaced = await plannedReplacements(context, request.ref, items);
   const steps = replacingSteps(plan.steps, [...replaced.steps, ...previewed], replaced.ids);

@@ -75,16 +75,10 @@ export class Accounts {
 
   /** Removes a service's account, unless units of the service remain, as after an eject. Its files keep the reserved id. */
   remove(ref: ServiceRef): Promise<void> {
-    const { files, logger, options, processes } = this.context;
+    const { logger, processes } = this.context;
     return this.#mutex.run(async () => {
-      for (const { name } of await this.#accountsOf(ref)) {
-        const { units } = options.paths;
-        const prefix = resourceName(ref, "");
-        for (const unit of await files.list(units).catch(ifMissing<string[]>([]))) {
-          if (!unit.startsWith(prefix) || !unit.endsWith(".service")) continue;
-          const text = await files.readText(`${units}/${unit}`).catch(ifMissing(""));
-          if (text.includes(`\nUser=${name}\n`)) return;
-        }
+      for (const { id, name } of await this.#accountsOf(ref)) {
+        if (await this.#hasUnits(ref, [`\nUser=${name}\n`, `--user=${id}:`])) continue;
         const run = (command: string) =>
           processes.run({ argv: [command, name], timeoutMs: commandMsMax });
         const { exit, stderr } = await run("userdel");
@@ -93,6 +87,21 @@ export class Accounts {
         else logger.log("warning", `Cannot remove the user "${name}"`, { ...ref, why: stderr });
       }
     });
+  }
+
+  /** Whether a unit or quadlet of the service contains one of these texts. */
+  async #hasUnits(ref: ServiceRef, texts: readonly string[]): Promise<boolean> {
+    const { files, options: { paths: { quadlets, units } } } = this.context;
+    for (const directory of quadlets ? [units, quadlets] : [units]) {
+      for (const name of await files.list(directory).catch(ifMissing<string[]>([]))) {
+        if (!name.startsWith(resourceName(ref, "")) || !/\.(service|container)$/.test(name)) {
+          continue;
+        }
+        const unit = await files.readText(`${directory}/${name}`).catch(ifMissing(""));
+        if (texts.some((each) => unit.includes(each))) return true;
+      }
+    }
+    return false;
   }
 
   /** Reads the file instead of running `getent`, because every reconcile pass checks the account. */

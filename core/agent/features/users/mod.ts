@@ -8,7 +8,7 @@ import type { ReconcileHooks } from "../../engine/hooks.ts";
 import type { Kernel } from "../../engine/mod.ts";
 import { runAsOf } from "../../services/users/run_as.ts";
 import { serviceUserOf } from "../../services/users/service_user.ts";
-import { Accounts, creationSteps, ifMissing } from "./accounts.ts";
+import { Accounts, creationSteps } from "./accounts.ts";
 import { formerOwnerPath, withOwnershipSteps } from "./ownership_steps.ts";
 
 export function usersFeature(kernel: Kernel) {
@@ -33,8 +33,10 @@ function userHooks(kernel: Kernel, userIds: NonNullable<Kernel["userIds"]>): Rec
       return new Map(items.filter(usesServiceUser).map(({ id }) => [id, error.problem]));
     }
   };
-  const removeRecord = (name: string): Promise<void> =>
-    files.remove(formerOwnerPath(options.own, name)).catch(ifMissing(undefined));
+  const removeRecord = async (name: string): Promise<void> => {
+    const path = formerOwnerPath(options.own, name);
+    if (await files.stat(path)) await files.remove(path);
+  };
   return {
     // The account is created before the plan runs, because secrets and sockets need their owner by then.
     provideFiles: async (built) => ({ problems: await provide(built.map(({ item }) => item)) }),

@@ -13,9 +13,13 @@ import type { PlannedItems } from "../../engine/hooks.ts";
 import type { AgentContext } from "../../runtime/context/agent_context.ts";
 import { findUser } from "../../runtime/context/find_user.ts";
 import { ownerChangeStopKey } from "../../services/items/replica_clients.ts";
+import {
+  type DirectoryUse,
+  directoryUses,
+  isManaged,
+} from "../../services/users/directory_owners.ts";
 import type { UserIds } from "../../services/users/user_ids.ts";
 import { ifMissing } from "./accounts.ts";
-import { type DirectoryUse, directoryUses } from "./directory_owners.ts";
 
 interface Parts extends Pick<AgentContext, "options" | "processes"> {
   readonly files: Pick<Files, "readText" | "stat">;
@@ -26,16 +30,22 @@ interface Parts extends Pick<AgentContext, "options" | "processes"> {
 interface OwnerChange {
   readonly owner: string;
   readonly label: string;
+  /** The host does not have the user yet. */
+  readonly isUnknown?: boolean;
   /** The mode to restore. */
   readonly mode?: string;
   /** The current owner and mode, to record for a rollback. */
   readonly record?: string;
 }
 
-/** `-execdir` and `--no-dereference` never follow a symbolic link, even if a program swaps one in meanwhile. */
-const chownScript = 'PATH=/usr/bin:/bin; find "$1" -xdev -mindepth 1 ' +
-  '-execdir chown --no-dereference "$0" -- {} + && { test -z "$2" || chmod "$2" -- "$1"; } && ' +
-  'chown --no-dereference "$0" -- "$1"';
+/**
+ * The arguments are the owner, the directory, its new mode or "", and find(1) expressions that skip paths. `-execdir` and
+ * `--no-dereference` never follow a symbolic link, even if a program swaps one in meanwhile.
+ */
+const chownScript =
+  'PATH=/usr/bin:/bin top=$1 mode=$2; shift 2; find "$top" -xdev -mindepth 1 "$@" ' +
+  '-execdir chown --no-dereference "$0" -- {} + && { test -z "$mode" || chmod "$mode" -- "$top"; } && ' +
+  'chown --no-dereference "$0" -- "$top"';
 
 const chownMsMax = 3_600_000;
 const stopMsMax = 300_000;
@@ -57,7 +67,8 @@ export async function withOwnershipSteps(
 ): Promise<readonly Step[]> {
   const askedIds = new Set(asked.map(({ item }) => item.id));
   let steps = planned;
-  for (const use of directoryUses(items.map(({ item }) => item))) {
+  const uses = directoryUses(items.map(({ item }) => item));
+  for (const use of uses) {
     const acting = use.programs.filter(({ id, want }) => askedIds.has(id) && want === "running");
     const isChanging = acting.some(({ id }) => planned.some(({ item }) => item === id));
     // An unchanged 1.0 service causes no I/O.
@@ -69,21 +80,17 @@ export async function withOwnershipSteps(
       ? await takeOver(parts, use, found, planned)
       : found && await giveBack(parts, use, found);
     const actor = acting.find((each) => use.owners.length === 0 || use.owners.includes(each));
-    if (change && !actor) continue;
+    // If a script has yet to create the user, the next round of the pass changes the owner.
+    if (change && (!actor || change.isUnknown && packageSteps(actor, steps).length === 0)) continue;
     if (change) {
-      steps = await withChange(parts, steps, { ...use, programs: acting }, actor!, change);
+      const nested = uses.map(({ path }) => path).filter((path) => path.startsWith(`${use.path}/`));
+      steps = await withChange(parts, steps, { ...use, programs: acting, nested }, actor!, change);
     }
     if (askedIds.has(use.directory.id) && isToClose(use, found)) {
       steps = [...steps, closingStep(use, steps)];
     }
   }
   return steps;
-}
-
-/** Whether Khutulun created the directory. Any other directory, such as `/var/www`, keeps its owner. */
-export function isManaged({ directory: { owned, properties }, path }: DirectoryUse): boolean {
-  return properties.path === undefined || owned.includes(`directory:${path}`) ||
-    owned.includes(`other:kept-directory:${path}`);
 }
 
 async function takeOver(
@@ -96,9 +103,10 @@ async function takeOver(
   const label = String(user);
   const isService = runAs === "service";
   const isNumber = /^\d+$/.test(label);
-  const change = { owner: isService ? `${id}:${id}` : isNumber ? label : `${label}:`, label };
-  if (found === undefined) return change;
   const uid = isService ? id : isNumber ? Number(label) : (await findUser(processes, label))?.uid;
+  const owner = isService ? `${id}:${id}` : isNumber ? label : `${label}:`;
+  const change = { owner, label, isUnknown: uid === undefined };
+  if (found === undefined) return change;
   if (found.uid !== uid) {
     const isRecorded = isService && !await userIds.isServiceUser(found.uid);
     const record = `${found.uid}:${found.gid} ${found.mode.toString(8).padStart(5, "0")}\n`;
@@ -142,16 +150,13 @@ async function giveBack(
 async function withChange(
   { files, options }: Parts,
   steps: readonly Step[],
-  { directory, path, programs }: DirectoryUse,
+  { directory, nested, path, programs }: DirectoryUse & { readonly nested: readonly string[] },
   actor: Item,
-  { owner, label, mode = "", record }: OwnerChange,
+  { owner, label, isUnknown, mode = "", record }: OwnerChange,
 ): Promise<Step[]> {
   const key = chownKey(path);
   const ids = new Set(programs.map(({ id }) => id));
   const creation = steps.filter((step) => step.key === `make directory ${path}`);
-  const packages = new Set(
-    actor.relations.flatMap(({ other }) => hasTrait(other, "preparesHost") ? [other.id] : []),
-  );
   const before: Step[] = [];
   for (const program of creation.length > 0 ? [] : programs) {
     const own = steps.filter(({ item }) => item === program.id);
@@ -168,8 +173,11 @@ async function withChange(
       do: { write: { path: file, mode: "0600", text: record } },
     });
   }
-  // A named user may come from a package.
-  const installing = steps.filter(({ item }) => owner.endsWith(":") && packages.has(item));
+  const installing = isUnknown ? packageSteps(actor, steps) : [];
+  // A nested Directory has an owner of its own.
+  const skipped = nested.flatMap((
+    each,
+  ) => ["-path", each.replaceAll(/[\\*?[]/g, "\\$&"), "-prune", "-o"]);
   const chown: Step = {
     ...{ key, item: actor.id, owns: [], timeoutMs: chownMsMax },
     why: `change the owner of "${path}"${
@@ -180,7 +188,7 @@ async function withChange(
       exec: {
         argv: creation.length > 0
           ? ["chown", "--no-dereference", owner, "--", path]
-          : ["sh", "-c", chownScript, owner, path, mode],
+          : ["sh", "-c", chownScript, owner, path, mode, ...skipped],
       },
     },
   };
@@ -194,6 +202,12 @@ async function withChange(
     ...added,
     chown,
   ];
+}
+
+/** Returns the steps that install the program's packages, which may create its user. */
+function packageSteps({ relations }: Item, steps: readonly Step[]): Step[] {
+  const ids = relations.flatMap(({ other }) => hasTrait(other, "preparesHost") ? [other.id] : []);
+  return steps.filter(({ item }) => ids.includes(item));
 }
 
 function chownKey(path: string): string {

@@ -2,13 +2,15 @@
 import { hasType } from "../../../clout/mod.ts";
 import { isWorkload } from "../../../plan/mod.ts";
 import { hasTrait, type Item } from "../../../plugin/mod.ts";
-import { runAsOf } from "../../services/users/run_as.ts";
+import { runAsOf } from "./run_as.ts";
 
 export interface DirectoryUse {
   readonly directory: Item;
   readonly path: string;
   /** The programs on this host that use the directory. */
   readonly programs: readonly Item[];
+  /** The programs that do not use the directory read-only. */
+  readonly writers: readonly Item[];
   /** The programs whose user should own the directory. Empty if the template or an image determines the owner. */
   readonly owners: readonly Item[];
   /** Whether a program runs as a different user, which needs the permissions of "others". */
@@ -31,7 +33,14 @@ export function directoryUses(items: readonly Item[]): DirectoryUse[] {
       const [user, ...others] = new Set(candidates.map(managedUserOf));
       const isOwned = user !== undefined && others.length === 0 && !directory.properties.owner;
       const hasOtherUsers = programs.some((each) => !isRoot(each) && managedUserOf(each) !== user);
-      return [{ directory, path, programs, owners: isOwned ? candidates : [], hasOtherUsers }];
+      return [{
+        directory,
+        path,
+        programs,
+        writers,
+        owners: isOwned ? candidates : [],
+        hasOtherUsers,
+      }];
     },
   );
 }
@@ -46,4 +55,10 @@ function managedUserOf(item: Item): string | undefined {
 function isRoot(item: Item): boolean {
   return !hasTrait(item, "foreignUsers") &&
     ["root", "0"].includes(String(item.properties.user ?? 0));
+}
+
+/** Whether Khutulun created the directory. Any other directory, such as `/var/www`, keeps its owner. */
+export function isManaged({ directory: { owned, properties }, path }: DirectoryUse): boolean {
+  return properties.path === undefined || owned.includes(`directory:${path}`) ||
+    owned.includes(`other:kept-directory:${path}`);
 }
