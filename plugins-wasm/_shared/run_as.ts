@@ -10,8 +10,8 @@ export function runAsOf(item: Item): string {
   if (!isCurrent) return "unchanged";
   if (!item.properties.has("run_as")) {
     panic(
-      `${item.id}: this host's agent is too old for the profile org.khutulun:1.1`,
-      "Upgrade Khutulun on this host, or exclude the host with a Placement policy",
+      `${item.id}: this host's agent is too old for the profile org.khutulun:1.1. ` +
+        "Upgrade Khutulun on this host, or exclude the host with a Placement policy",
     );
   }
   return item.properties.at("run_as").asText();
