@@ -185,7 +185,7 @@ Deno.test("planService() names the holder of a required port that is in use", ()
   const cordoned = host("c", { isCordoned: true });
   assert.match(
     problemsOf(plan(fixed, [taken, claimed, cordoned]))[0],
-    /Host "a": tcp port 8080 is held by nginx.*Host "b": .*"web-0" of service "blog"; Host "c": it is cordoned/,
+    /Host "a": tcp port 8080 is held by nginx.*Host "b": .*held by a service of another namespace; Host "c": it is cordoned/,
   );
 });
 
@@ -197,7 +197,7 @@ Deno.test("planService() lets a replacing instance take an unmanaged program's p
   const taken = host("a", { listeners: [{ key: "tcp/80", holder: "nginx (pid 812)" }] });
   assert.deepEqual(problemsOf(plan(adopting, [taken])), []);
   const claimed = host("a", {
-    claims: [{ kind: "tcp", key: "80", namespace: "x", service: "blog", instance: "web-0" }],
+    claims: [{ kind: "tcp", key: "80", namespace: "default", service: "blog", instance: "web-0" }],
   });
   assert.match(
     problemsOf(plan(adopting, [claimed]))[0],
