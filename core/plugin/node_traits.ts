@@ -11,6 +11,8 @@ type Trait =
   | "mountsFiles"
   /** The instance's programs run as users that the host does not know. */
   | "foreignUsers"
+  /** The node has the property `service_user`, and its plugin expects `run_as` from the agent. */
+  | "offersServiceUser"
   /** The agent's own user opens or mounts the instance's files. */
   | "isolated"
   /** The instance only groups other workloads, and has no program of its own. */

@@ -146,7 +146,7 @@ export class Drafter {
     const warnings = request.template && !known.source ? childServiceWarnings(state) : [];
     const problems = [...compiled.problems, ...warnings];
     if (clout === undefined) {
-      return { parts, problems: await withUpgradeHint(this.#context, problems) };
+      return { parts, problems: await withUpgradeHint(this.#context, { problems, profiles }) };
     }
     const templateArtifacts = snapshots.indexOf(template, files);
     const isAsBefore = hasSameSources(state, { template, inputs, plugins: resolver.pins });

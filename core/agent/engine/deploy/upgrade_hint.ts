@@ -1,19 +1,19 @@
 import type { Problem } from "../../../base/mod.ts";
 import { formatOtherVersions, hostsOfOtherVersions } from "../../services/packages/built_in.ts";
 import type { EngineContext } from "../engine_context.ts";
+import type { Compiled } from "./compile_request.ts";
 
-/** Explains that a built-in profile is missing because the upgrade is unfinished. The compiler would suggest the earlier version. */
+/** Explains that the profile 1.1 is missing because an upgrade is unfinished. The compiler would only suggest 1.0. */
 export async function withUpgradeHint(
   context: EngineContext,
-  problems: readonly Problem[],
+  { problems, profiles = {} }: Pick<Compiled, "problems" | "profiles">,
 ): Promise<readonly Problem[]> {
-  const isMissing = ({ code, what }: Problem): boolean =>
-    code === "TOSCA_PROFILE_UNKNOWN" && what.includes('"org.khutulun:1.1"');
-  const hosts = problems.some(isMissing) ? await hostsOfOtherVersions(context) : [];
+  const isUnknown = ({ code }: Problem): boolean => code === "TOSCA_PROFILE_UNKNOWN";
+  if ("org.khutulun:1.1" in profiles || !problems.some(isUnknown)) return problems;
+  const hosts = await hostsOfOtherVersions(context);
   if (hosts.length === 0) return problems;
-  const hint = {
-    why: formatOtherVersions(hosts),
-    fix: "Run khutulun install with the same version on every host",
-  };
-  return problems.map((each) => isMissing(each) ? { ...each, ...hint } : each);
+  const fix = "For org.khutulun:1.1, run khutulun install with the same version on every host";
+  return problems.map((each) =>
+    isUnknown(each) ? { ...each, why: `${each.why}. ${formatOtherVersions(hosts)}`, fix } : each
+  );
 }

@@ -138,8 +138,9 @@ function instanceItem(known: ItemValues, instance: Instance): BuiltItem[] {
 }
 
 /** The first version of the built-in plugins ignores the safe defaults of the profile 1.1. */
-function outdatedPlugin({ name, version }: Manifest): Obstacle {
-  if (!["podman", "process"].includes(name) || version !== "0.1.0") return {};
+function outdatedPlugin({ name, realises, version }: Manifest): Obstacle {
+  const isForProfile = realises.nodes.some((type) => type.startsWith("org.khutulun:1.0::"));
+  if (!isForProfile || version !== "0.1.0") return {};
   return { problem: `the profile org.khutulun:1.1 needs plugin "${name}" 0.2.0 or newer` };
 }
 

@@ -2,11 +2,10 @@
 import type { JsonObject } from "../../../base/mod.ts";
 import { type Clout, hasType, type Vertex } from "../../../clout/mod.ts";
 import { isInside } from "../../../plan/mod.ts";
-import type { Item } from "../../../plugin/mod.ts";
+import { hasTrait, type Item } from "../../../plugin/mod.ts";
 import type { ServiceUser } from "./service_user.ts";
 
 const processType = "org.khutulun:1.1::Process";
-const containerType = "org.khutulun:1.1::Container";
 const directoryType = "org.khutulun:1.1::Directory";
 
 /**
@@ -20,7 +19,7 @@ const directoryType = "org.khutulun:1.1::Directory";
 export type RunAs = "service" | "named" | "agent" | "unchanged";
 
 export function runAsOf(item: Pick<Item, "types" | "properties">): RunAs | undefined {
-  const isCurrent = hasType(item, processType) || hasType(item, containerType);
+  const isCurrent = hasType(item, processType) || hasTrait(item, "offersServiceUser");
   return isCurrent ? item.properties.run_as as RunAs | undefined : undefined;
 }
 
@@ -35,7 +34,8 @@ export function isSandboxed(item: Pick<Item, "types" | "properties">): boolean {
 export function needsServiceUser({ vertexes }: Clout): boolean {
   return [...vertexes.values()].some((vertex) =>
     hasType(vertex, processType) ||
-    hasType(vertex, containerType) && (vertex.properties.get("service_user") ?? false) !== false
+    hasTrait(vertex, "offersServiceUser") &&
+      (vertex.properties.get("service_user") ?? false) !== false
   );
 }
 
@@ -48,7 +48,7 @@ export function withRunAs(
   if (vertex === undefined) return properties;
   if (hasType(vertex, directoryType)) return withDirectoryMode(properties);
   const isProcess = hasType(vertex, processType);
-  if (!isProcess && !hasType(vertex, containerType)) return properties;
+  if (!isProcess && !hasTrait(vertex, "offersServiceUser")) return properties;
   const as = (run_as: RunAs, more?: JsonObject): JsonObject => ({ ...properties, ...more, run_as });
   if (isProcess ? vertex.edges.some(isInside) : properties.service_user !== true) {
     return as("unchanged");
