@@ -138,7 +138,8 @@ case $1 in
     for next in nft iptables iptables-legacy; do
       command -v $next > /dev/null || continue
       for cgroups in cgroups ''; do
-        load $next $cgroups || continue
+        # nft reports each rule, but only the first error is informative.
+        errors=$(load $next $cgroups 2>&1) || { echo "$next $cgroups: $errors" | head -n 3 >&2; continue; }
         [ "$tool" = $next ] || remove
         echo $next $cgroups > $record
         exit
