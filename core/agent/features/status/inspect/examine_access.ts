@@ -5,6 +5,7 @@ import type { FileInfo, Files } from "../../../../ports/mod.ts";
 import { skipDamaged } from "../../../../store/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { DoctorFinding } from "../../../services/overview/views.ts";
+import { isSandboxed } from "../../../services/users/run_as.ts";
 import { hasDynamicUser, userOf } from "../../security/trust/workload_users.ts";
 import { failed, ok, problemMessage, warning } from "./finding.ts";
 
@@ -89,15 +90,26 @@ async function examineData(parts: AccessParts): Promise<DoctorFinding> {
     return warning(check, `Every user can open known paths in "${data}"`, fix);
   }
   const items = isReachable ? await localItems(parts) : [];
+  // The sandbox hides the data of other services, and `examineUsers` reports root.
+  const readers = items.filter(({ item }) =>
+    isHostProcess(item) && userOf(item) !== undefined && !isSandboxed(item)
+  );
   for (const { service, item: { id, name, properties, types } } of items) {
+    if (readers.every((each) => each.service === service)) continue;
     if (!types.includes("org.khutulun:1.0::Directory")) continue;
     if (properties.path !== undefined || properties.source !== undefined) continue;
     const { mode = 0 } = await files.stat(`${data}/${name}`) ?? {};
     if (mode & othersEnter) open.push(`${service}/${id}`);
   }
   if (open.length === 0) return ok(check, `Services cannot enter each other's data in "${data}"`);
-  const fix = 'Import org.khutulun:1.1, or give each Directory an owner and the mode "0750"';
-  return warning(check, `The processes of other services can enter ${list(open)}`, fix);
+  const services = [...new Set(readers.map(({ service }) => service))];
+  return warning(
+    check,
+    `Processes without a sandbox can enter ${list(open)}`,
+    `Import org.khutulun:1.1 in ${
+      list(services)
+    }, or give each Directory an owner and the mode "0750"`,
+  );
 }
 
 /** Checks the secret files of running instances, the copies for the next boot, and the files with variables. */
@@ -128,13 +140,7 @@ async function examineUsers(parts: AccessParts): Promise<DoctorFinding[]> {
   const asRoot: string[] = [];
   const servicesByUser = new Map<string, Set<string>>();
   for (const { item, service } of await localItems(parts)) {
-    if (!item.types.includes("org.khutulun:1.0::Process") || hasDynamicUser(item)) continue;
-    const hasServiceUser = item.types.includes("org.khutulun:1.1::Process") &&
-      item.properties.user === undefined;
-    const isNested = item.relations.some(({ requirement, side }) =>
-      side === "source" && requirement === "inside"
-    );
-    if (hasServiceUser || isNested) continue;
+    if (!isHostProcess(item) || hasDynamicUser(item)) continue;
     const user = userOf(item);
     if (user === undefined) asRoot.push(`${service}/${item.id}`);
     else servicesByUser.set(user, (servicesByUser.get(user) ?? new Set<string>()).add(service));
@@ -157,6 +163,12 @@ async function examineUsers(parts: AccessParts): Promise<DoctorFinding[]> {
   }
   if (findings.length > 0) return findings;
   return [ok(check, "No process runs as root, and no services share a user")];
+}
+
+/** Whether an item is a process that does not run inside another instance. */
+function isHostProcess({ relations, types }: Item): boolean {
+  return types.includes("org.khutulun:1.0::Process") &&
+    !relations.some(({ requirement, side }) => side === "source" && requirement === "inside");
 }
 
 async function localItems({ own }: AccessParts): Promise<LocalItem[]> {

@@ -58,7 +58,17 @@ async function problems(
 Deno.test("doctor reports each path that other users can reach, and no other path", async () => {
   const types = ["org.khutulun:1.0::Directory"];
   const shop = [item({ id: "data-0", name: "shop.data-0", types })];
-  deepEqual(await problems(() => {}, { shop }), []);
+  const other = (version: string, run_as?: string) => [
+    item({
+      id: "app-0",
+      types: ["1.0", version].map((each) => `org.khutulun:${each}::Process`),
+      properties: { user: "www", ...run_as && { run_as } },
+    }),
+  ];
+  const services = { shop, old: other("1.0") };
+  deepEqual(await problems(() => {}, services), []);
+  const widen = (disk: MemoryDisk): void => disk.change("/own/data/shop.data-0", { mode: 0o755 });
+  deepEqual(await problems(widen, { shop, sandboxed: other("1.1", "named") }), []);
   const cases: [string, number, RegExp][] = [
     ["/own/trust", 0o750, /^access: keys failed/],
     ["/run/api", 0o711, /^access: socket failed/],
@@ -71,7 +81,7 @@ Deno.test("doctor reports each path that other users can reach, and no other pat
     ["/units/khutulun.shop.web-0.env", 0o644, /^access: secrets failed: .*env"$/],
   ];
   for (const [path, mode, expected] of cases) {
-    const [first, ...more] = await problems((disk) => disk.change(path, { mode }), { shop });
+    const [first, ...more] = await problems((disk) => disk.change(path, { mode }), services);
     match(first, expected);
     deepEqual(more, []);
   }
@@ -95,7 +105,7 @@ Deno.test("doctor names the processes that run as root, and the services that sh
     });
   const [root, shared, ...more] = await problems(() => {}, {
     old: [process("a-0", ["1.0"]), process("b-0", ["1.0"], "nobody")],
-    safe: [process("a-0", ["1.1", "1.0"]), process("b-0", ["1.1", "1.0"], "www")],
+    safe: [process("a-0", ["1.1", "1.0"], "safe"), process("b-0", ["1.1", "1.0"], "www")],
     mixed: [process("a-0", ["1.1", "1.0"], "root"), process("b-0", ["1.1", "1.0"], "nobody")],
   });
   match(root, /run as root.*: "old\/a-0", "mixed\/a-0"$/);
