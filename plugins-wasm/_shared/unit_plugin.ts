@@ -35,6 +35,16 @@ export abstract class Machine {
   /** Returns the lines of the machine's unit, starting within the `[Unit]` section. */
   abstract unitLines(): string[];
 
+  /** Returns the variables for the unit's private environment file. */
+  unitVariables(): Json {
+    return Json.object();
+  }
+
+  /** Returns `unitLines()` as earlier versions wrote them, with the variables as arguments. */
+  inlineUnitLines(): string[] {
+    return this.unitLines();
+  }
+
   /** Returns a unit directive that runs the `run` script with this verb. */
   protected scriptDirective(key: string, verb: string): string {
     return commandLine(key, this.folder.run([verb]));
@@ -109,6 +119,8 @@ export abstract class UnitPlugin extends Plugin {
         "text",
         head.concat(machine.unitLines()).concat([mark]).join("\n"),
       )
+        .setText("inlineText", head.concat(machine.inlineUnitLines()).concat([mark]).join("\n"))
+        .set("environment", machine.unitVariables())
         .set("needs", Json.texts(machine.folder.isChanged ? written.concat(made) : made));
     }
     return this.answersOf(all, callProcess(request, "reconcile", units));

@@ -20,3 +20,21 @@ export function isShellVariable(name: string): bool {
   }
   return name.length > 0;
 }
+
+/** Podman reads at most 64 KiB per line of an environment file, and a character has up to 3 bytes. */
+const lineLengthMax: i32 = 20_000;
+
+/** Whether podman's `--env-file` can hold `NAME=VALUE`. */
+export function fitsPodmanFile(line: string): bool {
+  return line.length <= lineLengthMax && !line.includes("\n") && !line.includes("\r") &&
+    !" \t#".includes(line.charAt(0));
+}
+
+/** Whether all systemd versions accept the value in `EnvironmentFile=`. Some drop control characters other than tab and line feed. */
+export function fitsUnitFile(value: string): bool {
+  for (let i = 0; i < value.length; i++) {
+    const code = value.charCodeAt(i);
+    if ((code < 0x20 && code != 0x09 && code != 0x0a) || code == 0x7f) return false;
+  }
+  return true;
+}

@@ -26,6 +26,7 @@ import {
 import { Storage } from "../_shared/storage";
 import { isPlain, machineName } from "../_shared/texts";
 import { commandLine, Machine, UnitPlugin } from "../_shared/unit_plugin";
+import { fitsUnitFile } from "../_shared/variables";
 import { script } from "./script";
 
 const kind = "a system container";
@@ -108,14 +109,36 @@ class SystemContainer extends Machine {
     return this.storage.create(this.folder, after);
   }
 
+  /** `--setenv=NAME` passes a variable on from this environment, so that the unit does not show the value. */
+  override unitVariables(): Json {
+    const all = this.item.properties.objectOr("environment");
+    const secrets = this.item.properties.objectOr("secrets");
+    const environment = Json.object();
+    const names = all.keys();
+    for (let i = 0; i < names.length; i++) {
+      const value = all.at(names[i]).asText();
+      const isPrivate = !secrets.has(names[i]) && !affectsNspawn(names[i]) && fitsUnitFile(value);
+      if (isPrivate) environment.setText(names[i], value);
+    }
+    return environment;
+  }
+
   unitLines(): string[] {
+    return this.linesWith(this.unitVariables());
+  }
+
+  override inlineUnitLines(): string[] {
+    return this.linesWith(Json.object());
+  }
+
+  private linesWith(inherited: Json): string[] {
     const hasCommand = this.item.properties.textsOr("command", []).length > 0;
     const stop = hasCommand ? [this.scriptDirective("ExecStop", "stop")] : [] as string[];
     return [
       "[Service]",
       "Type=notify",
       this.scriptDirective("ExecStartPre", "link"),
-      commandLine("ExecStart", this.command()),
+      commandLine("ExecStart", this.command(inherited)),
       "KillMode=mixed",
       `RestartForceExitStatus=${rebootExit}`,
       `SuccessExitStatus=${rebootExit}`,
@@ -125,7 +148,7 @@ class SystemContainer extends Machine {
     ].concat(stop);
   }
 
-  private command(): string[] {
+  private command(inherited: Json): string[] {
     const item = this.item;
     const argv = ["systemd-nspawn", "--quiet", "--keep-unit", "--settings=no"];
     argv.push(`--machine=${machineName(item.name)}`);
@@ -134,7 +157,10 @@ class SystemContainer extends Machine {
     argv.push("--link-journal=no");
     if (hasPrivateUsers(item)) argv.push("-U");
     const variables = variablesOf(item).concat(item.properties.objectOr("secret_values").keys());
-    for (let i = 0; i < variables.length; i++) argv.push(`--setenv=${variables[i]}`);
+    for (let i = 0; i < variables.length; i++) {
+      const name = variables[i].split("=")[0];
+      argv.push(`--setenv=${inherited.has(name) ? name : variables[i]}`);
+    }
     const command = item.properties.textsOr("command", []);
     return argv.concat(this.binds()).concat(item.properties.textsOr("nspawn_arguments", []))
       .concat(command.length == 0 ? ["--boot"] : ["--as-pid2", "--kill-signal=SIGTERM", "--"])
@@ -183,6 +209,14 @@ function variablesOf(item: Item): string[] {
     variables.push(`${name}=${value}`);
   }
   return variables;
+}
+
+/** Whether a variable would change how systemd-nspawn or the `run` script behaves on the host. Such a variable stays an argument. */
+function affectsNspawn(name: string): bool {
+  const prefixes = ["LD_", "SYSTEMD_", "DBUS_", "XDG_", "LISTEN_", "WATCHDOG_", "LC_"];
+  for (let i = 0; i < prefixes.length; i++) if (name.startsWith(prefixes[i])) return true;
+  return ["PATH", "TMPDIR", "LANG", "TERM", "NOTIFY_SOCKET", "MAINPID", "INVOCATION_ID"]
+    .includes(name);
 }
 
 function bind(option: string, path: string, inside: string): string {

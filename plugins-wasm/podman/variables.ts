@@ -1,9 +1,6 @@
 import { Host, Item, Json } from "../../plugin-pdk/assemblyscript/mod";
-import { containerVariablesPath, isShellVariable } from "../_shared/variables";
+import { containerVariablesPath, fitsPodmanFile, isShellVariable } from "../_shared/variables";
 import { Options } from "./options";
-
-/** Podman reads at most 64 KiB per line of an environment file, and a character has up to 3 bytes. */
-const lineLengthMax: i32 = 20_000;
 
 /** Passes a container's variables in private files, so that neither its unit nor `ps` shows their values. */
 export class Variables {
@@ -14,8 +11,7 @@ export class Variables {
 
   add(options: Options, name: string, value: string): void {
     const line = `${name}=${value}`;
-    const fitsLine = line.length <= lineLengthMax && !line.includes("\n") && !line.includes("\r") &&
-      !" \t#".includes(line.charAt(0));
+    const fitsLine = fitsPodmanFile(line);
     if (!fitsLine && !isShellVariable(name)) {
       options.add("Environment", "--env", line);
       return;

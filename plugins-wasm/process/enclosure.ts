@@ -38,9 +38,9 @@ export class Enclosure {
     return this.name.length == 0;
   }
 
-  /** Returns the command prefix that enters the instance, and sets these variables and this working directory. */
-  commandPrefix(environment: Json, directory: string): string[] {
-    let words = this.enter;
+  /** Returns the command prefix that enters the instance with `enter`, and sets these variables and this working directory. */
+  commandPrefix(environment: Json, directory: string, enter: string[]): string[] {
+    let words = enter;
     const names = environment.keys();
     if (names.length > 0) words = words.concat(["env"]);
     for (let i = 0; i < names.length; i++) {

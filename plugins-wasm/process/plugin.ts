@@ -27,6 +27,7 @@ import { isArchive, ObsoleteFolder, obsoleteFolders, unpackerOf } from "./archiv
 import { Artifacts } from "./artifacts";
 import { isJob, retriesOf, retryMsOf, setJob } from "./job";
 import { setLimits } from "./limits";
+import { InsideVariables } from "./inside_variables";
 import { Program } from "./program";
 import { reloadableFiles, reloadSignal } from "./reload";
 import { packageType, replacedUnit, setReplaced } from "./replaced";
@@ -156,12 +157,15 @@ class Process extends Plugin {
     for (let i = 0; i < request.items.length; i++) {
       const program = new Program(request.items[i]);
       program.checkEntry();
+      const before = program.enclosure.isHost
+        ? program.prefix
+        : new InsideVariables(request.items[i], request.host).execPrefix(program.prefix);
       const properties = Json.object().set("environment", program.environment)
         .setText("user", program.user).setText("group", program.group)
         .setText("workingDirectory", program.directory)
         .setText("secretValuesFile", program.secretValuesFile)
         .set("environmentFiles", Json.texts(program.environmentFiles))
-        .set("before", Json.texts(program.prefix));
+        .set("before", Json.texts(before));
       const sandbox = sandboxOf(request.items[i], request.host);
       if (sandbox !== null) {
         const bindsLowPorts = program.user.length > 0 && hasLowPort(request.items[i]);
@@ -316,6 +320,11 @@ function describeProgram(item: Item, program: Program, host: Host, unit: Json | 
   }
   const sandbox = sandboxOf(item, host);
   if (sandbox !== null) definition.set("sandbox", sandbox);
+  if (!program.enclosure.isHost && host.systemd != "none") {
+    const hidden = new InsideVariables(item, host).describe(definition).concat(program.command);
+    definition.set("inlineCommand", Json.texts(command))
+      .set("command", Json.texts(retrying(hidden, retriesOf(item), retryMsOf(item))));
+  }
   if (program.enclosure.leave.length > 0) {
     definition.set("afterStop", Json.texts(program.enclosure.leave));
   }

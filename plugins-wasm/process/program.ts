@@ -45,7 +45,9 @@ export class Program {
     const environment = json.objectOr("environment");
     const directory = json.textOr("working_directory", "");
     this.enclosure = enclosure;
-    this.prefix = enclosure.isHost ? [] : enclosure.commandPrefix(environment, directory);
+    this.prefix = enclosure.isHost
+      ? []
+      : enclosure.commandPrefix(environment, directory, enclosure.enter);
     this.environment = enclosure.isHost ? environment : Json.object();
     this.environmentFiles = isGiven ? [] : environmentFilesOf(item);
     this.settings = isGiven ? Json.object() : json.objectOr("settings");

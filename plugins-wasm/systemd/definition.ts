@@ -9,6 +9,7 @@ const defaultStopMs: i64 = 90_000;
  *
  *     {description, command, environment, environmentFiles?, settings?, secretValues?, secretValuesFile?,
  *      workingDirectory?, user?, group?, restart, restartMs, stopMs, bindsLowPorts?, afterStop?, sandbox?,
+ *      inlineCommand?, podmanVariables?,
  *      fenced?, unwell?, startLimit?, startLimitMs?, memoryMax?, cpusMax?, replaces?, replacedUnit?,
  *      content: {name: digest}, needs: [step key], after: [unit], boundTo?: [unit],
  *      reload?: {signal, files, needs: [step key]}, job?: see `Job`}
@@ -84,8 +85,13 @@ export class Definition {
     const textKey = isInline && unit.has("inlineText") ? "inlineText" : "text";
     this.text = isGiven ? unit.at(textKey).asText() : "";
     this.description = isGiven ? "" : json.at("description").asText();
-    this.command = isGiven ? [] : launcher.concat(json.at("command").asTexts());
-    this.environment = (isGiven ? unit : json).objectOr("environment");
+    // `inlineCommand` has the variables in its arguments.
+    const hasArguments = isInline && json.has("inlineCommand");
+    const commandKey = hasArguments ? "inlineCommand" : "command";
+    this.command = isGiven ? [] : launcher.concat(json.at(commandKey).asTexts());
+    this.environment = hasArguments
+      ? Json.object()
+      : (isGiven ? unit : json).objectOr("environment");
     this.environmentFiles = json.textsOr("environmentFiles", []);
     this.settings = json.objectOr("settings");
     this.secretValues = json.objectOr("secretValues");

@@ -28,8 +28,8 @@ export class VariableFile {
 
 /** Reads an item's files, so it must be called before the first step. */
 export function readVariableFiles(item: Item, host: Host): VariableFile[] {
-  const unit = item.properties.objectOr("unit");
-  const variables = (item.properties.has("unit") ? unit : item.properties).objectOr("environment");
+  const unit = item.properties.has("unit") ? item.properties.at("unit") : item.properties;
+  const variables = unit.objectOr("environment");
   return [
     new VariableFile(item, variablesPath(item, host), environmentFileText(variables)),
     new VariableFile(item, containerVariablesPath(item, host), unit.textOr("podmanVariables", "")),

@@ -41,7 +41,11 @@ Deno.test("the process plugin runs a program inside another instance, with the p
       "/srv/rows",
     ];
     const [{ argv, env }] = host.machine.running();
-    assert.deepEqual([argv, env], [[...enter, ...before, "backup", "--all"], {}]);
+    const script = `exec ${
+      enter.join(" ")
+    } env "MODE=$KHUTULUN_INSIDE_MODE" "RATE=$KHUTULUN_INSIDE_RATE" "$@"`;
+    assert.deepEqual(argv, ["sh", "-c", script, "sh", ...before.slice(3), "backup", "--all"]);
+    assert.deepEqual(env, { KHUTULUN_INSIDE_MODE: "a b", KHUTULUN_INSIDE_RATE: "50%" });
     for (const check of [false, true]) {
       const { items } = await host.call("process", "interact", [there], { argv: ["ls"], check });
       const { argv, cwd } = items[0].command!;
@@ -50,6 +54,40 @@ Deno.test("the process plugin runs a program inside another instance, with the p
         "/",
       ]);
     }
+  });
+});
+
+Deno.test("podman reads the variables of a program inside a container from a private file, from the next restart on", async () => {
+  await PluginHost.with({}, async (host) => {
+    const { disk } = host.machine;
+    const podman = ["podman", "exec", "--env=INVOCATION_ID"];
+    const there = inside({ environment: { PASSWORD: "first" } }, { enter: [...podman, "db"] });
+    const path = `${host.facts.paths.units}/${unit}`;
+    const file = path.replace(/service$/, "podman.env");
+    const execOf = async () => {
+      const { items } = await host.call("process", "interact", [there], {
+        argv: ["ls"],
+        check: true,
+      });
+      return items[0].command!.argv;
+    };
+    await host.apply("process", "reconcile", [there]);
+    const text = disk.texts()[path];
+    assert.doesNotMatch(text, /first/);
+    assert.deepEqual([disk.texts()[file], disk.stat(file)?.mode], ["PASSWORD=first\n", 0o600]);
+    assert.deepEqual(await execOf(), [...podman, `--env-file=${file}`, "db", "ls"]);
+
+    // An earlier version wrote the values into the unit. An upgrade does not restart that unit.
+    const earlier = text.replace(`--env-file=${file} db`, "db env PASSWORD=first");
+    assert.match(earlier, /first/);
+    for (const each of [path, file]) disk.remove(each);
+    disk.writeNew(path, new TextEncoder().encode(earlier), 0o644);
+    host.ledger.get("backup-0")!.delete(`file:${file}`);
+    await host.processes.run({ argv: ["systemctl", "daemon-reload"], timeoutMs: 1_000 });
+    assert.deepEqual((await host.apply("process", "reconcile", [there])).steps, []);
+    assert.deepEqual(await execOf(), [...podman, "db", "env", "PASSWORD=first", "ls"]);
+    await host.apply("process", "reconcile", [{ ...there, revision: 2 }]);
+    assert.doesNotMatch(disk.texts()[path], /first/);
   });
 });
 

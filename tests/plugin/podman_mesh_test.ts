@@ -54,7 +54,8 @@ Deno.test("a program inside a container gets the mesh socket's path as seen in t
     });
     await host.call("process", "place", [job]);
     await host.apply("process", "reconcile", [job]);
-    const [{ argv }] = host.machine.running();
-    assert.deepEqual(argv.slice(-3), ["env", "KHUTULUN_MESH=/run/khutulun/job-0", "job"]);
+    const [{ argv, env }] = host.machine.running();
+    assert.match(argv.join(" "), / env "KHUTULUN_MESH=\$KHUTULUN_INSIDE_KHUTULUN_MESH" .* job$/);
+    assert.deepEqual(env, { KHUTULUN_INSIDE_KHUTULUN_MESH: "/run/khutulun/job-0" });
   });
 });

@@ -15,7 +15,7 @@ const keys = (steps: readonly { key: string }[]): string[] => steps.map(({ key }
 function web(type: string, environment: Record<string, string>, revision = 1): Item {
   const what: Item["properties"] = type === "Process"
     ? { command: ["serve"] }
-    : { image: "example.org/web:1" };
+    : { image: type === "SystemContainer" ? "/srv/web.tar" : "example.org/web:1" };
   const types = [`org.khutulun:1.0::${type}`];
   return item({ id: "web-0", types, revision, properties: { ...what, environment } });
 }
@@ -68,6 +68,46 @@ Deno.test("the process plugin's reconcile verb leaves inline variables in the un
     await host.apply("process", "reconcile", [web("Process", environment, 2)]);
     assert.doesNotMatch(host.machine.disk.texts()[unit], /first/);
     assert.deepEqual(host.machine.running()[0].env, environment);
+  });
+});
+
+Deno.test("the nspawn plugin moves variables from the unit's arguments to a private file at the next restart", async () => {
+  // The container's root file system exists already.
+  const commands = { cat: () => ({ stdout: "/srv/web.tar\n" }) };
+  await PluginHost.with({ commands }, async (host) => {
+    const [unit, file] = [`${stem}.service`, `${stem}.env`];
+    const system = web("SystemContainer", { PASSWORD: "first", PATH: "/opt" });
+    const reconcile = (revision: number) =>
+      host.call("nspawn", "reconcile", [{ ...system, revision }]);
+    const writes = async (revision: number) =>
+      new Map(
+        (await reconcile(revision)).steps.flatMap(({ do: effect }) =>
+          "write" in effect ? [[effect.write.path, effect.write] as const] : []
+        ),
+      );
+    const first = await writes(1);
+    const text = first.get(unit)!.text!;
+    assert.match(text, / --setenv=PASSWORD --setenv=PATH=\/opt /);
+    assert.deepEqual([first.get(file)?.text, first.get(file)?.mode], [
+      'PASSWORD="first"\n',
+      "0600",
+    ]);
+
+    const earlier = text.replace("--setenv=PASSWORD", "--setenv=PASSWORD=first")
+      .replace(`EnvironmentFile=${file}\n`, "");
+    first.delete(file);
+    first.set(unit, { ...first.get(unit)!, text: earlier });
+    for (const [path, { text }] of first) {
+      host.machine.disk.makeDirectory(path.slice(0, path.lastIndexOf("/")), 0o755, true);
+      host.machine.disk.writeNew(path, new TextEncoder().encode(text), 0o644);
+    }
+    await reload(host);
+    await host.processes.run({
+      argv: ["systemctl", "start", "khutulun.shop.web-0.service"],
+      timeoutMs: 1_000,
+    });
+    assert.deepEqual([...(await writes(1)).keys()], []);
+    assert.deepEqual([...(await writes(2)).keys()], [file, unit]);
   });
 });
 
