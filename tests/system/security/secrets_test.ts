@@ -84,14 +84,20 @@ Deno.test("a secret reaches its process and appears in no other file, output, ar
       const kept = `${holder.directory}/var/boot/khutulun.shop.job-0/db-password.secret`;
       const found = (await Promise.all(places.map((place) => filesWith(place, value)))).flat()
         .filter((each) => each.path !== kept);
-      const allowed = value === second ? [path] : [];
-      assert.deepEqual(found.map(({ path }) => path), allowed);
-      for (const { mode, above } of found) assert.deepEqual([mode, above], [0o400, 0o700]);
+      // The host keeps an earlier value for redaction, in a file that only the agent's user can read.
+      const replaced = `${holder.directory}/run/secrets/khutulun.shop.job-0.replaced`;
+      assert.deepEqual(found, [
+        value === second
+          ? { path, mode: 0o400, above: 0o700 }
+          : { path: replaced, mode: 0o400, above: 0o711 },
+      ]);
       for (const text of processTexts()) assertAbsent(text, value, "process");
     }
 
     await alpha.must("service", "delete", "shop");
-    assert.deepEqual(await filesWith(holder.directory, second), []);
+    for (const value of [first, second]) {
+      assert.deepEqual(await filesWith(holder.directory, value), []);
+    }
     await alpha.must("secret", "remove", "db-password");
     assert.match(
       (await beta.run(["secret", "show", "db-password"])).stderr,
