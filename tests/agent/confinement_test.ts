@@ -162,6 +162,10 @@ Deno.test("the host neither starts nor enters a service that was written concurr
     it.run(it.handlers.services.exec(ref, "web-0", ["id"])),
     ({ problem }) => problem.code === "AGENT_CONFINEMENT",
   );
+  await rejects(
+    it.run(it.handlers.services.run(ref, { name: "standard.create" })),
+    ({ problem }) => problem.code === "AGENT_CONFINEMENT",
+  );
   await it.settle(it.handlers.services.delete(ref, {}));
   deepEqual(await it.run(it.handlers.services.list()), []);
 });

@@ -1,3 +1,4 @@
+import { fail, formatServiceRef } from "../../../base/mod.ts";
 import type { BuiltItem, ServiceSnapshot } from "../items/built_item.ts";
 import { confinementProblems, finalValueViolation } from "./violations.ts";
 
@@ -25,5 +26,15 @@ export function confineItems(items: BuiltItem[], snapshot: ServiceSnapshot): Bui
     // An item that waits has placeholders for unknown values, and is not reconciled anyway.
     const isProblem = violation !== undefined && (first !== undefined || waitsFor === undefined);
     return { ...built, confinement: { violation }, ...(isProblem && { problem: violation }) };
+  });
+}
+
+/** Throws in a confined namespace, in which only a service that breaks the rules has operations or workflows. */
+export function refuseConfinedRun({ confinement, ref }: ServiceSnapshot): void {
+  if (confinement === undefined) return;
+  fail("AGENT_CONFINEMENT", {
+    what: `Cannot run an operation or workflow of service "${formatServiceRef(ref)}"`,
+    why: "The namespace is confined, and scripts run as root",
+    fix: "Use a job or khutulun service exec instead",
   });
 }

@@ -17,6 +17,7 @@ import {
   type RequestedBy,
 } from "../../../runtime/context/progress.ts";
 import { findHost } from "../../../runtime/members/find_host.ts";
+import { refuseConfinedRun } from "../../../services/confinement/confined_items.ts";
 import {
   inputRedactor,
   maskInputs,
@@ -60,7 +61,9 @@ export class RunHandler {
         fix: `See: khutulun why ${formatServiceRef(ref)}`,
       });
     }
-    const steps = buildSteps(await snapshotWithRunState(this.#context, state), language, request);
+    const snapshot = await snapshotWithRunState(this.#context, state);
+    refuseConfinedRun(snapshot);
+    const steps = buildSteps(snapshot, language, request);
     const forgotten = await this.#hostsOf(request.forget);
     const redactor = await inputRedactor(store, state);
     const spec = {

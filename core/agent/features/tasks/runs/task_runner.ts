@@ -13,6 +13,7 @@ import type { HostFacts } from "../../../../plugin/mod.ts";
 import type { InstanceRunStateSpec, TaskResult } from "../../../../store/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import { runStep } from "../../../engine/execute/effects.ts";
+import { refuseConfinedRun } from "../../../services/confinement/confined_items.ts";
 import type { ServiceSnapshot } from "../../../services/items/built_item.ts";
 import { currentSnapshot } from "../../../services/items/current_snapshot.ts";
 import { ItemValues } from "../../../services/items/item_values.ts";
@@ -78,6 +79,7 @@ export class TaskRunner {
           },
         };
       }
+      refuseConfinedRun(snapshot);
       const known = new ItemValues(snapshot, this.#hostFacts(snapshot));
       const redactor = await loadRedactor(this.#context, state);
       const prepared = task.does === "check"
