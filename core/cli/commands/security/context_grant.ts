@@ -70,7 +70,8 @@ export async function checkNotWidened(
   if (!isRoleImplied && !areAllImplied) return;
   const earlier = await earlierGrant(env, client, name, flags.pem);
   if (earlier === undefined) return;
-  if (isRoleImplied ? earlier.role === "admin" : earlier.namespaces === undefined) return;
+  // Released versions replace an admin or reader context without asking, and scripts may rely on that.
+  if (isRoleImplied ? !isLimitable(earlier.role) : earlier.namespaces === undefined) return;
   fail("CLI_USAGE", {
     what: `Cannot create context "${name}" again with wider rights`,
     why: `The earlier context is ${formatGrant(earlier)}, and the new context would be ${role}` +

@@ -37,7 +37,8 @@ Deno.test("context create widens the rights of an earlier context only if an opt
     assert.deepEqual([code, written.size], [2, 0], line);
     assert.match(stderr, /To keep the rights, add: --role deployer --namespace shop/);
   }
-  assert.match((await create("ann", { role: "reader" })).stderr, /add: --role reader\./);
+  assert.match((await create("ann", { role: "viewer" })).stderr, /add: --role viewer\./);
+  assert.equal((await create("ann", { role: "reader" })).code, 0);
   assert.equal((await create("ann", { role: "admin" })).code, 0);
   const explicit = [
     "--role deployer --namespace shop",
