@@ -20,6 +20,7 @@ import type { RequestedBy } from "../../../runtime/context/progress.ts";
 import { askOwned } from "../../../runtime/members/owned_resources.ts";
 import { freeLostClaims } from "../../../services/claims/free_claims.ts";
 import { viewInstances } from "../../../services/state/make_views.ts";
+import { hideSecretInputs } from "../../../services/state/secret_inputs.ts";
 import type { ServiceState } from "../../../services/state/service_state.ts";
 import type { InstanceView } from "../../../services/state/views.ts";
 import type { MoveHandler } from "../../data/moves/move_handler.ts";
@@ -164,7 +165,8 @@ export class HostHandler {
     for (const state of await servicesOn(this.kernel, host)) {
       const service = formatServiceRef(state.ref);
       const all = viewInstances(state, (on, id) => on === host ? owned(host, service, id) : []);
-      views.push(...all.filter((each) => each.host === host));
+      const here = all.filter((each) => each.host === host);
+      views.push(...await hideSecretInputs(this.kernel.store, state, here));
     }
     return views;
   }
