@@ -13,11 +13,14 @@ export const nfsGuardPaths = {
 
 const manager = { mode: "system", environment: {} } as const;
 
-/** The unit has no `ExecStop`, so that the rules stay in place during a restart of the unit and during a shutdown. */
+/**
+ * The unit has no `ExecStop`, so that the rules stay in place during a restart of the unit and during a shutdown. It is not ordered
+ * before `sysinit.target`, because some distributions start `nftables.service` after that target, which would be a cycle.
+ */
 export const nfsGuardUnit = `[Unit]
 Description=Keep workloads away from the NFS server of the Khutulun state
 DefaultDependencies=no
-Before=network-pre.target sysinit.target
+Before=network-pre.target
 # The rules refer to the control group of machine.slice.
 Wants=network-pre.target machine.slice
 After=machine.slice
