@@ -2,6 +2,7 @@
 
 import { z } from "zod";
 import { coversNamespace, ProblemError, type ServiceRef } from "../../base/mod.ts";
+import type { ServicePlan } from "../../plan/mod.ts";
 import {
   bindMethods,
   type CallContext,
@@ -89,9 +90,18 @@ const operatesService = {
   ...changesService,
   hideInputs: ({ plan, ...answer }: DeployAnswer): DeployAnswer => ({
     ...answer,
-    ...(plan && { plan: { ...plan, hosts: [] } }),
+    ...(plan && { plan: { ...plan, service: withoutValues(plan.service), hosts: [] } }),
   }),
 } as const;
+
+/** Cuts the old and new values off the reason for each change. */
+function withoutValues(plan: ServicePlan): ServicePlan {
+  const changes = plan.changes.map((each) => ({
+    ...each,
+    reasons: each.reasons.map((reason) => reason.split(": ")[0]),
+  }));
+  return { ...plan, changes };
+}
 
 /** Returns a folder without the services of other namespaces. */
 function visibleFolder({ name, services, files }: FolderView, call: CallContext): FolderView {
