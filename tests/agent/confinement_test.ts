@@ -184,15 +184,16 @@ Deno.test("a confined service keeps running while its confinement cannot be read
   }
 });
 
-Deno.test("a health check's command never falls back to root in a confined namespace", async () => {
+Deno.test("a health check's command never falls back to root if the process has a user", async () => {
   // The model of the process plugin cannot run commands in an instance.
   const policy =
     "  policies: [ { up: { type: HealthCheck, targets: [ web ], properties: { command: [ probe ] } } } ]\n";
-  for (const isConfined of [false, true]) {
+  for (const kind of ["root", "service user", "confined"]) {
     await using it = await started();
-    if (isConfined) await it.confine();
-    deepEqual(codesOf(await it.deploy(template("", policy))), []);
-    equal(it.checks.length > 0, !isConfined);
+    if (kind === "confined") await it.confine();
+    const user = kind === "root" ? "user: root" : "";
+    deepEqual(codesOf(await it.deploy(template(user, policy))), []);
+    equal(it.checks.length > 0, kind === "root", kind);
   }
 });
 

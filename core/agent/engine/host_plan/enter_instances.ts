@@ -17,8 +17,8 @@ interface Planner {
 
 /**
  * Returns a function that asks an instance's plugin how to run a command with the instance's user, environment and
- * directory. If the plugin cannot, the command runs unchanged on the host, except in a confined namespace. Results are
- * cached, because health checks repeat.
+ * directory. If the plugin cannot, the command runs unchanged on the host, unless the instance is confined, or is a
+ * program of the profile 1.1 without `user: root`. Results are cached, because health checks repeat.
  */
 export function enterInstances(
   planner: Planner,
@@ -33,12 +33,14 @@ export function enterInstances(
     const found = problems.get(built.item.id);
     // Plugins need not support `interact` for every instance, or at all.
     const isUnsupported = found?.code === "PLUGIN_PANIC" || found?.code === "PLUGIN_REFUSED";
-    if (found && (!isUnsupported || built.confinement)) throw new ProblemError(found);
+    const isRestricted = built.confinement !== undefined ||
+      runAsOf(built.item) !== undefined && built.item.properties.user !== "root";
+    if (found && (!isUnsupported || isRestricted)) throw new ProblemError(found);
     const command = responses.get(built.item.id)?.command;
-    if (command !== undefined || !built.confinement) return command ?? { argv };
-    fail("AGENT_CONFINEMENT", {
+    if (command !== undefined || !isRestricted) return command ?? { argv };
+    fail(built.confinement ? "AGENT_CONFINEMENT" : "AGENT_SERVICE_USER", {
       what: `Cannot run a command in "${built.item.id}"`,
-      why: "The namespace is confined, and the command would run as root",
+      why: "Its plugin cannot enter the instance, and the command would run without restrictions",
     });
   };
   const known = new WeakMap<BuiltItem, ReturnType<CheckPorts["enter"]>>();
