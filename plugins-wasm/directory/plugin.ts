@@ -282,6 +282,7 @@ function hasOtherMode(item: Item, path: string, found: PathStatus | null): bool 
   if (!isOwned(item, path) || isPopulatedByImage(item)) return false;
   // The default never reopens a directory that an administrator or a program has restricted, unless the template set that mode.
   const isNarrower = (found.mode & ~wanted & 0o777) == 0;
+  if (isNarrower && item.properties.booleanOr("is_closed", false)) return false;
   return !isNarrower || item.owns(modeMark(path, found.mode));
 }
 

@@ -363,3 +363,11 @@ Deno.test("directory widens a mode to the default only if the template had set i
     assert.deepEqual(commands(opened.steps), [`chmod 0755 -- ${path}`]);
   });
 });
+
+Deno.test("directory never widens a mode to the default of the profile 1.1", async () => {
+  await PluginHost.with({}, async (host) => {
+    await host.apply("directory", "reconcile", [files({ mode: "750" })]);
+    const closed = files({ mode: "0755", is_closed: true });
+    assert.deepEqual((await host.apply("directory", "reconcile", [closed])).steps, []);
+  });
+});

@@ -77,9 +77,9 @@ node_types:
     properties:
       mode:
         description: >-
-          The octal permission bits, as for chmod. Without `owner`, 0750 is not applied to a directory that existed
-          before, or that a container uses as the user of its image.
-        default: "0750"
+          The octal permission bits, as for chmod. The default, "750", applies only if the directory has an `owner` or
+          gets the user of its programs. Any other value, including "0750", always applies.
+        default: "750"
       owner:
         description: >-
           The owner, as user or user:group. Defaults to the user of the processes that write to the directory, which is

@@ -59,12 +59,12 @@ export function withRunAs(
 }
 
 /**
- * The default mode 0750 suits only a directory whose owner is known. Without `owner`, the plugin gets its own default, which it never
+ * The default mode "750" suits only a directory whose owner is known. Without `owner`, the plugin gets its own default, which it never
  * enforces, and `is_closed` makes the agent close the directory together with the change of its owner.
  */
 function withDirectoryMode(properties: JsonObject): JsonObject {
   const { mode, owner } = properties;
-  const isDefault = mode === "0750" && owner === undefined;
+  const isDefault = mode === "750" && owner === undefined;
   return {
     ...properties,
     mode: isDefault ? "0755" : mode === "0755" ? "755" : mode,
