@@ -14,7 +14,7 @@ export const agentCodes = {
   AGENT_UNHEALTHY: "The health check of an instance fails",
   AGENT_ROLLED_BACK: "An update failed and was rolled back",
   AGENT_NEVER_DONE: "A plugin never finishes updating or removing an instance",
-  AGENT_SERVICE_USER: "The system user of a service cannot be created",
+  AGENT_SERVICE_USER: "A program cannot run as the system user of its service",
   AGENT_START_UNMET: "A program needs a user, group or directory that does not exist on its host",
   AGENT_PROCESS_DIED: "The program of an instance has exited",
   AGENT_WRONG_MODE: "The agent's mode differs from the cluster's mode",

@@ -7,9 +7,11 @@ import type { Feature } from "../../engine/feature.ts";
 import type { ReconcileHooks } from "../../engine/hooks.ts";
 import type { Kernel } from "../../engine/mod.ts";
 import { runAsOf } from "../../services/users/run_as.ts";
+import { findUnsafeFolders } from "../../services/users/program_folders.ts";
 import { serviceUserOf } from "../../services/users/service_user.ts";
 import { Accounts, creationSteps } from "./accounts.ts";
-import { formerOwnerPath, withOwnershipSteps } from "./ownership_steps.ts";
+import { formerOwnerPath } from "./owner_changes.ts";
+import { changeMarkerPath, withOwnershipSteps } from "./ownership_steps.ts";
 
 export function usersFeature(kernel: Kernel) {
   const { userIds } = kernel;
@@ -19,7 +21,7 @@ export function usersFeature(kernel: Kernel) {
 function userHooks(kernel: Kernel, userIds: NonNullable<Kernel["userIds"]>): ReconcileHooks {
   const { files, options, own, processes } = kernel;
   const accounts = new Accounts(kernel);
-  const parts = { files, options, processes, userIds };
+  const parts = { files, options, own, processes, userIds };
   const ensure = async (items: readonly Item[]): Promise<void> => {
     const needed = accountNeededBy(items);
     if (needed) await accounts.ensure(...needed);
@@ -27,15 +29,16 @@ function userHooks(kernel: Kernel, userIds: NonNullable<Kernel["userIds"]>): Rec
   const provide = async (items: readonly Item[]): Promise<ReadonlyMap<string, Problem>> => {
     try {
       await ensure(items);
-      return new Map();
+      return await findUnsafeFolders(kernel, items.filter(usesServiceUser));
     } catch (error) {
       if (!(error instanceof ProblemError)) throw error;
       return new Map(items.filter(usesServiceUser).map(({ id }) => [id, error.problem]));
     }
   };
   const removeRecord = async (name: string): Promise<void> => {
-    const path = formerOwnerPath(options.own, name);
-    if (await files.stat(path)) await files.remove(path);
+    for (const path of [formerOwnerPath(options.own, name), changeMarkerPath(options.own, name)]) {
+      if (await files.stat(path)) await files.remove(path);
+    }
   };
   return {
     // The account is created before the plan runs, because secrets and sockets need their owner by then.

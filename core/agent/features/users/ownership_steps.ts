@@ -3,39 +3,34 @@
  * a rollback may also bring back earlier plugins.
  *
  * 1. The programs whose unit changes are stopped.
- * 2. The contents change their owner, and the directory itself does so last. An interrupted change is therefore planned again.
+ * 2. The contents change their owner, and the directory itself does so last.
  * 3. The new units are written, and the programs start.
+ *
+ * A marker file exists from before step 1 until after step 3. If a plan finds the marker, it repeats all steps, even for a program
+ * whose unit is unchanged, as after a rollback. The plugins would take that program for one that an administrator has stopped.
  */
 import { isLongDownload, type Step } from "../../../plan/mod.ts";
 import { hasTrait, type Item } from "../../../plugin/mod.ts";
 import type { FileInfo, Files } from "../../../ports/mod.ts";
 import type { PlannedItems } from "../../engine/hooks.ts";
-import type { AgentContext } from "../../runtime/context/agent_context.ts";
-import { findUser } from "../../runtime/context/find_user.ts";
 import { ownerChangeStopKey } from "../../services/items/replica_clients.ts";
 import {
   type DirectoryUse,
   directoryUses,
   isManaged,
 } from "../../services/users/directory_owners.ts";
-import type { UserIds } from "../../services/users/user_ids.ts";
-import { ifMissing } from "./accounts.ts";
+import { type NestedPathParts, nestedPaths } from "./nested_paths.ts";
+import {
+  formerOwnerPath,
+  giveBack,
+  type OwnerChange,
+  type OwnerParts,
+  takeOver,
+  undo,
+} from "./owner_changes.ts";
 
-interface Parts extends Pick<AgentContext, "options" | "processes"> {
-  readonly files: Pick<Files, "readText" | "stat">;
-  readonly userIds: Pick<UserIds, "isServiceUser">;
-}
-
-/** The new owner of a directory, as chown(1) takes it. */
-interface OwnerChange {
-  readonly owner: string;
-  readonly label: string;
-  /** The host does not have the user yet. */
-  readonly isUnknown?: boolean;
-  /** The mode to restore. */
-  readonly mode?: string;
-  /** The current owner and mode, to record for a rollback. */
-  readonly record?: string;
+interface Parts extends NestedPathParts, OwnerParts {
+  readonly files: Pick<Files, "readText" | "realPath" | "stat">;
 }
 
 /**
@@ -45,7 +40,7 @@ interface OwnerChange {
 const chownScript =
   'PATH=/usr/bin:/bin top=$1 mode=$2; shift 2; find "$top" -xdev -mindepth 1 "$@" ' +
   '-execdir chown --no-dereference "$0" -- {} + && { test -z "$mode" || chmod "$mode" -- "$top"; } && ' +
-  'chown --no-dereference "$0" -- "$top"';
+  'chown --no-dereference "$0" -- "$top" && sync -f "$top"';
 
 const chownMsMax = 3_600_000;
 const stopMsMax = 300_000;
@@ -55,9 +50,9 @@ const notLoadedExit = 5;
 /** The time that a process gets to exit on a host without systemd. */
 const graceMs = 30_000;
 
-/** Returns the file with the owner and mode that a directory had before a service user got it. */
-export function formerOwnerPath(own: string, name: string): string {
-  return `${own}/owners/${name}`;
+/** Returns the file that exists while a change of a directory's owner is unfinished. */
+export function changeMarkerPath(own: string, name: string): string {
+  return `${formerOwnerPath(own, name)}.changing`;
 }
 
 export async function withOwnershipSteps(
@@ -71,20 +66,24 @@ export async function withOwnershipSteps(
   for (const use of uses) {
     const acting = use.programs.filter(({ id, want }) => askedIds.has(id) && want === "running");
     const isChanging = acting.some(({ id }) => planned.some(({ item }) => item === id));
-    // An unchanged 1.0 service causes no I/O.
-    if (use.directory.properties.source || (use.owners.length === 0 && !isChanging)) continue;
+    if (use.directory.properties.source) continue;
+    const marker = changeMarkerPath(parts.options.own, use.directory.name);
+    const isInterrupted = await parts.files.stat(marker) !== undefined;
+    if (use.owners.length === 0 && !isChanging && !isInterrupted) continue;
     const creation = planned.find(({ key }) => key === `make directory ${use.path}`);
     const found = await parts.files.stat(use.path).catch(() => undefined);
     if (found ? found.kind !== "directory" || !isManaged(use) : !creation) continue;
     const change = use.owners.length > 0
-      ? await takeOver(parts, use, found, planned)
-      : found && await giveBack(parts, use, found);
+      ? await takeOver(parts, use, found, planned, isInterrupted)
+      : found && (await giveBack(parts, use, found) ?? (isInterrupted ? undo(found) : undefined));
     const actor = acting.find((each) => use.owners.length === 0 || use.owners.includes(each));
     // If a script has yet to create the user, the next round of the pass changes the owner.
     if (change && (!actor || change.isUnknown && packageSteps(actor, steps).length === 0)) continue;
     if (change) {
-      const nested = uses.map(({ path }) => path).filter((path) => path.startsWith(`${use.path}/`));
-      steps = await withChange(parts, steps, { ...use, programs: acting, nested }, actor!, change);
+      const nested = found ? await nestedPaths(parts, use, uses) : [];
+      if (isInterrupted) steps = [...steps, ...missingStarts(parts.options, acting, steps)];
+      const changing = { ...use, programs: acting, nested, isInterrupted };
+      steps = await withChange(parts, steps, changing, actor!, change);
     }
     if (askedIds.has(use.directory.id) && isToClose(use, found)) {
       steps = [...steps, closingStep(use, steps)];
@@ -93,88 +92,75 @@ export async function withOwnershipSteps(
   return steps;
 }
 
-async function takeOver(
-  { files, processes, userIds }: Parts,
-  { owners }: DirectoryUse,
-  found: FileInfo | undefined,
+/** Returns start steps for the long-running programs that have none. Without systemd, the supervisor plans them. */
+function missingStarts(
+  { systemd }: Parts["options"],
+  programs: readonly Item[],
   steps: readonly Step[],
-): Promise<OwnerChange | undefined> {
-  const { run_as: runAs, user, user_id: id } = owners[0].properties;
-  const label = String(user);
-  const isService = runAs === "service";
-  const isNumber = /^\d+$/.test(label);
-  const uid = isService ? id : isNumber ? Number(label) : (await findUser(processes, label))?.uid;
-  const owner = isService ? `${id}:${id}` : isNumber ? label : `${label}:`;
-  const change = { owner, label, isUnknown: uid === undefined };
-  if (found === undefined) return change;
-  if (found.uid !== uid) {
-    const isRecorded = isService && !await userIds.isServiceUser(found.uid);
-    const record = `${found.uid}:${found.gid} ${found.mode.toString(8).padStart(5, "0")}\n`;
-    return { ...change, ...(isRecorded && { record }) };
-  }
-  // In a rolling update, a later replica has gone on writing files as its former user.
-  const marks = [`\nUser=${label}\n`, `--user=${change.owner}`];
-  for (const { item, do: effect } of steps) {
-    if (!("write" in effect) || !owners.some((each) => each.id === item)) continue;
-    const mark = marks.find((each) => effect.write.text?.includes(each));
-    const before = mark && await files.readText(effect.write.path).catch(ifMissing(""));
-    if (before && !before.includes(mark)) return change;
-  }
+): Step[] {
+  const isMissing = ({ id, properties }: Item): boolean =>
+    systemd !== "none" && properties.job === undefined &&
+    !steps.some(({ gate, item }) => item === id && gate === "start");
+  return programs.filter(isMissing).map(({ id, name }) => ({
+    ...{ key: `start ${id} after changing owners`, item: id, needs: [], owns: [] },
+    why: `start ${id}`,
+    gate: "start",
+    timeoutMs: stopMsMax,
+    do: { exec: { argv: ["systemctl", "start", `${name}.service`] } },
+  }));
 }
 
-async function giveBack(
-  { files, options, userIds }: Parts,
-  { directory, programs }: DirectoryUse,
-  found: FileInfo,
-): Promise<OwnerChange | undefined> {
-  const { owner } = directory.properties;
-  if (!await userIds.isServiceUser(found.uid)) return undefined;
-  // The template may name a service user as the owner, or share the directory between that user and others.
-  if (new RegExp(`^(khutulun-)?${found.uid}(:|$)`).test(String(owner))) return undefined;
-  const isNeeded = programs.some(({ properties: { user, user_id: id } }) =>
-    id === found.uid || user === `khutulun-${found.uid}`
-  );
-  if (isNeeded && !owner) return undefined;
-  const path = formerOwnerPath(options.own, directory.name);
-  const recorded = /^(\d+:\d+) ([0-7]+)\n$/.exec(await files.readText(path).catch(ifMissing("")));
-  const label = typeof owner === "string" ? owner : recorded?.[1] ?? "0:0";
-  const isDefaultMode = directory.properties.mode === "0755";
-  const mode = recorded?.[2] ?? (found.mode === 0o750 ? "0755" : undefined);
-  return {
-    owner: /^\d+$|:/.test(label) ? label : `${label}:`,
-    label: label === "0:0" ? "root" : label,
-    ...(isDefaultMode && { mode }),
-  };
+interface ChangingDirectory extends DirectoryUse {
+  /** The paths below the directory that keep their owners. */
+  readonly nested: readonly string[];
+  readonly isInterrupted: boolean;
 }
 
 async function withChange(
   { files, options }: Parts,
   steps: readonly Step[],
-  { directory, nested, path, programs }: DirectoryUse & { readonly nested: readonly string[] },
+  { directory, isInterrupted, nested, path, programs }: ChangingDirectory,
   actor: Item,
   { owner, label, isUnknown, mode = "", record }: OwnerChange,
 ): Promise<Step[]> {
   const key = chownKey(path);
   const ids = new Set(programs.map(({ id }) => id));
   const creation = steps.filter((step) => step.key === `make directory ${path}`);
-  const before: Step[] = [];
+  const stops: Step[] = [];
   for (const program of creation.length > 0 ? [] : programs) {
     const own = steps.filter(({ item }) => item === program.id);
     const unit = own.map((step) => unitWrittenBy(step, program)).find(Boolean);
     const restarts = program.properties.job === undefined &&
       own.some(({ gate }) => gate === "start");
-    if (restarts && unit && await files.stat(unit)) before.push(stopStep(options, program, steps));
+    if (restarts && (isInterrupted || unit && await files.stat(unit))) {
+      stops.push(stopStep(options, program, steps));
+    }
   }
+  const common = { item: actor.id, owns: [], timeoutMs: stepMsMax };
+  const marker = changeMarkerPath(options.own, directory.name);
+  const marking: Step = {
+    ...{ ...common, key: `write ${marker}`, needs: stops.flatMap(({ needs }) => needs) },
+    why: `record that the owner of "${path}" is changing`,
+    do: { write: { path: marker, mode: "0600", text: "" } },
+  };
+  const starts = steps.filter(({ gate, item }) => gate === "start" && ids.has(item));
+  const unmarking: Step = {
+    ...{ ...common, key: `remove ${marker}`, needs: [key, ...starts.map((step) => step.key)] },
+    why: `record that the owner of "${path}" has changed`,
+    do: { remove: { path: marker } },
+  };
+  const before: Step[] = creation.length > 0
+    ? []
+    : [marking, ...stops.map((step) => ({ ...step, needs: [marking.key] }))];
   if (record !== undefined) {
     const file = formerOwnerPath(options.own, directory.name);
     before.push({
-      ...{ key: `write ${file}`, item: actor.id, needs: [], owns: [], timeoutMs: stepMsMax },
+      ...{ ...common, key: `write ${file}`, needs: [] },
       why: `record the owner of "${path}" for a rollback`,
       do: { write: { path: file, mode: "0600", text: record } },
     });
   }
   const installing = isUnknown ? packageSteps(actor, steps) : [];
-  // A nested Directory has an owner of its own.
   const skipped = nested.flatMap((
     each,
   ) => ["-path", each.replaceAll(/[\\*?[]/g, "\\$&"), "-prune", "-o"]);
@@ -201,6 +187,7 @@ async function withChange(
     ...steps.map((step) => waits(step) ? { ...step, needs: [...step.needs, key] } : step),
     ...added,
     chown,
+    ...creation.length > 0 ? [] : [unmarking],
   ];
 }
 

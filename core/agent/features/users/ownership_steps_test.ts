@@ -9,6 +9,7 @@ import { withOwnershipSteps } from "./ownership_steps.ts";
 const path = "/data/shop";
 const unit = "/units/khutulun.shop.app-0.service";
 const record = "/own/owners/khutulun.shop.data-0";
+const marker = `${record}.changing`;
 const asService = { run_as: "service", user: "khutulun-70001", user_id: 70_001 };
 
 function program(
@@ -33,24 +34,43 @@ interface Scene {
   readonly found: { readonly uid: number; readonly mode: number };
   readonly directory?: JsonObject;
   readonly texts?: Readonly<Record<string, string>>;
+  /** The plugin plans nothing, because the unit is as it should be. */
+  readonly isUnchanged?: boolean;
+  readonly otherServicePaths?: readonly string[];
 }
 
 /** Returns the ordered steps of an update that rewrites the unit of app-0 and restarts it. */
-async function update({ programs, found, directory, texts = {} }: Scene): Promise<readonly Step[]> {
+async function update(
+  { programs, found, directory, texts = {}, isUnchanged, otherServicePaths = [] }: Scene,
+): Promise<readonly Step[]> {
   const data = item({
     id: "data-0",
     types: ["org.khutulun:1.0::Directory"],
     properties: { mode: "0755", is_closed: true, ...directory },
     attributes: { path },
+    owned: otherServicePaths.length > 0 ? [`directory:${path}`] : [],
   });
   const files: Record<string, string> = { [unit]: "", ...texts };
   const parts = {
     options: { own: "/own", systemd: "system", paths: { data: "/data" } },
     userIds: { isServiceUser: (id: number) => Promise.resolve(id === 70_001) },
+    own: {
+      ledger: { services: () => [{ namespace: "default", service: "other" }] },
+      placements: () => ({
+        read: () => ({
+          items: otherServicePaths.map((path) => ({ item: item({ properties: { path } }) })),
+        }),
+      }),
+    },
     files: {
+      realPath: (at: string) => Promise.resolve(at),
       stat: (at: string) =>
         Promise.resolve(
-          at === path ? { kind: "directory", gid: found.uid, ...found } : { kind: "file" },
+          at === path
+            ? { kind: "directory", gid: found.uid, ...found }
+            : at in files
+            ? { kind: "file" }
+            : undefined,
         ),
       readText: (at: string) => Promise.resolve(files[at] ?? ""),
     },
@@ -64,7 +84,7 @@ async function update({ programs, found, directory, texts = {} }: Scene): Promis
   const items = [data, ...programs].map((item) => ({ item }));
   const steps = await withOwnershipSteps(
     parts,
-    planned,
+    isUnchanged ? [] : planned,
     { asked: items, items } as unknown as PlannedItems,
   );
   const ref = { namespace: "default", service: "shop" };
@@ -74,7 +94,7 @@ async function update({ programs, found, directory, texts = {} }: Scene): Promis
 }
 
 async function verbsOf(scene: Scene): Promise<string> {
-  return (await update(scene)).map(({ key }) =>
+  return (await update(scene)).filter(({ key }) => !key.endsWith(marker)).map(({ key }) =>
     key === `write ${record}` ? "record" : key.split(" ")[0]
   ).join(" ");
 }
@@ -127,6 +147,58 @@ Deno.test("a rollback restores the recorded owner and mode, and 1.0 ignores an i
     texts: { [record]: "999:998 00700\n" },
   });
   const { do: effect } = steps.find(({ key }) => key.startsWith("change"))!;
-  assert.deepEqual("exec" in effect && effect.exec.argv.slice(3), ["999:998", path, "00700"]);
+  assert.deepEqual("exec" in effect && effect.exec.argv.slice(3), [
+    "999:998",
+    path,
+    "00700",
+  ]);
   assert.equal(await verbsOf({ programs, found: { ...ofService, uid: 70_002 } }), "write restart");
+});
+
+/** Returns the arguments of the script that changes the owner. */
+async function changeOf(scene: Scene): Promise<readonly string[] | undefined> {
+  const effect = (await update(scene)).find(({ key }) => key.startsWith("change"))?.do;
+  return effect && "exec" in effect ? effect.exec.argv.slice(3) : undefined;
+}
+
+Deno.test("an interrupted change is undone by a rollback, and an interrupted rollback by a deploy", async () => {
+  const rollback = {
+    programs: [program("app-0", "1.0::Process", { user: "postgres" })],
+    found: { uid: 105, mode: 0o700 },
+  };
+  assert.equal(await changeOf(rollback), undefined);
+  assert.deepEqual(await changeOf({ ...rollback, texts: { [marker]: "" } }), [
+    "105:105",
+    path,
+    "",
+  ]);
+  const texts = { [unit]: "\nUser=khutulun-70001\n", [marker]: "" };
+  assert.equal((await changeOf({ programs: [app], found: ofService, texts }))?.[0], "70001:70001");
+});
+
+Deno.test("the change skips mount points and the directories of other services", async () => {
+  const change = await changeOf({
+    programs: [app],
+    found: ofRoot,
+    directory: { path },
+    otherServicePaths: [`${path}/db`, `${path}-other`],
+    texts: { "/proc/self/mountinfo": `30 1 8:2 / ${path}/disk rw - ext4 /dev/sdb rw\n` },
+  });
+  assert.deepEqual(change?.filter((_, at) => change[at - 1] === "-path"), [
+    `${path}/disk`,
+    `${path}/db`,
+  ]);
+});
+
+Deno.test("a rollback starts the program that a failed change has stopped, although its unit is unchanged", async () => {
+  const scene = { programs: [program("app-0", "1.0::Process")], found: ofRoot, isUnchanged: true };
+  assert.deepEqual(await update(scene), []);
+  const steps = await update({ ...scene, texts: { [marker]: "" } });
+  assert.deepEqual(steps.map(({ key }) => key.split(" ")[0]), [
+    "write",
+    "stop",
+    "change",
+    "start",
+    "remove",
+  ]);
 });

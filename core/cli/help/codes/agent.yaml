@@ -126,10 +126,11 @@ AGENT_NEVER_DONE:
 AGENT_SERVICE_USER:
   cause: >-
     Each service has a system user with the same id on every host, from 70000 to 99999. Another user
-    or group of this host already has that id, or no id is free.
+    or group of this host already has that id, or no id is free. Or the program's folder has the
+    data of an earlier `Directory` of the same name, or its plugin cannot run a command as that user.
   fix: >-
     Give the other account a different id, or exclude the host with a Placement policy. To use an
-    existing account instead, set the property `user`.
+    existing account instead, set the property `user`. If the message names a folder, rename the node.
 
 AGENT_START_UNMET:
   cause: >-

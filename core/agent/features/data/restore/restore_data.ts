@@ -8,6 +8,7 @@ import {
   parentOf,
   type Problem,
   problem,
+  ProblemError,
   type ProblemParts,
   toProblem,
 } from "../../../../base/mod.ts";
@@ -20,6 +21,7 @@ import type { EventValues } from "../../../runtime/context/events.ts";
 import { isEmptyKey, restoreKey } from "../../../services/data/restore_keys.ts";
 import type { BuiltItem, ServiceSnapshot } from "../../../services/items/built_item.ts";
 import { instanceKey, wire } from "../../../services/state/wiring.ts";
+import { checkProgramFolder } from "../../../services/users/program_folders.ts";
 import { copyOf, pathOf } from "../directories/copy_of.ts";
 import type { DataContext } from "../directories/data_context.ts";
 import type { DirectoryTracker } from "../directories/directory_tracker.ts";
@@ -140,6 +142,10 @@ export class Restore {
     const path = this.#path();
     if (this.#copy) {
       await this.#checkSameFileSystem(this.#copy, path);
+      if (isProgram(this.#snapshot.clout.vertexes.get(this.#instance.vertex))) {
+        const unsafe = await checkProgramFolder(this.#context, id, this.#copy.aside);
+        if (unsafe) throw new ProblemError(unsafe);
+      }
       // Do this before stopping instances, so that a failure causes no downtime.
       await this.#makeParent(path);
     }

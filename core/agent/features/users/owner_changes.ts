@@ -1,0 +1,91 @@
+/** Decides whether a directory needs another owner, and which. */
+import type { Step } from "../../../plan/mod.ts";
+import type { FileInfo, Files } from "../../../ports/mod.ts";
+import type { AgentContext } from "../../runtime/context/agent_context.ts";
+import { findUser } from "../../runtime/context/find_user.ts";
+import type { DirectoryUse } from "../../services/users/directory_owners.ts";
+import type { UserIds } from "../../services/users/user_ids.ts";
+import { ifMissing } from "./accounts.ts";
+
+export interface OwnerParts extends Pick<AgentContext, "options" | "processes"> {
+  readonly files: Pick<Files, "readText">;
+  readonly userIds: Pick<UserIds, "isServiceUser">;
+}
+
+/** The new owner of a directory, as chown(1) takes it. */
+export interface OwnerChange {
+  readonly owner: string;
+  readonly label: string;
+  /** The host does not have the user yet. */
+  readonly isUnknown?: boolean;
+  /** The mode to restore. */
+  readonly mode?: string;
+  /** The current owner and mode, to record for a rollback. */
+  readonly record?: string;
+}
+
+/** Returns the file with the owner and mode that a directory had before a service user got it. */
+export function formerOwnerPath(own: string, name: string): string {
+  return `${own}/owners/${name}`;
+}
+
+export async function takeOver(
+  { files, processes, userIds }: OwnerParts,
+  { owners }: DirectoryUse,
+  found: FileInfo | undefined,
+  steps: readonly Step[],
+  isInterrupted: boolean,
+): Promise<OwnerChange | undefined> {
+  const { run_as: runAs, user, user_id: id } = owners[0].properties;
+  const label = String(user);
+  const isService = runAs === "service";
+  const isNumber = /^\d+$/.test(label);
+  const uid = isService ? id : isNumber ? Number(label) : (await findUser(processes, label))?.uid;
+  const owner = isService ? `${id}:${id}` : isNumber ? label : `${label}:`;
+  const change = { owner, label, isUnknown: uid === undefined };
+  if (found === undefined) return change;
+  if (found.uid !== uid) {
+    const isRecorded = isService && !await userIds.isServiceUser(found.uid);
+    const record = `${found.uid}:${found.gid} ${found.mode.toString(8).padStart(5, "0")}\n`;
+    return { ...change, ...(isRecorded && { record }) };
+  }
+  if (isInterrupted) return change;
+  // In a rolling update, a later replica has gone on writing files as its former user.
+  const marks = [`\nUser=${label}\n`, `--user=${change.owner}`];
+  for (const { item, do: effect } of steps) {
+    if (!("write" in effect) || !owners.some((each) => each.id === item)) continue;
+    const mark = marks.find((each) => effect.write.text?.includes(each));
+    const before = mark && await files.readText(effect.write.path).catch(ifMissing(""));
+    if (before && !before.includes(mark)) return change;
+  }
+}
+
+export async function giveBack(
+  { files, options, userIds }: OwnerParts,
+  { directory, programs }: DirectoryUse,
+  found: FileInfo,
+): Promise<OwnerChange | undefined> {
+  const { owner } = directory.properties;
+  if (!await userIds.isServiceUser(found.uid)) return undefined;
+  // The template may name a service user as the owner, or share the directory between that user and others.
+  if (new RegExp(`^(khutulun-)?${found.uid}(:|$)`).test(String(owner))) return undefined;
+  const isNeeded = programs.some(({ properties: { user, user_id: id } }) =>
+    id === found.uid || user === `khutulun-${found.uid}`
+  );
+  if (isNeeded && !owner) return undefined;
+  const path = formerOwnerPath(options.own, directory.name);
+  const recorded = /^(\d+:\d+) ([0-7]+)\n$/.exec(await files.readText(path).catch(ifMissing("")));
+  const label = typeof owner === "string" ? owner : recorded?.[1] ?? "0:0";
+  const isDefaultMode = directory.properties.mode === "0755";
+  const mode = recorded?.[2] ?? (found.mode === 0o750 ? "0755" : undefined);
+  return {
+    owner: /^\d+$|:/.test(label) ? label : `${label}:`,
+    label: label === "0:0" ? "root" : label,
+    ...(isDefaultMode && { mode }),
+  };
+}
+
+/** Undoes an interrupted change. The directory itself still has the owner that its contents had. */
+export function undo({ uid, gid }: FileInfo): OwnerChange {
+  return { owner: `${uid}:${gid}`, label: `${uid}:${gid}` };
+}
