@@ -58,7 +58,9 @@ Deno.test("newerRing() keeps all revocations of both keyrings, in either argumen
   });
   const first = createRing(random);
   fc.assert(fc.property(fc.array(entry), fc.array(entry), (one, other) => {
-    const [a, b] = [one, other].map((all) => all.reduce(revokeIn, first));
+    const [a, b] = [one, other].map((all) =>
+      all.reduce((ring, each) => revokeIn(ring, each), first)
+    );
     const both = newerRing(a, b);
     assert.equal(formatRing(both), formatRing(newerRing(b, a)));
     assert.equal(

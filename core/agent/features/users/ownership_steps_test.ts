@@ -58,7 +58,9 @@ async function update(
       ledger: { services: () => [{ namespace: "default", service: "other" }] },
       placements: () => ({
         read: () => ({
-          items: otherServicePaths.map((path) => ({ item: item({ properties: { path } }) })),
+          items: otherServicePaths.map((path) => ({
+            item: item({ id: "db-0", properties: { path } }),
+          })),
         }),
       }),
     },
