@@ -71,8 +71,8 @@ node_types:
 
   Directory:
     description: >-
-      A directory that is created on every host that runs a node which uses it. The users of other services cannot
-      enter it.
+      A directory that is created on every host that runs a node which uses it. The sandboxed processes and the
+      containers of other services cannot see it.
     derived_from: khutulun-1.0:Directory
     properties:
       mode:
