@@ -32,6 +32,11 @@ const coreList: readonly ScenarioKey[] = [
   { name: "stop", mode: "user", debian: "13" },
   { name: "cluster_data", mode: "system", debian: "13" },
   { name: "cluster_move", mode: "system", debian: "12" },
+  // Isolation and access
+  { name: "isolation", mode: "system", debian: "13" },
+  { name: "sandbox", mode: "system", debian: "13" },
+  { name: "service_user_faults", mode: "system", debian: "12" },
+  { name: "cluster_team", mode: "system", debian: "12" },
   // Clusters
   { name: "cluster_join", mode: "system", debian: "12" },
   { name: "cluster_user", mode: "user", debian: "12" },
