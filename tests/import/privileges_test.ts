@@ -54,3 +54,19 @@ Deno.test("import: a unit keeps its user, and gets no sandbox", async () => {
   deepEqual(await unit("DynamicUser=yes"), [{ type, sandbox: false }]);
   deepEqual(await unit("", ".config/systemd/user/web.service"), [{ type, sandbox: false }]);
 });
+
+Deno.test("import: an input that is named like a password is secret, unless its default is too short to hide", async () => {
+  const text =
+    "services: { web: { image: a/b, command: 'run ${DB_PASSWORD} ${API_TOKEN:-test} ${TAG}' } }";
+  const { template } = await importFiles(
+    memoryImport({ "compose.yaml": text }),
+    ["compose.yaml"],
+    defaultOptions,
+  );
+  deepEqual(await problemsOf(template), [], template);
+  const { inputs } = parse(template).service_template;
+  const marks = ["DB_PASSWORD", "API_TOKEN", "TAG"].map((name) =>
+    inputs[name].metadata?.["khutulun.secret"]
+  );
+  deepEqual(marks, [true, false, undefined]);
+});

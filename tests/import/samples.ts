@@ -2,6 +2,7 @@
 import type { Clout } from "../../core/clout/mod.ts";
 import { compile, findProfiles, memoryFiles, validate } from "../../core/tosca/mod.ts";
 import { type ImportFiles, importFiles, type ImportOptions } from "../../core/import/mod.ts";
+import { isSecretInput } from "../../core/import/draft/secrets.ts";
 import type { Problem } from "../../core/base/mod.ts";
 import { walkFiles } from "../../scripts/lib/walk_files.ts";
 
@@ -89,7 +90,7 @@ export async function problemsOf(
   return problems;
 }
 
-/** Compiles a template to its graph, with every required input set to 1. */
+/** Compiles a template to its graph, with every required input set to 1, or to a longer text if it is secret. */
 export async function compiled(
   template: string,
   files: Readonly<Record<string, string>>,
@@ -101,7 +102,7 @@ export async function compiled(
     profiles: profiles(),
     inputs: Object.fromEntries(inputs.map((name) => [
       name,
-      template.includes(`${name}: { type: integer`) ? 1 : "1",
+      template.includes(`${name}: { type: integer`) ? 1 : isSecretInput(name) ? "a secret" : "1",
     ])),
   });
   if (!value) throw new Error(JSON.stringify(problems, null, 2));

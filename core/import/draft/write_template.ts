@@ -1,3 +1,4 @@
+import { redactedCharactersMin } from "../../base/mod.ts";
 import { type Layout, pathKey, type Writable, writeCommented } from "../../yaml/mod.ts";
 import { type CommentedFile, placeComments } from "./place_comments.ts";
 import type { Draft, InputDraft, NodeDraft, TemplatePath } from "./draft.ts";
@@ -72,7 +73,11 @@ function inOrder(properties: Names): Names {
 
 function inputOf([name, input]: readonly [string, InputDraft]): [string, Writable] {
   const isSecret = input.type === "string" ? isSecretInput(name) : undefined;
-  const metadata = isSecret === undefined ? undefined : { "khutulun.secret": isSecret };
+  const { length } = String(input.default ?? "");
+  const canBeHidden = length === 0 || length >= redactedCharactersMin;
+  const metadata = isSecret === undefined
+    ? undefined
+    : { "khutulun.secret": isSecret && canBeHidden };
   return [name, { ...input, metadata } as Writable];
 }
 
