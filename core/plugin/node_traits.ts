@@ -40,6 +40,10 @@ const byType = new Map<string, NodeTraits>(Object.entries(declared.nodeTypes));
 /** Command prefixes that run `rm` with access to files that a workload wrote in a user namespace. */
 export const removalWrappers: readonly (readonly string[])[] = declared.removalWrappers;
 
+/** The name prefixes of the network interfaces behind which workloads run. Only a guest can itself be a host of the cluster. */
+export const bridgePrefixes: Readonly<Record<"containers" | "guests", readonly string[]>> =
+  declared.bridgePrefixes;
+
 export function hasTrait({ types }: Typed, trait: Trait): boolean {
   return types.some((type) => byType.get(type)?.traits.includes(trait));
 }

@@ -4,6 +4,7 @@
  */
 
 import { Call, hasType, type Value, type ValueMap, type Vertex } from "../../../clout/mod.ts";
+import { hasTrait } from "../../../plugin/mod.ts";
 import type { ConfinementGrants } from "../../../store/mod.ts";
 
 export interface CheckContext {
@@ -144,7 +145,7 @@ function describeGrant(plural: string, granted: readonly string[]): string {
 
 function checkCommand(_: Value, { targets = [] }: CheckContext): string | undefined {
   const other = targets.find((each) =>
-    !["Process", "Container"].some((type) => hasType(each, `org.khutulun:1.0::${type}`))
+    !hasType(each, "org.khutulun:1.0::Process") && !hasTrait(each, "mountsFiles")
   );
   return other && `The target "${other.name}" has no program whose user could run the command`;
 }

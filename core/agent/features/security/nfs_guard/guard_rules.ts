@@ -4,6 +4,7 @@
  * Each hook has two chains: the first selects the packets for the server, and the second decides about them. No rule can match
  * the kernel's NFS client, because a kernel worker opens its sockets, as root and in the root control group.
  */
+import { bridgePrefixes } from "../../../../plugin/mod.ts";
 import { uidMax } from "./guard_settings.ts";
 
 export interface GuardSpec {
@@ -36,10 +37,6 @@ export const loadedMark = "khutulun-nfs-guard";
 
 /** The server's link-local address is unknown, but any process can use it. */
 const linkLocal = "fe80::/10";
-
-const podmanInterfaces = ["podman", "cni-podman"];
-/** The interfaces of Docker, libvirt and systemd-nspawn. A guest behind them may be a host of the cluster. */
-const guestInterfaces = ["docker", "virbr", "ve-", "vz-"];
 
 const always: Rule = { nft: "", iptables: "" };
 
@@ -80,9 +77,9 @@ export function clientRules(hook: Hook, spec: GuardSpec): Rule[] {
   }
   return [
     ...spec.allowedSources.map((each) => allow(addressMatch("s", each))),
-    ...podmanInterfaces.map((each) => block(interfaceMatch(each))),
+    ...bridgePrefixes.containers.map((each) => block(interfaceMatch(each))),
     ...spec.peers.map((each) => allow(addressMatch("s", each))),
-    ...(hook === "forward" ? [always] : guestInterfaces.map(interfaceMatch)).map(block),
+    ...(hook === "forward" ? [always] : bridgePrefixes.guests.map(interfaceMatch)).map(block),
   ];
 }
 
