@@ -96,14 +96,14 @@ vertexes:
       directives: []
       properties:
         mode:
-          $primitive: "0750"
+          $primitive: "750"
         content:
           $primitive: scratch
         keep:
           $primitive: false
       attributes:
         mode:
-          $primitive: "0750"
+          $primitive: "750"
         content:
           $primitive: scratch
         keep:

@@ -56,7 +56,7 @@ Operations
 Example
   tosca_definitions_version: tosca_2_0
   imports:
-    - profile: org.khutulun:1.0
+    - profile: org.khutulun:1.1
   service_template:
     node_templates:
       http: { type: Port, properties: { port: 8080 } }
