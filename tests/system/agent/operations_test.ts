@@ -108,7 +108,9 @@ Deno.test("create runs once, configure runs again after an input changes, and de
     notEqual(refused.code, 0);
     await eventually(async () => /somebody is there/.test(await fixture.agent.must("why", "shop")));
     await Deno.remove(`${fixture.log}.bad`);
-    doesNotMatch(await fixture.agent.must("service", "delete", "shop"), /set aside/);
+    // The agent retries the deletion by itself, so a second command could find no service.
+    await eventually(async () => await fixture.agent.must("service", "list", "-o", "name") === "");
+    doesNotMatch(await fixture.agent.must("data", "list"), /set aside until/);
     deepEqual(await fixture.takeLog(), ["delete 7"]);
   }));
 
