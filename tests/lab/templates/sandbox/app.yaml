@@ -23,6 +23,10 @@ service_template:
         type: HealthCheck
         targets: [app]
         properties:
-          command: [sh, -c, 'grep -E "^(NoNewPrivs|Seccomp|CapBnd):" /proc/self/status > "$DATA/check"']
+          command: [
+            sh,
+            -c,
+            'grep -E "^(NoNewPrivs|Seccomp|CapBnd):" /proc/self/status > "$DATA/check"',
+          ]
           interval: 2 s
           timeout: 20 s
