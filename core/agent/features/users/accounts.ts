@@ -16,8 +16,8 @@ type Context = Pick<AgentContext, "files" | "logger" | "options" | "processes">;
 
 const commandMsMax = 60_000;
 
-/** The exit code of `groupadd` if the group exists, as it does after a crash between the two commands. */
-const groupExistsExit = 9;
+/** The exit code of `groupadd` and `useradd` if the name exists, as after a crash, or in a second run of `service script`. */
+const nameExistsExit = 9;
 
 /** Returns the steps that create an account. It has no password, no shell and no home directory of its own. */
 export function creationSteps(ref: ServiceRef, { id, name }: ServiceUser, item: string): Step[] {
@@ -34,13 +34,13 @@ export function creationSteps(ref: ServiceRef, { id, name }: ServiceUser, item: 
     key: `create group ${name}`,
     why: `create the group of service "${formatServiceRef(ref)}"`,
     needs: [],
-    do: { exec: { argv: group, okExit: [0, groupExistsExit] } },
+    do: { exec: { argv: group, okExit: [0, nameExistsExit] } },
   }, {
     ...common,
     key: `create user ${name}`,
     why: `create the user of service "${formatServiceRef(ref)}"`,
     needs: [`create group ${name}`],
-    do: { exec: { argv: user } },
+    do: { exec: { argv: user, okExit: [0, nameExistsExit] } },
   }];
 }
 
