@@ -16,11 +16,24 @@ type Context = Pick<AgentContext, "files" | "logger" | "options" | "processes">;
 
 const commandMsMax = 60_000;
 
-/** The exit code of `groupadd` and `useradd` if the name exists, as after a crash, or in a second run of `service script`. */
+/** The exit code of `groupadd` and `useradd` if the name exists, as it may after a crash. */
 const nameExistsExit = 9;
 
-/** Returns the steps that create an account. It has no password, no shell and no home directory of its own. */
-export function creationSteps(ref: ServiceRef, { id, name }: ServiceUser, item: string): Step[] {
+/** The arguments are a database of getent(1), a name, and the command to run if the name is missing. */
+const unlessPresent = 'getent "$0" "$1" >/dev/null || { shift; exec "$@"; }';
+
+/**
+ * Returns the steps that create an account. It has no password, no shell and no home directory of its own. With `isForScript`,
+ * each command first looks for the account, because a script may run twice.
+ */
+export function creationSteps(
+  ref: ServiceRef,
+  { id, name }: ServiceUser,
+  item: string,
+  isForScript = false,
+): Step[] {
+  const guarded = (database: string, argv: string[]): string[] =>
+    isForScript ? ["sh", "-c", unlessPresent, database, name, ...argv] : argv;
   const common = { item, owns: [], timeoutMs: commandMsMax };
   const group = ["groupadd", "--system", `--gid=${id}`, name];
   // With the range set to the id, useradd does not warn that the id is above the system ids.
@@ -34,13 +47,13 @@ export function creationSteps(ref: ServiceRef, { id, name }: ServiceUser, item: 
     key: `create group ${name}`,
     why: `create the group of service "${formatServiceRef(ref)}"`,
     needs: [],
-    do: { exec: { argv: group, okExit: [0, nameExistsExit] } },
+    do: { exec: { argv: guarded("group", group), okExit: [0, nameExistsExit] } },
   }, {
     ...common,
     key: `create user ${name}`,
     why: `create the user of service "${formatServiceRef(ref)}"`,
     needs: [`create group ${name}`],
-    do: { exec: { argv: user, okExit: [0, nameExistsExit] } },
+    do: { exec: { argv: guarded("passwd", user), okExit: [0, nameExistsExit] } },
   }];
 }
 

@@ -55,7 +55,7 @@ function userHooks(kernel: Kernel, userIds: NonNullable<Kernel["userIds"]>): Rec
       async wrapSteps(steps, planned) {
         const needed = accountNeededBy(planned.items.map(({ item }) => item));
         const rest = await withOwnershipSteps({ ...parts, files: emptyFiles }, steps, planned);
-        return [...needed ? creationSteps(...needed) : [], ...rest];
+        return [...needed ? creationSteps(...needed, true) : [], ...rest];
       },
     },
     async beforeRelease(ref, released) {
