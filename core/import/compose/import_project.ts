@@ -15,7 +15,7 @@ import { addAliases, linkedNames, makeNetworks, networkKeys, networksOf } from "
 import { optionKeys } from "./options.ts";
 import { jobsOf, makePods, orderKeys, podKey } from "./order.ts";
 import { portKeys } from "./ports.ts";
-import { keepPrivileges } from "./privileges.ts";
+import { addPrivilegeOptOuts } from "./privileges.ts";
 import type { Project } from "./read_project.ts";
 import { runtimeKeys } from "./runtime.ts";
 import { type KeyImports, type ProjectContext, ServiceImport } from "./service_import.ts";
@@ -83,7 +83,7 @@ export async function importProject(
     await importService(service, { ...keys, ...more });
   }
   recordSectionOrigins(context);
-  keepPrivileges(context);
+  addPrivilegeOptOuts(context);
   shareCopies(context);
   return { project, draft, texts, secrets: context.secrets };
 }

@@ -6,7 +6,7 @@ import type { ProjectContext } from "./service_import.ts";
  * Keeps the privileges of imported containers. Compose and podman let programs gain privileges through setuid bits and
  * file capabilities unless the file says `no-new-privileges`. The profile has the opposite default.
  */
-export function keepPrivileges({ draft, services, pods }: ProjectContext): void {
+export function addPrivilegeOptOuts({ draft, services, pods }: ProjectContext): void {
   for (const name of services.keys()) {
     const node = draft.nodes.get(name)!;
     if (removeNoNewPrivileges(node)) continue;

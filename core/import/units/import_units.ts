@@ -93,12 +93,12 @@ function importUnit(
     }
   }
   const path = reader.files.absolute(unit.path);
-  keepPrivileges(draft, node, unit, path);
+  addPrivilegeOptOuts(draft, node, unit, path);
   if (start && /\/systemd\/(system|user)\//.test(path)) replace(draft, node, unit, start);
 }
 
 /** Opts out of the profile's sandbox and service user, because the unit's program was not set up for either. */
-function keepPrivileges(draft: Draft, node: NodeDraft, unit: UnitFile, path: string): void {
+function addPrivilegeOptOuts(draft: Draft, node: NodeDraft, unit: UnitFile, path: string): void {
   const isDynamic = /^(1|y|yes|t|true|on)$/i.test(unit.last("Service", "DynamicUser")?.value ?? "");
   const isUserUnit = path.includes("/systemd/user/");
   if (!node.properties.has("user") && !isDynamic && !isUserUnit) {
