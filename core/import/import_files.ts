@@ -23,6 +23,8 @@ export interface ImportResult {
   readonly settings: number;
   /** The inputs that have no default and must be supplied. */
   readonly inputs: readonly string[];
+  /** The values of the secrets that the template uses and the project contains, by secret name. Never print them. */
+  readonly secrets: ReadonlyMap<string, Uint8Array | string>;
 }
 
 /** Converts files to one template. Throws a `ProblemError` if a file cannot be imported at all. */
@@ -37,6 +39,7 @@ export async function importFiles(
   return {
     project,
     ...writeTemplate(draft, texts),
+    secrets: result.secrets.values,
     nodes: countNodes(draft),
     notes: mergeNotes(draft.notes),
     inputs: [...draft.inputs].filter(([, input]) => input.default === undefined).map(([name]) =>

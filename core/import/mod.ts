@@ -6,5 +6,5 @@
  *
  *     const { template, notes } = await importFiles(files, ["paperless/compose.yaml"], options);
  */
-export type { ImportFiles, ImportOptions, Note, NoteKind } from "./draft/mod.ts";
+export type { ImportFiles, ImportOptions, Note, NoteKind, SourceLine } from "./draft/mod.ts";
 export { importFiles, type ImportResult } from "./import_files.ts";

@@ -8,6 +8,7 @@ import {
   literal,
   type NodeDraft,
   type NoteKind,
+  type NoteParts,
   type SecretNames,
   type TemplatePath,
 } from "../draft/mod.ts";
@@ -80,7 +81,7 @@ export class ServiceImport {
     kind: NoteKind,
     at: YamlNode,
     what: string,
-    more: { readonly fix?: string; readonly place?: TemplatePath; readonly item?: string } = {},
+    more: Omit<NoteParts, "at" | "what" | "service"> = {},
   ): void {
     this.context.draft.addNote(kind, { at, what, service: this.name, ...more });
   }

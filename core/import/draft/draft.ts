@@ -64,6 +64,9 @@ export interface NoteParts {
   /** Where the note appears in the template. Defaults to the part that was generated from the line. */
   readonly place?: TemplatePath;
   readonly service?: string;
+  /** See `Note.key`. Defaults to the kind of the note. */
+  readonly key?: string;
+  readonly isImportOnly?: boolean;
   /** See `RawNote.item`. */
   readonly item?: string;
   readonly what: string;
@@ -122,11 +125,14 @@ export class Draft {
     return ["policies", this.policies.size - 1];
   }
 
-  addNote(kind: NoteKind, { at, place, service, item, what, fix }: NoteParts): void {
+  addNote(kind: NoteKind, parts: NoteParts): void {
+    const { at, place, service, key = kind, isImportOnly, item, what, fix } = parts;
     const { file, line } = sourceLine(at);
     const services = service === undefined ? [] : [service];
     this.notes.push({
       kind,
+      key,
+      ...(isImportOnly && { isImportOnly }),
       file,
       line,
       services,

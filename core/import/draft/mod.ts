@@ -7,6 +7,7 @@ export {
   Draft,
   type InputDraft,
   NodeDraft,
+  type NoteParts,
   sourceLine,
   type TemplatePath,
 } from "./draft.ts";

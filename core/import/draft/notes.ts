@@ -14,6 +14,10 @@ export interface SourceLine {
 
 export interface Note extends SourceLine {
   readonly kind: NoteKind;
+  /** A short, stable name for the subject of the note, such as `deploy.endpoint_mode` or `clear-text-password`. */
+  readonly key: string;
+  /** Whether the note applies only to `import`, and not to the direct deployment of a compose file. */
+  readonly isImportOnly?: boolean;
   /** The services that the note concerns. Empty if the note concerns the whole file. */
   readonly services: readonly string[];
   readonly what: string;
@@ -33,7 +37,7 @@ const kinds: readonly NoteKind[] = ["decide", "differs", "lost"];
 export function mergeNotes(notes: readonly RawNote[]): readonly Note[] {
   const groups = new Map<string, RawNote[]>();
   for (const note of notes) {
-    const key = JSON.stringify([note.kind, note.what, note.fix, note.item === undefined]);
+    const key = JSON.stringify([note.kind, note.key, note.what, note.fix, note.item === undefined]);
     groups.set(key, [...groups.get(key) ?? [], note]);
   }
   const found = [...groups.values()].map(mergeGroup);
@@ -42,11 +46,13 @@ export function mergeNotes(notes: readonly RawNote[]): readonly Note[] {
 
 /** Merges equivalent notes into one note that lists all their services and items. */
 export function mergeGroup(notes: readonly RawNote[]): Note {
-  const { kind, file, line, what, fix } = notes[0];
+  const { kind, key, isImportOnly, file, line, what, fix } = notes[0];
   const services = [...new Set(notes.flatMap((note) => note.services))];
   const items = [...new Set(notes.flatMap(({ item }) => item === undefined ? [] : [item]))];
   return {
     kind,
+    key,
+    ...(isImportOnly && { isImportOnly }),
     file,
     line,
     services,

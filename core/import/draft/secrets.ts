@@ -32,6 +32,8 @@ export class SecretNames {
   readonly used = new Set<string>();
   /** All variable names, for suggestions after a typo in `--secret`. */
   readonly seen = new Set<string>();
+  /** The secret values that the imported files contain, by secret name. */
+  readonly values = new Map<string, Uint8Array | string>();
 
   constructor(
     readonly project: string,

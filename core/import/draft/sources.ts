@@ -35,6 +35,14 @@ export interface ImportOptions {
   readonly folder: string;
   /** The file with variable values. Defaults to `.env` next to the first file. */
   readonly env?: string;
+  /** The files with variable values, as with `docker compose --env-file`. They are read after `env`. */
+  readonly envFiles?: readonly string[];
+  /** The variables of the user's shell, which take precedence over env files. */
+  readonly environment?: ReadonlyMap<string, string>;
+  /** The Compose profiles to activate. */
+  readonly profiles?: readonly string[];
+  /** Treat a missing env file as a note, and a required variable without a value as a required input. */
+  readonly allowMissing?: boolean;
   /** Maps variable names to the secrets that hold their values. */
   readonly secrets: ReadonlyMap<string, string>;
   /** Keep data directories at their current paths instead of moving them to `/srv`. */
