@@ -8,7 +8,7 @@ description: >-
 
 metadata:
   khutulun.supersedes: org.khutulun:1.0
-  khutulun.added: [ Container, Container.allow_new_privileges, Container.service_user, Pod, Pod.allow_new_privileges, Process.sandbox, Process.settings ]
+  khutulun.added: [ Container, Container.allow_new_privileges, Container.service_user, Network, Network.elastic, Pod, Pod.allow_new_privileges, Process.sandbox, Process.settings ]
 
 imports:
 - profile: org.khutulun:1.0
@@ -66,6 +66,21 @@ node_types:
     properties:
       allow_new_privileges:
         description: Whether the pod's containers may set `allow_new_privileges`.
+        type: boolean
+        default: false
+
+  Network:
+    description: >-
+      A podman network. Its containers reach each other by node name. They all run on one host, unless `elastic` or
+      `across_hosts` is set.
+    derived_from: khutulun-1.0:Network
+    properties:
+      elastic:
+        description: >-
+          Whether the network extends to other hosts when replicas or policies need them. Its containers share one host
+          until then, and no container restarts when the network grows or shrinks. A node name resolves to the replicas
+          on all hosts. Containers that share a data directory stay on its host. Several hosts need agents that run as
+          root, and traffic between hosts is not encrypted.
         type: boolean
         default: false
 
