@@ -14,5 +14,12 @@ export function runAsOf(item: Item): string {
         "Upgrade Khutulun on this host, or exclude the host with a Placement policy",
     );
   }
+  // The compiler replaces this property with the variables. An older compiler leaves it in the graph.
+  if (item.properties.booleanOr("auto_environment", false)) {
+    panic(
+      `${item.id}: the agent that deployed the service is too old for "auto_environment". ` +
+        "Upgrade Khutulun on every host, and deploy the service again",
+    );
+  }
   return item.properties.at("run_as").asText();
 }

@@ -25,6 +25,26 @@ async function unitLines(host: PluginHost, wanted: Item): Promise<string[]> {
   return writes.find(({ path }) => path.endsWith(".service"))!.text!.split("\n");
 }
 
+Deno.test("an item whose compiler has ignored auto_environment is refused", async () => {
+  const properties = { ...asService, auto_environment: true };
+  const container = item({
+    id: "db-0",
+    types: ["org.khutulun:1.1::Container", "org.khutulun:1.0::Container"],
+    properties: { ...properties, image: "localhost/db" },
+  });
+  await PluginHost.with({}, async (host) => {
+    for (const [plugin, each] of [["process", web(properties)], ["podman", container]] as const) {
+      for (const verb of ["place", "reconcile"] as const) {
+        await assert.rejects(
+          host.call(plugin, verb, [each]),
+          (error: { problem: object }) =>
+            JSON.stringify(error.problem).includes("auto_environment"),
+        );
+      }
+    }
+  });
+});
+
 Deno.test("a 1.1 item from an agent that does not know 1.1 is refused", async () => {
   const container = item({
     id: "db-0",

@@ -37,7 +37,7 @@ export function evaluate(
 ): Datum | undefined {
   switch (expression.kind) {
     case "literal":
-      return new Datum(expression.value, expression.at);
+      return scope.replacements?.get(expression) ?? new Datum(expression.value, expression.at);
     case "list": {
       const items: Datum[] = [];
       for (const each of expression.items) {

@@ -1,5 +1,5 @@
 import type { YamlNode } from "../../yaml/mod.ts";
-import type { CallExpression } from "../read/expression.ts";
+import type { CallExpression, Literal } from "../read/expression.ts";
 import type { CustomFunction, Model, Parameter, Schema, ToscaFile } from "../resolve/model.ts";
 import type { Datum } from "./datum.ts";
 import type { NodeView, View } from "./views.ts";
@@ -15,6 +15,8 @@ export interface Scope {
   readonly value?: Datum;
   /** Access to the graph. If absent, graph query functions are deferred. */
   readonly graph?: GraphAccess;
+  /** Values to use instead of these literals, such as strings with references to variables. */
+  readonly replacements?: ReadonlyMap<Literal, Datum>;
 }
 
 /** Evaluates graph query functions relative to a node, a relationship or the service. */

@@ -38,6 +38,7 @@ import type {
   ToscaFile,
 } from "../resolve/model.ts";
 import { joinPath } from "../resolve/source_files.ts";
+import { withAutoEnvironment } from "./auto_environment.ts";
 import { usesFirstRelease } from "./first_release.ts";
 import { toTriggers, workflowsOf } from "./workflows_to_clout.ts";
 
@@ -88,7 +89,7 @@ function outputsOf(service: Instantiation): ValueMap {
 
 function toVertex(service: Instantiation, node: GraphNode): Vertex {
   const { template, type } = node;
-  const properties = valuesOf(node.properties);
+  const properties = withAutoEnvironment(service, node, valuesOf(node.properties));
   return separateOwnValues({
     id: node.id,
     name: template.name,

@@ -8,7 +8,7 @@ description: >-
 
 metadata:
   khutulun.supersedes: org.khutulun:1.0
-  khutulun.added: [ Container, Container.allow_new_privileges, Container.service_user, Network, Network.elastic, Pod, Pod.allow_new_privileges, Process.sandbox, Process.settings ]
+  khutulun.added: [ Container, Container.allow_new_privileges, Container.auto_environment, Container.service_user, Network, Network.elastic, Pod, Pod.allow_new_privileges, Process.auto_environment, Process.sandbox, Process.settings ]
 
 imports:
 - profile: org.khutulun:1.0
@@ -22,6 +22,14 @@ node_types:
       service, in a sandbox in which only its directories are writable.
     derived_from: khutulun-1.0:Process
     properties:
+      auto_environment:
+        description: >-
+          Whether the process gets variables that are named after the nodes it requires: DB_HOST and DB_PORT for a
+          connection to `db`, HTTP_PORT for the port `http`, PORT for its first port, and DATA_DIR for the directory
+          `data`. `environment` overrides them. In `command`, `environment` and `working_directory`, "{{NAME}}" then
+          stands for the value of a variable. Defaults to false.
+        type: boolean
+        required: false
       user:
         description: >-
           The user that the process runs as. Defaults to the user of the service, which has the same id on every host.
@@ -45,6 +53,15 @@ node_types:
       node's other artifacts in the same folder.
     derived_from: khutulun-1.0:Container
     properties:
+      auto_environment:
+        description: >-
+          Whether the container gets variables that are named after the nodes it requires: DB_HOST and DB_PORT for a
+          connection to `db`, HTTP_PORT for the port `http`, PORT for its first port, and DATA_DIR for the directory
+          `data`. Its own ports and paths are those inside the container. `environment` overrides the variables. In
+          `command`, `entrypoint`, `environment` and `working_directory`, "{{NAME}}" then stands for the value of a
+          variable. Defaults to false.
+        type: boolean
+        required: false
       service_user:
         description: >-
           Whether the container runs as the user of its service, without capabilities. Its directories and secrets then

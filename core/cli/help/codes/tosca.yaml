@@ -513,6 +513,14 @@ TOSCA_EVALUATION_CYCLE:
     Replace one expression in the cycle with a literal value or an input. For requirements, name one
     target explicitly instead of using a node filter.
 
+TOSCA_VARIABLE:
+  cause: >-
+    A node has `auto_environment: true`, and a `{{NAME}}` in its properties names no variable, or
+    two of the nodes that it requires, such as `my-db` and `my_db`, map to the same variable name.
+  fix: >-
+    Use one of the variables that the message lists, or rename a node. To pass the text `{{NAME}}`
+    to the program, write `{{!NAME}}`.
+
 TOSCA_UNFULFILLED:
   cause: >-
     A mandatory requirement has too few targets that match its type, filter and allocation. During
