@@ -220,6 +220,14 @@ Deno.test("an invalid reference is reported at its line, with a fix", async () =
   }
 });
 
+Deno.test("a reference without quotes gets the quotes as its fix", async () => {
+  const found = await onlyProblem({
+    properties: "command: [app, {{PORT}}]",
+    requirements: "port: http",
+  });
+  equal(found.fix, 'Write "{{PORT}}"');
+});
+
 Deno.test("two nodes that map to one variable are refused", async () => {
   const found = await onlyProblem({
     requirements: "connection: db, connection: DB",

@@ -27,7 +27,7 @@ import {
 import { explainEarlierForm } from "./earlier_forms.ts";
 import { evaluate } from "./evaluate.ts";
 import { builtInFunctions, graphFunctions } from "./library/mod.ts";
-import type { Scope } from "./scope.ts";
+import { type Scope, textOf } from "./scope.ts";
 import { base64Length, readTimestamp, readVersion } from "./text_types.ts";
 import { describeClauses } from "./describe_schema.ts";
 
@@ -366,6 +366,14 @@ function report(
   if (!datum.at) return;
   if (datum.content === null && datum.at.alias) return; // The alias has no anchor, which was already reported.
   const kind = type.isBuiltIn ? articled(type.name) : `a "${type.name}"`;
+  const written = textOf(datum.at);
+  if (type.base === "string" && /^\{\{!* ?\w+ ?\}\}$/.test(written)) {
+    return scope.model.report.error("TOSCA_VALUE_TYPE", datum.at, {
+      what: `Cannot use ${written} as ${label}: it must be ${kind}`,
+      why: "Without quotes, YAML reads the braces as a map",
+      fix: suggestText(JSON.stringify(written)),
+    });
+  }
   scope.model.report.error("TOSCA_VALUE_TYPE", datum.at, {
     what: `Cannot use ${formatDatum(datum, 40)} as ${label}: it must be ${kind}`,
     why: misfit.why,
