@@ -23,8 +23,7 @@ service_template:
       type: Process
       properties:
         command: [ python3, { $get_artifact: [ SELF, program ] } ]
-        environment:
-          PORT: { $text: [ { $get_attribute: [ SELF, RELATIONSHIP, port, TARGET, port ] } ] }
+        auto_environment: true
         mesh: true
       artifacts:
         program: { type: Script, file: web.py }

@@ -21,7 +21,8 @@ service_template:
     web:
       type: Process
       properties:
-        command: [ python3, { $get_artifact: [ SELF, program ] }, { $text: [ { $get_attribute: [ http, port ] } ] } ]
+        command: [ python3, { $get_artifact: [ SELF, program ] }, "{{PORT}}" ]
+        auto_environment: true
       artifacts:
         program: { type: Script, file: web.py }
       requirements:

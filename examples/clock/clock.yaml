@@ -16,9 +16,9 @@ service_template:
       type: Process
       properties:
         command: [ python3, { $get_artifact: [ SELF, program ] } ]
+        auto_environment: true
         environment:
           TZ: { $get_input: zone }
-          PORT: { $text: [ { $get_attribute: [ http, port ] } ] }
       artifacts:
         program: { type: Script, file: clock.py }
       requirements:

@@ -30,10 +30,8 @@ service_template:
     visitor:
       type: Process
       properties:
-        command: [ sh, -c, 'while sleep 1; do busybox wget -q -O - "http://$WEB_ADDRESS:$WEB_PORT/"; done' ]
-        environment:
-          WEB_ADDRESS: { $get_attribute: [ SELF, RELATIONSHIP, connection, address ] }
-          WEB_PORT: { $text: [ { $get_attribute: [ SELF, RELATIONSHIP, connection, port ] } ] }
+        command: [ sh, -c, 'while sleep 1; do busybox wget -q -O - "http://$WEB_ENDPOINT/"; done' ]
+        auto_environment: true
       requirements:
       - connection: web
 

@@ -30,9 +30,9 @@ service_template:
       type: Process
       properties:
         command: [ sh, { $get_artifact: [ SELF, serve ] } ]
+        # Sets PORT and SITE_DIR, from the requirements below.
+        auto_environment: true
         environment:
-          PORT: { $text: [ { $get_attribute: [ SELF, RELATIONSHIP, port, TARGET, port ] } ] }
-          SITE: { $get_attribute: [ SELF, RELATIONSHIP, directory, TARGET, path ] }
           GREETING: { $get_input: greeting }
       artifacts:
         serve:
@@ -42,14 +42,12 @@ service_template:
       - port: http
       - directory: site
 
-    # Reads the server's address from its environment, and requests the page every few seconds.
+    # Reads the server's address from WEB_ENDPOINT, and requests the page every few seconds.
     visitor:
       type: Process
       properties:
         command: [ sh, { $get_artifact: [ SELF, visit ] } ]
-        environment:
-          SERVER_ADDRESS: { $get_attribute: [ SELF, RELATIONSHIP, connection, address ] }
-          SERVER_PORT: { $text: [ { $get_attribute: [ SELF, RELATIONSHIP, connection, port ] } ] }
+        auto_environment: true
       artifacts:
         visit:
           type: Script

@@ -2,7 +2,7 @@
 # Requests the page every few seconds and logs the headline.
 set -eu
 
-url="http://$SERVER_ADDRESS:$SERVER_PORT/"
+url="http://$WEB_ENDPOINT/"
 
 fetch() {
   if command -v curl > /dev/null; then
@@ -13,7 +13,7 @@ fetch() {
     busybox wget -q -T 5 -O - "$url"
   else
     perl -MIO::Socket::INET -e '
-      my $server = IO::Socket::INET->new(PeerAddr => $ENV{SERVER_ADDRESS}, PeerPort => $ENV{SERVER_PORT}, Timeout => 5) or die "$@\n";
+      my $server = IO::Socket::INET->new(PeerAddr => $ENV{WEB_HOST}, PeerPort => $ENV{WEB_PORT}, Timeout => 5) or die "$@\n";
       print $server "GET / HTTP/1.0\r\n\r\n"; local $/; print <$server>;'
   fi
 }

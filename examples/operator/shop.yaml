@@ -27,13 +27,8 @@ service_template:
       type: Process
       count: 2
       properties:
-        command:
-        - python3
-        - -m
-        - http.server
-        - { $text: [ { $get_attribute: [ SELF, RELATIONSHIP, port, TARGET, port ] } ] }
-        - -d
-        - { $get_attribute: [ SELF, RELATIONSHIP, directory, TARGET, path ] }
+        command: [ python3, -m, http.server, "{{PORT}}", -d, "{{ROWS_DIR}}" ]
+        auto_environment: true
       requirements:
       - port: sql
       - directory: rows
@@ -42,8 +37,7 @@ service_template:
       type: Process
       properties:
         command: [ sleep, infinity ]
-        environment:
-          DATABASE: { $get_attribute: [ SELF, RELATIONSHIP, connection, endpoints, 0 ] }
+        auto_environment: true
       requirements:
       - connection: { node: [ db, { $get_input: primary } ] }
 

@@ -14,7 +14,8 @@ service_template:
       type: Process
       properties:
         command: [python3, { $get_artifact: [SELF, program] }]
-        working_directory: { $get_attribute: [SELF, RELATIONSHIP, directory, TARGET, path] }
+        working_directory: "{{SOCKET_DIR}}"
+        auto_environment: true
         restart: always
       artifacts:
         program: { type: File, file: plugin.py }

@@ -3,7 +3,7 @@ import os
 import time
 import urllib.request
 
-url = f"http://{os.environ['SHOP_ADDRESS']}:{os.environ['SHOP_PORT']}/?tea"
+url = f"http://{os.environ['WEB_ENDPOINT']}/?tea"
 while True:
     try:
         with urllib.request.urlopen(url, timeout=5) as answer:

@@ -1,6 +1,6 @@
 #!/bin/sh
 # The shop's page: /?tea orders tea.
-orders="http://$DB_ADDRESS:$DB_PORT/cgi-bin/orders"
+orders="http://$DB_ENDPOINT/cgi-bin/orders"
 if [ -n "$QUERY_STRING" ]; then
   wget -q -O /dev/null --post-data "$QUERY_STRING" "$orders"
 fi

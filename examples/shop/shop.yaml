@@ -20,9 +20,7 @@ service_template:
       properties:
         image: localhost/busybox:shop
         files: { /www/cgi-bin/index.cgi: page }
-        environment:
-          DB_ADDRESS: { $get_attribute: [ SELF, RELATIONSHIP, connection, address ] }
-          DB_PORT: { $text: [ { $get_attribute: [ SELF, RELATIONSHIP, connection, port ] } ] }
+        auto_environment: true
       artifacts:
         image: { type: File, file: busybox.tar }
         page: { type: Script, file: page.sh }
@@ -49,9 +47,7 @@ service_template:
       type: Process
       properties:
         command: [ python3, { $get_artifact: [ SELF, program ] } ]
-        environment:
-          SHOP_ADDRESS: { $get_attribute: [ SELF, RELATIONSHIP, connection, address ] }
-          SHOP_PORT: { $text: [ { $get_attribute: [ SELF, RELATIONSHIP, connection, port ] } ] }
+        auto_environment: true
       artifacts:
         program: { type: Script, file: customer.py }
       requirements:

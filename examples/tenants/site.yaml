@@ -20,11 +20,10 @@ service_template:
     web:
       type: Process
       properties:
-        command: [ sh, -c, 'echo "Hello, $CUSTOMER" > "$PAGES/index.html"; exec python3 -m http.server "$PORT" -d "$PAGES"' ]
+        command: [ sh, -c, 'echo "Hello, $CUSTOMER" > "$PAGES_DIR/index.html"; exec python3 -m http.server "$PORT" -d "$PAGES_DIR"' ]
+        auto_environment: true
         environment:
           CUSTOMER: { $get_input: customer }
-          PAGES: { $get_attribute: [ SELF, RELATIONSHIP, directory, TARGET, path ] }
-          PORT: { $text: [ { $get_attribute: [ SELF, RELATIONSHIP, port, TARGET, port ] } ] }
       requirements:
       - port: http
       - directory: pages

@@ -38,11 +38,15 @@ Deno.test("evaluateValue() reports the missing attribute, then returns the value
   const known = evaluateValue(environment, {
     read: ({ path, name }) => {
       equal(path.edge?.name, "connection");
+      if (name === "endpoints") return ["10.0.0.7:9001"];
       return name === "port" ? 9001n : "10.0.0.7";
     },
   });
   deepEqual(known, {
-    value: new Map([["SERVER_ADDRESS", "10.0.0.7"], ["SERVER_PORT", "9001"]]),
+    value: new Map([["WEB_HOST", "10.0.0.7"], ["WEB_PORT", "9001"], [
+      "WEB_ENDPOINT",
+      "10.0.0.7:9001",
+    ]]),
   });
   const url = evaluateValue(clout!.service.outputs.get("url")!, {
     read: ({ name }) => name === "port" ? 9001n : "10.0.0.7",

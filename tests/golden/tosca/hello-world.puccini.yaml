@@ -167,7 +167,17 @@ vertexes:
                         - $primitive: http
                         - $primitive: port
             - $key:
-                $primitive: SITE
+                $primitive: HTTP_PORT
+              $functionCall:
+                name: tosca.function.text
+                arguments:
+                  - $functionCall:
+                      name: tosca.function.get_attribute
+                      arguments:
+                        - $primitive: http
+                        - $primitive: port
+            - $key:
+                $primitive: SITE_DIR
               $functionCall:
                 name: tosca.function.get_attribute
                 arguments:
@@ -214,7 +224,17 @@ vertexes:
                         - $primitive: http
                         - $primitive: port
             - $key:
-                $primitive: SITE
+                $primitive: HTTP_PORT
+              $functionCall:
+                name: tosca.function.text
+                arguments:
+                  - $functionCall:
+                      name: tosca.function.get_attribute
+                      arguments:
+                        - $primitive: http
+                        - $primitive: port
+            - $key:
+                $primitive: SITE_DIR
               $functionCall:
                 name: tosca.function.get_attribute
                 arguments:
@@ -379,7 +399,7 @@ vertexes:
         environment:
           $map:
             - $key:
-                $primitive: SERVER_ADDRESS
+                $primitive: WEB_HOST
               $functionCall:
                 name: tosca.function.get_attribute
                 arguments:
@@ -389,7 +409,7 @@ vertexes:
                   - $primitive: 0
                   - $primitive: address
             - $key:
-                $primitive: SERVER_PORT
+                $primitive: WEB_PORT
               $functionCall:
                 name: tosca.function.text
                 arguments:
@@ -401,6 +421,17 @@ vertexes:
                         - $primitive: connection
                         - $primitive: 0
                         - $primitive: port
+            - $key:
+                $primitive: WEB_ENDPOINT
+              $functionCall:
+                name: tosca.function.get_attribute
+                arguments:
+                  - $primitive: visitor
+                  - $primitive: RELATIONSHIP
+                  - $primitive: connection
+                  - $primitive: 0
+                  - $primitive: endpoints
+                  - $primitive: 0
         restart:
           $primitive: on-failure
         restart_delay:
@@ -429,7 +460,7 @@ vertexes:
         environment:
           $map:
             - $key:
-                $primitive: SERVER_ADDRESS
+                $primitive: WEB_HOST
               $functionCall:
                 name: tosca.function.get_attribute
                 arguments:
@@ -439,7 +470,7 @@ vertexes:
                   - $primitive: 0
                   - $primitive: address
             - $key:
-                $primitive: SERVER_PORT
+                $primitive: WEB_PORT
               $functionCall:
                 name: tosca.function.text
                 arguments:
@@ -451,6 +482,17 @@ vertexes:
                         - $primitive: connection
                         - $primitive: 0
                         - $primitive: port
+            - $key:
+                $primitive: WEB_ENDPOINT
+              $functionCall:
+                name: tosca.function.get_attribute
+                arguments:
+                  - $primitive: visitor
+                  - $primitive: RELATIONSHIP
+                  - $primitive: connection
+                  - $primitive: 0
+                  - $primitive: endpoints
+                  - $primitive: 0
         restart:
           $primitive: on-failure
         restart_delay:
