@@ -1,5 +1,5 @@
-import { type Alias, isAlias, isMap, isScalar, isSeq, type Pair, parseDocument } from "yaml";
-import type { ParsedNode, Scalar, YAMLMap, YAMLSeq } from "yaml";
+import { isAlias, isMap, isScalar, isSeq, parseAllDocuments, parseDocument } from "yaml";
+import type { Alias, Pair, ParsedNode, Scalar, YAMLMap, YAMLSeq } from "yaml";
 import { type Outcome, type Problem, problem, type ProblemCode } from "../base/mod.ts";
 import { readNumber, readPlain } from "./core_schema.ts";
 import { parseCollectionKeys, type ParsedDocument, parseTolerantly } from "./tolerant.ts";
@@ -84,6 +84,28 @@ export function readWithLibrary(source: SourceText): Outcome<YamlNode | undefine
   return new Reader(source).read();
 }
 
+/** The documents of a YAML stream, before tags and merge keys are resolved. */
+export interface RawDocuments {
+  /** Scalars are strings, or null if the value is absent. A merge key is an ordinary entry. */
+  readonly documents: readonly YamlNode[];
+  /** The tag of each tagged node. A plain scalar without a tag has YAML's non-specific tag, `?`. */
+  readonly tags: ReadonlyMap<YamlNode, string>;
+}
+
+/** Parses all documents of a text, for formats that have their own rules for scalars, tags and merge keys. */
+export function parseRawDocuments(text: string, file: string): Outcome<RawDocuments> {
+  const source = new SourceText(file, text);
+  const tags = new Map<YamlNode, string>();
+  const control = controlCharacter.exec(text);
+  if (control) return { value: { documents: [], tags }, problems: [notPrintable(source, control)] };
+  const parsed = parseAllDocuments(text, options);
+  const outcomes = parsed.map((document) => new Reader(source, tags).read(document));
+  return {
+    value: { documents: outcomes.flatMap(({ value }) => value ?? []), tags },
+    problems: outcomes.flatMap(({ problems }) => problems),
+  };
+}
+
 const options = {
   schema: "failsafe",
   resolveKnownTags: false,
@@ -104,11 +126,12 @@ class Reader {
   readonly #open = new Set<string>();
   #count = 0;
 
-  constructor(readonly source: SourceText) {}
+  /** If `rawTags` is given, the reader records tags there, and resolves neither tags nor merge keys. */
+  constructor(readonly source: SourceText, readonly rawTags?: Map<YamlNode, string>) {}
 
-  read(): Outcome<YamlNode | undefined> {
+  read(parsed?: ParsedDocument): Outcome<YamlNode | undefined> {
     try {
-      let document: ParsedDocument = parseDocument(this.source.text, options);
+      let document: ParsedDocument = parsed ?? parseDocument(this.source.text, options);
       if (document.errors.some(({ code }) => code === "IMPOSSIBLE")) {
         document = parseCollectionKeys(this.source.text, options) ?? document;
       }
@@ -161,6 +184,8 @@ class Reader {
     const before = this.#count;
     if (anchor) this.#open.add(anchor);
     const result = this.#content(node as Exclude<ParsedNode, Alias.Parsed>, depth);
+    const tag = node.tag ?? (isScalar(node) && node.type === "PLAIN" ? "?" : undefined);
+    if (tag !== undefined) this.rawTags?.set(result, tag);
     if (anchor) {
       this.#open.delete(anchor);
       this.#anchors.set(anchor, { node: result, weight: this.#count - before + 1 });
@@ -196,7 +221,8 @@ class Reader {
         ? new YamlScalar(null, this.source, key.end, key.end)
         : this.#node(pair.value as LibraryNode, depth + 1);
       if (isMergeKey(pair.key)) {
-        merged.push(value);
+        if (this.rawTags) entries.push({ key, value });
+        else merged.push(value);
         continue;
       }
       const name = keyText(key);
@@ -245,6 +271,7 @@ class Reader {
   #scalar(node: Scalar.Parsed): YamlScalar {
     const [start, end] = node.range;
     const text = String(node.value ?? "");
+    if (this.rawTags) return new YamlScalar(text, this.source, start, end);
     if (node.tag !== undefined && node.tag !== strTag) {
       return new YamlScalar(this.#tagged(node.tag, text, start, end), this.source, start, end);
     }
@@ -277,7 +304,7 @@ class Reader {
   }
 
   #checkTag(tag: string | undefined, core: string, start: number, end: number): void {
-    if (tag !== undefined && tag !== tagPrefix + core && tag !== "!") {
+    if (!this.rawTags && tag !== undefined && tag !== tagPrefix + core && tag !== "!") {
       this.#reportTag(tag, start, end);
     }
   }
@@ -310,6 +337,8 @@ class Reader {
     this.#add(target.weight);
     const result = copyOf(target.node);
     result.alias = { name, source: this.source, start, end };
+    const tag = this.rawTags?.get(target.node);
+    if (tag !== undefined) this.rawTags!.set(result, tag);
     return result;
   }
 

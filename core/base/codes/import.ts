@@ -1,5 +1,6 @@
 /** Problem codes of `core/import`. */
 export const importCodes = {
+  IMPORT_COMPOSE: "A Compose project has an error that Docker Compose also rejects",
   IMPORT_FILE: "A file to import is missing or is not a text file",
   IMPORT_FORM: "A file is not of a kind that can be imported",
   IMPORT_LIMIT: "A file to import is too large, or expands too far",

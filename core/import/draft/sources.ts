@@ -68,7 +68,11 @@ function isTextFile(bytes: Uint8Array): boolean {
 }
 
 /** Reads a required text file, normalising line endings and removing any byte order mark. */
-export async function readText(files: ImportFiles, path: string): Promise<string> {
+export async function readText(
+  files: ImportFiles,
+  path: string,
+  { allowEmpty = false } = {},
+): Promise<string> {
   const what = `Cannot import "${path}"`;
   const kind = await files.kind(path);
   if (kind === "directory") {
@@ -90,7 +94,11 @@ export async function readText(files: ImportFiles, path: string): Promise<string
       fix: "Check that it is the right file, or split it",
     });
   }
-  return textOf(bytes, what);
+  const text = textOf(bytes, what);
+  if (!allowEmpty && text.trim() === "") {
+    fail("IMPORT_FILE", { what, why: "It is empty", fix: "Check that it was saved" });
+  }
+  return text;
 }
 
 const importable = /^(docker-)?compose[\w.-]*\.ya?ml$|\.(container|pod|service|timer)$/;
@@ -111,9 +119,6 @@ function textOf(bytes: Uint8Array, what: string): string {
     text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch {
     fail("IMPORT_FILE", { what, why: "It is not in UTF-8", fix: "Save it as UTF-8" });
-  }
-  if (text.trim() === "") {
-    fail("IMPORT_FILE", { what, why: "It is empty", fix: "Check that it was saved" });
   }
   return text.replaceAll(/\r\n?/g, "\n");
 }

@@ -1,5 +1,13 @@
 # The usual cause and the fix of each problem code in core/base/codes/import.ts.
 
+IMPORT_COMPOSE:
+  cause: >-
+    The Compose project has an error that `docker compose config` also reports, such as an unknown
+    key, a value of the wrong type, an undefined volume or a required variable without a value.
+  fix: >-
+    Correct the line that the message names. To check the project with Compose itself, run
+    `docker compose config`.
+
 IMPORT_FILE:
   cause: >-
     The path that `khutulun import` tried to read is missing, is a folder, or is an empty, binary or
@@ -20,7 +28,8 @@ IMPORT_FORM:
 
 IMPORT_LIMIT:
   cause: >-
-    The input exceeds a limit on file size, included files or YAML aliases. No template was written.
+    The input exceeds a limit on file size, included files, YAML aliases or the expansion of
+    variables. No template was written.
   fix: >-
     Check that you named the right file. Split a large project and import the parts separately, or
     replace nested aliases with their values.

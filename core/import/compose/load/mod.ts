@@ -1,10 +1,15 @@
 /**
  * Loads a Compose project as Docker Compose does, and keeps the source position and the variables of each value.
+ *
+ *     const { root } = await loadProject(files, ["shop"], { environment: new Map() });
  */
+export { loadProject, normalizeModel } from "./load_project.ts";
 export type { ComposeProject, LoadOptions, LoadWarning } from "./project.ts";
 export {
+  hasUnsetUse,
   InterpolatedScalar,
   isDefault,
+  joinScalars,
   scalarAt,
   scalarText,
   sliceScalar,

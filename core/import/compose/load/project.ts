@@ -11,13 +11,37 @@ export interface LoadOptions {
   /** The project name, like `--project-name`. */
   readonly name?: string;
   /**
-   * Report a warning instead of an error for a required variable without a value, a missing env file, an unknown key
-   * and an undefined volume, network, secret, config or service.
+   * Report a warning instead of an error if loading can continue: for a required variable without a value, a missing
+   * env file, an unknown key, an invalid value or an undefined volume, for example. A value that is empty or invalid
+   * only because a variable is unset stays in the model as a string.
    */
   readonly allowMissing?: boolean;
 }
 
 export interface LoadWarning {
+  /**
+   * Docker Compose accepts the first three cases. The others are errors, unless `allowMissing` is set.
+   *
+   * - `unset-variable`: a variable without a value or default became an empty string.
+   * - `truncated-command`: the rest of a command, after an operator such as `&&`, was dropped.
+   * - `ignored-line`: the last line of an env file has no effect.
+   * - `required-variable`: `${NAME:?}` has no value.
+   * - `missing-file`: a file was not read.
+   * - `unknown-key`: the key stays in the model.
+   * - `invalid-value`: the value was repaired, or stays in the model.
+   * - `ignored-value`: the value was removed from the model.
+   */
+  readonly key:
+    | "unset-variable"
+    | "truncated-command"
+    | "ignored-line"
+    | "required-variable"
+    | "missing-file"
+    | "unknown-key"
+    | "invalid-value"
+    | "ignored-value";
+  /** The variable that the warning concerns. */
+  readonly variable?: string;
   readonly at: SourceLine;
   readonly what: string;
   readonly fix?: string;
@@ -31,6 +55,7 @@ export interface ComposeProject {
   /**
    * The model, in the shape of `docker compose config --format json`. Integers are `bigint`, other numbers are `Float`,
    * and a dollar sign is not doubled. A node's position is the text that it came from, which may differ from its value.
+   * Unused resources are kept, and a secret or config with `environment` also has the variable's value as `content`.
    */
   readonly root: YamlMap;
   /** The normalised services that no enabled profile selects. */
