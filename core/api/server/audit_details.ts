@@ -23,9 +23,10 @@ const valueCharactersMin = 100;
 export function detailsOf(input: unknown): AuditDetails {
   const { query, body } = input as Partial<Record<"query" | "body", object>>;
   const fields: Readonly<Record<string, unknown>> = { ...query, ...body };
-  const { argv, inputs, template, from } = fields as {
+  const { argv, inputs, secrets, template, from } = fields as {
     readonly argv?: readonly string[];
     readonly inputs?: object;
+    readonly secrets?: object;
     readonly template?: { readonly name?: string };
     readonly from?: { readonly path?: string };
   };
@@ -34,6 +35,7 @@ export function detailsOf(input: unknown): AuditDetails {
     source: from?.path,
     template: template && (template.name ?? "(uploaded)"),
     inputs: inputs && Object.keys(inputs),
+    secrets: secrets && Object.keys(secrets),
     command: argv && shellLine(argv),
   });
 }

@@ -2,6 +2,8 @@
 export const planCodes = {
   PLAN_REFUSED: "An instance cannot be placed",
   PLAN_DATA_EMPTY: "A change would leave an instance without the data that it has written",
+  PLAN_SECRET_REPLACED:
+    "A deploy would replace a secret that was set by hand, or that another service reads",
   PLAN_DATA_LEFT: "An instance leaves its host, and its data stays there",
   PLAN_DATA_MOVES: "An instance moves, and its data is copied to its new host first",
   PLAN_DATA_STAYS: "An instance is bound to the host that has its data",

@@ -57,12 +57,12 @@ export class InstancePlanner {
   }
 
   #causesOf({ id, host }: PlacedInstance): Causes {
-    const { restart, restores = [] } = this.#input;
+    const { restart, restartReasons, restores = [] } = this.#input;
     const before = this.#current.instances.get(id);
     return {
       before,
       movedFrom: before?.host === host ? undefined : before,
-      isRestarted: before !== undefined && (restart?.has(id) ?? false),
+      isRestarted: before !== undefined && (restart?.has(id) || restartReasons?.has(id) || false),
       restored: restores.find((each) => each.item === id && each.host === host),
       usesRestored: restores.some(({ users }) => users.includes(id)),
     };
@@ -108,7 +108,9 @@ export class InstancePlanner {
     if (!before) return { change: "create", reasons: [this.#whyNew(placed), ...handed] };
     const reasons = [
       ...(movedFrom ? [this.#whyMoved(movedFrom)] : []),
-      ...(isRestarted ? ["a restart was requested"] : []),
+      ...(isRestarted
+        ? [this.#input.restartReasons?.get(placed.id) ?? "a restart was requested"]
+        : []),
       ...(restored
         ? ["its data is restored"]
         : usesRestored

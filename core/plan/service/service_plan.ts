@@ -106,6 +106,8 @@ export interface ServicePlanInput {
   readonly needs?: ReadonlyMap<string, PlacementNeeds>;
   /** The ids of the instances to restart. */
   readonly restart?: ReadonlySet<string>;
+  /** Further instances to restart, each with the reason that the plan shows. */
+  readonly restartReasons?: ReadonlyMap<string, string>;
   /** Earlier revisions to restore, by instance id, in order to cancel planned restarts. */
   readonly revisions?: ReadonlyMap<string, number>;
   /** Replica counts that override the template, by node template. */

@@ -36,6 +36,7 @@ import { deleteOnce, type Deletion } from "./delete_once.ts";
 import { type Draft, type DraftBasis, Drafter, type ServiceChange, settingsOf } from "./draft.ts";
 import { unlessConfirmed } from "./emptied_data.ts";
 import { checkSavedPlan, toPlanView, unchangedAnswer, withProblems } from "./plan_view.ts";
+import { purgeSecrets } from "./request_secrets.ts";
 import type {
   Confirmation,
   DeployAnswer,
@@ -196,6 +197,7 @@ export class Deployer {
       const children = mayHaveChildren(before) ? await childrenOf(this.#context, ref) : [];
       return withProblems(answer, childDeletionWarnings(children));
     }
+    if (options.purge) await purgeSecrets(this.#context, ref);
     try {
       const children = await this.deleteChildren(before, options.forget);
       return { ...answer, problems: [...answer.problems, ...childDeletionWarnings(children)] };

@@ -44,6 +44,7 @@ import { takeInventory } from "./inventory.ts";
 import { compileWithProposedInputs } from "./proposed_inputs.ts";
 import { type PlacementChange, type PlacementRequest, preparePlacement } from "./placement.ts";
 import { planLocalHost } from "./local_plan.ts";
+import { type PlannedSecrets, planSecrets } from "./request_secrets.ts";
 import type { DeployRequest } from "./requests.ts";
 import { withUpgradeHint } from "./upgrade_hint.ts";
 
@@ -54,6 +55,8 @@ export interface Draft extends Compiled {
   /** Template files that came with the request and must be stored first. */
   readonly upload?: PackageFiles;
   readonly inputs: JsonObject;
+  /** The effects of the secrets that came with the request. */
+  readonly secrets?: PlannedSecrets;
   /** The rest of the request, other than the template and inputs. */
   readonly settings: RequestSettings;
   readonly resolver: PluginResolver;
@@ -150,8 +153,10 @@ export class Drafter {
     }
     const templateArtifacts = snapshots.indexOf(template, files);
     const isAsBefore = hasSameSources(state, { template, inputs, plugins: resolver.pins });
-    const graph = await this.#graph(parts, clout, templateArtifacts, { isAsBefore });
-    return await this.#unlessRefused({ parts, problems, graph });
+    const secrets = request.secrets && await planSecrets(this.#context, state, request.secrets);
+    const change = { isAsBefore, restartReasons: secrets?.restarts };
+    const graph = await this.#graph(parts, clout, templateArtifacts, change);
+    return await this.#unlessRefused({ parts: { ...parts, secrets }, problems, graph });
   }
 
   /** Plans a change to a deployed service. Compiles only if the change has a different template, inputs or plugins. */
@@ -204,7 +209,7 @@ export class Drafter {
   /** Places the graph, and asks the hosts for their steps. */
   async #finish({ parts, problems: before, graph }: PreparedDraft): Promise<Draft> {
     const { clock, snapshots, store } = this.#context;
-    const { state } = parts;
+    const { state, secrets } = parts;
     const redactor = await inputRedactor(store, state, graph?.clout);
     if (graph === undefined) {
       const service = emptyPlan(state);
@@ -212,12 +217,13 @@ export class Drafter {
     }
     const { clout } = graph;
     const service = await this.place(graph);
-    const missing = await missingSecrets(state.ref, clout, store);
+    const provided = secrets?.changes.map(({ name }) => name);
+    const missing = await missingSecrets(state.ref, clout, store, provided);
     const earlier = state.graph === undefined ? await earlierDataWarnings(state.ref, store) : [];
     const remote = await snapshots.elsewhere({ ref: state.ref, clout });
     const sources = changedSources(state, clout, service.instances);
     const problems = [
-      ...[...before, ...missing, ...remote.problems],
+      ...[...before, ...missing, ...secrets?.problems ?? [], ...remote.problems],
       ...[...earlier, ...sources, ...service.problems],
       ...emptiedData(state, clout, service.instances),
       ...clockChangeProblems(clout, clock.nowMs(), hostZone()),

@@ -58,7 +58,9 @@ export function emptiedData(
 export function unlessConfirmed(problems: readonly Problem[], confirm = false): readonly Problem[] {
   if (confirm) return problems;
   return problems.map((each) =>
-    each.code === "PLAN_DATA_EMPTY" ? { ...each, severity: "error" } : each
+    each.code === "PLAN_DATA_EMPTY" || each.code === "PLAN_SECRET_REPLACED"
+      ? { ...each, severity: "error" }
+      : each
   );
 }
 

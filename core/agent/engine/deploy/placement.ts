@@ -24,6 +24,7 @@ type PlacementInput = Omit<ServicePlanInput, "hosts">;
 export type PlacementChange = Pick<
   ServicePlanInput,
   | "restart"
+  | "restartReasons"
   | "revisions"
   | "restores"
   | "sentTo"

@@ -22,7 +22,7 @@ import type {
 
 type Shown =
   & Pick<Draft, "service" | "hosts" | "problems" | "clout" | "redactor">
-  & Partial<Pick<Draft, "state" | "settings">>;
+  & Partial<Pick<Draft, "state" | "settings" | "secrets">>;
 
 /**
  * Converts a draft to the plan that clients see, with secret inputs redacted. The `SavedPlan` for applying it later
@@ -36,7 +36,13 @@ export function toPlanView(request: DeployRequest, draft: Shown): PlanView {
   const shown = hosts.map(withFiles);
   const hasSecretInputs = secretInputNames(draft.clout).length > 0;
   const view = { service: { ...service, changes: changesOf(draft) }, hosts: shown, problems };
-  return { ...draft.redactor.view(view), ...(hasSecretInputs && { hasSecretInputs }), saved };
+  const secrets = draft.secrets?.changes.map(({ name, change }) => ({ name, change })) ?? [];
+  return {
+    ...draft.redactor.view(view),
+    ...(hasSecretInputs && { hasSecretInputs }),
+    ...(secrets.length > 0 && { secrets }),
+    saved,
+  };
 }
 
 /** Attaches each file's current text to the step that writes the file. */

@@ -3,12 +3,14 @@
 import { z } from "zod";
 import type { HostPlan, ResourceId, ServicePlan } from "../../../plan/mod.ts";
 import {
+  dnsLabel,
   type Infer,
   instanceSchema,
   jsonObject,
   problems,
   reasonCode,
   repeatable,
+  secretValue,
   serviceRef,
   texts,
 } from "../../runtime/api/schemas.ts";
@@ -38,6 +40,8 @@ const requestFields = {
   update: turns.optional(),
   /** Overrides the Update policies and `update`, without keeping earlier inputs and counts. */
   turns: turns.optional(),
+  /** Secrets of the service's namespace that the deploy stores first: name to value in base64. */
+  secrets: z.record(dnsLabel, secretValue).optional(),
 };
 
 export const deployBody = z.strictObject(requestFields);
@@ -181,6 +185,9 @@ export const planView = z.strictObject({
   hasSecretInputs: z.literal(true).optional(),
   /** The process nodes that run as root although their template does not say `user: root`. */
   asRoot: z.object({ nodes: z.array(z.string()), fix: z.string() }).optional(),
+  /** The secrets of the request that the deploy creates or changes. */
+  secrets: z.array(z.strictObject({ name: z.string(), change: z.enum(["create", "update"]) }))
+    .optional(),
   saved: savedPlan,
 }).meta({ id: "Plan" });
 export type PlanView = Infer<typeof planView>;

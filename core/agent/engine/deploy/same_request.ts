@@ -25,6 +25,7 @@ function comparableRequest({ asked: _, update = {}, ...spec }: ServiceSpec): Jso
 export function isUpToDate({ state, service, comparable, ...draft }: Draft): boolean {
   const { graph, asked } = state;
   if (graph === undefined || asked === undefined || comparable === undefined) return false;
+  if (draft.secrets?.changes.length) return false;
   const spec = {
     template: draft.template,
     inputs: draft.inputs,

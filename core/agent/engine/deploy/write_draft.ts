@@ -22,10 +22,11 @@ import type { EngineContext } from "../engine_context.ts";
 import { mayHaveChildren } from "./child_services.ts";
 import type { Draft } from "./draft.ts";
 import { inputChangesOf, withNewChanges } from "./proposed_inputs.ts";
+import { storeSecrets } from "./request_secrets.ts";
 import { isSameRequest } from "./same_request.ts";
 
 /**
- * Writes the package, the request, the claims and finally the graph. Returns the graph's generation. Releases the new
+ * Writes the package, the request, the claims, the secrets and finally the graph. Returns the graph's generation. Releases the new
  * claims on failure.
  */
 export async function writeDraft(
@@ -55,6 +56,7 @@ export async function writeDraft(
   try {
     await recordRelocation(store, state, instances);
     if (state.graph) await checkNoNewData(context, state);
+    if (draft.secrets) await storeSecrets(context, state.ref, draft.secrets, spec.asked.by);
     const written = await store.graph(state.ref).write(
       {
         serviceGeneration: asked.generation,

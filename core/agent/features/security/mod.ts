@@ -122,5 +122,6 @@ async function securityHooks(
     },
     grantAccess: (item, items) => dataAccess.grant(item, items),
     openSecret: ({ namespace, name }) => trust.openSecret({ namespace, name }),
+    storeSecret: (ref, secret, by) => trust.setSecret(ref, secret, by),
   };
 }

@@ -145,3 +145,6 @@ export const namespaceQuery = z.strictObject({ namespace: dnsLabel.optional() })
 
 export const serviceQuery = namespaceQuery.extend({ service: dnsLabel.optional() });
 export type ServiceFilter = Infer<typeof serviceQuery>;
+
+/** The value of a secret, in base64. */
+export const secretValue = z.base64().max(128 * 1_024);

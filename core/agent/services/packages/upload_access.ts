@@ -5,11 +5,11 @@ import type { Upload } from "./views.ts";
 
 /** Requires `role` if a plan request supplies a template or inputs, because the plan could reveal files on hosts. */
 export async function checkPlanAccess(
-  { template, inputs }: { readonly template?: unknown; readonly inputs?: unknown },
+  { template, inputs, secrets }: Partial<Record<"template" | "inputs" | "secrets", unknown>>,
   role: ContextRole,
   call: CallContext,
 ): Promise<void> {
-  if (template === undefined && inputs === undefined) return;
+  if (template === undefined && inputs === undefined && secrets === undefined) return;
   await call.require(role, "plan with a different template or different inputs");
 }
 

@@ -64,7 +64,8 @@ function restartCommand(ref: ServiceRef, ids: readonly string[]): string {
   return `khutulun service restart ${formatServiceRef(ref)} ${ids.join(" ")}`;
 }
 
-function outdatedIn(state: ServiceState, secret: string, readers: Readers): string[] {
+/** Returns the ids of the instances whose processes are among the recorded `readers` of a secret. */
+export function outdatedIn(state: ServiceState, secret: string, readers: Readers): string[] {
   const { service } = state.ref;
   const recorded = new Set(Object.hasOwn(readers, service) ? readers[service] : []);
   return processesOf(state, secret).filter((each) => recorded.has(each))
@@ -83,7 +84,7 @@ function processesOf(state: ServiceState, secret: string): string[] {
   });
 }
 
-function reads({ graph }: ServiceState, { vertex }: Instance, secret: string): boolean {
+export function reads({ graph }: ServiceState, { vertex }: Instance, secret: string): boolean {
   const node = graph?.spec.clout.vertexes.get(vertex);
   return node !== undefined && (["secrets", "secret_values"] as const).some((property) => {
     const properties = { [property]: valueToJson(node.properties.get(property) ?? null) };

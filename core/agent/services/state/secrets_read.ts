@@ -56,15 +56,16 @@ export function secretsDirectory(runtime: string, item: string): string {
   return `${runtime}/secrets/${item}`;
 }
 
-/** Returns a problem for each secret that a service needs and that is not set. */
+/** Returns a problem for each secret that a service needs and that is neither set nor `provided` by the request. */
 export async function missingSecrets(
   { namespace }: ServiceRef,
   clout: Clout,
   store: Pick<Store, "secrets">,
+  provided: readonly string[] = [],
 ): Promise<Problem[]> {
   const wanted = secretsNamedIn(clout);
   if (wanted.size === 0) return [];
-  const names = (await store.secrets(namespace)).map(({ name }) => name);
+  const names = [...provided, ...(await store.secrets(namespace)).map(({ name }) => name)];
   return [...wanted].filter(([name]) => !names.includes(name)).map(([name, vertex]) =>
     problem("TRUST_SECRET_UNKNOWN", {
       what: `Cannot run "${vertex}": there is no secret "${name}" in namespace "${namespace}"`,

@@ -19,6 +19,15 @@ PLAN_DATA_EMPTY:
     without the data, repeat the command with `--confirm`. The data of a removed node is set aside
     for 30 days. See concepts/data.md in the manual.
 
+PLAN_SECRET_REPLACED:
+  cause: >-
+    A password in a compose project differs from the stored secret, and the secret was set with
+    `khutulun secret set` or is read by another service. The deploy is refused unless you confirm
+    it.
+  fix: >-
+    To keep the stored value, put the same value in the project, or use `--secret VARIABLE=SECRET`.
+    To replace the value, repeat the command with `--confirm`. See deploy/compose.md in the manual.
+
 PLAN_DATA_LEFT:
   cause: >-
     The plan takes an instance off its host without copying its data. This is a warning: a moved

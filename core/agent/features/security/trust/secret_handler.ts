@@ -19,6 +19,9 @@ import { type HostKeys, HostSeals, reachOf } from "./host_seals.ts";
 import type { HostTrust } from "./host_trust.ts";
 import type { SecretRequest, SecretView } from "./views.ts";
 
+/** A secret's new value. `service` is set if the value comes from a deploy of that service. */
+export type NewSecret = SecretRequest & Pick<SecretSpec, "service">;
+
 /** Handles secrets. Each secret is in shared storage, encrypted for the hosts that may read it. */
 export class SecretHandler {
   readonly #context: AgentContext;
@@ -29,10 +32,11 @@ export class SecretHandler {
     this.#seals = new HostSeals(context, trust);
   }
 
-  async set(ref: SecretRef, { base64, only }: SecretRequest, by: string): Promise<SecretView> {
+  async set(ref: SecretRef, request: NewSecret, by: string): Promise<SecretView> {
+    const { base64, service } = request;
     checkName(ref);
     const hosts = await this.#context.store.hosts();
-    for (const host of only ?? []) {
+    for (const host of request.only ?? []) {
       if (hosts.includes(host)) continue;
       const close = nearest(host, hosts);
       fail("AGENT_HOST_UNKNOWN", {
@@ -48,11 +52,14 @@ export class SecretHandler {
         const readers = await this.#hasValue(ref, before, base64)
           ? before?.readers
           : await runningReaders(ref, this.#context.store);
+        // A deploy cannot list hosts, so it keeps the restriction.
+        const only = service === undefined ? request.only : before?.only;
         return {
           ...await this.#seals.seal(nameOf(ref), value, only),
           ...(only && { only }),
           at,
           by,
+          ...(service !== undefined && { service }),
           ...(readers && Object.keys(readers).length > 0 && { readers }),
         };
       },
@@ -138,9 +145,10 @@ export class SecretHandler {
     if (!latest || latest.spec.to[host] === undefined) return;
     if (reachOf(latest.spec, keys, latest.spec.only) === "all") return;
     const { value } = await this.open(ref);
-    const { only, at, by, readers } = latest.spec;
-    const sealed = await this.#seals.seal(nameOf(ref), value, only);
-    const spec = { ...sealed, ...(only && { only }), at, by, ...(readers && { readers }) };
+    const spec = {
+      ...latest.spec,
+      ...await this.#seals.seal(nameOf(ref), value, latest.spec.only),
+    };
     await store.secret(ref).write(spec, latest.generation);
   }
 

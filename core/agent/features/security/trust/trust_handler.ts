@@ -41,10 +41,10 @@ import { HostSeals } from "./host_seals.ts";
 import { HostTrust } from "./host_trust.ts";
 import { GossipKeyHandler } from "./gossip_key_handler.ts";
 import { contractsOf, proofPath } from "./proof.ts";
-import { SecretHandler } from "./secret_handler.ts";
+import { type NewSecret, SecretHandler } from "./secret_handler.ts";
 import { TargetAuthorities } from "./target_authorities.ts";
 import { TokenHandler } from "./token_handler.ts";
-import type { AuthorityView, JoinAnswer, JoinRequest, SecretRequest, SecretView } from "./views.ts";
+import type { AuthorityView, JoinAnswer, JoinRequest, SecretView } from "./views.ts";
 
 /** The handlers that need the host's credentials. */
 interface Handlers {
@@ -199,7 +199,7 @@ export class TrustHandler {
     }
   }
 
-  async setSecret(ref: SecretRef, request: SecretRequest, by: string): Promise<SecretView> {
+  async setSecret(ref: SecretRef, request: NewSecret, by: string): Promise<SecretView> {
     const set = await this.require().secrets.set(ref, request, by);
     await this.#notifyReaders(ref).catch((error) => {
       const { what, why } = toProblem(error, "notify hosts of a changed secret");

@@ -2,7 +2,7 @@
 
 import { z } from "zod";
 import type { AuditEntry } from "../../../../store/mod.ts";
-import { dnsLabel, type Infer, texts } from "../../../runtime/api/schemas.ts";
+import { dnsLabel, type Infer, secretValue, texts } from "../../../runtime/api/schemas.ts";
 
 /** All fields are bounded, because the caller is not authenticated. */
 export const joinRequest = z.strictObject({
@@ -117,7 +117,7 @@ export const revocationAnswer = keysView.extend({ dependents: dependents.optiona
 export type RevocationAnswer = Infer<typeof revocationAnswer>;
 
 export const secretRequest = z.strictObject({
-  base64: z.base64().max(128 * 1_024),
+  base64: secretValue,
   /** The hosts that may read the secret. Defaults to all. */
   only: texts.optional(),
 });

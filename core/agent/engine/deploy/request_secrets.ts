@@ -1,0 +1,107 @@
+/**
+ * Secrets that come with a deploy request, such as the passwords of a compose project.
+ *
+ * 1. The plan compares each value with the stored secret, and restarts the instances that read a changed secret.
+ * 2. The deploy stores the changed values after all checks have passed, and before it writes the generation.
+ *
+ * If the deploy is interrupted between the two writes, the next deploy finds the instances that still have the earlier value.
+ */
+import { formatServiceRef, type Problem, problem, type ServiceRef } from "../../../base/mod.ts";
+import type { SecretSpec } from "../../../store/mod.ts";
+import { outdatedIn, reads } from "../../services/state/outdated_secrets.ts";
+import { usersOfSecret } from "../../services/state/secrets_read.ts";
+import { observedHere, type ServiceState } from "../../services/state/service_state.ts";
+import type { EngineContext } from "../engine_context.ts";
+
+export interface SecretChange {
+  readonly name: string;
+  readonly change: "create" | "update";
+  readonly base64: string;
+}
+
+export interface PlannedSecrets {
+  readonly changes: readonly SecretChange[];
+  /** The instances to restart, each with the reason. */
+  readonly restarts: ReadonlyMap<string, string>;
+  readonly problems: readonly Problem[];
+}
+
+type SecretsContext = Pick<EngineContext, "hooks" | "store">;
+
+/** Compares a request's secrets with the stored secrets. Changes nothing. */
+export async function planSecrets(
+  context: SecretsContext,
+  state: ServiceState,
+  secrets: Readonly<Record<string, string>>,
+): Promise<PlannedSecrets> {
+  const { namespace } = state.ref;
+  const changes: SecretChange[] = [];
+  const restarts = new Map<string, string>();
+  const problems: Problem[] = [];
+  for (const [name, base64] of Object.entries(secrets)) {
+    const stored = (await context.store.secret({ namespace, name }).newest())?.spec;
+    const value = stored && await context.hooks.first("openSecret", { namespace, name });
+    const isChanged = value?.toBase64() !== base64;
+    if (isChanged) changes.push({ name, change: stored ? "update" : "create", base64 });
+    if (stored === undefined) continue;
+    if (isChanged) problems.push(...await replacementWarnings(context, state.ref, name, stored));
+    const outdated = outdatedIn(state, name, stored.readers ?? {});
+    for (const instance of state.instances) {
+      if (instance.want !== "running" || !reads(state, instance, name)) continue;
+      const isRestarting = observedHere(state, instance)?.revision !== instance.revision;
+      if (isChanged || outdated.includes(instance.id) && !isRestarting) {
+        restarts.set(instance.id, `secret "${name}" has a new value`);
+      }
+    }
+  }
+  return { changes, restarts, problems };
+}
+
+/** Warns if a secret does not belong to this service alone. The deploy then needs confirmation. */
+async function replacementWarnings(
+  { store }: SecretsContext,
+  ref: ServiceRef,
+  name: string,
+  { service, by, at }: SecretSpec,
+): Promise<Problem[]> {
+  const others = await otherUsers(store, ref, name);
+  if (service === ref.service && others.length === 0) return [];
+  return [problem("PLAN_SECRET_REPLACED", {
+    severity: "warning",
+    what: `The deploy would replace the value of the secret "${name}"`,
+    why: others.length > 0
+      ? `The secret is also read by ${others.map((it) => `"${formatServiceRef(it)}"`).join(", ")}`
+      : service === undefined
+      ? `The secret was set with "secret set", by ${by} at ${at}`
+      : `The secret was set by a deploy of service "${service}"`,
+    fix: "To keep the stored value, use the same value in your files. " +
+      "To replace it, repeat the command with --confirm",
+  })];
+}
+
+async function otherUsers(
+  store: SecretsContext["store"],
+  { namespace, service }: ServiceRef,
+  name: string,
+): Promise<ServiceRef[]> {
+  return (await usersOfSecret({ namespace, name }, store)).filter((it) => it.service !== service);
+}
+
+export async function storeSecrets(
+  { hooks }: SecretsContext,
+  { namespace, service }: ServiceRef,
+  { changes }: PlannedSecrets,
+  by: string,
+): Promise<void> {
+  for (const { name, base64 } of changes) {
+    await hooks.first("storeSecret", { namespace, name }, { base64, service }, by);
+  }
+}
+
+/** Removes the secrets that deploys of a service have set, unless another service reads them. */
+export async function purgeSecrets({ store }: SecretsContext, ref: ServiceRef): Promise<void> {
+  for (const secret of await store.secrets(ref.namespace)) {
+    if ((await store.secret(secret).newest())?.spec.service !== ref.service) continue;
+    if ((await otherUsers(store, ref, secret.name)).length === 0) await store.removeSecret(secret);
+  }
+}
