@@ -2,17 +2,20 @@ import { didYouMean, fail, joinPath, parentOf } from "../base/mod.ts";
 import { importCompose } from "./compose/mod.ts";
 import { importQuadlets, importUnits } from "./units/mod.ts";
 import {
+  createSourceMap,
   type Draft,
   type DraftResult,
   type ImportFiles,
   type ImportOptions,
   mergeNotes,
   type Note,
+  type SourceLine,
+  type SourceMap,
   writeTemplate,
 } from "./draft/mod.ts";
 
 /** The result of an import: the template and its notes. */
-export interface ImportResult {
+export interface ImportResult extends SourceMap {
   /** The suggested service name. */
   readonly project: string;
   readonly template: string;
@@ -25,6 +28,8 @@ export interface ImportResult {
   readonly inputs: readonly string[];
   /** The values of the secrets that the template uses and the project contains, by secret name. Never print them. */
   readonly secrets: ReadonlyMap<string, Uint8Array | string>;
+  /** Returns the text of a line of an imported file. */
+  lineOf(source: SourceLine): string | undefined;
 }
 
 /** Converts files to one template. Throws a `ProblemError` if a file cannot be imported at all. */
@@ -36,9 +41,13 @@ export async function importFiles(
   const result = await chooseImporter(paths)(files, paths, options);
   checkSecrets(result, options);
   const { project, draft, texts } = result;
+  const written = writeTemplate(draft, texts);
   return {
     project,
-    ...writeTemplate(draft, texts),
+    ...written,
+    ...createSourceMap(draft, written.template),
+    lineOf: ({ file, line }) =>
+      texts.find((each) => each.file === file)?.text.split("\n")[line - 1],
     secrets: result.secrets.values,
     nodes: countNodes(draft),
     notes: mergeNotes(draft.notes),

@@ -1,4 +1,4 @@
-import { positionOf, type Writable, type YamlNode } from "../../yaml/mod.ts";
+import { pathKey, positionOf, type Writable, type YamlNode } from "../../yaml/mod.ts";
 import type { NoteKind, RawNote, SourceLine } from "./notes.ts";
 import type { Names } from "./values.ts";
 
@@ -81,6 +81,8 @@ export class Draft {
   readonly notes: (RawNote & { readonly place?: TemplatePath })[] = [];
   /** The template path generated from each source line, by file and line number. The first mapping wins. */
   readonly origins = new Map<string, Map<number, TemplatePath>>();
+  /** The source line of each template path, by `pathKey`. The first mapping wins. */
+  readonly sources = new Map<string, SourceLine>();
   /** Explanatory end-of-line comments for the generated template. */
   readonly remarks: (readonly [TemplatePath, string])[] = [];
   readonly #taken = new Set<string>();
@@ -143,12 +145,13 @@ export class Draft {
     });
   }
 
-  /** Records the template path generated from a source line, so that the line's comments can be moved there. */
+  /** Records the template path generated from a source line, for the line's comments and for the source map. */
   recordOrigin(at: SourceLine | YamlNode, place: TemplatePath): void {
     const { file, line } = sourceLine(at);
     let lines = this.origins.get(file);
     if (!lines) this.origins.set(file, lines = new Map());
     if (!lines.has(line)) lines.set(line, place);
+    if (!this.sources.has(pathKey(place))) this.sources.set(pathKey(place), { file, line });
   }
 }
 

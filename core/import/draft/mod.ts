@@ -22,5 +22,6 @@ export {
   readText,
 } from "./sources.ts";
 export { looksSecret, secretLabel, SecretNames } from "./secrets.ts";
+export { createSourceMap, type SourceMap } from "./source_map.ts";
 export { duration, float, literal, type Names, size } from "./values.ts";
 export { writeTemplate } from "./write_template.ts";
