@@ -36,6 +36,7 @@ const env: CliEnvironment = {
     return programName();
   },
   variable: (name) => Deno.env.get(name),
+  variables: () => new Map(Object.entries(Deno.env.toObject())),
   stdout: new StandardOutput(Deno.stdout),
   stderr: new StandardOutput(Deno.stderr),
   stdin: () => Deno.stdin.readable,

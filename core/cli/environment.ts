@@ -171,6 +171,8 @@ export interface CliEnvironment {
   /** The value of `--context`, if given. */
   readonly context?: string;
   variable(name: string): string | undefined;
+  /** Returns all environment variables, for the interpolation of compose files. */
+  variables(): ReadonlyMap<string, string>;
   /** Returns the absolute path of the working directory. */
   directory(): string;
   readonly stdout: TextOutput;

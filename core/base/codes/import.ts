@@ -5,4 +5,6 @@ export const importCodes = {
   IMPORT_FORM: "A file is not of a kind that can be imported",
   IMPORT_LIMIT: "A file to import is too large, or expands too far",
   IMPORT_OPTION: "An option does not apply to the imported files",
+  IMPORT_UNSUPPORTED: "A compose file has a setting that Khutulun cannot apply",
+  IMPORT_INVALID: "The template that the import generated is not valid",
 } as const;

@@ -1,6 +1,9 @@
 import { fail, type Json, type JsonObject, ProblemError, type ServiceRef } from "../../base/mod.ts";
 import type { DeployRequest } from "../../api/mod.ts";
 import type { YamlMap, YamlNode } from "../../yaml/mod.ts";
+import type { ComposeReview } from "../compose/differences.ts";
+import { isCompose } from "../compose/find_compose.ts";
+import { type ComposeFlags, rejectComposeFlags } from "../parser/compose_flags.ts";
 import type { InputFlags } from "../parser/flags.ts";
 import type { CliEnvironment } from "../environment.ts";
 import { isPath, type SourceUpload, uploadTemplate } from "../files/upload.ts";
@@ -11,6 +14,8 @@ export interface SourcedRequest {
   readonly ref: ServiceRef;
   readonly body: Omit<DeployRequest, "ref">;
   readonly source?: SourceUpload;
+  /** Set if the template was generated from a compose project. */
+  readonly compose?: ComposeReview;
 }
 
 /** Builds a deploy request from the template argument and the input flags. */
@@ -18,9 +23,14 @@ export async function buildRequest(
   env: CliEnvironment,
   ref: ServiceRef,
   template: string | undefined,
-  flags: InputFlags,
+  flags: InputFlags & ComposeFlags,
 ): Promise<SourcedRequest> {
   const inputs = await readInputs(env, flags);
+  if (template !== undefined && await isCompose(env, template)) {
+    const { composeRequest } = await import("../compose/upload_compose.ts");
+    return await composeRequest(env, ref, template, { ...flags, variables: inputs });
+  }
+  rejectComposeFlags(flags, template);
   const asked = Object.keys(inputs).length > 0 ? { inputs } : {};
   if (template === undefined) return { ref, body: asked };
   if (!await isPath(env, template)) {

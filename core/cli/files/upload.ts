@@ -57,13 +57,31 @@ export async function uploadTemplate(env: CliEnvironment, path: string): Promise
     await fetchArtifacts(env, remote, fetched, fetched);
     return await packContents(byPackagePath(fetched), fetchedPath(path));
   }
-  const entry = normalPath(await findTemplate(env, path));
+  return await uploadLocal(env, normalPath(await findTemplate(env, path)));
+}
+
+/** Collects a template that exists only in memory, as if it were the file `entry`. */
+export async function uploadGenerated(
+  env: CliEnvironment,
+  entry: string,
+  template: string,
+): Promise<SourceUpload> {
+  return await uploadLocal(env, entry, new TextEncoder().encode(template));
+}
+
+async function uploadLocal(
+  env: CliEnvironment,
+  entry: string,
+  template?: Uint8Array,
+): Promise<SourceUpload> {
+  const remote = new RemoteFiles(env);
+  const fetched = new Map<string, Content>();
   const found = new Map<string, Content>();
   const waiting = [entry];
   while (waiting.length > 0) {
     const file = waiting.pop()!;
     if (found.has(file)) continue;
-    const content = await contentOf(env, file);
+    const content = file === entry && template || await contentOf(env, file);
     found.set(file, content);
     checkContents(found);
     if (!/\.ya?ml$/.test(file) || !(content instanceof Uint8Array)) continue;
@@ -182,27 +200,35 @@ export async function findTemplate(env: CliEnvironment, path: string): Promise<s
   const info = await env.files.stat(path);
   if (!info) noSuchPath(path);
   if (info.kind === "file") return path;
-  const templates: string[] = [];
-  let compose: string | undefined;
-  for (const name of await env.files.list(path)) {
-    if (!/\.ya?ml$/.test(name)) continue;
-    const file = joinPath(path, name);
-    const text = new TextDecoder().decode(await env.files.read(file));
-    if (/^service_template\s*:/m.test(text)) templates.push(file);
-    else if (/^services\s*:/m.test(text)) compose ??= file;
-  }
+  const templates = await templatesIn(env, path);
   if (templates.length === 1) return templates[0];
+  const [compose] = await filesWithKey(env, path, /^services\s*:/m);
   fail("CLI_FILE", {
     what: templates.length === 0
       ? `Cannot find a service template in "${path}"`
       : `Cannot choose a service template in "${path}": there are ${templates.length}`,
     why: templates.length === 0
-      ? `No YAML file in the folder has the key "service_template"`
+      ? `The folder has no compose.yaml, and no YAML file with the key "service_template"`
       : `These files have the key "service_template": ${templates.join(", ")}`,
     fix: templates.length === 0 && compose !== undefined
-      ? `Make a template of the compose file: khutulun import ${shellQuote(compose)}`
+      ? `To use a compose file, give its path: ${shellQuote(compose)}`
       : "Give the path of the file",
   });
+}
+
+/** Lists the service templates in a folder. */
+export function templatesIn(env: CliEnvironment, folder: string): Promise<string[]> {
+  return filesWithKey(env, folder, /^service_template\s*:/m);
+}
+
+async function filesWithKey(env: CliEnvironment, folder: string, key: RegExp): Promise<string[]> {
+  const found: string[] = [];
+  for (const name of await env.files.list(folder)) {
+    const file = joinPath(folder, name);
+    if (!/\.ya?ml$/.test(name) || (await env.files.stat(file))?.kind !== "file") continue;
+    if (key.test(new TextDecoder().decode(await readFile(env, file)))) found.push(file);
+  }
+  return found;
 }
 
 /** TOSCA keys whose values, at any depth, may be file paths (TOSCA 2.0, sections 6.8, 12.4 and 15.3). */
@@ -249,7 +275,9 @@ async function packFolder(
   fetched: ReadonlyMap<string, Content> = new Map(),
 ): Promise<SourceUpload> {
   const root = folder ?? commonFolder([...found.keys()]);
-  const inside = (path: string) => root === "" ? path : path.slice(root.length + 1);
+  // The common folder of absolute paths is "" if they share only the root directory.
+  const prefix = root !== "" || entry?.startsWith("/") ? `${root}/` : "";
+  const inside = (path: string) => path.slice(prefix.length);
   const contents = new Map<string, PackedFile>();
   const privatePaths: string[] = [];
   for (const [path, content] of [...found].sort(([a], [b]) => a < b ? -1 : 1)) {
@@ -274,7 +302,7 @@ async function packFolder(
         ...(isOurs && {
           where: {
             ...problem.where,
-            position: { ...position, file: joinPath(root, position.file) },
+            position: { ...position, file: prefix + position.file },
           },
         }),
         ...(problem.cause && { cause: atHome(problem.cause) }),

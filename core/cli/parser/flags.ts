@@ -79,7 +79,7 @@ export const inputFlag = {
   optional: true,
   variadic: true,
   placeholder: "NAME=VALUE",
-  brief: "Set an input of the template (repeatable)",
+  brief: "Set an input of the template, or a variable of a compose file (repeatable)",
 } as const;
 
 export const inputsFlag = {

@@ -1,4 +1,5 @@
 import { packageNames, serviceNames } from "../completion/live_names.ts";
+import { composeFlags } from "./compose_flags.ts";
 import {
   inputFlag,
   inputsFlag,
@@ -40,6 +41,7 @@ export const templateFlags = {
   ...serviceOutputFlags,
   input: inputFlag,
   inputs: inputsFlag,
+  ...composeFlags,
 } as const;
 export const serviceParameter = {
   parse: String,
@@ -55,12 +57,13 @@ export const nameAndTemplate = {
     proposeCompletions: packageNames("template"),
     optional: true,
     placeholder: "TEMPLATE",
-    brief: "Registered template, or a file or folder to upload (default: the current template)",
+    brief:
+      "Registered template, template file, compose file or folder (default: the current template)",
   }],
 } as const;
 export const dryRunFlag = switchFlag("Show the plan, and change nothing");
 export const confirmEmptyFlag = switchFlag(
-  "Confirm a change that leaves an instance without its data",
+  "Confirm a change that leaves an instance without its data, or replaces a secret",
 );
 export const plannedFlags = {
   ...serviceOutputFlags,

@@ -26,7 +26,8 @@ export function formatPlan(
   { isWide = false }: { readonly isWide?: boolean } = {},
 ): string {
   const name = formatServiceRef(plan.service.ref);
-  if (isEmptyPlan(plan)) return `No changes: "${name}" is up to date\n`;
+  const secrets = formatSecretChanges(plan.secrets, "Store").split("\n").slice(0, -1);
+  if (isEmptyPlan(plan) && secrets.length === 0) return `No changes: "${name}" is up to date\n`;
   const lines = [
     plan.service.baseGeneration === 0
       ? `Plan for "${name}", a new service`
@@ -34,9 +35,20 @@ export function formatPlan(
     "",
     ...formatChanges(plan.service.changes, paint),
     ...formatDowntime(plan.service.changes, paint),
+    ...secrets.length > 0 ? ["", ...secrets.map((line) => `  ${line}`)] : [],
   ];
   for (const host of plan.hosts) lines.push("", ...formatHost(host, paint, isWide));
   return lines.map((line) => `${line.trimEnd()}\n`).join("");
+}
+
+/** Formats one line for each secret that a deploy creates or changes. */
+export function formatSecretChanges(
+  secrets: PlanView["secrets"] = [],
+  verb: "Store" | "Stored",
+): string {
+  return secrets.map(({ name, change }) =>
+    `${verb} ${change === "create" ? "the new" : "a new value of the"} secret "${name}"\n`
+  ).join("");
 }
 
 /** Names the processes that run as root by default. Empty if there are none. */

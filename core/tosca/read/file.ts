@@ -180,7 +180,8 @@ function reportMissing(root: YamlMap, report: Report): void {
     return report.error("TOSCA_VERSION", first, {
       what: "Cannot read the file as a template",
       why: "It is a compose file",
-      fix: "Convert it to a template: khutulun import FILE",
+      fix:
+        "Convert it to a template: khutulun import FILE. Or deploy it: khutulun service deploy NAME FILE",
     });
   }
   report.error("TOSCA_VERSION", first, {

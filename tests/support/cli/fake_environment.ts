@@ -7,7 +7,8 @@ import {
   type TextOutput,
 } from "../../../core/cli/mod.ts";
 import type { Connection } from "../../../core/api/mod.ts";
-import type { Grant, Problem } from "../../../core/base/mod.ts";
+import { type Grant, normalPath, type Problem } from "../../../core/base/mod.ts";
+import { readTree } from "../../tosca/files.ts";
 
 export interface CliRun {
   readonly code: number;
@@ -75,11 +76,13 @@ export async function runInMemory(
   const stderr = output(world.isTerminal ?? false);
   const written = new Map<string, string>();
   const files = new Map(Object.entries(world.files ?? {}));
+  const directory = world.directory ?? "/home/ann";
   const code = await runCli(args, {
     version: "0.1.0",
     program: world.program ?? "khutulun",
     variable: (name) => world.env?.[name],
-    directory: () => world.directory ?? "/home/ann",
+    variables: () => new Map(Object.entries(world.env ?? {})),
+    directory: () => directory,
     stdout,
     stderr,
     stdin: () => new Blob([world.typed ?? world.stdin ?? ""]).stream(),
@@ -92,7 +95,7 @@ export async function runInMemory(
         onResize: () => () => {},
       },
     }),
-    files: {
+    files: withAbsolutePaths(directory, {
       read: (path) =>
         world.bytes?.[path]
           ? Promise.resolve(world.bytes[path])
@@ -137,7 +140,7 @@ export async function runInMemory(
             : undefined,
         );
       },
-    },
+    }),
     download: (url) => {
       const text = world.web?.[url];
       return Promise.resolve(
@@ -202,7 +205,7 @@ export async function runInMemory(
         plugins: ["process", "tcp"],
       }),
     licences: () => Promise.resolve(world.licences),
-    profiles: world.profiles ?? (() => Promise.resolve(new Map())),
+    profiles: world.profiles ?? (() => builtInProfiles ??= readProfiles()),
     cacheProfile: () => Promise.resolve(undefined),
     startChecker(hear) {
       const answering = import("../../../core/lsp/mod.ts").then((each) =>
@@ -212,6 +215,37 @@ export async function runInMemory(
     },
   });
   return { code, stdout: stdout.text, stderr: stderr.text, written };
+}
+
+let builtInProfiles: ReturnType<CliEnvironment["profiles"]> | undefined;
+
+async function readProfiles(): ReturnType<CliEnvironment["profiles"]> {
+  const folder = new URL("../../../profiles/org.khutulun", import.meta.url).pathname;
+  const profiles = new Map<string, Map<string, Uint8Array>>();
+  for await (const { name } of Deno.readDir(folder)) {
+    profiles.set(`org.khutulun:${name}`, await readTree(`${folder}/${name}`));
+  }
+  return profiles;
+}
+
+/** Also finds the files of the working directory by their absolute paths, and by paths such as `./a/`. */
+function withAbsolutePaths(
+  directory: string,
+  files: CliEnvironment["files"],
+): CliEnvironment["files"] {
+  const resolve = async (path: string) => {
+    if (await files.stat(path)) return path;
+    const whole = `${normalPath(path)}/`;
+    return normalPath(
+      whole.startsWith(`${directory}/`) ? whole.slice(directory.length + 1) : path,
+    ) || ".";
+  };
+  return {
+    ...files,
+    read: async (path) => await files.read(await resolve(path)),
+    list: async (path) => await files.list(await resolve(path)),
+    stat: async (path) => await files.stat(await resolve(path)),
+  };
 }
 
 /** Presses Ctrl-C once stdout matches. */

@@ -162,11 +162,13 @@ function removalMode({ prune, release }: ApplyFlags): RemovalMode {
 function summarizePlan({ name, services, problems }: FolderPlan) {
   return {
     name,
-    services: services.map(({ ref, change, drift, plan, differences }) => ({
+    services: services.map(({ ref, change, drift, plan, differences, request }) => ({
       ref,
       change,
       drift,
       ...(differences && { differences }),
+      ...(request?.compose && { notes: request.compose.notes }),
+      ...(plan?.secrets && { secrets: plan.secrets }),
       instances: plan?.service.changes ?? [],
     })),
     problems,

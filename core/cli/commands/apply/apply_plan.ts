@@ -1,5 +1,6 @@
 import { type Client, type DeployAnswer, ProblemsError, toProblems } from "../../../api/mod.ts";
 import { formatServiceRef, hasErrors, type Problem, type ServiceRef } from "../../../base/mod.ts";
+import { needsConfirm } from "./confirm_plan.ts";
 import type { RemovalMode } from "./format_folder.ts";
 import { type FolderPlan, type PlannedService, serviceKey } from "./plan_folder.ts";
 import { followChange } from "../../client/follow_change.ts";
@@ -103,9 +104,9 @@ class Applier implements ApplyResult {
 
   async #send({ ref, request, plan }: PlannedService): Promise<DeployAnswer> {
     const path = { namespace: ref.namespace, name: ref.service };
-    // `--confirm` applies only to data loss that the plan has shown.
+    // `--confirm` applies only to losses that the plan has shown.
     const isConfirmed = this.#options.confirm &&
-      plan?.problems.some(({ code }) => code === "PLAN_DATA_EMPTY");
+      plan?.problems.some(needsConfirm);
     const answer = request
       ? await this.#client.call("deploy", {
         path,

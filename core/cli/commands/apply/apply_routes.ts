@@ -9,7 +9,7 @@ export const applyCommand = command<ApplyFlags, [string]>({
     "Shows one plan for all services and asks for confirmation. Changes made by other commands since the last",
     "apply are reported and reverted. A service that was removed from the folder is reported, but deleted only with",
     "--prune; its data is set aside. Deleting all services of a file, or most of the folder, also needs",
-    "--confirm.",
+    "--confirm. The template of a service may be a compose file, or a folder with one.",
   ].join(" "),
   load: async () => (await import("./apply.ts")).apply,
   parameters: {
@@ -21,7 +21,7 @@ export const applyCommand = command<ApplyFlags, [string]>({
       yes: switchFlag("Do not ask for confirmation"),
       prune: switchFlag("Delete services that were removed from the folder"),
       confirm: switchFlag(
-        "Confirm deleting many services, or leaving an instance without its data",
+        "Confirm deleting many services, leaving an instance without its data, or replacing a secret",
       ),
       release: switchFlag(
         "Keep services that were removed from the folder, and stop tracking them",

@@ -19,15 +19,19 @@ const differenceTexts = {
 /** Returns the differences between a request and the deployed service, one sentence each. */
 export async function compareService(
   client: Client,
-  { ref, body: { template, inputs, scale } }: SourcedRequest,
+  { ref, body: { template, inputs, scale, secrets = {} } }: SourcedRequest,
 ): Promise<{ readonly differences: readonly string[]; readonly problems: readonly Problem[] }> {
   const path = { namespace: ref.namespace, name: ref.service };
   const body = { template: template!, inputs, scale };
   const { differences, uncompared } = await client.call("compare", { path, body });
-  const problems = uncompared.map((name) =>
+  const unknown = [
+    ...uncompared.map((name) => `secret input "${name}"`),
+    ...Object.keys(secrets).map((name) => `secret "${name}"`),
+  ];
+  const problems = unknown.map((name) =>
     problem("TRUST_ROLE_REFUSED", {
       severity: "warning",
-      what: `The value of secret input "${name}" was not compared`,
+      what: `The value of ${name} was not compared`,
       fix: "To compare it, use a context with the role deployer or admin",
     })
   );

@@ -7,6 +7,10 @@ const manyMin = 3;
 
 const namedMax = 5;
 
+export function needsConfirm({ code }: Problem): boolean {
+  return code === "PLAN_DATA_EMPTY" || code === "PLAN_SECRET_REPLACED" || code === "CLI_PRUNE_MANY";
+}
+
 /**
  * Adds a problem to the plan for each change that needs `--confirm`. The problems are errors if `isRefused`, and
  * warnings in a dry run or after confirmation.
@@ -16,8 +20,6 @@ export function withConfirmations(
   { prune, isRefused }: { readonly prune: boolean; readonly isRefused: boolean },
 ): FolderPlan {
   const problems = [...plan.problems, ...prune ? pruneProblems(plan) : []];
-  const needsConfirm = ({ code }: Problem): boolean =>
-    code === "PLAN_DATA_EMPTY" || code === "CLI_PRUNE_MANY";
   return {
     ...plan,
     problems: problems.map((each) =>

@@ -1,7 +1,8 @@
 import { formatServiceRef } from "../../../base/mod.ts";
 import type { FolderPlan, PlannedService } from "./plan_folder.ts";
 import { formatCount } from "../../render/count.ts";
-import { formatChanges, formatPlan } from "../../render/plan.ts";
+import { formatDifferences } from "../../render/notes.ts";
+import { formatChanges, formatPlan, formatSecretChanges } from "../../render/plan.ts";
 import type { Paint } from "../../render/terminal/style.ts";
 
 /** How to handle services that were removed from the folder: delete them, stop tracking them, or only report them. */
@@ -35,6 +36,9 @@ export function formatFolder(
       paint(style, `${mark} ${formatServiceRef(each.ref)}  ${words}`),
       ...each.drift.map((line) => `    drift: ${line}`),
       ...formatDetails(each, paint, isWide).map((line) => `  ${line}`),
+      ...linesOf(formatDifferences(each.request?.compose?.notes, paint)).map((line) =>
+        `    ${line}`
+      ),
     ];
   });
   const count = (change: PlannedService["change"]) =>
@@ -57,5 +61,12 @@ function formatDetails(
   if (plan === undefined) return differences.map((line) => `  ${line}`);
   if (isWide) return formatPlan(plan, paint, { isWide }).split("\n").slice(2);
   const changes = plan.service.changes.filter(({ change }) => change !== "unchanged");
-  return changes.length > 0 ? formatChanges(changes, paint) : ["  No instance restarts"];
+  return [
+    ...changes.length > 0 ? formatChanges(changes, paint) : ["  No instance restarts"],
+    ...linesOf(formatSecretChanges(plan.secrets, "Store")).map((line) => `  ${line}`),
+  ];
+}
+
+function linesOf(text: string): string[] {
+  return text.split("\n").slice(0, -1);
 }

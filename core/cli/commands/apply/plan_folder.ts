@@ -1,6 +1,7 @@
 import { type Client, type FolderView, type PlanView, toProblems } from "../../../api/mod.ts";
 import { fail, mapConcurrently, type Problem, type ServiceRef } from "../../../base/mod.ts";
 import type { SourcedRequest } from "../../client/deploy_request.ts";
+import { composeRequest } from "../../compose/upload_compose.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { type SourceUpload, uploadTemplate } from "../../files/upload.ts";
 import { sendPreUploads } from "../../client/with_upload.ts";
@@ -62,11 +63,11 @@ export async function planFolder(
   const deployed = new Map(
     views.filter(({ phase }) => phase !== "deleting").map((each) => [serviceKey(each.ref), each]),
   );
-  const sources = await readSources(env, isComparing ? undefined : client, wanted);
+  const requests = await buildRequests(env, isComparing ? undefined : client, wanted);
   const problems: Problem[] = [];
   const planned = await mapConcurrently(wanted, plansMax, async (each): Promise<PlannedService> => {
     const { ref } = each;
-    const request = deployRequest(each, sources.get(each.template));
+    const request = requests.get(each)!;
     const now = deployed.get(serviceKey(ref));
     const ask = async (): Promise<Answer> => {
       const compare = () => now ? compareService(client, request) : { problems: [] };
@@ -124,20 +125,29 @@ function checkOwnership(wanted: readonly DesiredService[], others: readonly Fold
   }
 }
 
-/** Reads each template once, even if several services use it. With `client`, also sends its large files. */
-async function readSources(
+/** Builds the deploy request of each service. Reads each template once. With `client`, also sends its large files. */
+async function buildRequests(
   env: CliEnvironment,
   client: Client | undefined,
   wanted: readonly DesiredService[],
-): Promise<ReadonlyMap<string, SourceUpload>> {
+): Promise<ReadonlyMap<DesiredService, SourcedRequest>> {
   const sources = new Map<string, SourceUpload>();
-  for (const { template, isRegistered } of wanted) {
-    if (isRegistered || sources.has(template)) continue;
-    const source = await uploadTemplate(env, template);
-    if (client) await sendPreUploads(env, client, source);
-    sources.set(template, source);
+  const requests = new Map<DesiredService, SourcedRequest>();
+  for (const each of wanted) {
+    const { ref, template, isRegistered, compose, inputs: variables, scale } = each;
+    if (compose) {
+      const request = await composeRequest(env, ref, template, { ...compose, variables }, "key");
+      if (client) await sendPreUploads(env, client, request.source);
+      requests.set(each, { ...request, body: { ...request.body, scale } });
+      continue;
+    }
+    if (!isRegistered && !sources.has(template)) {
+      sources.set(template, await uploadTemplate(env, template));
+      if (client) await sendPreUploads(env, client, sources.get(template)!);
+    }
+    requests.set(each, deployRequest(each, sources.get(template)));
   }
-  return sources;
+  return requests;
 }
 
 function deployRequest(
@@ -156,7 +166,7 @@ function deployRequest(
  */
 async function collectProblems(
   ask: () => Promise<Answer>,
-  { ref, source }: SourcedRequest,
+  { ref, source, compose }: SourcedRequest,
   { wanted, problems }: { readonly wanted: DesiredService; readonly problems: Problem[] },
 ): Promise<Partial<Answer>> {
   const add = (found: readonly Problem[]) => {
@@ -166,6 +176,7 @@ async function collectProblems(
       problems.push({ ...each, what, where: { ...each.where, position } });
     }
   };
+  add(compose?.problems ?? []);
   try {
     const answer = await ask();
     add(answer.problems);

@@ -16,9 +16,12 @@ import {
   type SourcePosition,
 } from "../../../base/mod.ts";
 import { positionOf, stringOf, toJson, type YamlMap, type YamlNode } from "../../../yaml/mod.ts";
+import { isCompose } from "../../compose/find_compose.ts";
 import { isUrl } from "../../files/remote_files.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { readYamlFile } from "../../files/user_files.ts";
+import type { ComposeFlags } from "../../parser/compose_flags.ts";
+import { composeKeys, readComposeKeys } from "./read_compose_keys.ts";
 
 /** The desired state of one service, as described in a `services.yaml`. */
 export interface DesiredService {
@@ -26,6 +29,8 @@ export interface DesiredService {
   /** A path, a URL, or the name of a registered template. */
   readonly template: string;
   readonly isRegistered: boolean;
+  /** Set if `template` is a compose file or a folder with one. `inputs` are then its variables. */
+  readonly compose?: ComposeFlags;
   readonly inputs: JsonObject;
   readonly scale: Readonly<Record<string, number>>;
   readonly position: SourcePosition;
@@ -125,25 +130,41 @@ class FolderReader {
       const fix = `Remove it here, or at ${formatPosition(other.position)}`;
       return this.#addProblem(position, `Service "${name}" is described twice`, fix);
     }
-    this.#checkKeys(described, ["template", "inputs", "scale"]);
+    this.#checkKeys(described, ["template", "inputs", "scale", ...composeKeys]);
     const written = described.get("template");
     const word = written && stringOf(written);
     if (!word) {
       const fix = "Add template: with a file, a folder, or the name of a registered template";
       return this.#addProblem(position, `Service "${name}" has no template`, fix);
     }
-    const isAbsolute = isUrl(word) || word.startsWith("/");
-    const path = isAbsolute ? word : normalPath(joinPath(parentOf(file), word)) || ".";
+    const resolve = (path: string) => normalPath(joinPath(parentOf(file), path)) || ".";
+    const path = isUrl(word) || word.startsWith("/") ? word : resolve(word);
     const exists = isUrl(word) || await this.#env.files.stat(path) !== undefined;
     if (!exists && /\/|\.ya?ml$/.test(word)) {
       const fix = `Write the path relative to ${file}`;
       return this.#addProblem(positionOf(written), `There is no file or folder "${path}"`, fix);
+    }
+    const report = (node: YamlNode, what: string, fix: string) =>
+      this.#addProblem(positionOf(node), what, fix);
+    const compose = await isCompose(this.#env, path)
+      ? readComposeKeys(described, resolve, report)
+      : undefined;
+    for (const key of compose ? [] : composeKeys) {
+      const node = described.entry(key)?.key;
+      if (node) {
+        report(
+          node,
+          `"${key}" applies only to a compose file, but "${word}" is a template`,
+          "Remove the key",
+        );
+      }
     }
     const inputs = described.get("inputs");
     this.services.set(name, {
       ref,
       template: exists ? path : word,
       isRegistered: !exists,
+      ...(compose && { compose }),
       inputs: inputs && this.#map(inputs, "inputs") ? toJson(inputs) as JsonObject : {},
       scale: this.#scale(described.get("scale")),
       position,

@@ -14,12 +14,14 @@ import {
   type RehearsalView,
 } from "../../../api/mod.ts";
 import { exitCodes } from "../../exit_codes.ts";
+import { isCompose } from "../../compose/find_compose.ts";
+import { type ComposeProjectFlags, rejectComposeFlags } from "../../parser/compose_flags.ts";
 import type { InputFlags, NamespaceFlags, OutputFlags } from "../../parser/flags.ts";
 import { lineWidth, painter, tableColumnsMax } from "../../render/terminal/style.ts";
 import { type Listing, printData, printRows } from "../../render/output.ts";
 import { printProblems } from "../../render/problems.ts";
 import { formatDowntime, formatRehearsal, isUnplaced, rehearsalTitle } from "./format_rehearsal.ts";
-import { buildRequest, type SourcedRequest } from "../../client/deploy_request.ts";
+import { buildRequest, readInputs, type SourcedRequest } from "../../client/deploy_request.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { type AgentFlags, explainOldAgent, withAgent } from "../../client/with_agent.ts";
 import { withSources } from "../../client/with_upload.ts";
@@ -27,18 +29,25 @@ import { withSources } from "../../client/with_upload.ts";
 /** The value of `--lose` that simulates the loss of every host, one at a time. */
 const everyHost = "each";
 
-export type RehearseFlags = AgentFlags & NamespaceFlags & OutputFlags & InputFlags & {
-  readonly lose?: readonly string[];
-  readonly drain?: readonly string[];
-  readonly add?: readonly AddedHost[];
-  readonly template?: string;
-  readonly memory?: boolean;
-  readonly ask?: boolean;
-};
+export type RehearseFlags =
+  & AgentFlags
+  & NamespaceFlags
+  & OutputFlags
+  & InputFlags
+  & ComposeProjectFlags
+  & {
+    readonly lose?: readonly string[];
+    readonly drain?: readonly string[];
+    readonly add?: readonly AddedHost[];
+    readonly template?: string;
+    readonly memory?: boolean;
+    readonly ask?: boolean;
+  };
 
 export async function rehearse(env: CliEnvironment, flags: RehearseFlags): Promise<number> {
   const { lose = [], drain = [], add = [], template, memory, ask } = flags;
   checkFlags(flags);
+  if (template === undefined) rejectComposeFlags(flags, template);
   const sourced = template === undefined ? undefined : await templateRequest(env, flags, template);
   const request: RehearsalRequest = {
     lose: lose.filter((each) => each !== everyHost),
@@ -116,17 +125,25 @@ function checkFlags({ lose, drain, add, template, input, inputs }: RehearseFlags
   });
 }
 
-/** Builds the simulated deploy request for `--template`. The service is named after the template's file or folder. */
+/** Builds the simulated deploy request for `--template`. The service is named after the template's file or folder, or after the compose project. */
 async function templateRequest(
   env: CliEnvironment,
   flags: RehearseFlags,
   template: string,
 ): Promise<SourcedRequest> {
+  const namespace = flags.namespace ?? defaultNamespace;
+  if (await isCompose(env, template)) {
+    const { composeRequest } = await import("../../compose/upload_compose.ts");
+    const variables = await readInputs(env, flags);
+    const request = await composeRequest(env, { namespace }, template, { ...flags, variables });
+    // Placement does not depend on passwords, so they are not sent.
+    return { ...request, body: { ...request.body, secrets: undefined } };
+  }
   const [file = ""] = template.split("/").filter((part) => part !== "" && part !== ".").slice(-1);
   const name = file.replace(/\.(ya?ml|csar|zip|tar|tgz|tar\.gz)$/i, "").toLowerCase()
     .replaceAll(/[^a-z0-9-]+/g, "-").replaceAll(/^-+|-+$/g, "");
   const ref = {
-    namespace: flags.namespace ?? defaultNamespace,
+    namespace,
     service: isDnsLabel(name) ? name : "template",
   };
   return await buildRequest(env, ref, template, flags);

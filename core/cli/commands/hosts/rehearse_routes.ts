@@ -1,6 +1,7 @@
 import { isDnsLabel } from "../../../base/mod.ts";
 import type { AddedHost } from "../../../api/mod.ts";
 import { command } from "../../parser/command.ts";
+import { composeProjectFlags } from "../../parser/compose_flags.ts";
 import type { RehearseFlags } from "./rehearse.ts";
 import { hostNames, packageNames } from "../../completion/live_names.ts";
 import {
@@ -33,7 +34,7 @@ export const rehearseCommand = command<RehearseFlags, []>({
   details: [
     "Nothing is changed. With --lose each, the loss of each host is simulated separately. If an",
     "instance cannot be placed, the exit code is 1. The service of --template is named after its file",
-    "or folder; a service of that name is replaced.",
+    "or folder, or after its compose project; a service of that name is replaced.",
   ].join(" "),
   load: async () => (await import("./rehearse.ts")).rehearse,
   parameters: {
@@ -57,10 +58,11 @@ export const rehearseCommand = command<RehearseFlags, []>({
         optional: true,
         proposeCompletions: packageNames("template"),
         placeholder: "TEMPLATE",
-        brief: "Deploy this template first: a registered one, a file or a folder",
+        brief: "Deploy this template first: a registered one, a file, a compose file or a folder",
       },
       input: inputFlag,
       inputs: inputsFlag,
+      ...composeProjectFlags,
       memory: switchFlag(
         "Use each program's peak memory usage if its template reserves no memory",
       ),

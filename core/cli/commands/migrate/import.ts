@@ -1,15 +1,21 @@
-import { fail, normalPath, parentOf, shellQuote } from "../../../base/mod.ts";
-import type { ImportFiles, ImportResult, Note } from "../../../import/mod.ts";
+import { fail, normalPath, parentOf, shellLine, shellQuote } from "../../../base/mod.ts";
+import type { ImportResult, Note } from "../../../import/mod.ts";
+import { isCompose } from "../../compose/find_compose.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { exitCodes } from "../../exit_codes.ts";
+import { importFileAccess } from "../../files/import_access.ts";
 import { awaitWrite } from "../../files/user_files.ts";
 import { formatCount } from "../../render/count.ts";
+import { formatNote } from "../../render/notes.ts";
 import { printData } from "../../render/output.ts";
-import { type Paint, painter } from "../../render/terminal/style.ts";
+import { painter } from "../../render/terminal/style.ts";
+import { checkImport } from "./check_import.ts";
 
 export interface ImportFlags {
   readonly to?: string;
   readonly env?: string;
+  readonly envFile?: readonly string[];
+  readonly profile?: readonly string[];
   readonly project?: string;
   readonly secret?: readonly (readonly [variable: string, secret: string])[];
   readonly inPlace?: boolean;
@@ -28,13 +34,21 @@ export async function importTemplate(
 ): Promise<number> {
   const { importFiles } = await import("../../../import/mod.ts");
   const files = importFileAccess(env);
+  const folder = files.absolute(
+    parentOf(flags.to ?? "") || (flags.to?.startsWith("/") ? "/" : "."),
+  );
   const result = await importFiles(files, paths.map((path) => normalPath(path) || "."), {
-    folder: files.absolute(parentOf(flags.to ?? "") || (flags.to?.startsWith("/") ? "/" : ".")),
+    folder,
     secrets: new Map(flags.secret ?? []),
     inPlace: flags.inPlace ?? false,
+    environment: env.variables(),
+    allowMissing: true,
+    ...(flags.envFile && { envFiles: flags.envFile }),
+    ...(flags.profile && { profiles: flags.profile }),
     ...(flags.project !== undefined && { project: flags.project }),
     ...(flags.env !== undefined && { env: flags.env }),
   });
+  await checkImport(env, result, folder);
   const { project, template, nodes, notes, inputs, settings } = result;
   const path = flags.to ?? `${project}.yaml`;
   const isRefused = flags.strict === true && notes.some(({ kind }) => kind === "lost");
@@ -60,8 +74,37 @@ export async function importTemplate(
       notes,
       ...(isEmbedded && !isRefused && { template }),
     });
-  } else report(env, result, path, isRefused);
+  } else {
+    report(env, result, path, isRefused);
+    if (!isRefused && path !== standardOutput && await isCompose(env, paths[0])) {
+      const deploy = shellLine([
+        env.program,
+        "service",
+        "deploy",
+        project,
+        paths[0],
+        ...deployOptions(flags, paths),
+      ]);
+      env.stdout.write(`Or keep editing the compose file, and deploy it directly: ${deploy}\n`);
+    }
+  }
   return isRefused ? exitCodes.input : exitCodes.ok;
+}
+
+/** Returns the options with which `service deploy` reads a compose project as this import did. */
+function deployOptions(flags: ImportFlags, [_first, ...others]: readonly string[]): string[] {
+  const repeated = (flag: string, values: readonly string[] = []) =>
+    values.flatMap((value) => [flag, value]);
+  return [
+    ...repeated("--compose-file", others),
+    ...repeated("--env-file", [
+      ...flags.env === undefined ? [] : [flags.env],
+      ...flags.envFile ?? [],
+    ]),
+    ...repeated("--profile", flags.profile),
+    ...repeated("--secret", flags.secret?.map((pair) => pair.join("="))),
+    ...flags.inPlace ? ["--in-place"] : [],
+  ];
 }
 
 /** Writes the template to a new file, and fails if the file exists. */
@@ -98,19 +141,6 @@ async function replace(env: CliEnvironment, path: string, template: string): Pro
   await awaitWrite(path, env.files.write(path, template));
 }
 
-function importFileAccess(env: CliEnvironment): ImportFiles {
-  return {
-    read: async (path) =>
-      (await env.files.stat(path))?.kind === "file" ? await env.files.read(path) : undefined,
-    kind: async (path) => (await env.files.stat(path))?.kind,
-    isPrivate: async (path) => (await env.files.stat(path))?.isPrivate ?? false,
-    list: async (path) =>
-      (await env.files.stat(path))?.kind === "directory" ? await env.files.list(path) : [],
-    absolute: (path) =>
-      normalPath(path.startsWith("/") ? path : `${env.directory()}/${path}`) || "/",
-  };
-}
-
 /** Prints a summary of the import and its notes. Uses stderr if the template goes to stdout. */
 function report(env: CliEnvironment, result: ImportResult, path: string, isRefused: boolean): void {
   const out = path === standardOutput ? env.stderr : env.stdout;
@@ -141,13 +171,4 @@ function summarizeNotes(notes: readonly Note[]): string {
     `${differs} ${differs === 1 ? "behaves" : "behave"} differently`,
     `${lost} could not be converted`,
   ].join(", ");
-}
-
-const colours = { decide: "yellow", differs: "cyan", lost: "red" } as const;
-
-function formatNote(note: Note, paint: Paint): string {
-  const { kind, file, line, services, what, fix } = note;
-  const about = services.length > 0 ? `${services.join(", ")}: ` : "";
-  const head = `  ${paint(colours[kind], kind)}${" ".repeat(9 - kind.length)}`;
-  return `${head}${file}:${line}  ${about}${what}\n${fix ? `${" ".repeat(11)}${fix}\n` : ""}`;
 }

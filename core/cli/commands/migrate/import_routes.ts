@@ -1,5 +1,5 @@
-import { fail } from "../../../base/mod.ts";
 import { command } from "../../parser/command.ts";
+import { composeProjectFlags } from "../../parser/compose_flags.ts";
 import type { ImportFlags } from "./import.ts";
 import { switchFlag, textFlag } from "../../parser/flags.ts";
 
@@ -8,7 +8,8 @@ export const importCommand = command<ImportFlags, string[]>({
   brief: "Turn compose files, quadlets or systemd units into a template",
   details:
     "Several compose files are merged in order. Nothing is deployed, and no file is overwritten without --replace. Settings that need your decision, " +
-    "behave differently or cannot be converted are listed with their source lines, and added to the template as comments.",
+    "behave differently or cannot be converted are listed with their source lines, and added to the template as comments. " +
+    "To keep editing a compose file instead, deploy it directly: khutulun service deploy NAME compose.yaml",
   load: async () => (await import("./import.ts")).importTemplate,
   parameters: {
     flags: {
@@ -20,13 +21,11 @@ export const importCommand = command<ImportFlags, string[]>({
         "FILE",
         "Read values of variables from this file (default: .env beside the compose file)",
       ),
+      envFile: composeProjectFlags.envFile,
+      profile: composeProjectFlags.profile,
       project: textFlag("NAME", "Name the service (default: the name in the file, or its folder)"),
       secret: {
-        kind: "parsed",
-        parse: parseSecret,
-        optional: true,
-        variadic: true,
-        placeholder: "VARIABLE=SECRET",
+        ...composeProjectFlags.secret,
         brief:
           "Take the value of a variable from a secret; VARIABLE_FILE gets the path of a file with the value",
       },
@@ -54,13 +53,3 @@ export const importCommand = command<ImportFlags, string[]>({
     },
   },
 });
-
-function parseSecret(text: string): readonly [string, string] {
-  const [, variable, secret] = /^([^=]+)=([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?)$/.exec(text) ?? [];
-  if (variable !== undefined) return [variable, secret];
-  return fail("CLI_USAGE", {
-    what: `Invalid secret "${text}"`,
-    why: "It is VARIABLE=SECRET; the name of a secret is lower-case letters, digits and dashes",
-    fix: "Write, for example, --secret POSTGRES_PASSWORD=shop-db",
-  });
-}

@@ -34,6 +34,7 @@ Deno.test("import writes a template, and prints each note with its source line",
   lost     compose.yaml:9  web: "colour" is not supported in a template
 
 Next: khutulun service plan shop shop.yaml --input DB_PASSWORD=…
+Or keep editing the compose file, and deploy it directly: khutulun service deploy shop shop/compose.yaml
 `,
   );
   const template = written.get("shop.yaml")!;
@@ -94,19 +95,12 @@ Deno.test("import does not overwrite files, and with --strict writes nothing if 
   deepEqual([found.code, told.file, told.service, told.inputs], [3, null, "shop", ["DB_PASSWORD"]]);
   deepEqual(told.notes.at(-1), {
     kind: "lost",
+    key: "lost",
     file: "shop/compose.yaml",
     line: 9,
     services: ["web"],
     what: '"colour" is not supported in a template',
   });
-});
-
-Deno.test("tosca validate suggests the import command if it is given a compose file", async () => {
-  const file = await runInMemory(["tosca", "validate", "shop/compose.yaml"], world);
-  deepEqual([file.code, file.stderr.match(/what:/g)?.length], [3, 1]);
-  match(file.stderr, /It is a compose file\n.*khutulun import FILE/);
-  const folder = await runInMemory(["tosca", "validate", "shop"], world);
-  deepEqual([folder.code, /khutulun import shop\/compose.yaml/.test(folder.stderr)], [3, true]);
 });
 
 Deno.test("import merges several compose files, and reads variable values from --env", async () => {

@@ -1,12 +1,14 @@
 import { fail, formatDurationMs, formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
-import type { DeployAnswer, SavedPlan } from "../../../api/mod.ts";
+import { type DeployAnswer, ProblemsError, type SavedPlan, toProblems } from "../../../api/mod.ts";
 import { reportSetAsideData } from "../data/data.ts";
 import { printDryRun } from "./dry_run.ts";
-import { fetchPlan, printPlan } from "./plan.ts";
+import { fetchPlan, printPlan, reviewCompose } from "./plan.ts";
 import { exitCodes } from "../../exit_codes.ts";
+import { type ComposeFlags, rejectComposeFlags } from "../../parser/compose_flags.ts";
 import type { InputFlags, OutputFlags, WaitFlags } from "../../parser/flags.ts";
 import { followChange } from "../../client/follow_change.ts";
 import { formatValue, printData } from "../../render/output.ts";
+import { formatSecretChanges } from "../../render/plan.ts";
 import { printProblems } from "../../render/problems.ts";
 import { buildRequest, type SourcedRequest } from "../../client/deploy_request.ts";
 import type { PlannedFlags, RolloutFlags, ServiceFlags } from "../../parser/service_flags.ts";
@@ -16,13 +18,22 @@ import { readFile } from "../../files/user_files.ts";
 import { awaitResponse, withAgent } from "../../client/with_agent.ts";
 import { withSources } from "../../client/with_upload.ts";
 
-export type DeployFlags = ServiceFlags & InputFlags & OutputFlags & WaitFlags & RolloutFlags & {
-  readonly confirm?: boolean;
-  readonly dryRun?: boolean;
-  readonly plan?: string;
-};
+export type DeployFlags =
+  & ServiceFlags
+  & InputFlags
+  & ComposeFlags
+  & OutputFlags
+  & WaitFlags
+  & RolloutFlags
+  & {
+    readonly confirm?: boolean;
+    readonly dryRun?: boolean;
+    readonly plan?: string;
+  };
 
-export type UpdateFlags = PlannedFlags & InputFlags & RolloutFlags & { readonly confirm?: boolean };
+export type UpdateFlags = PlannedFlags & InputFlags & ComposeFlags & RolloutFlags & {
+  readonly confirm?: boolean;
+};
 
 export type DeleteFlags = PlannedFlags & {
   readonly forget?: readonly string[];
@@ -45,32 +56,53 @@ export async function deployService(
       fix: "Leave them out, or save a new plan",
     });
   }
+  if (!plan) return await sendDeploy(env, flags, await buildRequest(env, ref, template, flags));
+  rejectComposeFlags(flags, undefined);
+  const { template: saved, inputs, secrets } = plan.request;
+  return await sendDeploy(env, flags, { ref, body: { template: saved, inputs, secrets } }, plan);
+}
+
+async function sendDeploy(
+  env: CliEnvironment,
+  flags: Omit<DeployFlags, "plan">,
+  built: SourcedRequest,
+  plan?: SavedPlan,
+): Promise<number> {
+  const { ref, source, compose } = built;
   const turns = rolloutOptions(flags);
-  const built: SourcedRequest = plan
-    ? { ref, body: { template: plan.request.template, inputs: plan.request.inputs } }
-    : await buildRequest(env, ref, template, flags);
   const hasRolloutOptions = Object.keys(turns).length > 0;
   const request = { ...built, body: { ...built.body, ...(hasRolloutOptions && { turns }) } };
   if (flags.dryRun) {
     return await printPlan(env, flags, await fetchPlan(env, flags, request), request);
   }
+  await reviewCompose(env, request);
   const path = { namespace: ref.namespace, name: ref.service };
   const body = { ...request.body, ...(plan && { plan }), ...confirmField(flags) };
   const answer = await awaitResponse(
     env,
     ref,
-    withSources(env, flags, request.source, (client) => client.call("deploy", { path, body })),
+    withSources(env, flags, source, (client) => client.call("deploy", { path, body })),
   );
-  await printProblems(
-    env,
-    answer.problems.map((each) => request.source ? request.source.toLocalPaths(each) : each),
-  );
-  return await awaitChange(env, flags, ref, answer, {
+  const problems = answer.problems.map((each) => source?.toLocalPaths(each) ?? each);
+  await printProblems(env, problems);
+  const secrets = answer.plan?.secrets;
+  env.stderr.write(formatSecretChanges(secrets, "Stored"));
+  const shown = compose
+    ? {
+      problems: [...compose.problems, ...problems],
+      notes: compose.notes,
+      ...(secrets && { secrets }),
+    }
+    : {};
+  return await awaitChange(env, flags, ref, { ...answer, ...shown }, {
     unchanged: `No changes: "${
       formatServiceRef(ref)
     }" is up to date (generation ${answer.generation})`,
     continues: "The deploy continues in the agent",
     undo: undoCommand(ref, answer),
+  }).catch((error) => {
+    if (!compose) throw error;
+    throw new ProblemsError(toProblems(error, "deploy the service").map(source!.toLocalPaths));
   });
 }
 
@@ -86,6 +118,11 @@ export async function updateService(
   const newest = template ??
     (await withAgent(env, flags, (client) => client.call("service", { path }))).template;
   const request = await buildRequest(env, ref, newest, flags);
+  if (request.compose) {
+    // An update keeps earlier inputs and counts, which would hide edits of the project. Only its check remains.
+    await withAgent(env, flags, (client) => client.call("service", { path }));
+    return await sendDeploy(env, flags, request);
+  }
   const body = { ...request.body, update: rolloutOptions(flags) };
   if (flags.dryRun) {
     return await printPlan(env, flags, await fetchPlan(env, flags, { ...request, body }), request);

@@ -1,7 +1,9 @@
 import { formatServiceRef, hasErrors } from "../../../base/mod.ts";
-import { exitCodeOf, type PlanView } from "../../../api/mod.ts";
+import { exitCodeOf, type PlanView, ProblemsError } from "../../../api/mod.ts";
+import type { ComposeFlags } from "../../parser/compose_flags.ts";
 import type { InputFlags, OutputFlags } from "../../parser/flags.ts";
 import { painter } from "../../render/terminal/style.ts";
+import { formatDifferences } from "../../render/notes.ts";
 import { printData } from "../../render/output.ts";
 import { formatPlan, formatRootNotice } from "../../render/plan.ts";
 import { printProblems } from "../../render/problems.ts";
@@ -12,7 +14,9 @@ import type { CliEnvironment } from "../../environment.ts";
 import { awaitWrite } from "../../files/user_files.ts";
 import { withSources } from "../../client/with_upload.ts";
 
-export type PlanFlags = ServiceFlags & InputFlags & OutputFlags & { readonly save?: string };
+export type PlanFlags = ServiceFlags & InputFlags & ComposeFlags & OutputFlags & {
+  readonly save?: string;
+};
 
 export async function planService(
   env: CliEnvironment,
@@ -27,7 +31,7 @@ export async function planService(
     const text = `${JSON.stringify(plan.saved, null, 2)}\n`;
     await awaitWrite(
       flags.save,
-      plan.hasSecretInputs
+      plan.hasSecretInputs || request.body.secrets
         ? writePrivate(env, flags.save, text)
         : env.files.write(flags.save, text),
     );
@@ -40,7 +44,7 @@ export async function planService(
   return code;
 }
 
-/** Writes a file that only this user can read, because a saved plan repeats the inputs of its request. */
+/** Writes a file that only this user can read, because a saved plan repeats the inputs and secrets of its request. */
 async function writePrivate(env: CliEnvironment, path: string, text: string): Promise<void> {
   const file = await env.files.begin(path);
   await file.write(new TextEncoder().encode(text));
@@ -49,16 +53,13 @@ async function writePrivate(env: CliEnvironment, path: string, text: string): Pr
 
 export async function scriptService(
   env: CliEnvironment,
-  flags: ServiceFlags & InputFlags,
+  flags: ServiceFlags & InputFlags & ComposeFlags,
   name: string,
   template?: string,
 ): Promise<void> {
-  const { ref, body, source } = await buildRequest(
-    env,
-    parseRef(name, flags.namespace),
-    template,
-    flags,
-  );
+  const request = await buildRequest(env, parseRef(name, flags.namespace), template, flags);
+  await reviewCompose(env, request);
+  const { ref, body, source } = request;
   const path = { namespace: ref.namespace, name: ref.service };
   const { script } = await withSources(
     env,
@@ -67,6 +68,20 @@ export async function scriptService(
     (client) => client.call("script", { path, body }),
   );
   env.stdout.write(script);
+  for (const secret of Object.keys(body.secrets ?? {})) {
+    env.stderr.write(`The script does not contain or store the secret "${secret}"\n`);
+  }
+}
+
+/** Prints the differences of a compose project to stderr. Throws if the project has unsupported settings. */
+export async function reviewCompose(
+  env: CliEnvironment,
+  { compose }: SourcedRequest,
+): Promise<void> {
+  if (compose === undefined) return;
+  env.stderr.write(formatDifferences(compose.notes, painter(env, env.stderr)));
+  if (hasErrors(compose.problems)) throw new ProblemsError(compose.problems);
+  await printProblems(env, compose.problems);
 }
 
 /** Requests a plan from the agent. Positions in problems are mapped to the user's local paths. */
@@ -89,21 +104,30 @@ export async function printPlan(
   env: CliEnvironment,
   flags: OutputFlags,
   plan: PlanView,
-  { source }: SourcedRequest,
+  { source, compose }: SourcedRequest,
 ): Promise<number> {
-  const problems = allProblems(plan).map((each) => source ? source.toLocalPaths(each) : each);
+  const problems = [
+    ...compose?.problems ?? [],
+    ...allProblems(plan).map((each) => source ? source.toLocalPaths(each) : each),
+  ];
   await printProblems(env, problems);
   if (flags.output === "json" || flags.output === "yaml") {
     const { saved: _, ...shown } = plan; // omit the uploaded files
-    await printData(env, flags.output, shown);
+    await printData(env, flags.output, {
+      ...shown,
+      ...(compose && { problems, notes: compose.notes }),
+    });
   } else if (flags.output === "name") {
     const changed = plan.service.changes.filter((each) => each.change !== "unchanged");
     env.stdout.write(changed.map((each) => `${each.id}\n`).join(""));
-  } else if (!hasErrors(problems)) {
-    env.stdout.write(
-      formatPlan(plan, painter(env, env.stdout), { isWide: flags.output === "wide" }),
-    );
-    env.stderr.write(formatRootNotice(plan));
+  } else {
+    const paint = painter(env, env.stdout);
+    const parts = [
+      hasErrors(problems) ? "" : formatPlan(plan, paint, { isWide: flags.output === "wide" }),
+      formatDifferences(compose?.notes, paint),
+    ];
+    env.stdout.write(parts.filter((part) => part !== "").join("\n"));
+    if (!hasErrors(problems)) env.stderr.write(formatRootNotice(plan));
   }
   return exitCodeOf(problems);
 }

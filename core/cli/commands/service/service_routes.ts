@@ -34,6 +34,7 @@ import {
   watchFlag,
   type WatchFlags,
 } from "../../parser/flags.ts";
+import { type ComposeFlags, composeFlags } from "../../parser/compose_flags.ts";
 import { sinceForms } from "../../parser/since.ts";
 import {
   confirmEmptyFlag,
@@ -77,6 +78,8 @@ const deploy = command<DeployFlags, [string, string?]>({
     "template needs are uploaded: the template, its imports and its artifacts. Without TEMPLATE, the",
     "service keeps its template, and inputs that you do not set keep their values. With TEMPLATE,",
     "they get their defaults.",
+    "TEMPLATE may be a compose file, or a folder with one. Its variables come from --input, the shell and .env,",
+    "and its passwords are stored as secrets. A setting that is not supported stops the deploy, unless --ignore names it.",
     "New instances start at once. Running instances get a rolling update; if one fails or does not stay up,",
     "the service rolls back automatically. Options override the Update policies of the template.",
   ].join(" "),
@@ -106,6 +109,7 @@ const update = command<UpdateFlags, [string, string?]>({
     "Without TEMPLATE, the service updates to the newest version of its registered template. Inputs",
     "and counts that you do not set stay the same. If an instance fails or is not ready in time, the",
     "update rolls back automatically. Options override the Update policies of the template.",
+    "With a compose file, the variables and counts come from its files, as with service deploy.",
   ].join(" "),
   load: async () => (await import("./deploy.ts")).updateService,
   parameters: {
@@ -166,12 +170,12 @@ const rollback = command<RollbackFlags, [string]>({
   },
 });
 
-const script = command<ServiceFlags & InputFlags, [string, string?]>({
+const script = command<ServiceFlags & InputFlags & ComposeFlags, [string, string?]>({
   brief: "Print the first deploy of a service as a shell script",
   usage: ["NAME [TEMPLATE] [--input NAME=VALUE]..."],
   load: async () => (await import("./plan.ts")).scriptService,
   parameters: {
-    flags: { ...serviceFlags, input: inputFlag, inputs: inputsFlag },
+    flags: { ...serviceFlags, input: inputFlag, inputs: inputsFlag, ...composeFlags },
     aliases: { ...serviceAliases, i: "input" },
     positional: nameAndTemplate,
   },
@@ -196,7 +200,7 @@ const remove = command<DeleteFlags, [string]>({
         placeholder: "HOST",
         brief: "Do not wait for this host, because it will not return (repeatable)",
       },
-      purge: switchFlag("Delete its data too, permanently"),
+      purge: switchFlag("Delete its data and the secrets from its compose file too, permanently"),
       confirm: switchFlag("Delete the service even if other services connect to it"),
       dryRun: dryRunFlag,
       wait: waitFlag,

@@ -18,15 +18,20 @@ export async function withProfiles<S extends Sources, T extends { problems: read
 ): Promise<T> {
   const answer = await read(sources);
   if (!answer.problems.some(({ code }) => code === "TOSCA_PROFILE_UNKNOWN")) return answer;
-  const registered = await registeredProfiles(env);
+  const registered = await profilesIn(await registeredFiles(env));
   const known = new Set(sources.profiles.map(({ name }) => name));
   const more = registered.filter(({ name }) => !known.has(name));
   if (more.length === 0) return answer;
   return await read({ ...sources, profiles: [...sources.profiles, ...more] });
 }
 
-async function registeredProfiles(env: CliEnvironment): Promise<readonly ProfileSource[]> {
-  const found = await registeredFiles(env);
+export async function builtInProfiles(env: CliEnvironment): Promise<readonly ProfileSource[]> {
+  return await profilesIn(await env.profiles());
+}
+
+async function profilesIn(
+  found: ReadonlyMap<string, ReadonlyMap<string, Uint8Array>>,
+): Promise<readonly ProfileSource[]> {
   const { findProfiles } = await import("../../../tosca/mod.ts");
   return [...found].flatMap(([name, files]) => findProfiles(files, { prefix: `${name}/` }));
 }

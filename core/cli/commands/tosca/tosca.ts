@@ -6,29 +6,43 @@ import {
   joinPath,
   normalPath,
   parentOf,
+  type Problem,
+  type SourcePosition,
 } from "../../../base/mod.ts";
-import type { ArtifactFile, SourceFiles } from "../../../tosca/mod.ts";
-import { readLocatedInputs } from "../../client/deploy_request.ts";
-import { withProfiles } from "./registered_profiles.ts";
+import type { ArtifactFile, ProfileSource, SourceFiles } from "../../../tosca/mod.ts";
+import { type LocatedInputs, readInputs, readLocatedInputs } from "../../client/deploy_request.ts";
+import { convertCompose } from "../../compose/convert.ts";
+import { type ComposeReview, reviewNotes } from "../../compose/differences.ts";
+import { isCompose } from "../../compose/find_compose.ts";
+import { generatedName, generatedSources } from "../../compose/generated_sources.ts";
+import { builtInProfiles, withProfiles } from "./registered_profiles.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { isPackage, openPackage } from "../../files/archives.ts";
+import { displayPath } from "../../files/import_access.ts";
 import { isUrl, RemoteFiles } from "../../files/remote_files.ts";
 import { findTemplate } from "../../files/upload.ts";
+import {
+  type ComposeFlags,
+  type ComposeProjectFlags,
+  rejectComposeFlags,
+} from "../../parser/compose_flags.ts";
 import type { InputFlags } from "../../parser/flags.ts";
 import { formatCount } from "../../render/count.ts";
+import { formatDifferences } from "../../render/notes.ts";
 import { printData } from "../../render/output.ts";
 import { printProblems } from "../../render/problems.ts";
+import { painter } from "../../render/terminal/style.ts";
 
-export type CompileFlags = InputFlags & {
+export type CompileFlags = InputFlags & ComposeProjectFlags & {
   readonly output: "json" | "yaml";
   readonly format: "clout" | "puccini";
 };
 
-export interface ValidateFlags {
+export interface ValidateFlags extends ComposeFlags {
   readonly output: "text" | "json" | "yaml";
 }
 
-export interface GraphFlags extends InputFlags {
+export interface GraphFlags extends InputFlags, ComposeProjectFlags {
   readonly format: "dot" | "mermaid" | "svg";
 }
 
@@ -37,20 +51,26 @@ export async function validateTemplate(
   flags: ValidateFlags,
   path: string,
 ): Promise<number> {
-  const entry = path === standardInput ? path : await findTemplate(env, path);
+  const { entry, sources, locate, compose } = await openTemplate(env, flags, path);
   const { validate } = await import("../../../tosca/mod.ts");
-  const sources = await compilerSources(env, entry);
-  const { value, problems } = await withProfiles(
+  const { value, problems: found } = await withProfiles(
     env,
     sources,
     (each) => validate({ ...each, findArtifact: (path) => findArtifact(each.files, path) }),
   );
+  const problems = [...compose?.problems ?? [], ...found.map(locate)];
   const code = exitCodeOf(problems);
   if (flags.output !== "text") {
-    await printData(env, flags.output, { valid: code === 0, summary: value ?? null, problems });
+    await printData(env, flags.output, {
+      valid: code === 0,
+      summary: value ?? null,
+      problems,
+      ...(compose && { notes: compose.notes }),
+    });
     return code;
   }
   await printProblems(env, problems);
+  env.stdout.write(formatDifferences(compose?.notes, painter(env, env.stdout)));
   if (code === 0 && value) {
     const parts = [
       formatCount(value.files, "file"),
@@ -68,12 +88,10 @@ export async function compileTemplate(
   flags: CompileFlags,
   path: string,
 ): Promise<number> {
-  const entry = path === standardInput ? path : await findTemplate(env, path);
-  const inputs = await readLocatedInputs(env, flags);
+  const { sources, locate } = await openTemplate(env, flags, path);
   const { compile, toPucciniClout } = await import("../../../tosca/mod.ts");
-  const sources = { ...await compilerSources(env, entry), ...inputs };
   const { value, problems } = await withProfiles(env, sources, compile);
-  await printProblems(env, problems);
+  await printProblems(env, problems.map(locate));
   if (value && flags.format === "puccini") {
     const { flatten } = await import("../../../clout/mod.ts");
     const { writeYaml } = await import("../../../yaml/mod.ts");
@@ -94,12 +112,10 @@ export async function drawTemplate(
   flags: GraphFlags,
   path: string,
 ): Promise<number> {
-  const entry = path === standardInput ? path : await findTemplate(env, path);
-  const inputs = await readLocatedInputs(env, flags);
+  const { sources, locate } = await openTemplate(env, flags, path);
   const { compile, toDot, toMermaid, toSvg } = await import("../../../tosca/mod.ts");
-  const sources = { ...await compilerSources(env, entry), ...inputs };
   const { value, problems } = await withProfiles(env, sources, compile);
-  await printProblems(env, problems);
+  await printProblems(env, problems.map(locate));
   const draw = { dot: toDot, mermaid: toMermaid, svg: toSvg }[flags.format];
   if (value) env.stdout.write(draw(value));
   return exitCodeOf(problems);
@@ -107,20 +123,18 @@ export async function drawTemplate(
 
 export async function explainTemplate(
   env: CliEnvironment,
-  flags: InputFlags,
+  flags: InputFlags & ComposeProjectFlags,
   path: string,
   node: string,
 ): Promise<number> {
-  const entry = path === standardInput ? path : await findTemplate(env, path);
-  const inputs = await readLocatedInputs(env, flags);
+  const { entry, sources, locate, formatPlace } = await openTemplate(env, flags, path);
   const { explain } = await import("../../../tosca/mod.ts");
-  const sources = { ...await compilerSources(env, entry), ...inputs };
   const { value: { nodes, templates }, problems } = await withProfiles(
     env,
     sources,
     (each) => explain(each, node),
   );
-  await printProblems(env, problems);
+  await printProblems(env, problems.map(locate));
   if (!nodes) {
     if (exitCodeOf(problems) !== 0) return exitCodeOf(problems);
     fail("CLI_FILE", {
@@ -134,7 +148,7 @@ export async function explainTemplate(
     env.stdout.write(`${id}: ${types[0]}\n`);
     for (const each of values) {
       const shown = each.value === undefined ? "not known" : formatToscaValue(each.value);
-      const place = each.position ? `, ${formatPosition(each.position)}` : "";
+      const place = each.position ? `, ${formatPlace(each.position)}` : "";
       env.stdout.write(`  ${each.path} = ${shown}\n    ${each.origin}${place}\n`);
       if (each.expression) env.stdout.write(`    as ${each.expression}\n`);
     }
@@ -142,12 +156,58 @@ export async function explainTemplate(
   return exitCodeOf(problems);
 }
 
+interface CompilerSources {
+  readonly files: SourceFiles;
+  readonly entry: string;
+  readonly profiles: readonly ProfileSource[];
+  readonly substitutes?: readonly Pick<CompilerSources, "files" | "entry">[];
+}
+
+/** A template argument, ready for the compiler. */
+interface OpenedTemplate {
+  /** The name of the template in messages. */
+  readonly entry: string;
+  readonly sources: CompilerSources & Partial<LocatedInputs>;
+  readonly locate: (problem: Problem) => Problem;
+  readonly formatPlace: (position: SourcePosition) => string;
+  readonly compose?: ComposeReview;
+}
+
+/** Finds a template, or generates the template of a compose project. */
+async function openTemplate(
+  env: CliEnvironment,
+  flags: InputFlags & ComposeFlags,
+  path: string,
+): Promise<OpenedTemplate> {
+  if (path === standardInput || !await isCompose(env, path)) {
+    rejectComposeFlags(flags, path);
+    const entry = path === standardInput ? path : await findTemplate(env, path);
+    const inputs = await readLocatedInputs(env, flags);
+    const sources = { ...await compilerSources(env, entry), ...inputs };
+    return { entry, sources, locate: (problem) => problem, formatPlace: formatPosition };
+  }
+  const project = await convertCompose(env, path, {
+    ...flags,
+    variables: await readInputs(env, flags),
+  });
+  const { folder, inputs, result } = project;
+  const profiles = await builtInProfiles(env);
+  return {
+    entry: path,
+    sources: { ...generatedSources(env, folder, result.template), profiles, inputs },
+    locate: (problem) => project.locate(problem, generatedName),
+    formatPlace(position) {
+      if (position.file !== generatedName) return formatPosition(position);
+      const source = result.sourceOf(position.line, position.column);
+      return source ? `${displayPath(env, source.file)}:${source.line}` : path;
+    },
+    compose: reviewNotes(env, project, flags.ignore),
+  };
+}
+
 /** Returns the compiler's sources: access to the template and its neighbouring files, and the built-in profiles. */
-async function compilerSources(env: CliEnvironment, entry: string) {
-  const { findProfiles } = await import("../../../tosca/mod.ts");
-  const profiles = [...await env.profiles()].flatMap(([name, files]) =>
-    findProfiles(files, { prefix: `${name}/` })
-  );
+async function compilerSources(env: CliEnvironment, entry: string): Promise<CompilerSources> {
+  const profiles = await builtInProfiles(env);
   if (entry === standardInput) return { files: await pipedFiles(env), entry, profiles };
   const remote = new RemoteFiles(env);
   const failure = (path: string) => remote.failure(path);

@@ -1,5 +1,10 @@
 import { command, group } from "../../parser/command.ts";
 import type { CompileFlags, GraphFlags, ValidateFlags } from "./tosca.ts";
+import {
+  composeFlags,
+  type ComposeProjectFlags,
+  composeProjectFlags,
+} from "../../parser/compose_flags.ts";
 import { inputFlag, type InputFlags, inputsFlag, switchFlag } from "../../parser/flags.ts";
 
 const path = {
@@ -7,7 +12,7 @@ const path = {
   parameters: [{
     parse: String,
     placeholder: "PATH",
-    brief: "Template or archive: a file, folder or URL, or - for standard input",
+    brief: "Template, archive or compose file: a file, folder or URL, or - for standard input",
   }],
 } as const;
 
@@ -27,6 +32,7 @@ export const toscaRoutes = group({
             default: "text",
             brief: "Output format",
           },
+          ...composeFlags,
         },
         aliases: { o: "output" },
         positional: path,
@@ -52,6 +58,7 @@ export const toscaRoutes = group({
         flags: {
           input: inputFlag,
           inputs: inputsFlag,
+          ...composeProjectFlags,
           format: {
             kind: "enum",
             values: ["dot", "mermaid", "svg"],
@@ -63,11 +70,11 @@ export const toscaRoutes = group({
         positional: path,
       },
     }),
-    explain: command<InputFlags, [string, string]>({
+    explain: command<InputFlags & ComposeProjectFlags, [string, string]>({
       brief: "Show where each value of a node template comes from",
       load: async () => (await import("./tosca.ts")).explainTemplate,
       parameters: {
-        flags: { input: inputFlag, inputs: inputsFlag },
+        flags: { input: inputFlag, inputs: inputsFlag, ...composeProjectFlags },
         aliases: { i: "input" },
         positional: {
           kind: "tuple",
@@ -85,6 +92,7 @@ export const toscaRoutes = group({
         flags: {
           input: inputFlag,
           inputs: inputsFlag,
+          ...composeProjectFlags,
           output: {
             kind: "enum",
             values: ["json", "yaml"],

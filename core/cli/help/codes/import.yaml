@@ -41,3 +41,20 @@ IMPORT_OPTION:
   fix: >-
     Check the spelling in `--secret VARIABLE=SECRET`, and use `--env` only with compose files. See
     deploy/import.md in the manual.
+
+IMPORT_UNSUPPORTED:
+  cause: >-
+    A compose file has a setting that Khutulun cannot apply, so the service would not behave as the
+    file says. Nothing was deployed.
+  fix: >-
+    Remove or change the setting. To deploy without it, add the `--ignore KEY` option that the error
+    prints, or list the key under `ignore` in `services.yaml`. See deploy/compose.md in the manual.
+
+IMPORT_INVALID:
+  cause: >-
+    `khutulun import` validates the template that it generates, and the template has an error.
+    Usually a value in the imported file is outside the range that Khutulun accepts. No template was
+    written.
+  fix: >-
+    Correct the line that the error shows, and import again. If the line is correct, report the
+    error together with that line.

@@ -1,0 +1,69 @@
+import { type Problem, shellLine, type Where } from "../../base/mod.ts";
+import type { ImportResult, SourceLine } from "../../import/mod.ts";
+import type { CliEnvironment } from "../environment.ts";
+import { displayPath } from "../files/import_access.ts";
+
+/**
+ * Returns a function that points a problem to the imported files, because the user never sees the generated template. A
+ * problem is located by its position in the template, which is named `file`, or else by its node or instance.
+ */
+export function locateInSources(
+  env: CliEnvironment,
+  result: ImportResult,
+  paths: readonly string[],
+): (problem: Problem, file: string) => Problem {
+  const show = shellLine([
+    env.program,
+    "import",
+    ...paths,
+    "--project",
+    result.project,
+    "--to",
+    "-",
+  ]);
+  return function locate(problem, file): Problem {
+    const cause = problem.cause && { cause: locate(problem.cause, file) };
+    const { position, path: _, ...where } = problem.where ?? {};
+    if (position === undefined) {
+      const source = sourceOfSubject(result, where.subject);
+      return { ...problem, ...cause, ...(source && { where: at(where, source) }) };
+    }
+    if (position.file !== file) return { ...problem, ...cause };
+    const source = result.sourceOf(position.line, position.column);
+    const { replacement: _replacement, ...rest } = problem;
+    const hint =
+      `Make the change in the compose file. To see the template that is generated from it: ${show}`;
+    return {
+      ...rest,
+      ...cause,
+      where: source ? at(where, source) : { ...where, subject: where.subject ?? paths[0] },
+      fix: problem.fix ? `${problem.fix}\n${hint}` : hint,
+    };
+  };
+
+  function at(where: Where, source: SourceLine): Where {
+    return { ...where, ...whereIs(env, result, source) };
+  }
+}
+
+/**
+ * Returns the location of a source line. A position makes the CLI print the line, so a line that contains a password is
+ * only named.
+ */
+export function whereIs(env: CliEnvironment, result: ImportResult, source: SourceLine): Where {
+  const file = displayPath(env, source.file);
+  const { line } = source;
+  const text = result.lineOf(source) ?? "";
+  const hasSecret = [...result.secrets.values()].some((value) =>
+    (typeof value === "string" ? value : new TextDecoder().decode(value)).split("\n")
+      .some((part) => part.trim() !== "" && text.includes(part))
+  );
+  if (hasSecret) return { subject: `${file}:${line}` };
+  const column = Math.max(1, text.search(/\S/) + 1);
+  return { position: { file, line, column, endColumn: text.trimEnd().length + 1 } };
+}
+
+/** A subject is the name of a node, or of one of its instances: `web` or `web-0`. */
+function sourceOfSubject(result: ImportResult, subject = ""): SourceLine | undefined {
+  return result.sourceOfNode(subject.replace(/-\d+$/, "")) ?? result.sourceOfNode(subject);
+}

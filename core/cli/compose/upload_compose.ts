@@ -1,0 +1,43 @@
+import type { DeployRequest } from "../../api/mod.ts";
+import { joinPath, type JsonObject, normalPath, type ServiceRef } from "../../base/mod.ts";
+import type { CliEnvironment } from "../environment.ts";
+import { type SourceUpload, uploadGenerated } from "../files/upload.ts";
+import type { ComposeFlags } from "../parser/compose_flags.ts";
+import { convertCompose } from "./convert.ts";
+import { type ComposeReview, type IgnoreSyntax, reviewNotes } from "./differences.ts";
+import { generatedName } from "./generated_sources.ts";
+
+interface ComposeRequest {
+  readonly ref: ServiceRef;
+  readonly body: Omit<DeployRequest, "ref">;
+  readonly source: SourceUpload;
+  readonly compose: ComposeReview;
+}
+
+/** Builds the deploy request for a compose file or folder. `service` is the project name, and defaults to the name in the files. */
+export async function composeRequest(
+  env: CliEnvironment,
+  { namespace, service }: { readonly namespace: string; readonly service?: string },
+  path: string,
+  options: ComposeFlags & { readonly variables: JsonObject },
+  syntax?: IgnoreSyntax,
+): Promise<ComposeRequest> {
+  const project = await convertCompose(env, path, { ...options, project: service });
+  const { folder, inputs, locate, result } = project;
+  const entry = normalPath(joinPath(folder, generatedName));
+  const { upload, ahead, toLocalPaths } = await uploadGenerated(env, entry, result.template);
+  const secrets = [...result.secrets].map(([name, value]) => [
+    name,
+    (typeof value === "string" ? new TextEncoder().encode(value) : value).toBase64(),
+  ]);
+  return {
+    ref: { namespace, service: service ?? result.project },
+    body: {
+      template: { upload },
+      ...(Object.keys(inputs).length > 0 && { inputs }),
+      ...(secrets.length > 0 && { secrets: Object.fromEntries(secrets) }),
+    },
+    source: { upload, ahead, toLocalPaths: (problem) => locate(toLocalPaths(problem), entry) },
+    compose: reviewNotes(env, project, options.ignore, syntax),
+  };
+}
