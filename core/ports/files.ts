@@ -51,6 +51,14 @@ export class FileError extends Error {
   }
 }
 
+/** Returns an error handler that gives `value` if the path does not exist, and rethrows every other error. */
+export function ifMissing<T>(value: T): (error: unknown) => T {
+  return (error) => {
+    if (error instanceof FileError && ["ENOENT", "ENOTDIR"].includes(error.code)) return value;
+    throw error;
+  };
+}
+
 export interface ReplaceOptions {
   readonly temporary: string;
   /** A precondition: this other file must still match the given stat result. */

@@ -16,6 +16,7 @@ export {
   type FileErrorCode,
   type FileInfo,
   type Files,
+  ifMissing,
   isSameFile,
   type ReplaceOptions,
 } from "./files.ts";

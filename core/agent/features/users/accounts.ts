@@ -1,7 +1,7 @@
 /** Creates and removes the local accounts of service users. */
 import { fail, formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
 import { resourceName, type Step } from "../../../plan/mod.ts";
-import { FileError } from "../../../ports/mod.ts";
+import { ifMissing } from "../../../ports/mod.ts";
 import { runStep } from "../../engine/execute/effects.ts";
 import type { AgentContext } from "../../runtime/context/agent_context.ts";
 import { Mutex } from "../../runtime/controllers/mutex.ts";
@@ -124,11 +124,4 @@ export class Accounts {
       .filter(([, , comment]) => comment === accountComment(ref))
       .map(([, id]) => serviceUserOf(Number(id)));
   }
-}
-
-export function ifMissing<T>(value: T): (error: unknown) => T {
-  return (error) => {
-    if (error instanceof FileError && error.code === "ENOENT") return value;
-    throw error;
-  };
 }

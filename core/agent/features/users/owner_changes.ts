@@ -1,11 +1,10 @@
 /** Decides whether a directory needs another owner, and which. */
 import type { Step } from "../../../plan/mod.ts";
-import type { FileInfo, Files } from "../../../ports/mod.ts";
+import { type FileInfo, type Files, ifMissing } from "../../../ports/mod.ts";
 import type { AgentContext } from "../../runtime/context/agent_context.ts";
 import { findUser } from "../../runtime/context/find_user.ts";
 import type { DirectoryUse } from "../../services/users/directory_owners.ts";
 import type { UserIds } from "../../services/users/user_ids.ts";
-import { ifMissing } from "./accounts.ts";
 
 export interface OwnerParts extends Pick<AgentContext, "options" | "processes"> {
   readonly files: Pick<Files, "readText">;

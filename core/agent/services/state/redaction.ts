@@ -6,7 +6,7 @@
  */
 import type { Redactor } from "../../../base/mod.ts";
 import { resourceName } from "../../../plan/mod.ts";
-import { FileError, type Files } from "../../../ports/mod.ts";
+import { type Files, ifMissing } from "../../../ports/mod.ts";
 import type { AgentContext } from "../../runtime/context/agent_context.ts";
 import { readSecretInputs, secretInputsOf } from "./secret_inputs.ts";
 import { valuesFile } from "./secret_values.ts";
@@ -76,11 +76,4 @@ export async function withReplacedValue(
 async function readReplaced(files: Files, runtime: string, item: string): Promise<string[]> {
   const text = await files.readText(replacedValuesPath(runtime, item)).catch(ifMissing(""));
   return text.split("\n").filter(Boolean);
-}
-
-function ifMissing<T>(otherwise: T): (error: unknown) => T {
-  return (error) => {
-    if (error instanceof FileError && error.code === "ENOENT") return otherwise;
-    throw error;
-  };
 }
