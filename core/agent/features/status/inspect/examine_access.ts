@@ -1,7 +1,7 @@
 /** The `doctor` checks that workloads and other users cannot reach the control plane or the files of other services. */
 import { formatServiceRef, shellQuote, toProblem } from "../../../../base/mod.ts";
 import type { Item } from "../../../../plugin/mod.ts";
-import type { FileInfo, Files } from "../../../../ports/mod.ts";
+import { FileError, type FileInfo, type Files, ifMissing } from "../../../../ports/mod.ts";
 import { skipDamaged } from "../../../../store/mod.ts";
 import type { EngineContext } from "../../../engine/engine_context.ts";
 import type { DoctorFinding } from "../../../services/overview/views.ts";
@@ -42,7 +42,12 @@ export async function examineAccess(parts: AccessParts): Promise<DoctorFinding[]
 
 function unchecked(error: unknown): DoctorFinding {
   const found = toProblem(error, "check the access of other users");
-  return warning("access", problemMessage(found), found.fix ?? "Check the host's disks");
+  const fix = error instanceof FileError ? undefined : found.fix;
+  return warning(
+    "access",
+    problemMessage(found),
+    fix ?? "Check the host's disks, and the permissions of the path",
+  );
 }
 
 async function examineKeys(parts: AccessParts): Promise<DoctorFinding> {
@@ -202,7 +207,7 @@ async function canOthersEnter({ files, options }: AccessParts, path: string): Pr
 }
 
 async function pathsIn(files: Files, directory: string): Promise<string[]> {
-  return (await files.list(directory).catch(() => [])).map((name) => `${directory}/${name}`);
+  return (await files.list(directory).catch(ifMissing([]))).map((name) => `${directory}/${name}`);
 }
 
 function closeCommand({ options }: AccessParts, paths: readonly string[]): string {

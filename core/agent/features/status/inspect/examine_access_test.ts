@@ -1,6 +1,7 @@
 import { deepEqual, match } from "node:assert/strict";
 import { item } from "../../../../../tests/support/plugins/plugin_requests.ts";
 import type { Item } from "../../../../plugin/mod.ts";
+import { FileError } from "../../../../ports/mod.ts";
 import { MemoryDisk, MemoryFiles } from "../../../../sim/mod.ts";
 import { type AccessParts, examineAccess } from "./examine_access.ts";
 
@@ -85,6 +86,17 @@ Deno.test("doctor reports each path that other users can reach, and no other pat
     match(first, expected);
     deepEqual(more, []);
   }
+});
+
+Deno.test("a directory that cannot be listed is reported, instead of passing the check", async () => {
+  const found = await problems((disk) => {
+    const list = disk.list.bind(disk);
+    disk.list = (path) => {
+      if (path === "/run/secrets") throw new FileError("EIO", "list", path);
+      return list(path);
+    };
+  });
+  match(found.join("\n"), /^access warning: .*EIO.*"\/run\/secrets"$/);
 });
 
 Deno.test("a state directory of a squashed user is protected only by a private parent", async () => {
