@@ -1,5 +1,6 @@
 /** The `doctor` findings of a host whose state is on NFS. */
 import { nfsGuardPaths, nfsGuardUnitName } from "../../../../install/mod.ts";
+import type { FileError } from "../../../../ports/mod.ts";
 import type { DoctorFinding } from "../../../services/overview/views.ts";
 import type { LoadedRules } from "./guard_script.ts";
 import type { GuardSettings } from "./guard_settings.ts";
@@ -27,6 +28,15 @@ export function guardFindings(
   }
   const findings = [{ check, ...guard ? examineGuard(guard, server) : unsupported }];
   return server.acceptsHighPorts ? [...findings, highPorts] : findings;
+}
+
+export function unreadableFinding({ message, path }: FileError): DoctorFinding {
+  return {
+    check: "access: NFS export",
+    status: "warning",
+    message: `Cannot check all NFS exports and ports of this host: ${message}`,
+    fix: `Make "${path}" readable for the agent`,
+  };
 }
 
 const unsupported: Result = {

@@ -16,11 +16,11 @@ import {
   removeNfsGuardSteps,
 } from "../../../../install/mod.ts";
 import type { Step } from "../../../../plan/mod.ts";
-import { FileError } from "../../../../ports/mod.ts";
+import { ifMissing } from "../../../../ports/mod.ts";
 import type { Kernel } from "../../../engine/mod.ts";
 import { type Controller, onHeartbeat, onStart } from "../../../runtime/controllers/controller.ts";
 import type { DoctorFinding } from "../../../services/overview/views.ts";
-import { guardFindings } from "./guard_findings.ts";
+import { guardFindings, unreadableFinding } from "./guard_findings.ts";
 import {
   addressesInScript,
   guardScript,
@@ -28,7 +28,7 @@ import {
   parseCheckOutput,
 } from "./guard_script.ts";
 import { defaultSettings, type GuardSettings, isSubnet, parseSettings } from "./guard_settings.ts";
-import { findNfsServer, type NfsServer } from "./nfs_server.ts";
+import { findNfsServer, type NfsSearch, type NfsServer } from "./nfs_server.ts";
 
 export type NfsGuardParts =
   & Pick<
@@ -90,7 +90,14 @@ export class NfsGuard {
   }
 
   async reconcile(): Promise<void> {
-    const server = this.#server = await this.#findServer() ?? this.#server;
+    const { errors, server } = await this.#findServer();
+    this.#server = server ?? this.#server;
+    // An unreadable file may export the state, so an installed guard stays.
+    if (this.#server !== undefined || errors.length === 0) await this.#apply(this.#server);
+    if (errors.length > 0) throw errors[0];
+  }
+
+  async #apply(server: NfsServer | undefined): Promise<void> {
     if (server === undefined || server.usesKerberos) return await this.#remove();
     const settings = await this.#readSettings();
     if (typeof settings !== "string" && !settings.isEnabled) return await this.#remove();
@@ -125,8 +132,11 @@ export class NfsGuard {
   }
 
   async doctor(): Promise<DoctorFinding[]> {
-    const server = await this.#findServer();
-    if (server === undefined) return [];
+    const { errors, server } = await this.#findServer();
+    return [...server ? await this.#examine(server) : [], ...errors.map(unreadableFinding)];
+  }
+
+  async #examine(server: NfsServer): Promise<DoctorFinding[]> {
     if (!this.#isSupported) return guardFindings({ server });
     return guardFindings({
       server,
@@ -139,7 +149,7 @@ export class NfsGuard {
     });
   }
 
-  async #findServer(): Promise<NfsServer | undefined> {
+  async #findServer(): Promise<NfsSearch> {
     const { files, options, stateFiles } = this.#parts;
     this.#statePath ??= await stateFiles.realPath(options.state);
     return await findNfsServer(files, this.#statePath, options.listen.api.host);
@@ -205,9 +215,6 @@ export class NfsGuard {
   }
 
   #read(path: string): Promise<string | undefined> {
-    return this.#parts.files.readText(path).catch((error) => {
-      if (error instanceof FileError && error.code === "ENOENT") return undefined;
-      throw error;
-    });
+    return this.#parts.files.readText(path).catch(ifMissing(undefined));
   }
 }

@@ -102,6 +102,17 @@ Deno.test("a new agent keeps the server's other addresses if DNS is down", async
   match(await script(), /^# Server: 10\.0\.0\.9 fd00::9$/m);
 });
 
+Deno.test("an unreadable list of exports is reported, and neither prevents nor removes the guard", async () => {
+  const { guard, parts, statuses, world, write } = host();
+  write("/var/lib/nfs/etab/not-a-file", "");
+  write("/etc/exports", "/mnt 10.0.0.0/24(rw)\n");
+  await rejects(guard.reconcile(), /EISDIR/);
+  deepEqual([world.isLoaded, await statuses()], [true, ["ok", "warning"]]);
+  write("/etc/exports", "");
+  await rejects(new NfsGuard(parts).reconcile(), /EISDIR/);
+  deepEqual([world.isLoaded, await statuses()], [true, ["warning"]]);
+});
+
 Deno.test("rules that cannot be loaded fail doctor, and are retried after a delay", async () => {
   const { guard, statuses, world } = host("addr=10.0.0.9");
   world.canLoad = false;

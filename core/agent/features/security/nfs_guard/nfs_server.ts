@@ -1,5 +1,5 @@
 /** Finds the NFS server of the shared state, which can be another machine or this host. */
-import type { Files } from "../../../../ports/mod.ts";
+import { FileError, type Files, ifMissing } from "../../../../ports/mod.ts";
 import { mountAt } from "../../../../store/mod.ts";
 
 export interface NfsServer {
@@ -16,10 +16,20 @@ export interface NfsServer {
   readonly acceptsHighPorts: boolean;
 }
 
+export interface NfsSearch {
+  /** Absent if the state is neither mounted by NFS nor exported in a readable file. */
+  readonly server?: NfsServer;
+  /** The errors of the files that exist but cannot be read. Such a file may name further exports or ports. */
+  readonly errors: readonly FileError[];
+}
+
+/** The reads of optional files. A missing or unreadable file counts as empty. */
+type OptionalFiles = Pick<Files, "list" | "readText">;
+
 const nfsPort = 2049;
 
 /**
- * Returns `undefined` if the state is neither mounted by NFS nor exported.
+ * Continues after an unreadable file, so that the guard still covers the exports and ports of the other files.
  *
  * @param state The state's path, without symbolic links.
  * @param hostAddress The address of this host.
@@ -28,7 +38,18 @@ export async function findNfsServer(
   files: Files,
   state: string,
   hostAddress: string,
-): Promise<NfsServer | undefined> {
+): Promise<NfsSearch> {
+  const errors: FileError[] = [];
+  const orEmpty = <T>(read: Promise<T>, empty: T): Promise<T> =>
+    read.catch(ifMissing(empty)).catch((error) => {
+      if (!(error instanceof FileError)) throw error;
+      errors.push(error);
+      return empty;
+    });
+  const optional: OptionalFiles = {
+    list: (path) => orEmpty(files.list(path), []),
+    readText: (path) => orEmpty(files.readText(path), ""),
+  };
   const mount = await mountAt(files, state);
   const options = mount && /^nfs4?$/.test(mount.type) ? mount.options : undefined;
   const values = (pattern: RegExp): string[] =>
@@ -37,12 +58,12 @@ export async function findNfsServer(
   const addresses = values(/^(?:mount)?addr=([\da-f:.]+)(?:%.+)?$/i);
   const isOwnAddress = (each: string): boolean =>
     each === hostAddress || /^(127\.|::1$)/.test(each);
-  const exported = options === undefined ? await exportsOf(files, state) : [];
-  if (options === undefined && exported.length === 0) return undefined;
+  const exported = options === undefined ? await exportsOf(optional, state) : [];
+  if (options === undefined && exported.length === 0) return { errors };
   const isLocal = options === undefined || addresses.some(isOwnAddress);
-  const listening = isLocal ? await readOptional(files, "/proc/fs/nfsd/portlist") : "";
+  const listening = isLocal ? await optional.readText("/proc/fs/nfsd/portlist") : "";
   const ports = [nfsPort, ...values(/^port=(\d+)$/), ...listening.match(/\d+$/gm) ?? []];
-  return {
+  const server: NfsServer = {
     ...options && { name: mount!.source.split(":/")[0].replace(/^\[|\]$/g, "") },
     addresses: [...new Set(addresses)],
     ports: [...new Set(ports.map(Number))].filter((port) => port > 0).sort((a, b) => a - b),
@@ -51,18 +72,17 @@ export async function findNfsServer(
     acceptsHighPorts: options?.includes("noresvport") ??
       exported.some((line) => /[(,]insecure[,)]/.test(line)),
   };
+  return { server, errors };
 }
 
 /** Returns the lines of exports(5) that include a path. Configured exports count too, because the server may start after the agent. */
-async function exportsOf(files: Files, path: string): Promise<string[]> {
+async function exportsOf(files: OptionalFiles, path: string): Promise<string[]> {
   const directory = "/etc/exports.d";
-  const names = (await files.list(directory).catch(() => [])).filter((name) =>
-    name.endsWith(".exports")
-  );
+  const names = (await files.list(directory)).filter((name) => name.endsWith(".exports"));
   const tables = ["/var/lib/nfs/etab", "/etc/exports", ...names.map((it) => `${directory}/${it}`)];
   const found: string[] = [];
   for (const table of tables) {
-    for (const line of (await readOptional(files, table)).replaceAll("\\\n", " ").split("\n")) {
+    for (const line of (await files.readText(table)).replaceAll("\\\n", " ").split("\n")) {
       const [, quoted, plain] = /^\s*(?:"(\/[^"]*)"|(\/\S*))/.exec(line) ?? [];
       const root = (quoted ?? plain)?.replace(/\/*$/, "/")
         .replaceAll(/\\([0-7]{3})/g, (_, octal) => String.fromCharCode(parseInt(octal, 8)));
@@ -70,8 +90,4 @@ async function exportsOf(files: Files, path: string): Promise<string[]> {
     }
   }
   return found;
-}
-
-function readOptional(files: Files, path: string): Promise<string> {
-  return files.readText(path).catch(() => "");
 }
