@@ -11,7 +11,7 @@
  */
 import { isLongDownload, type Step } from "../../../plan/mod.ts";
 import { hasTrait, type Item } from "../../../plugin/mod.ts";
-import type { FileInfo, Files } from "../../../ports/mod.ts";
+import { FileError, type FileInfo, type Files } from "../../../ports/mod.ts";
 import type { PlannedItems } from "../../engine/hooks.ts";
 import { ownerChangeStopKey } from "../../services/items/replica_clients.ts";
 import {
@@ -71,7 +71,15 @@ export async function withOwnershipSteps(
     const isInterrupted = await parts.files.stat(marker) !== undefined;
     if (use.owners.length === 0 && !isChanging && !isInterrupted) continue;
     const creation = planned.find(({ key }) => key === `make directory ${use.path}`);
-    const found = await parts.files.stat(use.path).catch(() => undefined);
+    const found = await parts.files.stat(use.path).catch((error) => {
+      if (error instanceof FileError) return error;
+      throw error;
+    });
+    if (found instanceof FileError) {
+      // A file server that squashes root denies access. Root could not change the owner there either.
+      if (found.code !== "EACCES") steps = withAccessCheck(steps, use, acting, found);
+      continue;
+    }
     if (found ? found.kind !== "directory" || !isManaged(use) : !creation) continue;
     const change = use.owners.length > 0
       ? await takeOver(parts, use, found, planned, isInterrupted)
@@ -90,6 +98,31 @@ export async function withOwnershipSteps(
     }
   }
   return steps;
+}
+
+/**
+ * Makes the programs' starts depend on a step that examines an unreadable directory again. The step reports the error, and keeps the
+ * programs from starting with the wrong owner. Throwing would also block the service's other steps, such as stops.
+ */
+function withAccessCheck(
+  steps: readonly Step[],
+  { path }: DirectoryUse,
+  programs: readonly Item[],
+  { code }: FileError,
+): readonly Step[] {
+  const starts = steps.filter(({ gate, item }) =>
+    gate === "start" && programs.some(({ id }) => id === item)
+  );
+  if (starts.length === 0) return steps;
+  const check: Step = {
+    ...{ key: `read owner of ${path}`, item: starts[0].item, needs: [], owns: [] },
+    why: `read the owner of "${path}", which failed with ${code}`,
+    fix: "Check the directory's disk or file server",
+    timeoutMs: stepMsMax,
+    do: { exec: { argv: ["stat", "--", path] } },
+  };
+  const waiting = (step: Step): Step => ({ ...step, needs: [...step.needs, check.key] });
+  return [...steps.map((step) => starts.includes(step) ? waiting(step) : step), check];
 }
 
 /** Returns start steps for the long-running programs that have none. Without systemd, the supervisor plans them. */

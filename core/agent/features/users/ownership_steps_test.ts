@@ -3,6 +3,7 @@ import { item, relation } from "../../../../tests/support/plugins/plugin_request
 import type { JsonObject } from "../../../base/mod.ts";
 import { arrangeHostPlan, type Step } from "../../../plan/mod.ts";
 import type { Item } from "../../../plugin/mod.ts";
+import { FileError } from "../../../ports/mod.ts";
 import type { PlannedItems } from "../../engine/hooks.ts";
 import { withOwnershipSteps } from "./ownership_steps.ts";
 
@@ -31,7 +32,7 @@ function program(
 
 interface Scene {
   readonly programs: readonly Item[];
-  readonly found: { readonly uid: number; readonly mode: number };
+  readonly found: { readonly uid: number; readonly mode: number } | FileError;
   readonly directory?: JsonObject;
   readonly texts?: Readonly<Record<string, string>>;
   /** The plugin plans nothing, because the unit is as it should be. */
@@ -67,8 +68,8 @@ async function update(
     files: {
       realPath: (at: string) => Promise.resolve(at),
       stat: (at: string) =>
-        Promise.resolve(
-          at === path
+        at === path && found instanceof FileError ? Promise.reject(found) : Promise.resolve(
+          at === path && "uid" in found
             ? { kind: "directory", gid: found.uid, ...found }
             : at in files
             ? { kind: "file" }
@@ -203,4 +204,11 @@ Deno.test("a rollback starts the program that a failed change has stopped, altho
     "start",
     "remove",
   ]);
+});
+
+Deno.test("a program starts only after an unreadable directory has been examined again", async () => {
+  const steps = await update({ programs: [app], found: new FileError("EIO", "stat", path) });
+  assert.deepEqual(steps.at(-1)!.needs, ["write", `read owner of ${path}`]);
+  const denied = new FileError("EACCES", "stat", path);
+  assert.equal(await verbsOf({ programs: [app], found: denied }), "write restart");
 });
