@@ -1,6 +1,7 @@
 import { type Problem, problem } from "../../../base/mod.ts";
 import type { Step } from "../../../plan/mod.ts";
 import type { Item } from "../../../plugin/mod.ts";
+import { FileError } from "../../../ports/mod.ts";
 import { directoryUses, isManaged } from "../../services/users/directory_owners.ts";
 import { runAsOf } from "../../services/users/run_as.ts";
 import type { EngineContext } from "../engine_context.ts";
@@ -19,7 +20,21 @@ export async function unwritableDirectories(
     const { user, user_id: id } = writer.properties;
     const { mode, owner, source } = use.directory.properties;
     // A mounted file system is not examined, because its server may hang.
-    const found = source ? undefined : await files.stat(use.path).catch(() => undefined);
+    const found = source ? undefined : await files.stat(use.path).catch((error) => {
+      if (error instanceof FileError) return error;
+      throw error;
+    });
+    if (found instanceof FileError) {
+      problems.push(problem("AGENT_START_UNMET", {
+        severity: "warning",
+        what: `Cannot check whether instance "${writer.id}" can write to "${use.path}"`,
+        where: { host, subject: writer.id },
+        why: found.message,
+        fix:
+          `Check the directory's disk or file server, and that "${user}" can write to the directory`,
+      }));
+      continue;
+    }
     const isGiven = use.owners.length > 0 && !source && (found === undefined || isManaged(use));
     const isOwner = owner
       ? [user, String(id)].includes(String(owner).split(":")[0])
