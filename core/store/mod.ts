@@ -14,50 +14,48 @@
  */
 export type { StoreOptions } from "./files/context.ts";
 export { createCluster } from "./shared/create_cluster.ts";
+export type { ClaimHolder } from "./schemas/claims.ts";
+export type {
+  AsideSpec,
+  DataDirectorySpec,
+  DiskSpec,
+  HeldDirectorySpec,
+  HostDataSpec,
+  StaleFolderSpec,
+} from "./schemas/data.ts";
+export { type StateDocument, stateFormat } from "./schemas/documents.ts";
+export type { AbsenceSpec, ClusterSpec, HostSpec, HostWantedSpec } from "./schemas/hosts.ts";
+export type {
+  BeginningRun,
+  JobRequestSpec,
+  JobRequestsSpec,
+  JobRunSpec,
+  JobSpec,
+  JobsSpec,
+} from "./schemas/jobs.ts";
+export type { AuditEntry, StateEvent } from "./schemas/logs.ts";
+export type { EndSpec, ObservedItem, ObservedSpec, ReportedSpec } from "./schemas/observed.ts";
+export type { PackageRef } from "./schemas/packages.ts";
 export {
-  type AbsenceSpec,
-  type AsideSpec,
   type AskedSpec,
-  type AuditEntry,
-  type BeginningRun,
   type ChildRequestSpec,
-  type ClaimHolder,
-  type ClusterSpec,
-  type DataDirectorySpec,
-  type DiskSpec,
-  type EndSpec,
   type GraphSpec,
-  type HeldDirectorySpec,
-  type HostDataSpec,
-  type HostSpec,
-  type HostWantedSpec,
   type InputChange,
-  type IssuedSpec,
   isUserRequest,
-  type JobRequestSpec,
-  type JobRequestsSpec,
-  type JobRunSpec,
-  type JobSpec,
-  type JobsSpec,
-  type ObservedItem,
-  type ObservedSpec,
-  type PackageRef,
   type ParentSpec,
   type RelocationSpec,
-  type ReportedSpec,
-  type SealSpec,
-  type SecretRef,
-  type SecretSpec,
   type ServiceSpec,
-  type StaleFolderSpec,
-  type StateDocument,
-  type StateEvent,
-  stateFormat,
-  type TokenSpec,
-  type TrustedNodeSpec,
-  type TrustedSpec,
   type UpdateSpec,
-} from "./schemas/documents.ts";
+} from "./schemas/services.ts";
+export type {
+  IssuedSpec,
+  SealSpec,
+  SecretRef,
+  SecretSpec,
+  TokenSpec,
+  TrustedNodeSpec,
+  TrustedSpec,
+} from "./schemas/trust.ts";
 export { nextCursor } from "./logs/events.ts";
 export type { HandEdit } from "./documents/hand_edits.ts";
 export { decodeName, encodeName, Layout } from "./files/layout.ts";

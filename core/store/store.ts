@@ -1,34 +1,21 @@
 import type { JsonObject, ServiceRef } from "../base/mod.ts";
 import type { Generations, SingleWriterDocument } from "./documents/types.ts";
+import type { ClaimHolder, ClaimOwner } from "./schemas/claims.ts";
 import type {
-  AbsenceSpec,
   AsideSpec,
-  AuditEntry,
-  ClaimHolder,
-  ClaimOwner,
-  ClusterSpec,
   DataDirectorySpec,
   DiskSpec,
-  GraphSpec,
   HostDataSpec,
-  HostSpec,
-  HostWantedSpec,
-  JobRequestsSpec,
-  JobsSpec,
-  ObservedSpec,
-  PackageRef,
-  RelocationSpec,
-  ReportedSpec,
-  SealSpec,
-  SecretRef,
-  SecretSpec,
-  ServiceSpec,
   StaleFolderSpec,
-  StateDocument,
-  StateEvent,
-  TokenSpec,
-  TrustedSpec,
-} from "./schemas/documents.ts";
+} from "./schemas/data.ts";
+import type { StateDocument } from "./schemas/documents.ts";
+import type { AbsenceSpec, ClusterSpec, HostSpec, HostWantedSpec } from "./schemas/hosts.ts";
+import type { JobRequestsSpec, JobsSpec } from "./schemas/jobs.ts";
+import type { AuditEntry, StateEvent } from "./schemas/logs.ts";
+import type { ObservedSpec, ReportedSpec } from "./schemas/observed.ts";
+import type { PackageRef } from "./schemas/packages.ts";
+import type { GraphSpec, RelocationSpec, ServiceSpec } from "./schemas/services.ts";
+import type { SealSpec, SecretRef, SecretSpec, TokenSpec, TrustedSpec } from "./schemas/trust.ts";
 import type { HandEdit } from "./documents/hand_edits.ts";
 import type { LocalMirror } from "./local/local_mirror.ts";
 import type { MirrorFiles } from "./shared/mirror_files.ts";

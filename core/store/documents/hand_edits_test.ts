@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { MemoryState } from "../../../tests/support/simulation/memory_store.ts";
-import type { ServiceSpec } from "../schemas/documents.ts";
+import type { ServiceSpec } from "../schemas/services.ts";
 import { openStore } from "../shared/open_store.ts";
 
 const ref = { namespace: "default", service: "shop" };

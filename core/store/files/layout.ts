@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { fail, type ServiceRef } from "../../base/mod.ts";
-import type { PackageRef } from "../schemas/documents.ts";
+import type { PackageRef } from "../schemas/packages.ts";
 
 /**
  * The absolute paths of all files in shared storage:

@@ -10,7 +10,7 @@ import { servicesIn } from "./service_files.ts";
 import { isTemporary } from "../files/temporary_files.ts";
 import { SetAsideRecordFiles } from "./set_aside_records.ts";
 import type { SingleWriterDocument } from "../documents/types.ts";
-import type { DataDirectorySpec } from "../schemas/documents.ts";
+import type { DataDirectorySpec } from "../schemas/data.ts";
 import { decodeName, encodeName } from "../files/layout.ts";
 import { JournalLedger } from "./ledger.ts";
 import { LocalMirror } from "./local_mirror.ts";

@@ -3,7 +3,7 @@ import { listNames, makeDurableDirectory } from "../files/directories.ts";
 import { plainCodec, skipDamaged } from "../documents/serialization.ts";
 import { guarded } from "../files/file_problems.ts";
 import type { SingleWriterDocument } from "../documents/types.ts";
-import type { AsideSpec } from "../schemas/documents.ts";
+import type { AsideSpec } from "../schemas/data.ts";
 import { encodeName } from "../files/layout.ts";
 import { ReplacedDocument } from "../documents/replaced_document.ts";
 import type { SetAside } from "../store.ts";

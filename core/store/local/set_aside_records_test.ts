@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { MemoryState } from "../../../tests/support/simulation/memory_store.ts";
 import type { StoreOptions } from "../files/context.ts";
-import type { AsideSpec } from "../schemas/documents.ts";
+import type { AsideSpec } from "../schemas/data.ts";
 import { openLocalStore } from "./local_store.ts";
 
 function aside(options: StoreOptions) {

@@ -14,7 +14,7 @@ import { compareStrings, type Json, type JsonObject } from "../../base/mod.ts";
 import type { StoreContext } from "../files/context.ts";
 import { listNames, makeDurableDirectory } from "../files/directories.ts";
 import { guarded, isFileError } from "../files/file_problems.ts";
-import type { AuditEntry } from "../schemas/documents.ts";
+import type { AuditEntry } from "../schemas/logs.ts";
 import { encodeKey, encodeName, Layout } from "../files/layout.ts";
 import type { AuditFilter, AuditLog } from "../store.ts";
 import { linesBackwardsIn } from "./read_backwards.ts";

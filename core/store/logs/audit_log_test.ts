@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { MemoryState } from "../../../tests/support/simulation/memory_store.ts";
-import type { AuditEntry } from "../schemas/documents.ts";
+import type { AuditEntry } from "../schemas/logs.ts";
 import { openStore } from "../shared/open_store.ts";
 
 function entryAt(second: number, parts: Partial<AuditEntry> = {}): AuditEntry {

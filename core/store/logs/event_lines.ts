@@ -1,5 +1,5 @@
 import type { Json, JsonObject } from "../../base/mod.ts";
-import type { StateEvent } from "../schemas/documents.ts";
+import type { StateEvent } from "../schemas/logs.ts";
 
 /** Parses one line of an event log. Returns `undefined` if the line is truncated or invalid. */
 export function parseEvent(line: string): StateEvent | undefined {

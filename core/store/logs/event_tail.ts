@@ -2,7 +2,7 @@ import type { StoreContext } from "../files/context.ts";
 import { mergeByTime, parseEvent } from "./event_lines.ts";
 import { listNames } from "../files/directories.ts";
 import { guarded, isFileError } from "../files/file_problems.ts";
-import type { StateEvent } from "../schemas/documents.ts";
+import type { StateEvent } from "../schemas/logs.ts";
 import { Layout } from "../files/layout.ts";
 import type { EventTail, TailOptions } from "../store.ts";
 

@@ -3,7 +3,7 @@ import type { StoreContext } from "../files/context.ts";
 import { mergeByTime, parseEvent } from "./event_lines.ts";
 import { listNames, makeDurableDirectory, readIfThere } from "../files/directories.ts";
 import { guarded, isFileError, isRecallTimeout } from "../files/file_problems.ts";
-import type { StateEvent } from "../schemas/documents.ts";
+import type { StateEvent } from "../schemas/logs.ts";
 import { HostEventTail } from "./event_tail.ts";
 import { Layout } from "../files/layout.ts";
 import { linesBackwards, linesBackwardsIn } from "./read_backwards.ts";

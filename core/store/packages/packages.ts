@@ -6,7 +6,7 @@ import { plainCodec } from "../documents/serialization.ts";
 import { guarded, isFileError } from "../files/file_problems.ts";
 import { listAndSweep, temporaryPath } from "../files/temporary_files.ts";
 import { changeDocument } from "../documents/change_document.ts";
-import type { PackageRef } from "../schemas/documents.ts";
+import type { PackageRef } from "../schemas/packages.ts";
 import { fileNowMs } from "../files/file_time.ts";
 import { FileDigests } from "../files/file_digests.ts";
 import { LinkedGenerations } from "../documents/generations.ts";

@@ -1,6 +1,6 @@
 /** The documents with which hosts repair a state that was restored from a backup. See `docs/design/state.md`. */
 import type { ServiceRef } from "../../base/mod.ts";
-import type { PackageRef } from "./documents.ts";
+import type { PackageRef } from "./packages.ts";
 
 /** One generation of a document, exactly as stored in the state. */
 export interface GenerationCopy {

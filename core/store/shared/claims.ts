@@ -12,7 +12,7 @@ import { guarded, isFileError } from "../files/file_problems.ts";
 import { underLock } from "../files/lock.ts";
 import { stampsOf } from "../files/change_stamps.ts";
 import { listAndSweep, replaceFile, temporaryPath } from "../files/temporary_files.ts";
-import type { ClaimHolder, ClaimOwner } from "../schemas/documents.ts";
+import type { ClaimHolder, ClaimOwner } from "../schemas/claims.ts";
 import { encodeKey, encodeName } from "../files/layout.ts";
 import type { ClaimOptions, ClaimResult, Claims } from "../store.ts";
 

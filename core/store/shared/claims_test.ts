@@ -6,7 +6,7 @@ import {
 } from "../../../tests/support/simulation/memory_store.ts";
 import { contextOf, type StoreOptions } from "../files/context.ts";
 import { LinkedClaims } from "./claims.ts";
-import type { ClaimHolder } from "../schemas/documents.ts";
+import type { ClaimHolder } from "../schemas/claims.ts";
 import type { ClaimResult } from "../store.ts";
 
 function claims(options: StoreOptions): LinkedClaims {

@@ -3,7 +3,7 @@ import type { StoreContext } from "../files/context.ts";
 import { readIfThere } from "../files/directories.ts";
 import { checkFormat, damaged, parseObject } from "../documents/serialization.ts";
 import { guarded } from "../files/file_problems.ts";
-import type { ClusterSpec } from "../schemas/documents.ts";
+import type { ClusterSpec } from "../schemas/hosts.ts";
 import { Layout } from "../files/layout.ts";
 
 /** Reads `cluster.yaml`. Each reason for a missing or unreadable file has its own problem code. */

@@ -14,7 +14,8 @@ import { guarded, isFileError } from "../files/file_problems.ts";
 import { withChecksum } from "../documents/checksum.ts";
 import { replaceFile, temporaryPath } from "../files/temporary_files.ts";
 import type { Generations } from "../documents/types.ts";
-import type { GraphSpec, StateDocument } from "../schemas/documents.ts";
+import type { StateDocument } from "../schemas/documents.ts";
+import type { GraphSpec } from "../schemas/services.ts";
 import { sha256 } from "../files/sha256.ts";
 import {
   LinkedGenerations,

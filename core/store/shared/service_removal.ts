@@ -4,7 +4,8 @@ import { type StoreContext, uniqueName } from "../files/context.ts";
 import { removeTree } from "../files/directories.ts";
 import { guarded, isFileError } from "../files/file_problems.ts";
 import type { Generations } from "../documents/types.ts";
-import type { GraphSpec, StateDocument } from "../schemas/documents.ts";
+import type { StateDocument } from "../schemas/documents.ts";
+import type { GraphSpec } from "../schemas/services.ts";
 import type { SeenGenerations } from "../documents/generations.ts";
 import type { Layout } from "../files/layout.ts";
 

@@ -18,27 +18,18 @@ import { listAndSweep } from "../files/temporary_files.ts";
 import { HostAuditLog } from "../logs/audit_log.ts";
 import { type ClaimLists, LinkedClaims } from "./claims.ts";
 import type { Generations, SingleWriterDocument } from "../documents/types.ts";
+import type { HostDataSpec } from "../schemas/data.ts";
+import type { StateDocument } from "../schemas/documents.ts";
+import type { AbsenceSpec, ClusterSpec, HostSpec, HostWantedSpec } from "../schemas/hosts.ts";
+import type { JobRequestsSpec, JobsSpec } from "../schemas/jobs.ts";
+import type { ObservedSpec, ReportedSpec } from "../schemas/observed.ts";
 import {
-  type AbsenceSpec,
-  type ClusterSpec,
   type GraphSpec,
-  type HostDataSpec,
-  type HostSpec,
-  type HostWantedSpec,
   isUserRequest,
-  type JobRequestsSpec,
-  type JobsSpec,
-  type ObservedSpec,
   type RelocationSpec,
-  type ReportedSpec,
-  type SealSpec,
-  type SecretRef,
-  type SecretSpec,
   type ServiceSpec,
-  type StateDocument,
-  type TokenSpec,
-  type TrustedSpec,
-} from "../schemas/documents.ts";
+} from "../schemas/services.ts";
+import type { SealSpec, SecretRef, SecretSpec, TokenSpec, TrustedSpec } from "../schemas/trust.ts";
 import { HostEventLog } from "../logs/events.ts";
 import {
   documentsIn,

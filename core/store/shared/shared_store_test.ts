@@ -5,7 +5,8 @@ import {
   sweepCrashes,
 } from "../../../tests/support/simulation/memory_store.ts";
 import { Call, type Clout } from "../../clout/mod.ts";
-import type { HostSpec, ServiceSpec } from "../schemas/documents.ts";
+import type { HostSpec } from "../schemas/hosts.ts";
+import type { ServiceSpec } from "../schemas/services.ts";
 import { openStore } from "./open_store.ts";
 
 const ref = { namespace: "default", service: "shop" };

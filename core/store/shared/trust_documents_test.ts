@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { MemoryState } from "../../../tests/support/simulation/memory_store.ts";
-import type { AuditEntry, SecretSpec } from "../schemas/documents.ts";
+import type { AuditEntry } from "../schemas/logs.ts";
+import type { SecretSpec } from "../schemas/trust.ts";
 import { openStore } from "./open_store.ts";
 
 const secret: SecretSpec = {
