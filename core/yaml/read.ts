@@ -2,7 +2,12 @@ import { isAlias, isMap, isScalar, isSeq, parseAllDocuments, parseDocument } fro
 import type { Alias, Pair, ParsedNode, Scalar, YAMLMap, YAMLSeq } from "yaml";
 import { type Outcome, type Problem, problem, type ProblemCode } from "../base/mod.ts";
 import { readNumber, readPlain } from "./core_schema.ts";
-import { parseCollectionKeys, type ParsedDocument, parseTolerantly } from "./tolerant.ts";
+import {
+  parseCollectionKeys,
+  type ParsedDocument,
+  parseTolerantly,
+  parseUnindented,
+} from "./tolerant.ts";
 import { readQuickly } from "./quick.ts";
 import {
   findLookalikeSpace,
@@ -98,7 +103,7 @@ export function parseRawDocuments(text: string, file: string): Outcome<RawDocume
   const tags = new Map<YamlNode, string>();
   const control = controlCharacter.exec(text);
   if (control) return { value: { documents: [], tags }, problems: [notPrintable(source, control)] };
-  const parsed = parseAllDocuments(text, options);
+  const parsed = parseUnindented(text, options) ?? parseAllDocuments(text, options);
   const outcomes = parsed.map((document) => new Reader(source, tags).read(document));
   return {
     value: { documents: outcomes.flatMap(({ value }) => value ?? []), tags },
@@ -132,7 +137,7 @@ class Reader {
   read(parsed?: ParsedDocument): Outcome<YamlNode | undefined> {
     try {
       let document: ParsedDocument = parsed ?? parseDocument(this.source.text, options);
-      if (document.errors.some(({ code }) => code === "IMPOSSIBLE")) {
+      if (!parsed && document.errors.some(({ code }) => code === "IMPOSSIBLE")) {
         document = parseCollectionKeys(this.source.text, options) ?? document;
       }
       if (document.errors.some(({ code }) => code === "MISSING_CHAR")) {

@@ -28,6 +28,25 @@ export function parseTolerantly(
 }
 
 /**
+ * Parses all documents of a text in which quoted scalars, `[…]` and `{…}` may continue without indentation, as libyaml
+ * allows. Returns `undefined` if the text has other errors.
+ */
+export function parseUnindented(text: string, options: ReadOptions): ParsedDocument[] | undefined {
+  const lexer = tolerantLexer() as unknown as LexerParts;
+  const flow = lexer.parseFlowCollection.bind(lexer);
+  lexer.parseFlowCollection = function* () {
+    const indent = lexer.indentNext;
+    lexer.indentNext = 0;
+    const result = yield* flow();
+    lexer.indentNext = indent;
+    return result;
+  };
+  const parser = Object.assign(new Parser(), { lexer }) as unknown as Parser;
+  const documents = [...new Composer(options).compose(parser.parse(text))];
+  return documents.some(({ errors }) => errors.length > 0) ? undefined : documents;
+}
+
+/**
  * Parses a document with consecutive keys that are lists or maps (`[ a, b ]: c`).
  *
  * Such keys are valid YAML (1.2.2, section 8.2.2), and substitution mappings need them. The library's parser (2.9.1)
@@ -67,9 +86,13 @@ function joined(items: CST.BlockMap["items"]): CST.BlockMap["items"] {
   return kept;
 }
 
-/** The private members of the library's lexer that `tolerantLexer` patches. */
+/** The private members of the library's lexer that this file patches. */
 interface LexerParts {
   readonly buffer: string;
+  /** The least indentation of a continuation line. */
+  indentNext: number;
+  /** Lexes the next token of a flow collection. */
+  parseFlowCollection(): Generator<string, unknown, unknown>;
   /** Lexes a quoted scalar, calling `continueScalar` for each line. */
   parseQuotedScalar(): Generator<string, unknown, unknown>;
   /** Returns the offset of a line's content, or -1 if the line does not continue the scalar. */

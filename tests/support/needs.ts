@@ -6,6 +6,9 @@ import { whyNoPeer } from "../release/interop/memberlist_peer.ts";
 import { releasedCommits } from "../lab/released.ts";
 import { whyNoKit } from "../release/plugin/kit_examples.ts";
 
+/** The Docker Compose that the loader is compared with. */
+export const composePath = "/opt/docker-compose-5.5.1/bin/docker-compose";
+
 /** The browser for dashboard tests. */
 export const chromiumPath = "/usr/bin/chromium";
 
@@ -67,6 +70,8 @@ const needs = {
   node: () => commandExists("node") ? undefined : "needs node",
   neovim: () => commandExists("nvim") ? undefined : "needs nvim (the package neovim)",
   chromium: () => exists(chromiumPath) ? undefined : "needs chromium (the package chromium)",
+  compose: () =>
+    exists(composePath) ? undefined : `needs "${composePath}" (.ci/install installs it)`,
   python3: () => commandExists("python3") ? undefined : "needs python3",
   promtool: () => commandExists("promtool") ? undefined : "needs promtool (the package prometheus)",
   jq: () => commandExists("curl") && commandExists("jq") ? undefined : "needs curl and jq",

@@ -9,9 +9,11 @@ import { usesOf } from "./scalars.ts";
 export const variableLimits = {
   /** The nesting depth of `${A:-${B:-…}}`. */
   depthMax: 32,
+  /** The number of references in one value. */
+  referencesMax: 10_000,
   /** The length of one value after interpolation, in UTF-16 code units. */
   valueLengthMax: 1024 * 1024,
-  /** The total length of all substituted text. */
+  /** The total length of all substituted text, and of the env files of all services. */
   totalLengthMax: 32 * 1024 * 1024,
 } as const;
 
@@ -29,6 +31,7 @@ export class Diagnostics {
   readonly references = new Map<string, number>();
   #values = 0;
   #length = 0;
+  #ignoresErrors = false;
 
   constructor(readonly allowMissing: boolean) {}
 
@@ -43,11 +46,18 @@ export class Diagnostics {
 
   /** Reports an error that Compose also reports. With `allowMissing`, records a warning and returns. */
   reject(key: LoadWarning["key"], finding: Finding): undefined {
+    if (this.#ignoresErrors && !this.allowMissing) return;
     if (!this.allowMissing) {
       stop(key === "missing-file" ? "IMPORT_FILE" : "IMPORT_COMPOSE", finding);
     }
     const suffix = key === "ignored-value" ? ", so it is ignored" : "";
     this.warn(key, { ...finding, what: finding.what + suffix });
+  }
+
+  /** Runs work that Compose does not do, so that a rejected value is skipped instead of stopping the load. */
+  async ignoringErrors<Result>(work: () => Promise<Result>): Promise<Result> {
+    this.#ignoresErrors = true;
+    return await work().finally(() => this.#ignoresErrors = false);
   }
 
   countReference(name: string, count = 1): void {

@@ -12,6 +12,7 @@ import {
 import { limits } from "../../draft/mod.ts";
 import type { Diagnostics } from "./diagnostics.ts";
 import { field, isNull, listAt, mapAt, nameOf, type Path, textAt } from "./nodes.ts";
+import { formatTimestamp } from "./quantities.ts";
 import { scalarAt } from "./scalars.ts";
 
 export interface ComposeDocument {
@@ -125,6 +126,8 @@ function resolvePlain(text: string): ScalarValue {
   if (!/^[-+.\d]/.test(text)) return text;
   if (/^\.(nan|NaN|NAN)$/.test(text)) return new Float(NaN);
   if (/^[-+]?\.(inf|Inf|INF)$/.test(text)) return new Float(text[0] === "-" ? -Infinity : Infinity);
+  const timestamp = formatTimestamp(text);
+  if (timestamp) return timestamp;
   if (text === "-0") return new Float(-0);
   const plain = text[0] === "." ? text : text.replaceAll("_", "");
   const integer = /^([-+]?)(?:(0x[\da-f]+|0o[0-7]+|0b[01]+|[1-9]\d*)|(0[0-7]*))$/i.exec(plain);

@@ -126,7 +126,9 @@ async function readEnvFiles(
       continue;
     }
     const parse = format === "raw" ? parseRawEnvFile : parseEnvFile;
-    parse(await files.source(path), { lookup, assignments, diagnostics });
+    const source = await files.source(path);
+    diagnostics.addText(source.text.length, 0, at);
+    parse(source, { lookup, assignments, diagnostics });
   }
   return assignments;
 }

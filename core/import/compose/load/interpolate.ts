@@ -77,6 +77,10 @@ export class Interpolation {
         position = dollar + (template[dollar + 1] === "$" ? 2 : 1);
         continue;
       }
+      if (uses.length >= variableLimits.referencesMax) {
+        const what = `A value has more than ${variableLimits.referencesMax} variable references`;
+        stop("IMPORT_LIMIT", { at: this.at, what, fix: "Move the text to a file" });
+      }
       const result = this.#evaluate(reference, text.length, depth);
       this.diagnostics.addText(result.text.length, text.length + result.text.length, this.at);
       text += result.text;

@@ -1,4 +1,4 @@
-import { fail, ProblemError } from "../../../base/mod.ts";
+import { fail } from "../../../base/mod.ts";
 import { positionOf, type YamlEntry, type YamlMap, type YamlNode } from "../../../yaml/mod.ts";
 import { type ImportFiles, readText } from "../../draft/mod.ts";
 import { checkConsistency } from "./consistency.ts";
@@ -77,11 +77,9 @@ async function selectServices(
     const own = items(field(value, "profiles")).map((profile) => textAt(profile));
     const isActive = own.length === 0 ||
       profiles.some((each) => each === "*" || own.includes(each));
-    const service = await readServiceFiles(value as YamlMap, files, lookup).catch((error) => {
-      // Compose does not read the files of an inactive service, so their errors do not count.
-      if (isActive || !(error instanceof ProblemError)) throw error;
-      return withFields(value as YamlMap, { env_file: undefined });
-    });
+    const read = (): Promise<YamlMap> => readServiceFiles(value as YamlMap, files, lookup);
+    // Compose does not read the files of an inactive service.
+    const service = await (isActive ? read() : files.diagnostics.ignoringErrors(read));
     (isActive ? active : inactive).push({ key, value: service });
   }
   return [mapAt(active, services), mapAt(inactive, services)];

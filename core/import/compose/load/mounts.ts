@@ -42,8 +42,7 @@ export function expandMount(mount: StringScalar, diagnostics: Diagnostics): Yaml
   const [access, nocopy] = [option(/^r[ow]$/), option(/^nocopy$/)];
   const [selinux, propagation] = [option(/^[zZ]$/), option(/^r?(private|shared|slave)$/)];
   const isBind = /^([./~]|\\\\|\p{L}:)/u.test(textAt(source)) || source?.value === "";
-  const createHostPath = isBind ? defaultAt(true, mount) : defaultAt(false, mount);
-  const bind = recordAt({ selinux, propagation, create_host_path: createHostPath }, mount);
+  const bind = recordAt({ selinux, propagation }, mount);
   const volume = recordAt({ nocopy: nocopy && convertScalar(nocopy, true) }, mount);
   return recordAt({
     type: scalarAt(isBind ? "bind" : "volume", mount),

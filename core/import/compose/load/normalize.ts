@@ -93,14 +93,22 @@ const implied = new PathTable<Rule<string>>({
   "services.*.volumes.*.target": (node) => isString(node) ? cleanPath(node) : node,
 });
 
-/** A `pre_start` hook runs the service's image by default. */
 function inheritFromService(service: YamlNode): YamlNode {
-  const image = textAt(service, "image");
-  return service.kind === "map" && image !== "" ? rewrite(service, hookImages, image) : service;
+  return service.kind === "map" ? rewrite(service, inherited, service) : service;
 }
 
-const hookImages = new PathTable<Rule<string>>({
-  "pre_start.*": (hook, image) => hook.kind === "map" ? withDefaults(hook, { image }) : hook,
+/** Returns a rule that uses the service's value of `source` as the default of `key`. */
+function inherit(key: string, source: string): Rule<YamlMap> {
+  return (node, service) => {
+    const value = valueAt(service, source);
+    if (node.kind !== "map" || value === undefined || value === "") return node;
+    return withDefaults(node, { [key]: value });
+  };
+}
+
+const inherited = new PathTable({
+  "pre_start.*": inherit("image", "image"),
+  deploy: inherit("replicas", "scale"),
 });
 
 const names = new PathTable<Rule<string>>({

@@ -14,7 +14,16 @@ export function parseInteger(text: string): bigint | undefined {
   return value >= -int64Max - 1n && value <= int64Max ? value : undefined;
 }
 
-export function parseFloating(text: string): Float | undefined {
+/** Compose stores fractions with single precision. Returns the shortest decimal number for the stored value. */
+export function parseSingle(text: string): Float | undefined {
+  const single = Math.fround(parseFloating(text)?.value ?? NaN);
+  if (!Number.isFinite(single)) return undefined;
+  let digits = 1;
+  while (Math.fround(Number(single.toPrecision(digits))) !== single) digits++;
+  return new Float(Number(single.toPrecision(digits)));
+}
+
+function parseFloating(text: string): Float | undefined {
   const isNumber = /^[-+]?(\d+(\.\d*)?|\.\d+)(e[-+]?\d+)?$/i.test(text);
   return isNumber && Number.isFinite(Number(text)) ? new Float(Number(text)) : undefined;
 }
@@ -66,6 +75,23 @@ function formatDuration(total: bigint): string {
 function decimal(value: bigint, places: number): string {
   const digits = String(value).padStart(places + 1, "0");
   return `${digits.slice(0, -places)}.${digits.slice(-places)}`.replace(/\.?0*$/, "");
+}
+
+const timestamp =
+  /^(\d{4})-(\d\d?)-(\d\d?)(?:([Tt]| +)(\d\d?):(\d\d?):(\d\d?)(\.\d+)?(Z|[-+]\d\d:\d\d)?)?$/;
+
+/** Rewrites an unquoted YAML date as Compose passes it to a container: `2024-01-02 00:00:00 +0000 UTC`. */
+export function formatTimestamp(text: string): string | undefined {
+  const [, year, month, day, separator = " ", hour, minute, second, fraction = "", zone] =
+    timestamp.exec(text) ?? [];
+  if (!year || separator.startsWith(" ") === (zone !== undefined)) return undefined;
+  const pad = (digits = "0"): string => digits.padStart(2, "0");
+  const date = `${year}-${pad(month)}-${pad(day)}`;
+  const time = [hour, minute, second].map(pad).join(":");
+  if (!new Date(`${date}T${time}Z`).toJSON()?.startsWith(`${date}T${time}`)) return undefined;
+  const offset = /[1-9]/.test(zone ?? "") ? zone.replace(":", "") : undefined;
+  const digits = fraction.slice(0, 10).replace(/\.?0*$/, "");
+  return `${date} ${time}${digits} ${offset ?? "+0000"} ${offset ?? "UTC"}`;
 }
 
 export function isIpAddress(text: string): boolean {

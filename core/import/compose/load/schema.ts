@@ -53,7 +53,7 @@ function named(values: Shape): Shape {
 
 const looseSize: Shape = { ...size, scalars: ["number", "string"] };
 const strictFlag: Shape = { ...flag, scalars: ["boolean"] };
-const ulimits: Shape = { values: { ...integer, ...record({ "soft! hard!": integer }) } };
+const ulimits: Shape = { values: { ...integer, ...record({ "soft! hard!": kept(integer) }) } };
 const fileReferences = listOf({
   ...text,
   ...record({ "source target uid gid": text, mode: fileMode }),

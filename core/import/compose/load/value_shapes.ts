@@ -16,8 +16,8 @@ import {
 import {
   normalizeDuration,
   parseBoolean,
-  parseFloating,
   parseInteger,
+  parseSingle,
   parseSize,
 } from "./quantities.ts";
 import {
@@ -53,7 +53,7 @@ function integerOf(text: string, value: ScalarValue): bigint | undefined {
 
 export const toBoolean = converter("true or false", parseBoolean);
 export const toInteger = converter("an integer", integerOf);
-export const toFloat = converter("a number", parseFloating);
+export const toFloat = converter("a number", parseSingle);
 const toText = converter("a string", (text) => text);
 const toUnsigned = converter("an integer that is not negative", (text, value) => {
   const integer = typeof value === "string" ? undefined : integerOf(text, value);
