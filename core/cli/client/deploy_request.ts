@@ -30,13 +30,12 @@ export async function buildRequest(
     const { composeRequest } = await import("../compose/upload_compose.ts");
     return await composeRequest(env, ref, template, { ...flags, variables: inputs });
   }
+  const isLocal = template !== undefined && await isPath(env, template);
+  const source = isLocal ? await uploadTemplate(env, template) : undefined;
   rejectComposeFlags(flags, template);
   const asked = Object.keys(inputs).length > 0 ? { inputs } : {};
   if (template === undefined) return { ref, body: asked };
-  if (!await isPath(env, template)) {
-    return { ref, body: { ...asked, template: { name: template } } };
-  }
-  const source = await uploadTemplate(env, template);
+  if (source === undefined) return { ref, body: { ...asked, template: { name: template } } };
   return { ref, body: { ...asked, template: { upload: source.upload } }, source };
 }
 

@@ -3,7 +3,7 @@ import { type Client, ProblemsError, toProblems } from "../../api/mod.ts";
 import { chunkBytes, type PreUpload } from "../files/pack_upload.ts";
 import type { CliEnvironment } from "../environment.ts";
 import type { SourceUpload } from "../files/upload.ts";
-import { type AgentFlags, withAgent } from "./with_agent.ts";
+import { type AgentFlags, explainOldAgent, withAgent } from "./with_agent.ts";
 
 /**
  * Like `withAgent()`, for a request with an upload: sends large files first, and maps problems to the user's local
@@ -24,6 +24,16 @@ export async function withSources<T>(
       throw new ProblemsError(toProblems(error, "run the command").map(source.toLocalPaths));
     }
   });
+}
+
+/** Returns an error handler that explains why an older agent rejects a request with secrets. */
+export function explainRejectedSecrets(
+  body: { readonly secrets?: object },
+): (error: unknown) => never {
+  if (body.secrets) return explainOldAgent("store the passwords of a compose file");
+  return (error) => {
+    throw error;
+  };
 }
 
 /** Sends an upload's large files, which the agent needs before a request can refer to them. */

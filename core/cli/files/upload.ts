@@ -3,6 +3,7 @@ import {
   fetchedPath,
   formatBytes,
   joinPath,
+  nearest,
   normalPath,
   parentOf,
   privateFilesName,
@@ -198,7 +199,7 @@ export async function uploadFolder(env: CliEnvironment, path: string): Promise<S
 export async function findTemplate(env: CliEnvironment, path: string): Promise<string> {
   if (isUrl(path) || await isPackage(env, path)) return path;
   const info = await env.files.stat(path);
-  if (!info) noSuchPath(path);
+  if (!info) noSuchPath(path, await similarPath(env, path));
   if (info.kind === "file") return path;
   const templates = await templatesIn(env, path);
   if (templates.length === 1) return templates[0];
@@ -214,6 +215,14 @@ export async function findTemplate(env: CliEnvironment, path: string): Promise<s
       ? `To use a compose file, give its path: ${shellQuote(compose)}`
       : "Give the path of the file",
   });
+}
+
+/** Returns an existing path that differs from a missing path only by a typo in its last part. */
+async function similarPath(env: CliEnvironment, path: string): Promise<string | undefined> {
+  const folder = parentOf(path);
+  if ((await env.files.stat(folder || "."))?.kind !== "directory") return undefined;
+  const name = nearest(path.split("/").at(-1)!, await env.files.list(folder || "."));
+  return name && joinPath(folder, name);
 }
 
 /** Lists the service templates in a folder. */

@@ -73,9 +73,11 @@ export async function readYamlFile(
 }
 
 /** Fails because a path is missing, or is neither a file nor a folder. */
-export function noSuchPath(path: string): never {
+export function noSuchPath(path: string, similar?: string): never {
   fail("CLI_FILE", {
     what: `Cannot read "${path}": there is no such file or folder`,
-    fix: "Check the path; the name of a registered template has no slash and no file extension",
+    fix: similar !== undefined
+      ? `Did you mean "${similar}"?`
+      : "Check the path; the name of a registered template has no slash and no file extension",
   });
 }

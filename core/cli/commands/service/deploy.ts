@@ -16,7 +16,7 @@ import { parseRef } from "../../parser/service_ref.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { readFile } from "../../files/user_files.ts";
 import { awaitResponse, withAgent } from "../../client/with_agent.ts";
-import { withSources } from "../../client/with_upload.ts";
+import { explainRejectedSecrets, withSources } from "../../client/with_upload.ts";
 
 export type DeployFlags =
   & ServiceFlags
@@ -81,7 +81,12 @@ async function sendDeploy(
   const answer = await awaitResponse(
     env,
     ref,
-    withSources(env, flags, source, (client) => client.call("deploy", { path, body })),
+    withSources(
+      env,
+      flags,
+      source,
+      (client) => client.call("deploy", { path, body }).catch(explainRejectedSecrets(body)),
+    ),
   );
   const problems = answer.problems.map((each) => source?.toLocalPaths(each) ?? each);
   await printProblems(env, problems);
@@ -101,6 +106,9 @@ async function sendDeploy(
     continues: "The deploy continues in the agent",
     undo: undoCommand(ref, answer),
   }).catch((error) => {
+    for (const { name } of secrets?.filter(({ change }) => change === "update") ?? []) {
+      env.stderr.write(`The secret "${name}" keeps its new value, even after a rollback\n`);
+    }
     if (!compose) throw error;
     throw new ProblemsError(toProblems(error, "deploy the service").map(source!.toLocalPaths));
   });

@@ -12,7 +12,7 @@ import type { ServiceFlags } from "../../parser/service_flags.ts";
 import { parseRef } from "../../parser/service_ref.ts";
 import type { CliEnvironment } from "../../environment.ts";
 import { awaitWrite } from "../../files/user_files.ts";
-import { withSources } from "../../client/with_upload.ts";
+import { explainRejectedSecrets, withSources } from "../../client/with_upload.ts";
 
 export type PlanFlags = ServiceFlags & InputFlags & ComposeFlags & OutputFlags & {
   readonly save?: string;
@@ -65,7 +65,7 @@ export async function scriptService(
     env,
     flags,
     source,
-    (client) => client.call("script", { path, body }),
+    (client) => client.call("script", { path, body }).catch(explainRejectedSecrets(body)),
   );
   env.stdout.write(script);
   for (const secret of Object.keys(body.secrets ?? {})) {
@@ -95,7 +95,7 @@ export async function fetchPlan(
     env,
     flags,
     source,
-    (client) => client.call("plan", { path, body }),
+    (client) => client.call("plan", { path, body }).catch(explainRejectedSecrets(body)),
   );
 }
 

@@ -180,8 +180,8 @@ async function openTemplate(
   path: string,
 ): Promise<OpenedTemplate> {
   if (path === standardInput || !await isCompose(env, path)) {
-    rejectComposeFlags(flags, path);
     const entry = path === standardInput ? path : await findTemplate(env, path);
+    rejectComposeFlags(flags, path);
     const inputs = await readLocatedInputs(env, flags);
     const sources = { ...await compilerSources(env, entry), ...inputs };
     return { entry, sources, locate: (problem) => problem, formatPlace: formatPosition };
