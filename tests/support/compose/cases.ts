@@ -87,6 +87,14 @@ export const validCases: Readonly<Record<string, TestProject>> = {
       "../shared/.env": "TAG=17\n",
     },
   ),
+  "an env file that both a service and its base list": web(
+    "extends: {file: base.yaml, service: base}\nenv_file: a.env",
+    {
+      "base.yaml": "services: {base: {env_file: [a.env, b.env]}}\n",
+      "a.env": "A=a\n",
+      "b.env": "A=b\n",
+    },
+  ),
   "extends through two files": web("extends: {file: a/a.yaml, service: a}", {
     "a/a.yaml": "services: {a: {extends: {file: b/b.yaml, service: b}, volumes: ['./a:/a']}}\n",
     "a/b/b.yaml": "services: {b: {build: ., env_file: b.env, volumes: ['./b:/b']}}\n",

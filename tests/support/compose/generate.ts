@@ -121,9 +121,10 @@ class Generator {
       return [`extends: ${this.#expand(`«${this.random.pick(local)}¦☠nothing¦☠cache»`)}`];
     }
     if (!isMain) return [];
-    this.#files["../common/base.yaml"] ??= `${this.#anchors()}services:\n` +
+    const file = this.random.pick(["base.yaml", "sub/base.yaml", "../common/base.yaml"]);
+    this.#files[file] ??= `${this.#anchors()}services:\n` +
       this.#service("root", ["image: base"]) + this.#service("base", ["extends: root"]);
-    return [this.#expand("extends: {file: ../common/base.yaml, service: «base¦root¦☠nothing»}")];
+    return [this.#expand(`extends: {file: ${file}, service: «base¦root¦☠nothing»}`)];
   }
 
   #service(name: string, fixed: readonly string[]): string {

@@ -12,7 +12,7 @@ import {
 import { limits } from "../../draft/mod.ts";
 import type { Diagnostics } from "./diagnostics.ts";
 import { field, isNull, listAt, mapAt, nameOf, type Path, textAt } from "./nodes.ts";
-import { formatTimestamp } from "./quantities.ts";
+import { formatDate } from "./quantities.ts";
 import { scalarAt } from "./scalars.ts";
 
 export interface ComposeDocument {
@@ -126,7 +126,7 @@ function resolvePlain(text: string): ScalarValue {
   if (!/^[-+.\d]/.test(text)) return text;
   if (/^\.(nan|NaN|NAN)$/.test(text)) return new Float(NaN);
   if (/^[-+]?\.(inf|Inf|INF)$/.test(text)) return new Float(text[0] === "-" ? -Infinity : Infinity);
-  const timestamp = formatTimestamp(text);
+  const timestamp = formatDate(text);
   if (timestamp) return timestamp;
   if (text === "-0") return new Float(-0);
   const plain = text[0] === "." ? text : text.replaceAll("_", "");

@@ -181,13 +181,13 @@ Deno.test("input that expands too far is refused", async () => {
     [{ ...web(""), ".env": doubling(60) }, /value has more than \d+ characters/],
     [{ ...web(""), ".env": doubling(19) + lines(100, (index) => `B${index}=$A`) }, /in total/],
     [web(`command: '${"$A ".repeat(variableLimits.referencesMax + 1)}'`), /variable references/],
-    [web("ports: [1-65535, 1-65535/udp, 1-65535/sctp, 2-65535]"), /expand to more than/],
+    [web("ports: [1-2000/udp, 1-65535]"), /expand to more than/],
     [Object.fromEntries(includes), /expand to more than/],
     [{
       "compose.yaml": "x-0: &a0 [x]\n" +
         lines(18, (index) => `x-${index + 1}: &a${index + 1} [*a${index}, *a${index}]`),
     }, /expand to more than/],
-    [{ "compose.yaml": `x-a: ${"[".repeat(20_000)}${"]".repeat(20_000)}` }, /nests/],
+    [{ "compose.yaml": `x-a: ${"[".repeat(5_000)}${"]".repeat(5_000)}` }, /nests/],
   ];
   for (const [files, message] of cases) {
     const problem = await problemOf(files);

@@ -15,7 +15,7 @@ import {
 import { scalarAt, scalarText, usesOf } from "./scalars.ts";
 
 export interface PathBase {
-  /** The absolute directory that relative paths start from. */
+  /** The directory that relative paths start from. If the directory is relative, the paths stay relative. */
   readonly folder: string;
   /** The value of `HOME`. If it is `undefined`, a path that starts with `~` is left as it is. */
   readonly home: string | undefined;
@@ -38,7 +38,7 @@ export function cleanPath(path: YamlScalar): YamlScalar {
 function absolutePath(node: YamlNode, { folder, home }: PathBase): YamlNode {
   if (!isString(node) || node.value === "" || node.value.startsWith("/")) return node;
   const path = node.value;
-  if (!path.startsWith("~")) return replacePath(node, normalPath(`${folder}/${path}`));
+  if (!path.startsWith("~")) return replacePath(node, normalPath(`${folder}/${path}`) || ".");
   return home ? replacePath(node, normalPath(`${home}/${path.slice(1)}`)) : node;
 }
 

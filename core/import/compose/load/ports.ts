@@ -47,7 +47,8 @@ export function expandPort(port: YamlScalar, diagnostics: Diagnostics): YamlMap[
   if (hosts && targets.count > 1 && hosts.count !== targets.count) {
     return reject("has two ranges of different sizes");
   }
-  diagnostics.addValues(targets.count, port);
+  // Each port has a target, a published port and a protocol.
+  diagnostics.addValues(3 * targets.count, port);
   const hostRangeEnd = hosts && hosts.count > targets.count
     ? `-${hosts.first + hosts.count - 1}`
     : "";

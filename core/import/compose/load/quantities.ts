@@ -81,7 +81,7 @@ const timestamp =
   /^(\d{4})-(\d\d?)-(\d\d?)(?:([Tt]| +)(\d\d?):(\d\d?):(\d\d?)(\.\d+)?(Z|[-+]\d\d:\d\d)?)?$/;
 
 /** Rewrites an unquoted YAML date as Compose passes it to a container: `2024-01-02 00:00:00 +0000 UTC`. */
-export function formatTimestamp(text: string): string | undefined {
+export function formatDate(text: string): string | undefined {
   const [, year, month, day, separator = " ", hour, minute, second, fraction = "", zone] =
     timestamp.exec(text) ?? [];
   if (!year || separator.startsWith(" ") === (zone !== undefined)) return undefined;

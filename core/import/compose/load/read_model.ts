@@ -1,4 +1,5 @@
 /** Reads and merges the files of a project, with their includes and `extends`. */
+import { parentOf, relativePath } from "../../../base/mod.ts";
 import type { YamlMap, YamlNode } from "../../../yaml/mod.ts";
 import { checkResources } from "./consistency.ts";
 import type { Diagnostics } from "./diagnostics.ts";
@@ -53,8 +54,11 @@ export class ModelReader {
     this.#diagnostics = files.diagnostics;
   }
 
-  /** Returns the merged model in the long syntax with absolute paths, or `undefined` if all files are empty. */
-  async read(paths: readonly string[]): Promise<YamlMap | undefined> {
+  /**
+   * Returns the merged model in the long syntax, or `undefined` if all files are empty. Relative paths are joined to
+   * `folder`. For an included project, `folder` is relative, so that merging recognises a path that both projects list.
+   */
+  async read(paths: readonly string[], folder = this.scope.folder): Promise<YamlMap | undefined> {
     let model: YamlMap | undefined;
     for (const path of paths) {
       for (const document of await this.files.documents(path)) {
@@ -68,7 +72,7 @@ export class ModelReader {
     if (!model) return undefined;
     model = addDefaults(model);
     checkResources(model, this.#diagnostics);
-    return resolveFromVariables(resolvePaths(model, this.scope), this.scope.lookup);
+    return resolveFromVariables(resolvePaths(model, { ...this.scope, folder }), this.scope.lookup);
   }
 
   #interpolate({ root }: ComposeDocument): YamlMap {
@@ -140,7 +144,12 @@ export class ModelReader {
     }
     const lookup = await addEnvFiles(this.files, envPaths, this.scope.lookup);
     const scope = { ...this.scope, folder, lookup, includedBy };
-    return await new ModelReader(this.files, scope).read(paths);
+    const base = directory.startsWith("/") ? folder : this.#relative(folder);
+    return await new ModelReader(this.files, scope).read(paths, base);
+  }
+
+  #relative(folder: string): string {
+    return parentOf(relativePath(this.scope.folder, `${folder}/file`)) || ".";
   }
 
   /** Returns the absolute path of a compose file, or `undefined` if the file is remote or missing. */
@@ -218,7 +227,8 @@ export class ModelReader {
         this.#mergeDocument(model, this.#interpolate(document), document.resets),
       );
     }
-    const resolved = model && resolvePaths(model, { ...this.scope, folder: folderOf(path) });
+    const folder = this.#relative(folderOf(path));
+    const resolved = model && resolvePaths(model, { ...this.scope, folder });
     const resets = documents.at(-1)?.resets ?? [];
     const file: ServiceFile = { services: resolved?.get("services"), resets, resolved: new Map() };
     this.#baseFiles.set(path, file);
