@@ -145,3 +145,4 @@ export { isAbout, isPlacementFailure } from "./placement/placement_problems.ts";
 export type { PlacementNeeds } from "./placement/make_units.ts";
 export { hostZone, toLocal } from "./schedules/time_zone.ts";
 export { withStorage } from "./graph/storage.ts";
+export { isElastic, subnetClaim } from "./policies/elastic_networks.ts";

@@ -6,6 +6,7 @@ import {
   Json,
   listDirectory,
   parseJson,
+  readFile,
   Request,
 } from "../../plugin-pdk/assemblyscript/mod";
 import { isBefore, MissingPackages, programPath } from "../_shared/doctor";
@@ -42,7 +43,42 @@ export function checkPodman(request: Request): Finding[] {
   if (isUser) findings.push(checkIds(info.at("host").at("idMappings")));
   findings.push(checkStorage(info.at("store")));
   findings.push(new Finding("firewalld", "ok", describeFirewall(isUser)));
-  return findings;
+  return isUser ? findings : findings.concat(checkOverlay(request));
+}
+
+/** Checks that the host's firewall admits VXLAN packets, if a network on this host spans hosts. */
+function checkOverlay(request: Request): Finding[] {
+  if (programPath(request, "ip") == "") return [];
+  if (!exec(["ip", "-brief", "link", "show", "type", "vxlan"]).stdout.includes("vxlan-")) return [];
+  const check = "overlay networks";
+  const ufw = readFile("/etc/ufw/ufw.conf");
+  let fix = "";
+  if (ufw !== null && ufw.text.split("\n").includes("ENABLED=yes")) {
+    if (!exec(["ufw", "show", "added"]).stdout.includes("4789")) {
+      fix = "ufw allow proto udp from SUBNET to any port 4789";
+    }
+  } else if (
+    isFirewalldActive() && !exec(["firewall-cmd", "--list-all-zones"]).stdout.includes("4789")
+  ) {
+    fix = "firewall-cmd --permanent --add-rich-rule='rule family=ipv4 source address=SUBNET " +
+      "port port=4789 protocol=udp accept', then the same command without --permanent";
+  }
+  if (fix == "") {
+    const message =
+      "UDP port 4789 carries unencrypted traffic: allow it only between the cluster's hosts";
+    return [new Finding(check, "ok", message)];
+  }
+  const message =
+    "The firewall has no rule for UDP port 4789: containers may not reach other hosts";
+  return [new Finding(check, "warning", message, `With the hosts' subnet, run: ${fix}`)];
+}
+
+function isFirewalldActive(): bool {
+  return firewalldStates().startsWith("active\n");
+}
+
+function firewalldStates(): string {
+  return exec(["systemctl", "is-active", "firewalld", "netavark-firewalld-reload"]).stdout;
 }
 
 /** A missing podman is a failure only if containers should run on this host. */
@@ -148,7 +184,7 @@ function checkStorage(store: Json): Finding {
 
 /** podman opens ports in firewalld only if it runs as root. */
 function describeFirewall(isUser: bool): string {
-  const states = exec(["systemctl", "is-active", "firewalld", "netavark-firewalld-reload"]).stdout;
+  const states = firewalldStates();
   if (!states.startsWith("active\n")) return "Not running";
   if (isUser) {
     return "Running: other hosts can reach a container only if a firewall rule opens its port";

@@ -13,6 +13,9 @@ const claim = "network-address";
 /** The attribute with a container's addresses by network, such as `{back: "10.78.1.2"}`. */
 const addresses = "network_addresses";
 
+/** The attribute of an elastic network with the unit that exists while the network spans hosts. */
+export const overlayUnit = "overlay_unit";
+
 /** Adds the options that connect an item to its networks, with its node name as a DNS alias. */
 export function addNetworks(options: Options, item: Item): void {
   const networks = networksOf(item.relations);
@@ -31,10 +34,12 @@ export function addNetworks(options: Options, item: Item): void {
   for (let i = 0; i < networks.length; i++) {
     const name = networks[i].other.at("attributes").textOr("network_name", "");
     const address = own.textOr(nodeOf(networks[i]), "");
-    options.add("Network", "--network", address.length > 0 ? `${name}:ip=${address}` : name);
+    // A fixed MAC address keeps the ARP caches of other containers valid across a restart.
+    const mac = address.length > 0 && isElastic(networks[i]) ? `,mac=${macOf(address)}` : "";
+    options.add("Network", "--network", address.length > 0 ? `${name}:ip=${address}${mac}` : name);
     hasNames = hasNames || !isSpanning(networks[i].other.at("properties"));
   }
-  addHosts(options, item, own);
+  addHosts(options, item);
   if (!hasNames) {
     if (given.length > 0) {
       panic(
@@ -53,30 +58,37 @@ export function addNetworks(options: Options, item: Item): void {
 export function placeOnNetworks(answer: Answer, item: Item): Answer {
   const networks = networksOf(item.relations);
   for (let i = 0; i < networks.length; i++) {
-    if (!isSpanning(networks[i].other.at("properties"))) continue;
+    const properties = networks[i].other.at("properties");
+    if (!isSpanning(properties) && !properties.booleanOr("elastic", false)) continue;
     answer.claimRange(claim, claim, numbersFrom, numbersTo);
     return answer.attribute(addresses, addressesOf(item));
   }
   return answer;
 }
 
-/** Returns the units that set up an item's networks. The item's unit requires them. */
-export function networkUnits(item: Item): string[] {
-  const units: string[] = [];
+/** Returns the `[Unit]` lines that make an item depend on the units of its networks. */
+export function networkUnitLines(item: Item): string[] {
+  const lines: string[] = [];
   const networks = networksOf(item.relations);
   for (let i = 0; i < networks.length; i++) {
-    const unit = networks[i].other.at("attributes").textOr("unit", "");
-    if (unit.length > 0) units.push(unit);
+    const attributes = networks[i].other.at("attributes");
+    const unit = attributes.textOr("unit", "");
+    if (isElastic(networks[i])) lines.push(`After=${attributes.at(overlayUnit).asText()}`);
+    else if (unit.length > 0) lines.push(`Requires=${unit}`);
   }
-  return units;
+  return lines;
 }
 
 /**
  * Adds `--add-host` entries for the nodes that an item, or a container in its pod, requires. Podman's DNS resolves only
  * local containers, and the addresses change only when an instance moves.
  */
-function addHosts(options: Options, item: Item, own: Json): void {
-  const networks = own.keys();
+function addHosts(options: Options, item: Item): void {
+  const networks: string[] = [];
+  const joined = networksOf(item.relations);
+  for (let i = 0; i < joined.length; i++) {
+    if (isSpanning(joined[i].other.at("properties"))) networks.push(nodeOf(joined[i]));
+  }
   if (networks.length == 0) return;
   let wanted = item.relations;
   for (let i = 0; i < item.relations.length; i++) {
@@ -105,12 +117,24 @@ function addressesOf(item: Item): Json {
   const number = I64.parseInt(item.claims.at(claim).asText());
   const networks = networksOf(item.relations);
   for (let i = 0; i < networks.length; i++) {
-    const properties = networks[i].other.at("properties");
-    if (!isSpanning(properties)) continue;
-    const subnet = new Subnet(networks[i].other.at("id").asText(), properties);
+    const network = networks[i].other;
+    if (!isElastic(networks[i]) && !isSpanning(network.at("properties"))) continue;
+    const values = network.at(isElastic(networks[i]) ? "attributes" : "properties");
+    const subnet = new Subnet(network.at("id").asText(), values);
     found.setText(nodeOf(networks[i]), subnet.at(number));
   }
   return found;
+}
+
+function isElastic(network: Relation): bool {
+  return network.other.at("attributes").textOr(overlayUnit, "").length > 0;
+}
+
+/** Returns a locally administered MAC address that contains an IPv4 address. */
+function macOf(address: string): string {
+  const octets = address.split(".")
+    .map((each: string) => I32.parseInt(each).toString(16).padStart(2, "0"));
+  return `02:6b:${octets.join(":")}`;
 }
 
 function networksOf(relations: Relation[]): Relation[] {

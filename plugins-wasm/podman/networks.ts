@@ -8,6 +8,7 @@ import {
 } from "../../plugin-pdk/assemblyscript/mod";
 import { podmanName } from "./container";
 import { checkPodman } from "./doctor";
+import { elasticSuffix } from "./elastic_segment";
 import { Network, networkPrefix } from "./podman_network";
 import { networkType } from "./network";
 
@@ -40,6 +41,7 @@ export class WithNetworks extends Plugin {
     for (let i = 0; i < networks.length; i++) networks[i].observe(request.items);
     const answers = request.items.length > 0 ? this.inner.reconcile(request) : [];
     for (let i = 0; i < networks.length; i++) networks[i].create();
+    callSystemd("remove", networks.filter((each: Network) => each.isShrinking));
     return answers.concat(report("reconcile", networks));
   }
 
@@ -76,9 +78,9 @@ function takeNetworks(request: Request): Network[] {
   const networks: Network[] = [];
   for (let i = request.items.length - 1; i >= 0; i--) {
     const item = request.items[i];
-    if (!item.types.includes(networkType) && !item.owns(networkPrefix + podmanName(item.name))) {
-      continue;
-    }
+    const resource = networkPrefix + podmanName(item.name);
+    const isOwner = item.owns(resource) || item.owns(resource + elasticSuffix);
+    if (!item.types.includes(networkType) && !isOwner) continue;
     networks.push(new Network(item, request.host));
     request.items.splice(i, 1);
   }
@@ -86,7 +88,7 @@ function takeNetworks(request: Request): Network[] {
 }
 
 function report(verb: string, networks: Network[]): Answer[] {
-  const units = callSystemd(verb, networks);
+  const units = callSystemd(verb, networks.filter((each: Network) => !each.isShrinking));
   const answers: Answer[] = [];
   for (let i = 0; i < networks.length; i++) {
     const id = networks[i].item.id;

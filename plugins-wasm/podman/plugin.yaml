@@ -58,6 +58,35 @@ commands:
       "/--gateway=.+/",
       "/[^-].*/",
     ]
+  - change: [
+      podman,
+      network,
+      create,
+      "/--opt=mtu=\\d+/",
+      "/--subnet=.+/",
+      "/--ip-range=.+/",
+      "/--gateway=.+/",
+      "/[^-].*/",
+    ]
+  - change: [
+      podman,
+      network,
+      create,
+      --internal,
+      "/--opt=mtu=\\d+/",
+      "/--subnet=.+/",
+      "/--ip-range=.+/",
+      "/--gateway=.+/",
+      "/[^-].*/",
+    ]
+  - change: [
+      sh,
+      -ec,
+      'umask 077; mkdir -p "${0%/*}"; new=${0%/*}.${0##*/}; if [ $# = 0 ]; then rm -f "$0"; else printf "%s\n" "$@" > "$new"; mv "$new" "$0"; fi; pid=$(grep -s . "${0%/*}/aardvark.pid") || exit 0; if grep -qs aardvark "/proc/$pid/comm"; then kill -HUP "$pid"; fi',
+      "/\\/run\\/containers\\/networks\\/aardvark-dns\\/[^\\/]+\\.remote%int/",
+      "**",
+    ]
+  - change: [systemctl, stop, "/khutulun\\..+\\.service/"]
   - observe: [bridge, fdb, show, dev, "/vxlan-\\d+/"]
   - change: [ip, address, flush, dev, "/podman-\\d+/"]
   - change: [
@@ -82,6 +111,9 @@ commands:
   - observe: [cat, "/\\/etc\\/sub[ug]id/"]
   - observe: [df, --block-size=1, --output=avail, "*"]
   - observe: [systemctl, is-active, firewalld, netavark-firewalld-reload]
+  - observe: [ip, -brief, link, show, type, vxlan]
+  - observe: [ufw, show, added]
+  - observe: [firewall-cmd, --list-all-zones]
   - attach: [podman, exec, "**"]
   - attach: [journalctl, "**"]
 reads:
@@ -89,6 +121,8 @@ reads:
   - /usr/lib/systemd/system-generators
   - /etc/systemd/system/khutulun-names.service
   - "{data}/khutulun.images"
+  - /run/containers/networks/aardvark-dns/*
+  - /etc/ufw/ufw.conf
   - /sys/fs/selinux/enforce
 writes:
   - "{quadlets}/{name}.container"
@@ -97,4 +131,4 @@ calls: [process, systemd]
 sees: service
 limits: { deadline: 60 s, memory: 128 MiB }
 host_checks:
-  doctor: { programs: [podman, newuidmap] }
+  doctor: { programs: [podman, newuidmap, ip] }

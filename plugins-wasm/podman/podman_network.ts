@@ -1,6 +1,17 @@
-import { Answer, exec, Host, Item, Json, panic, Step } from "../../plugin-pdk/assemblyscript/mod";
+import {
+  Answer,
+  exec,
+  Host,
+  Item,
+  Json,
+  panic,
+  readFile,
+  Step,
+} from "../../plugin-pdk/assemblyscript/mod";
 import { podmanName, runningMarker } from "./container";
 import { supportsQuadlets } from "./container_file";
+import { ElasticSegment, elasticSuffix, subnetClaim } from "./elastic_segment";
+import { overlayUnit } from "./network";
 import { isSpanning, VxlanSegment } from "./vxlan";
 
 /** Resource prefix for a podman network that an item owns. */
@@ -13,20 +24,42 @@ const optionsPrefix = "other:network made:";
 export class Network {
   private readonly name: string;
   private readonly unit: string;
-  /** Set if the network spans hosts and is not being removed. */
+  private readonly isElastic: bool;
+  /** Set if the network can span hosts and is not being removed. */
   private readonly span: VxlanSegment | null;
   private isMissing: bool = false;
+  /** Whether the network that this network replaces still exists, and whether it has no containers left. */
+  private hasFormer: bool = false;
+  private isFormerUnused: bool = false;
+  /** Whether the unit's file exists although the network no longer spans hosts. */
+  private hasObsoleteUnit: bool = false;
 
   constructor(readonly item: Item, private readonly host: Host) {
-    this.name = podmanName(item.name);
+    const isElastic = item.claims.has(subnetClaim);
+    const name = podmanName(item.name) + (isElastic ? elasticSuffix : "");
+    this.isElastic = isElastic;
+    this.name = name;
     this.unit = `${item.name}.service`;
-    const spans = item.want != "absent" && isSpanning(item.properties);
-    this.span = spans ? new VxlanSegment(item, host) : null;
-    this.isMissing = !item.owns(networkPrefix + this.name);
+    let span: VxlanSegment | null = null;
+    if (item.want != "absent" && isElastic) span = new ElasticSegment(item, host);
+    else if (item.want != "absent" && isSpanning(item.properties)) {
+      span = new VxlanSegment(item, host, item.properties);
+    }
+    this.span = span;
+    this.isMissing = !item.owns(networkPrefix + name);
+    this.hasFormer = item.owns(networkPrefix + this.formerName);
+    this.hasObsoleteUnit = this.isShrinking && readFile(`${host.units}/${this.unit}`) !== null;
+  }
+
+  /** Whether the network stays, but no longer needs the unit that it owns. */
+  get isShrinking(): bool {
+    const span = this.span;
+    return this.item.want != "absent" && this.item.owns(`unit:${this.unit}`) &&
+      (span === null || !span.needsUnit()) && !this.hasOtherOptions;
   }
 
   place(): Answer {
-    const commands = this.span === null ? ["podman"] : ["podman", "ip", "bridge"];
+    const commands = isSpanning(this.item.properties) ? ["podman", "ip", "bridge"] : ["podman"];
     return this.named().needsCommands(commands);
   }
 
@@ -43,10 +76,16 @@ export class Network {
       }
     }
     this.isMissing = !isKnown && !exec(["podman", "network", "exists", this.name]).isOk;
+    this.hasFormer = this.hasFormer && exec(["podman", "network", "exists", this.formerName]).isOk;
+    if (this.hasFormer) {
+      const filter = `--filter=network=${this.formerName}`;
+      const users = exec(["podman", "container", "ls", "--all", "--quiet", filter]);
+      this.isFormerUnused = users.isOk && users.stdout.trim() == "";
+    }
     const span = this.span;
     if (span === null) return;
     // Podman before 4.6 cannot be given the name of the bridge to use.
-    if (this.isMissing && !supportsQuadlets(this.host)) {
+    if (this.isMissing && !this.isElastic && !supportsQuadlets(this.host)) {
       panic(
         `${this.item.id}: a network across hosts needs podman 4.6 or newer`,
         "Update podman on this host, or exclude the host for the network's containers with a Placement policy",
@@ -55,7 +94,7 @@ export class Network {
     span.observe();
   }
 
-  /** Appends the steps that create the network, or update its VXLAN peers. */
+  /** Appends the steps that create the network, or update its VXLAN peers and names. */
   create(): void {
     const span = this.span;
     if (this.isMissing) {
@@ -67,16 +106,18 @@ export class Network {
         .owning(optionsPrefix + options.join(" ")).needingAll(before)
         .fix("If podman reports that the subnet is in use, choose another subnet in the template")
         .exec(["podman", "network", "create"].concat(options).concat([this.name]));
-    } else if (span !== null && !this.hasOtherOptions) span.updatePeers();
+    } else if (span !== null && !this.hasOtherOptions) span.update();
+    if (this.isFormerUnused) this.removeNetwork(this.formerName);
   }
 
   /** Returns the network's unit definition for the systemd plugin, or `null` if the network has no unit. */
   unitProperties(): Json | null {
     const span = this.span;
-    const isThere = span !== null || this.item.owns(`unit:${this.unit}`);
+    const isThere = span !== null && span.needsUnit() || this.item.owns(`unit:${this.unit}`);
     if (!isThere || this.hasOtherOptions) return null;
+    const text = span !== null && span.needsUnit() ? span.unitText() : "";
     const unit = Json.object().setText("path", `${this.host.units}/${this.unit}`)
-      .setText("enabling", "link").setText("text", span === null ? "" : span.unitText());
+      .setText("enabling", "link").setText("text", text);
     const properties = Json.object().set("unit", unit);
     return this.isMissing ? properties.set("needs", Json.texts([this.key])) : properties;
   }
@@ -96,26 +137,37 @@ export class Network {
     const owned = this.item.owns(networkPrefix + this.name)
       ? [networkPrefix + this.name, options]
       : [];
-    if (unit === null) return answer.phase("ready").owned(owned);
+    if (this.hasFormer) owned.push(networkPrefix + this.formerName);
+    if (this.hasObsoleteUnit) {
+      owned.push(`unit:${this.unit}`);
+      owned.push(`file:${this.host.units}/${this.unit}`);
+    }
+    if (unit === null || this.isShrinking) return answer.phase("ready").owned(owned);
     if (unit.has("fix")) answer.fix(unit.at("fix").asText());
     return answer.phase(unit.at("phase").asText(), unit.textOr("why", ""))
       .owned(owned.concat(unit.textsOr("owned", [])));
   }
 
-  /**
-   * Appends the step that removes the network. Podman exits with 1 if the network is missing, and with 2 if it is still
-   * in use.
-   */
+  /** Appends the steps that remove the network. */
   remove(): Answer {
-    const name = this.name;
-    if (this.item.owns(networkPrefix + name)) {
-      new Step(`remove network ${name}`, this.item.id, `remove the network "${name}"`)
-        .gated("stop").sole(networkPrefix + name).fix(
-          `Remove the containers on the network; podman ps --all --filter network=${name} lists them. ` +
-            "The agent then removes the network automatically",
-        ).exec(["podman", "network", "rm", name], [1]);
-    }
+    this.removeNetwork(this.formerName);
+    this.removeNetwork(this.name);
     return new Answer(this.item.id).phase("absent").owned([]);
+  }
+
+  /** Podman exits with 1 if the network is missing, and with 2 if it is still in use. */
+  private removeNetwork(name: string): void {
+    if (!this.item.owns(networkPrefix + name)) return;
+    new Step(`remove network ${name}`, this.item.id, `remove the network "${name}"`)
+      .gated("stop").sole(networkPrefix + name).fix(
+        `Remove the containers on the network; podman ps --all --filter network=${name} lists them. ` +
+          "The agent then removes the network automatically",
+      ).exec(["podman", "network", "rm", name], [1]);
+  }
+
+  /** The name that the network had in podman if the property `elastic` has changed. */
+  private get formerName(): string {
+    return podmanName(this.item.name) + (this.isElastic ? "" : elasticSuffix);
   }
 
   /** Whether the existing network was created with different options. */
@@ -140,6 +192,10 @@ export class Network {
 
   private named(): Answer {
     const answer = new Answer(this.item.id).attribute("network_name", Json.text(this.name));
+    if (this.isElastic || this.item.attributes.has(overlayUnit)) {
+      answer.attribute(overlayUnit, Json.text(this.isElastic ? this.unit : ""));
+    }
+    if (this.isElastic) return answer.attribute("subnet", this.item.claims.at(subnetClaim));
     return this.span === null ? answer : answer.attribute("unit", Json.text(this.unit));
   }
 }

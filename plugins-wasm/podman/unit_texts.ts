@@ -1,7 +1,7 @@
 import { Host, Item, plainValue } from "../../plugin-pdk/assemblyscript/mod";
 import { Container, Volume } from "./container";
 import { isJob, withRetries } from "./job";
-import { networkUnits } from "./network";
+import { networkUnitLines } from "./network";
 import { quadletImage, quadletWords, quoteAll } from "./options";
 import { podUnit } from "./pod";
 
@@ -81,9 +81,7 @@ export function unitSection(item: Item, host: Host): string[] {
   // With `Requisite`, the container stops and restarts with its pod, but never starts a stopped pod.
   const pod = podUnit(item);
   if (pod.length > 0) lines.push(`Requisite=${pod}`);
-  const networks = networkUnits(item);
-  for (let i = 0; i < networks.length; i++) lines.push(`Requires=${networks[i]}`);
-  return lines.concat([""]);
+  return lines.concat(networkUnitLines(item)).concat([""]);
 }
 
 /** Returns the `[Service]` lines for the mesh socket directory and for reloading files. */

@@ -8,13 +8,14 @@ import {
   Query,
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
+import { podmanName } from "./container";
 import { Subnet } from "./subnet";
 
 /** The standard VXLAN UDP port (RFC 7348). */
 const port = 4789;
 
 /** The MTU that remains of 1500 bytes after VXLAN encapsulation, for both IPv4 and IPv6 hosts. */
-const mtu = 1430;
+export const mtu = 1430;
 
 /**
  * The all-zero MAC address. Its forwarding entries list the hosts that receive broadcast and unknown-destination
@@ -32,15 +33,18 @@ export function isSpanning(properties: Json): bool {
  * other hosts. A unit creates both. When a host joins or leaves, only the VXLAN's peer list changes.
  */
 export class VxlanSegment {
-  private readonly subnet: Subnet;
-  private readonly id: u32;
+  readonly unit: string;
+  protected readonly network: string;
+  protected readonly subnet: Subnet;
+  protected readonly id: u32;
   private readonly bridge: string;
-  private readonly vxlan: string;
-  private peers: string[] = [];
+  protected readonly vxlan: string;
+  protected peers: string[] = [];
   /** The VXLAN device's current peers, or `null` if the device does not exist. */
-  private currentPeers: string[] | null = null;
+  protected currentPeers: string[] | null = null;
 
-  constructor(private readonly item: Item, private readonly host: Host) {
+  /** @param values The properties or claims that contain the `subnet`. */
+  constructor(protected readonly item: Item, protected readonly host: Host, values: Json) {
     if (host.systemd == "none") {
       panic(`${item.id}: networks of containers need a host with systemd`);
     }
@@ -50,12 +54,19 @@ export class VxlanSegment {
         "Remove across_hosts, or install the agent as root: khutulun seed --install",
       );
     }
-    this.subnet = new Subnet(item.id, item.properties);
+    this.subnet = new Subnet(item.id, values);
+    this.unit = `${item.name}.service`;
+    this.network = podmanName(item.name);
     const id = networkId(item);
     this.id = id;
     // Use podman's bridge name prefix, so that firewall rules for podman's bridges also apply to this bridge.
     this.bridge = `podman-${id}`;
     this.vxlan = `vxlan-${id}`;
+  }
+
+  /** Whether the segment needs its unit. */
+  needsUnit(): bool {
+    return true;
   }
 
   /** Reads the network's other hosts and the VXLAN device's current peers. */
@@ -65,13 +76,19 @@ export class VxlanSegment {
     const parts = lookup(query);
     for (let i = 0; i < parts.length; i++) {
       const address = parts[i].address;
-      // Instances being removed stay peers until their host has removed them. A VXLAN device supports only one IP
-      // version.
-      const isOther = parts[i].host != this.host.id && address.length > 0 &&
-        address.includes(":") == this.host.address.includes(":");
+      const isOther = parts[i].host != this.host.id && this.canReach(address);
       if (isOther && !this.peers.includes(address)) this.peers.push(address);
     }
     this.peers.sort();
+    this.observePeers();
+  }
+
+  /** A VXLAN device supports only one IP version. */
+  protected canReach(address: string): bool {
+    return address.length > 0 && address.includes(":") == this.host.address.includes(":");
+  }
+
+  protected observePeers(): void {
     const result = exec(["bridge", "fdb", "show", "dev", this.vxlan]);
     if (!result.isOk) return;
     const found: string[] = [];
@@ -86,24 +103,40 @@ export class VxlanSegment {
 
   /** Returns the options for `podman network create`. */
   options(): string[] {
+    // Podman's DNS would resolve only this host's containers.
+    return ["--disable-dns", `--interface-name=${this.bridge}`, `--opt=mtu=${mtu}`]
+      .concat(this.subnetOptions());
+  }
+
+  protected subnetOptions(): string[] {
     const subnet = this.subnet;
-    return [
-      // Podman's DNS would resolve only this host's containers.
-      "--disable-dns",
-      `--interface-name=${this.bridge}`,
-      `--opt=mtu=${mtu}`,
-      `--subnet=${subnet.text}`,
-      `--ip-range=${subnet.rest}`,
-      `--gateway=${subnet.gateway}`,
-    ];
+    return [`--subnet=${subnet.text}`, `--ip-range=${subnet.rest}`, `--gateway=${subnet.gateway}`];
   }
 
   /** Returns the unit that creates the bridge and the VXLAN device. The systemd plugin adds the header. */
   unitText(): string {
-    const link =
-      `ip link add name ${this.vxlan} mtu ${mtu} type vxlan id ${this.id} dstport ${port}`;
+    return this.unitWith(
+      [
+        // Ignore failure, because podman has already created the bridge if a container was started manually.
+        `ExecStart=-ip link add name ${this.bridge} type bridge`,
+        `ExecStart=ip address replace ${this.subnet.gateway}/${this.subnet.length} dev ${this.bridge}`,
+        `ExecStart=${this.addVxlan()}`,
+        `ExecStart=ip link set ${this.vxlan} master ${this.bridge} up`,
+        `ExecStart=ip link set ${this.bridge} up`,
+      ],
+      this.peers,
+      [`ExecStopPost=-ip link delete ${this.vxlan}`, `ExecStopPost=-ip link delete ${this.bridge}`],
+    );
+  }
+
+  /** Returns the command line that creates the VXLAN device. */
+  protected addVxlan(): string {
     // Without a local IPv6 address, the VXLAN device would use only IPv4.
     const local = this.host.address.includes(":") ? ` local ${this.host.address}` : "";
+    return `ip link add name ${this.vxlan} mtu ${mtu} type vxlan id ${this.id} dstport ${port}${local}`;
+  }
+
+  protected unitWith(start: string[], peers: string[], stop: string[]): string {
     const lines = [
       "[Unit]",
       `Description=${this.item.id} of ${this.item.service}`,
@@ -112,19 +145,11 @@ export class VxlanSegment {
       "[Service]",
       "Type=oneshot",
       "RemainAfterExit=yes",
-      // Ignore failure, because podman has already created the bridge if a container was started manually.
-      `ExecStart=-ip link add name ${this.bridge} type bridge`,
-      `ExecStart=ip address replace ${this.subnet.gateway}/${this.subnet.length} dev ${this.bridge}`,
-      `ExecStart=${link}${local}`,
-      `ExecStart=ip link set ${this.vxlan} master ${this.bridge} up`,
-      `ExecStart=ip link set ${this.bridge} up`,
-    ];
-    for (let i = 0; i < this.peers.length; i++) {
-      lines.push(`ExecStartPost=${this.entry("append", this.peers[i]).join(" ")}`);
+    ].concat(start);
+    for (let i = 0; i < peers.length; i++) {
+      lines.push(`ExecStartPost=${this.entry("append", peers[i]).join(" ")}`);
     }
-    return lines.concat([
-      `ExecStopPost=-ip link delete ${this.vxlan}`,
-      `ExecStopPost=-ip link delete ${this.bridge}`,
+    return lines.concat(stop).concat([
       "",
       "[Install]",
       "WantedBy=multi-user.target",
@@ -149,7 +174,7 @@ export class VxlanSegment {
   }
 
   /** Appends the steps that update the peer list of an existing VXLAN device. */
-  updatePeers(): void {
+  update(): void {
     const known = this.currentPeers;
     if (known === null) return;
     for (let i = 0; i < this.peers.length; i++) {

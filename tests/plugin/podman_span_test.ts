@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { ProblemError } from "../../core/base/mod.ts";
 import type { Item, SeenInstance } from "../../core/plugin/mod.ts";
-import type { FakeCommand } from "../../core/sim/mod.ts";
+import { fakeBridge } from "../support/plugins/fake_overlay.ts";
 import { item, relation } from "../support/plugins/plugin_requests.ts";
 import { readGolden, withPodman } from "../support/plugins/podman_host.ts";
 
@@ -42,19 +42,6 @@ function part(index: number): SeenInstance {
   const address = `10.0.0.${index}`;
   const at = { service: "shop", node: "back", id: `back-${index}`, host: `h${index}`, address };
   return { ...at, want: "running", types: [], properties: {}, attributes: {} };
-}
-
-/** Returns a fake `bridge` command that manages the VXLAN device's peer list. */
-function fakeBridge(hosts: Set<string>): FakeCommand {
-  return (argv) => {
-    const host = argv.at(-1)!;
-    if (argv[2] === "show") {
-      const lines = [...hosts].map((each) => `00:00:00:00:00:00 dst ${each} self permanent\n`);
-      return hosts.size === 0 ? { exit: 1 } : { stdout: lines.join("") };
-    }
-    if (argv[2] === "append") hosts.add(host);
-    return { exit: argv[2] === "append" || hosts.delete(host) ? 0 : 255 };
-  };
 }
 
 Deno.test("a cross-host network connects its hosts, and updates its VXLAN peers without a restart", async () => {

@@ -97,9 +97,11 @@ function whyNotOnEach(
   if (tie === undefined) return undefined;
   const other = tie.templates.find((each) => !eachHost.has(each))!;
   return {
-    why: `${formatPolicy(tie)} keeps it on one host with "${other}", which is not on each host`,
-    fix: tie.isNode
-      ? `Give "${template}" another node in place of "${tie.name}", or run "${other}" on each host too`
+    why: `${formatPolicy(tie)} keeps it on one host with "${other}", which is not on each host${
+      tie.tie ? `; ${tie.tie.why}` : ""
+    }`,
+    fix: tie.tie
+      ? `Run "${other}" on each host too, or ${tie.tie.fix}`
       : `Take "${template}" out of the targets of "${tie.name}", or give it the mode "preferred"`,
   };
 }

@@ -40,12 +40,14 @@ export function inFollowingOrder(followers: readonly HostFollower[]): HostFollow
  * Places the instances of a host follower on the hosts of its users.
  *
  * A data directory has one instance per user: `db-1` has `data-1` on any host. A directory with a fixed path, and any
- * follower without data, has one instance per host. Existing instances keep their indexes.
+ * follower without data, has one instance per host. Existing instances keep their indexes. If a data directory
+ * `isShared`, new users get the instance that their host already has.
  */
 export function placeFollowers(
   vertex: Vertex,
   users: readonly Instance[],
   known: KnownFollowers,
+  isShared = false,
 ): FollowerPlace[] {
   const isOfUser = mayHoldData(vertex) && vertex.properties.get("path") === undefined;
   const copies = isOfUser ? new PerUserIndexes(vertex, known) : new PerHostIndexes(vertex, known);
@@ -65,7 +67,10 @@ export function placeFollowers(
     if (isFree) enter(index, user);
     return !isFree;
   });
-  for (const user of others) enter(copies.choose(user, places), user);
+  for (const user of others) {
+    const shared = isShared ? [...places].find(([, { host }]) => host === user.host) : undefined;
+    enter(shared?.[0] ?? copies.choose(user, places), user);
+  }
   return [...places].map(([index, place]) => ({ index, ...place })).sort((a, b) =>
     a.index - b.index
   );

@@ -1,5 +1,5 @@
 import type { WantedInstance } from "../instances/instantiate.ts";
-import type { GroupPolicy } from "../policies/placement_policies.ts";
+import type { GroupPolicy, Tie } from "../policies/placement_policies.ts";
 
 /**
  * Groups instances into bundles that must share a host: an instance with its followers, and instances joined by a
@@ -52,6 +52,15 @@ export class Bundles {
     return [];
   }
 
+  /** Returns the reason of the network or directory that ties most of a bundle's instances together. */
+  tieOf(bundle: readonly WantedInstance[]): Tie | undefined {
+    const ties = this.#strict.filter(({ tie }) => tie).map(({ templates, tie }) => ({
+      tie,
+      count: bundle.filter(({ vertex }) => templates.includes(vertex.name)).length,
+    }));
+    return ties.filter(({ count }) => count > 1).sort((a, b) => b.count - a.count)[0]?.tie;
+  }
+
   #tie(a: WantedInstance, b: WantedInstance): GroupPolicy | "follows" | undefined {
     if (a.follows === b.id || b.follows === a.id) return "follows";
     return this.#strict.find((policy) =>
@@ -89,6 +98,6 @@ export function byIndex(
   return [...groups.values()];
 }
 
-function groupOf({ isNode }: GroupPolicy, { index, home }: WantedInstance): number | string {
-  return home ?? (isNode ? 0 : index);
+function groupOf({ tie }: GroupPolicy, { index, home }: WantedInstance): number | string {
+  return home ?? (tie ? 0 : index);
 }

@@ -1,6 +1,6 @@
 import { hashText } from "./hash.ts";
 import type { HostState } from "./host_state.ts";
-import { type HostInventory, hostName } from "./inventory.ts";
+import { type HostInventory, hostName, overlayObstacles } from "./inventory.ts";
 import { type MachineRequirements, whyNotMachine } from "../graph/machines.ts";
 import type { Reason } from "./reason.ts";
 import type { SelectorPolicy } from "../policies/placement_policies.ts";
@@ -10,6 +10,8 @@ export interface HostDemand {
   readonly selectors: readonly SelectorPolicy[];
   readonly commands: readonly string[];
   readonly machines?: readonly MachineRequirements[];
+  /** The name of an elastic network whose overlay the host must be able to join. */
+  readonly overlay?: string;
   /** The hosts that hold the instance's data. Normally there is at most one. */
   readonly dataOn?: readonly string[];
 }
@@ -147,6 +149,13 @@ function whyNotFitting(host: HostInventory, demand: HostDemand): Reason | undefi
   for (const selector of demand.selectors) {
     const reason = whyNotSelected(host, selector);
     if (reason !== undefined) return reason;
+  }
+  if (demand.overlay !== undefined && host.noOverlay) {
+    const { why, fix } = overlayObstacles[host.noOverlay];
+    return {
+      why: `it cannot join network "${demand.overlay}", because its agent ${why}`,
+      lack: { kind: "overlay", fix },
+    };
   }
   for (const requirements of demand.machines ?? []) {
     const reason = whyNotMachine(host.machine, requirements);

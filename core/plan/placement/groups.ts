@@ -41,6 +41,27 @@ export class AntiAffinityGroup {
   }
 }
 
+/** The placed members of a service's elastic networks. They prefer to share a host, so that they need no overlay. */
+export class Neighbourhood {
+  readonly #counts = new Map<HostState, number>();
+
+  /** The hosts that have members. */
+  get hostStates(): HostState[] {
+    return [...this.#counts.keys()];
+  }
+
+  /** The cost of a host is below 1, so spreading replicas and all policies take precedence. */
+  cost(hostState: HostState): number {
+    return this.#counts.size === 0 || this.#counts.has(hostState) ? 0 : 0.5;
+  }
+
+  change(hostState: HostState, by: 1 | -1): void {
+    const count = (this.#counts.get(hostState) ?? 0) + by;
+    if (count === 0) this.#counts.delete(hostState);
+    else this.#counts.set(hostState, count);
+  }
+}
+
 /** Tracks the quotas of a Distribution policy, which divides instances among the values of a host label. */
 export class DistributionGroup {
   readonly #quota: ReadonlyMap<string, number>;

@@ -32,11 +32,21 @@ export interface HostInventory {
   }[];
   /** A plugin of the service that the host's agent is too old to use. */
   readonly unknownPlugin?: string;
+  /** Set if the host cannot join the overlay of an elastic network. */
+  readonly noOverlay?: keyof typeof overlayObstacles;
+  /** The destinations of the host's IPv4 routes, such as `10.0.0.0/24`. */
+  readonly routes?: readonly string[];
   /** Commands that are known to be missing. */
   readonly missingCommands?: readonly string[];
   /** The paths of commands that are installed but are not in the service manager's search path, by command name. */
   readonly strayCommands?: ReadonlyMap<string, string>;
 }
+
+/** The reasons why a host's agent cannot join an overlay, each with its fix. */
+export const overlayObstacles = {
+  mode: { why: "does not run as root under systemd", fix: "install the agent as root" },
+  version: { why: "is too old", fix: "run khutulun install with this version" },
+} as const;
 
 /** An amount of CPU and memory. */
 export interface Resources {

@@ -1,7 +1,7 @@
 import type { Problem, ServiceRef } from "../../base/mod.ts";
 import { Bundles, byIndex } from "./bundles.ts";
 import { EligibleHosts, type HostDemand } from "./eligibility.ts";
-import { AntiAffinityGroup, DistributionGroup } from "./groups.ts";
+import { AntiAffinityGroup, DistributionGroup, Neighbourhood } from "./groups.ts";
 import { HostState } from "./host_state.ts";
 import type { ClaimWanted, Instance } from "../instances/instance.ts";
 import type { WantedInstance } from "../instances/instantiate.ts";
@@ -45,6 +45,7 @@ class UnitBuilder {
   readonly #apart = new Map<string, { group: AntiAffinityGroup; side: (id: string) => string }[]>();
   readonly #shares = new Map<string, DistributionGroup[]>();
   readonly #preferredWith = new Map<string, string[]>();
+  readonly #neighbourhood = new Neighbourhood();
   readonly #problems: Problem[] = [];
   readonly #hostsInUse: ReadonlySet<string>;
 
@@ -123,6 +124,7 @@ class UnitBuilder {
       ? this.#currentOf(bundle) ?? this.#hostWithData(bundle)
       : this.#hostStateOf.get(home);
     const isThere = bundle.some(({ id }) => this.#input.current.has(id));
+    const tie = this.#bundles.tieOf(bundle);
     return {
       key: bundle[0].id,
       // An existing `each_host` replica is not interchangeable with a new replica on another host.
@@ -137,6 +139,9 @@ class UnitBuilder {
       shares: bundle.flatMap(({ vertex }) => this.#shares.get(vertex.name) ?? []),
       preferredWith: bundle.flatMap(({ id }) => this.#preferredWith.get(id) ?? [])
         .map((id) => this.#bundles.of(id)[0].id),
+      ...(home === undefined && this.#overlayOf(templates) !== undefined &&
+        { neighbourhood: this.#neighbourhood }),
+      ...(tie && { tie }),
       ...(current && { current }),
       isWhole: bundle.every(({ id }) =>
         current !== undefined && this.#input.current.get(id)?.host === current.host.id
@@ -146,6 +151,12 @@ class UnitBuilder {
       isBound: bundle.some(({ id }) => this.#input.dataOn?.has(id)),
       isOptional: bundle.every((each) => each.isOptional),
     };
+  }
+
+  /** Returns the name of an elastic network that may span hosts and has one of the templates as a member. */
+  #overlayOf(templates: readonly string[]): string | undefined {
+    return this.#input.policies.overlays
+      ?.find((each) => each.templates.some((name) => templates.includes(name)))?.name;
   }
 
   #member({ id, vertex }: WantedInstance, replaces: boolean): Member {
@@ -183,12 +194,14 @@ class UnitBuilder {
     const known = home === undefined ? this.#eligible.get(kind) : undefined;
     if (known) return known;
     const machines = bundle.flatMap(({ vertex }) => machineRequirements(vertex) ?? []);
+    const overlay = this.#overlayOf(templates);
     const demand: HostDemand = {
       selectors: policies.placement.filter((selector) =>
         selector.templates.some((each) => templates.includes(each))
       ),
       commands: [...new Set(bundle.flatMap(({ vertex }) => needs.get(vertex.id)?.commands ?? []))],
       ...(machines.length > 0 && { machines }),
+      ...(overlay !== undefined && { overlay }),
       ...(bound.length > 0 && { dataOn: bound }),
     };
     if (home !== undefined) {
@@ -214,7 +227,7 @@ function sum(bundle: readonly WantedInstance[], resource: keyof Resources): numb
 function isSameDemand(a: HostDemand, b: HostDemand): boolean {
   return a.dataOn?.join("\n") === b.dataOn?.join("\n") &&
     a.commands.join("\n") === b.commands.join("\n") &&
-    a.machines === undefined && b.machines === undefined &&
+    a.overlay === b.overlay && a.machines === undefined && b.machines === undefined &&
     a.selectors.length === b.selectors.length &&
     a.selectors.every((each, index) => each === b.selectors[index]);
 }

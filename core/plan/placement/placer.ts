@@ -162,6 +162,16 @@ class Placer {
   #best(unit: PlacementUnit): Place | undefined {
     const { hostStates } = unit.eligible;
     const start = unit.eligible.startOf(unit.key);
+    // A sample of a large cluster would miss the hosts of the unit's neighbours.
+    for (
+      const near of hostStates.length > exhaustiveHostsMax
+        ? unit.neighbourhood?.hostStates ?? []
+        : []
+    ) {
+      const isIdeal = this.#cost(unit, near)[0] === 0 && hostStates.includes(near);
+      const place = isIdeal ? this.#placeAt(unit, near) : undefined;
+      if (place) return place;
+    }
     let best: Place | undefined;
     let bestCost: Cost = [Infinity, Infinity];
     let found = 0;
@@ -227,7 +237,7 @@ class Placer {
   }
 
   #cost(unit: PlacementUnit, hostState: HostState): Cost {
-    let against = 0;
+    let against = unit.neighbourhood?.cost(hostState) ?? 0;
     for (const { group, side } of unit.apart) {
       against += group.weight * group.conflicts(hostState, side);
     }
@@ -245,6 +255,7 @@ class Placer {
     for (const [id, each] of claims) for (const claim of each) hostState.take(claim, id);
     for (const { group, side } of unit.apart) group.change(hostState, side, 1);
     for (const group of unit.shares) group.change(hostState, 1);
+    unit.neighbourhood?.change(hostState, 1);
     this.places.set(unit.key, place);
   }
 
@@ -253,6 +264,7 @@ class Placer {
     for (const each of claims.values()) for (const claim of each) hostState.release(claim);
     for (const { group, side } of unit.apart) group.change(hostState, side, -1);
     for (const group of unit.shares) group.change(hostState, -1);
+    unit.neighbourhood?.change(hostState, -1);
     this.places.delete(unit.key);
   }
 
@@ -305,6 +317,8 @@ class Placer {
   }
 
   #whyNoClaim(unit: PlacementUnit, hostState: HostState): Reason {
+    const conflict = tiedConflict(unit);
+    if (conflict) return conflict;
     for (const member of unit.members) {
       for (const wanted of member.claims) {
         if (hostState.pick(wanted, member, this.#avoid)) continue;
@@ -316,9 +330,7 @@ class Placer {
             lack: { kind: "range", what: range },
           };
         }
-        const what = kind === "tcp" || kind === "udp"
-          ? `${kind} port ${want.key}`
-          : `${kind} "${want.key}"`;
+        const what = describeClaim(kind, want.key);
         const key = `${kind}/${want.key}`;
         const isForeign = hostState.holderOf(key, { ...member, replaces: true }) === undefined;
         const unit = hostState.unitOf(key);
@@ -332,6 +344,28 @@ class Placer {
     }
     return { why: "two of the instances need the same port or path", lack: { kind: "nothing" } };
   }
+}
+
+/** Explains a fixed claim that two members need, if a network or directory keeps the members on one host. */
+function tiedConflict({ members, tie }: PlacementUnit): Reason | undefined {
+  if (tie === undefined) return undefined;
+  const holders = new Map<string, string>();
+  for (const { id, claims } of members) {
+    for (const { kind, want } of claims) {
+      if (!("key" in want)) continue;
+      const what = describeClaim(kind, want.key);
+      const other = holders.get(what);
+      holders.set(what, id);
+      if (other === undefined) continue;
+      const why = `"${other}" and "${id}" both need ${what}, and ${tie.why}`;
+      return { why, lack: { kind: "nothing", fix: tie.fix } };
+    }
+  }
+  return undefined;
+}
+
+function describeClaim(kind: string, key: string): string {
+  return kind === "tcp" || kind === "udp" ? `${kind} port ${key}` : `${kind} "${key}"`;
 }
 
 /** Whether a unit that cannot be placed may stay on its current host, provided that the host has capacity. */

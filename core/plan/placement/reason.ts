@@ -20,6 +20,8 @@ export type Lack =
   | { readonly kind: "command"; readonly command: string }
   /** The host's agent is too old for this plugin. */
   | { readonly kind: "version"; readonly plugin: string }
+  /** The host cannot join the overlay of an elastic network. */
+  | { readonly kind: "overlay"; readonly fix: string }
   /** The command is installed, but is not in the service manager's search path. */
   | { readonly kind: "path"; readonly command: string; readonly path: string }
   /** The host does not match a property of a Compute node. */
@@ -37,7 +39,7 @@ export type Lack =
   | { readonly kind: "claim" | "range"; readonly what: string }
   | { readonly kind: "foreign"; readonly what: string; readonly unit?: string }
   /** The host is not at fault: the instances of the unit conflict with each other. */
-  | { readonly kind: "nothing" };
+  | { readonly kind: "nothing"; readonly fix?: string };
 
 /** The reason why a host cannot take a unit, as a phrase for users and in machine-readable form. */
 export interface Reason {

@@ -54,6 +54,8 @@ function fixOf(lack: Lack, host: string, hosts: readonly string[]): Fix {
     }
     case "version":
       return { rank: 3, text: `run khutulun install on host "${host}" with this version` };
+    case "overlay":
+      return { rank: 3, text: `${lack.fix} on host "${host}"` };
     case "command":
       return { rank: 3, text: `install "${lack.command}" on host "${host}"` };
     case "path":
@@ -109,7 +111,7 @@ function fixOf(lack: Lack, host: string, hosts: readonly string[]): Fix {
     case "nothing":
       return {
         rank: 4,
-        text: "give the colocated instances different ports and paths in the template",
+        text: lack.fix ?? "give the colocated instances different ports and paths in the template",
       };
   }
 }

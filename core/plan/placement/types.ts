@@ -1,8 +1,9 @@
 import type { SourcePosition } from "../../base/mod.ts";
 import type { EligibleHosts } from "./eligibility.ts";
-import type { AntiAffinityGroup, DistributionGroup } from "./groups.ts";
+import type { AntiAffinityGroup, DistributionGroup, Neighbourhood } from "./groups.ts";
 import type { HostState } from "./host_state.ts";
 import type { Claim, ClaimWanted } from "../instances/instance.ts";
+import type { Tie } from "../policies/placement_policies.ts";
 import type { Reason } from "./reason.ts";
 
 /** An instance within a placement unit. */
@@ -29,6 +30,10 @@ export interface PlacementUnit {
   readonly shares: readonly DistributionGroup[];
   /** The keys of the units that should preferably share the host. */
   readonly preferredWith: readonly string[];
+  /** Set if the unit prefers the host of the other members of elastic networks. */
+  readonly neighbourhood?: Neighbourhood;
+  /** The network or directory that keeps the members on one host. */
+  readonly tie?: Tie;
   /** The host that currently has the unit or its data. */
   readonly current?: HostState;
   /** Whether all members are on the current host. Only then can the unit stay there if it cannot be placed. */

@@ -97,18 +97,20 @@ class ContradictionFinder {
     const other = others.find((each) => sideOf(each) !== sideOf(one));
     if (other === undefined) return;
     const ties = this.#bundles.ties(one, other);
-    const node = ties.find(({ isNode }) => isNode);
+    const node = ties.find(({ tie }) => tie)?.tie;
     const pair = `"${one.id}" and "${other.id}"`;
     const together = ties.length === 0
       ? `"${one.id}" is always on the host of "${other.id}", because one belongs to the other`
       : `${listed(ties)} ${ties.length > 1 ? "keep" : "keeps"} ${pair} on one host`;
     this.#add([policy, ...ties], {
-      why: `${together}, and ${formatPolicy(policy)} keeps them on different hosts`,
+      why: `${together}, and ${formatPolicy(policy)} keeps them on different hosts${
+        node ? `; ${node.why}` : ""
+      }`,
       fix: ties.length === 0
         ? `Take "${one.vertex.name}" or "${other.vertex.name}" out of the targets of ` +
           `"${policy.name}", or give it the mode "preferred"`
         : node !== undefined
-        ? `Give "${policy.name}" the mode "preferred", or take "${node.name}" from one of them`
+        ? `Give "${policy.name}" the mode "preferred", or ${node.fix}`
         : 'Remove one of these policies, or give one the mode "preferred"',
     });
   }
@@ -135,10 +137,13 @@ class ContradictionFinder {
           quoted([...values].map((each) => this.#nameOf(each)), "or")
         }`
       );
+      const tie = this.#bundles.tieOf(bundle);
       this.#add(constraints.map(({ policy }) => policy), {
-        why: `For ${who}, ${wants.join(", and ")}: they ${where}`,
+        why: `For ${who}, ${wants.join(", and ")}: they ${where}${tie ? `; ${tie.why}` : ""}`,
         fix: templates.length > 1
-          ? "Give these policies a host or value in common, or do not keep the nodes together"
+          ? `Give these policies a host or value in common, or ${
+            tie?.fix ?? "do not keep the nodes together"
+          }`
           : "Remove one of these policies, or give them a host or value in common",
       });
     }

@@ -25,6 +25,8 @@ export interface PlacementPolicies {
   readonly placement: readonly SelectorPolicy[];
   /** The `each_host` policies, by node template. */
   readonly eachHost: ReadonlyMap<string, NamedPolicy>;
+  /** The elastic networks that may span hosts, with their members as the templates. */
+  readonly overlays?: readonly NamedPolicy[];
   /** The plugin that a Delegation policy names, by node template. */
   readonly delegation: ReadonlyMap<string, string>;
   readonly problems: readonly Problem[];
@@ -43,7 +45,13 @@ export interface GroupPolicy extends NamedPolicy {
    * Set for the implicit policy of a single-host node: all instances of the templates share one host, regardless of
    * index.
    */
-  readonly isNode?: boolean;
+  readonly tie?: Tie;
+}
+
+/** The reason why a node keeps its users on one host, and the way to separate them. Both are lower-case phrases. */
+export interface Tie {
+  readonly why: string;
+  readonly fix: string;
 }
 
 /** Divides instances among the values of a host label, according to `ratio` or else evenly. */

@@ -1,35 +1,60 @@
 import type { Clout, Vertex } from "../../clout/mod.ts";
 import type { HostFollower } from "../instances/instantiate.ts";
-import type { GroupPolicy, PlacementPolicies } from "./placement_policies.ts";
+import { type ElasticNetworks, isElastic, isSharedVolume } from "./elastic_networks.ts";
+import type { GroupPolicy, NamedPolicy, PlacementPolicies, Tie } from "./placement_policies.ts";
 
 /**
- * Adds an implicit strict Colocation policy for the users of each single-host node, such as a container network. The
- * types of such nodes have the metadata `khutulun.hosts: one`. Nodes with `across_hosts: true` are exempt.
+ * Adds the implicit policies of networks and shared volumes.
+ *
+ * The users of a single-host node get a strict Colocation policy. The types of such nodes have the metadata
+ * `khutulun.hosts: one`. Nodes with `across_hosts: true` are exempt, and so are elastic networks that can span hosts.
  */
 export function withOneHost(
   policies: PlacementPolicies,
-  { vertexes }: Clout,
+  clout: Clout,
   followers: readonly HostFollower[],
+  networks: ElasticNetworks,
 ): PlacementPolicies {
-  const held = followers.filter(({ vertex }) =>
-    vertex.metadata.get("khutulun.hosts") === "one" && !spansHosts(vertex)
-  )
-    .map(({ vertex: { name, source }, users }): GroupPolicy => ({
-      name,
-      ...(source && { source }),
-      templates: [...new Set(users.map((id) => vertexes.get(id)!.name))],
-      strictness: "strict",
-      isNode: true,
-    }));
-  return held.length === 0 ? policies : {
-    ...policies,
-    colocation: [...policies.colocation, ...held],
+  const colocation: GroupPolicy[] = [...policies.colocation];
+  const overlays: NamedPolicy[] = [];
+  for (const follower of followers) {
+    const { vertex, vertex: { name, source }, users } = follower;
+    const templates = [...new Set(users.map((id) => clout.vertexes.get(id)!.name))];
+    const policy = { name, ...(source && { source }), templates };
+    const colocate = (tie: Tie, only = templates) =>
+      colocation.push({ ...policy, templates: only, strictness: "strict", tie });
+    if (isElastic(vertex)) {
+      const obstacle = networks.whyOneHost(follower, policies);
+      if (obstacle === undefined) overlays.push(policy);
+      else colocate({ ...obstacle, why: `network "${name}" cannot span hosts: ${obstacle.why}` });
+    } else if (isSharedVolume(clout, follower)) {
+      // An `each_host` node has a directory on each host.
+      colocate(volumeTie(name), templates.filter((each) => !policies.eachHost.has(each)));
+    } else if (vertex.metadata.get("khutulun.hosts") === "one" && !spansHosts(vertex)) {
+      colocate(networkTie(name));
+    }
+  }
+  return { ...policies, colocation, overlays };
+}
+
+function networkTie(name: string): Tie {
+  return {
+    why: `network "${name}" keeps its containers on one host`,
+    fix: `set "elastic: true" on network "${name}" (profile org.khutulun:1.1)`,
+  };
+}
+
+function volumeTie(name: string): Tie {
+  return {
+    why: `the users of directory "${name}" share its data on one host`,
+    fix: `put directory "${name}" on a shared file system ("content: shared"), or set ` +
+      `"content: scratch" if its files can be lost`,
   };
 }
 
 /**
  * Whether the instances of a node form one resource across hosts, in which each instance is identified by its index.
  */
-export function spansHosts({ properties }: Vertex): boolean {
-  return properties.get("across_hosts") === true;
+export function spansHosts(vertex: Vertex): boolean {
+  return vertex.properties.get("across_hosts") === true || isElastic(vertex);
 }

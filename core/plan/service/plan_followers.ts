@@ -7,6 +7,7 @@ import {
 } from "../instances/host_followers.ts";
 import type { HostFollower } from "../instances/instantiate.ts";
 import { instanceId } from "../instances/names.ts";
+import { type ElasticNetworks, isSharedVolume } from "../policies/elastic_networks.ts";
 import type { InstancePlanner } from "./plan_instances.ts";
 import type { ServicePlanInput } from "./service_plan.ts";
 
@@ -20,12 +21,18 @@ export function planFollowers(
   planner: InstancePlanner,
   input: ServicePlanInput,
   current: CurrentService,
+  networks: ElasticNetworks,
 ): ReadonlyMap<string, readonly FollowerPlace[]> {
   const places = new Map<string, readonly FollowerPlace[]>();
   const known = { before: input.before, held: heldAfterRestore(input, current) };
   for (const { vertex, users } of inFollowingOrder(followers)) {
     const their = planner.instances.filter((each) => users.includes(each.vertex));
-    const copies = placeFollowers(vertex, their, known);
+    const copies = placeFollowers(
+      vertex,
+      their,
+      known,
+      isSharedVolume(input.clout!, { vertex, users }),
+    );
     places.set(vertex.id, copies);
     for (const { index, host, users } of copies) {
       planner.add({
@@ -33,7 +40,7 @@ export function planFollowers(
         vertex,
         index,
         host,
-        claims: [],
+        claims: networks.claimsOn(vertex, host),
         handed: [],
         // A follower is stranded if any of its users is stranded.
         isStranded: users.some(({ stranded }) => stranded),

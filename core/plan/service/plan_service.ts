@@ -4,6 +4,7 @@ import { CurrentService } from "./current_service.ts";
 import type { Instance } from "../instances/instance.ts";
 import { instantiate } from "../instances/instantiate.ts";
 import { compareInstanceIds } from "../instances/names.ts";
+import { ElasticNetworks } from "../policies/elastic_networks.ts";
 import { withOneHost } from "../policies/single_host.ts";
 import { placeInstances } from "./place_instances.ts";
 import { planFollowers } from "./plan_followers.ts";
@@ -51,7 +52,8 @@ function planWanted(clout: Clout, input: ServicePlanInput, current: CurrentServi
   const index = new CloutIndex(clout);
   const given = readPolicies(index);
   const found = instantiate(index, given, input.scale, current);
-  const policies = withOneHost(given, clout, found.hostFollowers);
+  const networks = new ElasticNetworks(clout, input, current);
+  const policies = withOneHost(given, clout, found.hostFollowers, networks);
   const wanted = { clout, policies, ...found };
   const problems = graphProblems(wanted, input, current);
   if (hasErrors(problems)) return { instances: [], changes: [], problems };
@@ -59,7 +61,7 @@ function planWanted(clout: Clout, input: ServicePlanInput, current: CurrentServi
   const { placement, placed, problems: unitProblems } = placeInstances(wanted, input, current);
   const planner = new InstancePlanner(wanted, input, current);
   for (const each of placed) planner.add(each);
-  const followers = planFollowers(wanted.hostFollowers, planner, input, current);
+  const followers = planFollowers(wanted.hostFollowers, planner, input, current, networks);
   const { instances, changes } = planLinks(
     clout,
     planner,
@@ -74,6 +76,7 @@ function planWanted(clout: Clout, input: ServicePlanInput, current: CurrentServi
       ...unitProblems,
       ...planner.problems,
       ...placementProblems(placement, input, current),
+      ...networks.warnings(instances),
       ...stoppedProblems(instances, input),
     ],
   };

@@ -128,6 +128,8 @@ export interface ServicePlanInput {
   readonly moves?: ReadonlyMap<string, Move | undefined>;
   /** Programs to stop or start. */
   readonly stops?: StopRequests;
+  /** Whether the namespace is confined, so that new elastic networks stay on one host. */
+  readonly isConfined?: boolean;
   /** Hosts that will not return. Their instances count as removed. */
   readonly forget?: readonly string[];
   /**

@@ -30,6 +30,7 @@ import { NetworkProbes } from "../network/probes.ts";
 import { SystemProcesses } from "../processes/system_processes.ts";
 import { systemRandom } from "../random.ts";
 import { ServedPlugins } from "../served_plugins.ts";
+import { parseRoutes } from "./routes.ts";
 import { networkTransports } from "../network/transport.ts";
 import {
   chooseManager,
@@ -134,6 +135,7 @@ export async function openHostPlatform(options: HostPlatformOptions): Promise<Ho
       ...await distribution(),
       cpus: navigator.hardwareConcurrency,
       memoryBytes: Deno.systemMemoryInfo().total,
+      routes: parseRoutes(await Deno.readTextFile("/proc/net/route")).join(","),
     },
     problems: manager.problem ? [manager.problem] : [],
     async close() {

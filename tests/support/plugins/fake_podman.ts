@@ -72,6 +72,9 @@ export class FakePodman {
         };
       case "container ls": {
         const unit = argv.find((word) => word.startsWith("--filter="))!.split("=").at(-1)!;
+        if (name.startsWith("--filter=network=")) {
+          return { stdout: this.networksInUse.has(unit) ? "0123456789ab\n" : "" };
+        }
         const names = [...this.containers].flatMap(([each, facts]) =>
           facts.trim().endsWith(`|${unit}`) ? [each] : []
         );

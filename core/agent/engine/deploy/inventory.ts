@@ -93,6 +93,7 @@ async function readHost(
     ...(unknown && { unknownPlugin: unknown.manifest.name }),
     machine: machineOf(spec),
     capacity: capacityOf(spec),
+    ...networkOf(spec),
     claims: held,
     listeners,
   };
@@ -107,6 +108,13 @@ function machineOf({ facts }: Pick<HostSpec, "facts">): Machine {
     }),
     ...(typeof version === "string" && { version }),
   };
+}
+
+/** Only agents that support elastic networks report their routes. */
+function networkOf({ facts, systemd }: HostSpec): Pick<HostInventory, "noOverlay" | "routes"> {
+  const routes = typeof facts.routes === "string" ? facts.routes.split(",") : undefined;
+  if (systemd !== "system") return { noOverlay: "mode", routes };
+  return routes ? { routes } : { noOverlay: "version" };
 }
 
 function capacityOf({ facts }: Pick<HostSpec, "facts">): Resources {

@@ -4,10 +4,12 @@ import {
   type HostInventory,
   type Instance,
   instanceId,
+  isElastic,
   type PlacementNeeds,
   requestsOf,
   type ServicePlanInput,
 } from "../../../plan/mod.ts";
+import { readConfinement } from "../../services/confinement/read_confinement.ts";
 import { heldData } from "../../services/data/held_data.ts";
 import { buildItems } from "../../services/items/items.ts";
 import type { ArtifactIndex } from "../../services/items/snapshots.ts";
@@ -58,6 +60,8 @@ export async function preparePlacement(
   const { state, resolver, comparable, clout, change } = request;
   const { ref, graph } = state;
   const { needs, unitCommands, problems } = await collectPlacementNeeds(context, request);
+  const isConfined = [...clout.vertexes.values()].some(isElastic) &&
+    await readConfinement(context.store, ref.namespace) !== undefined;
   const placing: PlacementInput = {
     ref,
     baseGeneration: graph?.generation ?? 0,
@@ -73,6 +77,7 @@ export async function preparePlacement(
     needs,
     held: heldData(state),
     removed: removals(state),
+    ...(isConfined && { isConfined }),
     ...change,
   };
   const inventory: InventoryOptions = {

@@ -63,6 +63,8 @@ export interface PassMemory extends RollingUpdateMemory, DrainMemory {
   readonly changedUnits: Set<string>;
   /** Other hosts whose status can affect the service on this host. */
   neighbours: ReadonlySet<string>;
+  /** Whether this host publishes the DNS names of its neighbours' containers on an elastic network. */
+  hasOverlay?: boolean;
   /**
    * The health checks of running instances. Plain data, because a closure would retain the whole pass and its graph.
    */

@@ -10,6 +10,7 @@ export function rememberPass(pass: PassState, findings: Findings): void {
   for (const [id, { phase }] of findings) if (phase === "ready") memory.backoff.ready(id, nowMs);
   memory.unitNames = pass.names();
   memory.neighbours = neighboursOf(subject, context.host);
+  memory.hasOverlay = pass.items.some(({ item }) => item.properties.overlay !== undefined);
   memory.checks = checksOf(pass, findings);
 }
 

@@ -126,14 +126,15 @@ export class ServiceReconciler {
     return this.#runsHere && this.uses(ref);
   }
 
-  /** Whether the rendered files on this host may list a replica on `host`. */
+  /** Whether the rendered files or DNS records on this host may list a replica on `host`. */
   listsReplicasOn(host: string): boolean {
     return this.listedHostCount > 0 && this.concerns(host);
   }
 
-  /** The number of other hosts whose replicas the rendered files on this host may list. */
+  /** The number of other hosts whose replicas the rendered files or DNS records on this host may list. */
   get listedHostCount(): number {
-    return this.#memory.flapDampers.size > 0 ? this.#memory.neighbours.size : 0;
+    const { flapDampers, hasOverlay, neighbours } = this.#memory;
+    return flapDampers.size > 0 || hasOverlay ? neighbours.size : 0;
   }
 
   isChildOf(ref: ServiceRef): boolean {

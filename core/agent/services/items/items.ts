@@ -39,6 +39,7 @@ import {
   withSocket,
 } from "./mesh_socket.ts";
 import { previewOf } from "./module_files.ts";
+import { overlayProperties } from "./overlay_members.ts";
 import { isAwaitedElsewhere, needsOf, remoteUsersOf } from "./start_order.ts";
 
 /**
@@ -100,6 +101,7 @@ function instanceItem(known: ItemValues, instance: Instance): BuiltItem[] {
       ...(callers && { callers }),
       ...(trusted && tlsMountProperties(known, instance)),
       ...(snapshot.unwell?.has(instance.id) && { unwell: true }),
+      ...overlayProperties(known, instance),
       ...jobOf(known, instance),
       ...previewOf({ types: of.types, artifacts }, snapshot.unstored),
     },

@@ -75,6 +75,16 @@ PLAN_STAYS:
     or relax the template's requirements. The agent keeps retrying the move. See deploy/placement.md
     in the manual.
 
+PLAN_NETWORK_SPANS:
+  cause: >-
+    The containers of an elastic network will run on more than one host. The hosts then exchange
+    the network's packets through VXLAN on UDP port 4789, without encryption or authentication.
+    This is a warning.
+  fix: >-
+    Allow UDP port 4789 between the cluster's hosts, and block it for all other machines. If you do
+    not trust the network between the hosts, connect them with a VPN. See deploy/connections.md in
+    the manual.
+
 PLAN_STOPPED:
   cause: >-
     The instance was stopped by a command, and a deploy does not start stopped instances. This is a
