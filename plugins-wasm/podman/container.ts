@@ -1,5 +1,8 @@
 import { Host, Item, Json, panic, Relation } from "../../plugin-pdk/assemblyscript/mod";
 import { durationMs } from "../_shared/duration";
+import { containerMap, inlineFilesOf } from "../_shared/inline_files";
+import { mayExit } from "./job";
+import { addMount } from "./mount_options";
 import { addNetworks } from "./network";
 import { Options } from "./options";
 import { addPod, podOf } from "./pod";
@@ -66,9 +69,19 @@ export class Container {
     addPod(this.options, item);
     this.addDirectories();
     this.addFiles();
+    this.addPlacedFiles();
     this.addSocket();
     this.addTrusted();
     this.addRest();
+    const paths = containerMap(item, "mount_options").keys();
+    for (let i = 0; i < paths.length; i++) {
+      if (!this.mounted.includes(paths[i])) {
+        this.reject(`mount_options has "${paths[i]}", where nothing is mounted`);
+      }
+    }
+    if (mayExit(item) && item.properties.textOr("restart", "") == "always") {
+      this.reject('may_exit conflicts with restart "always"');
+    }
   }
 
   hasVolume(name: string): bool {
@@ -168,6 +181,22 @@ export class Container {
     }
   }
 
+  /** Mounts `secret_files` and `inline_files`. */
+  private addPlacedFiles(): void {
+    const secrets = containerMap(this.item, "secret_files");
+    const paths = secrets.keys();
+    for (let i = 0; i < paths.length; i++) {
+      const path = `${this.host.runtime}/secrets/${this.item.name}/${
+        secrets.at(paths[i]).asText()
+      }`;
+      this.mount(path, paths[i], `:ro${this.label}`);
+    }
+    const files = inlineFilesOf(this.item, this.host);
+    for (let i = 0; i < files.length; i++) {
+      this.mount(files[i].path, files[i].inside, `:ro${this.label}`);
+    }
+  }
+
   /** Mounts the socket's directory instead of the socket, because the agent recreates the socket at each start. */
   private addSocket(): void {
     if (this.socketDirectory.length == 0) return;
@@ -194,7 +223,7 @@ export class Container {
       this.reject(`two files or directories are mounted at "${inside}"`);
     }
     this.mounted.push(inside);
-    this.options.add("Volume", "--volume", `${source}:${inside}${end}`);
+    addMount(this.options, this.item, source, inside, end);
   }
 
   private addRest(): void {

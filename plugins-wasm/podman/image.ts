@@ -1,4 +1,5 @@
 import { Host, Item, Json, panic, Step } from "../../plugin-pdk/assemblyscript/mod";
+import { fnvHash } from "../_shared/inline_files";
 import { podmanName } from "./container";
 import { ImageFacts } from "./image_facts";
 import { ArchiveNames, restoreName, withImageLock } from "./archive_names";
@@ -164,16 +165,13 @@ function localName(item: Item, digest: string): string {
 /** Returns a 64-bit FNV-1a hash of the build inputs: each artifact's name, digest and build options. */
 function digestOfAll(item: Item): string {
   const names = item.artifacts.keys();
-  let hash: u64 = 0xcbf29ce484222325;
+  let text = "";
   for (let i = 0; i < names.length; i++) {
     const artifact = item.artifacts.at(names[i]);
     const options = buildOptions(artifact).join(" ");
-    const text = `${artifact.at("fileName").asText()} ${artifact.at("digest").asText()} ${options}`;
-    for (let at = 0; at < text.length; at++) {
-      hash = (hash ^ (text.charCodeAt(at) as u64)) * 0x100000001b3;
-    }
+    text += `${artifact.at("fileName").asText()} ${artifact.at("digest").asText()} ${options}`;
   }
-  return hash.toString(16).padStart(16, "0");
+  return fnvHash(text);
 }
 
 /** Whether an image name starts with a letter or digit, and has only letters, digits and `._/:@-`. */

@@ -20,7 +20,7 @@ import { ContainerFile, isPodInUnit, readContainerFiles, rejectOldPodman } from 
 import { healthAttribute, healthNotices, readHealth } from "./health";
 import { Image } from "./image";
 import { ImageCache } from "./image_facts";
-import { isJob } from "./job";
+import { isJob, mayExit } from "./job";
 import { reportIneffectiveLimits } from "./limits";
 import { ArchiveNames, borrowedBy, isBorrowed, restoreName } from "./archive_names";
 import { placeOnNetworks } from "./network";
@@ -167,6 +167,7 @@ class Podman extends Plugin {
       const answer = answerOf(item, found[i]);
       reportIneffectiveLimits(answer, item, files[i], request.host);
       const isReady = item.want == "running" && found[i].textOr("phase", "") == "ready";
+      const hasExited = isReady && mayExit(item) && !found[i].objectOr("attributes").has("pid");
       let health = "";
       if (isReady && !isPod(item)) {
         const isNewStart = !item.attributes.has("image_id") ||
@@ -174,12 +175,17 @@ class Podman extends Plugin {
             found[i].objectOr("attributes").integerOr("pid", 0);
         if (isNewStart) reportImage(answer, item, request, images);
         const hasCheck = item.attributes.textOr(healthAttribute, "").length > 0;
-        if (!isJob(item) && (isNewStart || hasCheck)) health = readHealth(item);
+        if (!isJob(item) && !hasExited && (isNewStart || hasCheck)) health = readHealth(item);
       }
       if (health.length > 0 || item.attributes.has(healthAttribute)) {
         answer.attribute(healthAttribute, Json.text(health));
       }
       const notices = userNotices(item, files[i]).concat(healthNotices(item, health));
+      if (hasExited) {
+        notices.push(
+          "The container has exited with code 0. It counts as ready, because it may exit",
+        );
+      }
       if (notices.length > 0 || item.attributes.has("notices")) {
         answer.attribute("notices", Json.texts(notices));
       }

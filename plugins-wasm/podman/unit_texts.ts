@@ -1,6 +1,6 @@
 import { Host, Item, plainValue } from "../../plugin-pdk/assemblyscript/mod";
 import { Container, Volume } from "./container";
-import { isJob, withRetries } from "./job";
+import { isJob, mayExit, withRetries } from "./job";
 import { networkUnitLines } from "./network";
 import { quadletImage, quadletWords, quoteAll } from "./options";
 import { podUnit } from "./pod";
@@ -28,7 +28,7 @@ export function quadletText(item: Item, container: Container, image: string, hos
   for (let i = 0; i < container.volumes.length; i++) {
     lines.push(`ExecStartPre=${createVolumeCommand(container.volumes[i], ["--ignore"])}`);
   }
-  return lines.concat(agentLines(container)).concat([terminated, ""]).join("\n");
+  return lines.concat(agentLines(item, container)).concat([terminated, ""]).join("\n");
 }
 
 /**
@@ -60,7 +60,7 @@ export function serviceText(item: Item, container: Container, image: string, hos
     const shell = quoteAll(["/bin/sh", "-c", unlessThere, container.volumes[i].name]);
     lines.push(`ExecStartPre=${shell} ${createVolumeCommand(container.volumes[i], [])}`);
   }
-  lines = lines.concat(agentLines(container));
+  lines = lines.concat(agentLines(item, container));
   if (isJob(item)) {
     lines.push(`ExecStart=${withRetries(item, words.join(" "))}`);
     return lines.concat([`ExecStopPost=-${removal}`, ""]).join("\n");
@@ -84,9 +84,10 @@ export function unitSection(item: Item, host: Host): string[] {
   return lines.concat(networkUnitLines(item)).concat([""]);
 }
 
-/** Returns the `[Service]` lines for the mesh socket directory and for reloading files. */
-function agentLines(container: Container): string[] {
+/** Returns the `[Service]` lines for `may_exit`, for the mesh socket directory and for reloading files. */
+function agentLines(item: Item, container: Container): string[] {
   const lines: string[] = [];
+  if (mayExit(item)) lines.push("RemainAfterExit=yes");
   if (container.socketDirectory.length > 0) {
     lines.push(`ExecStartPre=${quoteAll(["mkdir", "--parents", container.socketDirectory])}`);
   }

@@ -7,6 +7,7 @@ import {
   panic,
   Step,
 } from "../../plugin-pdk/assemblyscript/mod";
+import { InlineFile, inlineFilesOf } from "../_shared/inline_files";
 import { Archive, isArchive, isOfArchive, ObsoleteFolder, obsoleteFolders } from "./archive";
 import { isRendered } from "./reload";
 
@@ -17,6 +18,8 @@ const digitsShown: i32 = 12;
 export class Artifacts {
   readonly directory: string;
   private readonly names: string[];
+  private readonly inline: InlineFile[];
+  private readonly unwritten: InlineFile[] = [];
   /** Names of the artifacts that are missing or outdated on the host. */
   private readonly differing: string[] = [];
   /** Names of the archives that are not unpacked yet. */
@@ -42,6 +45,7 @@ export class Artifacts {
     private readonly reloadable: string[],
   ) {
     this.directory = `${host.data}/${item.name}`;
+    this.inline = inlineFilesOf(item, host);
     const names: string[] = [];
     const all = item.artifacts.keys();
     for (let i = 0; i < all.length; i++) if (!others.includes(all[i])) names.push(all[i]);
@@ -64,6 +68,11 @@ export class Artifacts {
       wanted.push(mark);
       if (!found.includes(mark.substr(this.directory.length + 1))) this.packed.push(this.names[i]);
     }
+    for (let i = 0; i < this.inline.length; i++) {
+      const file = this.inline[i];
+      wanted.push(file.path);
+      if (!found.includes(file.path.substr(this.directory.length + 1))) this.unwritten.push(file);
+    }
     this.obsolete = obsoleteFolders(item, this.directory, found, wanted);
     for (let i = 0; i < found.length; i++) {
       const path = `${this.directory}/${found[i]}`;
@@ -82,7 +91,7 @@ export class Artifacts {
 
   /** Whether the item has or had artifact files. If not, the directory's contents belong to someone else. */
   private hasAny(): bool {
-    if (this.names.length > 0) return true;
+    if (this.names.length + this.inline.length > 0) return true;
     for (let i = 0; i < this.item.owned.length; i++) {
       if (this.item.owned[i].includes(`${this.directory}/`)) return true;
     }
@@ -106,6 +115,13 @@ export class Artifacts {
         .owning(`directory:${this.directory}`).owning(`file:${path}`)
         .copy(path, modeOf(artifact), artifact.at("path").asText(), artifact.at("digest").asText());
       (this.reloadable.includes(this.differing[i]) ? this.reloadKeys : keys).push(key);
+    }
+    for (let i = 0; i < this.unwritten.length; i++) {
+      const file = this.unwritten[i];
+      keys.push(`write ${file.path}`);
+      new Step(`write ${file.path}`, this.item.id, `write "${file.inside}" for ${this.item.id}`)
+        .owning(`directory:${this.directory}`).owning(`file:${file.path}`)
+        .write(file.path, "0755", file.text);
     }
     for (let i = 0; i < this.packed.length; i++) {
       const artifact = this.item.artifacts.at(this.packed[i]);
@@ -151,13 +167,14 @@ export class Artifacts {
   }
 
   resources(): string[] {
-    if (this.names.length == 0 && this.owned.length == 0) return [];
+    if (this.names.length + this.inline.length + this.owned.length == 0) return [];
     const resources = [`directory:${this.directory}`];
     for (let i = 0; i < this.names.length; i++) {
       const artifact = this.item.artifacts.at(this.names[i]);
       resources.push("file:" + this.pathOf(artifact));
       if (isArchive(artifact)) resources.push("file:" + new Archive(this.item, artifact).mark);
     }
+    for (let i = 0; i < this.inline.length; i++) resources.push(`file:${this.inline[i].path}`);
     return resources.concat(this.owned);
   }
 

@@ -8,7 +8,7 @@ description: >-
 
 metadata:
   khutulun.supersedes: org.khutulun:1.0
-  khutulun.added: [ Container, Container.allow_new_privileges, Container.auto_environment, Container.service_user, Network, Network.elastic, Pod, Pod.allow_new_privileges, Process.auto_environment, Process.sandbox, Process.settings ]
+  khutulun.added: [ Container, Container.allow_new_privileges, Container.auto_environment, Container.inline_files, Container.may_exit, Container.mount_options, Container.secret_files, Container.service_user, Network, Network.elastic, Pod, Pod.allow_new_privileges, Process.auto_environment, Process.sandbox, Process.settings ]
 
 imports:
 - profile: org.khutulun:1.0
@@ -74,6 +74,35 @@ node_types:
           In a pod, the pod needs this property too.
         type: boolean
         default: false
+      may_exit:
+        description: >-
+          Whether the container may finish its work and exit. After exit code 0, the instance still counts as ready, and
+          its dependents run. Do not combine this with `restart: always`. To make dependents wait for the exit, use
+          `schedule: once` instead.
+        type: boolean
+        required: false
+      secret_files:
+        description: >-
+          Secrets to mount as read-only files. Maps each path in the container to the name of a secret. Unlike
+          `secrets`, this sets no variable.
+        type: map
+        entry_schema: string
+        required: false
+      inline_files:
+        description: Short files to mount read-only. Maps each path in the container to the file's text.
+        type: map
+        entry_schema: string
+        required: false
+      mount_options:
+        description: >-
+          Additional options for the mounts of directories and files, by path in the container. The options are those of
+          podman run --volume, such as z, U, idmap or nocopy. For a directory without a `path`, subpath=FOLDER mounts
+          only that folder, with podman 5.4 or newer.
+        type: map
+        entry_schema:
+          type: list
+          entry_schema: string
+        required: false
 
   Pod:
     description: >-

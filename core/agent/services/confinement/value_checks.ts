@@ -172,6 +172,9 @@ export const valueChecks: Readonly<Record<string, ValueCheck>> = {
   containerSecretFiles: map((name, value, context) =>
     containerVariable(name, "") ?? word(value, context)
   ),
+  containerSecretMounts: map((inside, name, context) =>
+    mountPoint(inside, context) ?? word(name, context)
+  ),
   containerSecretValues: map((name, value, context) =>
     podmanVariable.test(name)
       ? word(value, context)
@@ -188,6 +191,7 @@ export const valueChecks: Readonly<Record<string, ValueCheck>> = {
   ),
   httpsUrl: text(/^https:\/\/\S+$/, "an HTTPS URL"),
   image: text(registryImage, "an image with its registry, such as docker.io/library/redis:7"),
+  inlineFiles: map((inside, _, context) => mountPoint(inside, context)),
   mode: text(/^0?[0-7]{3}$/, "a mode without setuid, setgid and sticky bits"),
   mountPoint,
   path,

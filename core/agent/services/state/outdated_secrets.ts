@@ -5,7 +5,7 @@
 import { formatServiceRef, type ServiceRef } from "../../../base/mod.ts";
 import type { Instance } from "../../../plan/mod.ts";
 import type { SecretRef, SecretSpec, Store } from "../../../store/mod.ts";
-import { secretsNamedIn, secretsOf, usersOfSecret } from "./secrets_read.ts";
+import { secretPropertiesOf, secretsNamedIn, secretsOf, usersOfSecret } from "./secrets_read.ts";
 import { observedHere, readServiceStates, type ServiceState } from "./service_state.ts";
 import { valueToJson } from "./values.ts";
 
@@ -86,7 +86,7 @@ function processesOf(state: ServiceState, secret: string): string[] {
 
 export function reads({ graph }: ServiceState, { vertex }: Instance, secret: string): boolean {
   const node = graph?.spec.clout.vertexes.get(vertex);
-  return node !== undefined && (["secrets", "secret_values"] as const).some((property) => {
+  return node !== undefined && secretPropertiesOf(node).some((property) => {
     const properties = { [property]: valueToJson(node.properties.get(property) ?? null) };
     return secretsOf({ types: node.types, properties }, property).some(([, it]) => it === secret);
   });

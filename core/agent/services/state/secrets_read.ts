@@ -5,8 +5,19 @@ import { hasTrait, type Item, pluginSecretOf } from "../../../plugin/mod.ts";
 import type { SecretRef, Store } from "../../../store/mod.ts";
 import { runAsOf } from "../users/run_as.ts";
 
-/** In a workload's variables, `secrets` passes the paths of secret files, and `secret_values` passes the values. */
-const properties = ["secrets", "secret_values"] as const;
+/**
+ * In a workload's variables, `secrets` passes the paths of secret files, and `secret_values` passes the values.
+ * `secret_files` mounts secrets in a container without a variable.
+ */
+const properties = ["secrets", "secret_values", "secret_files"] as const;
+
+/** Returns the properties that name secrets in a node of these types. */
+export function secretPropertiesOf(
+  { types }: Pick<Item, "types">,
+): readonly typeof properties[number][] {
+  const hasFiles = types.includes("org.khutulun:1.1::Container");
+  return properties.filter((each) => hasFiles || each !== "secret_files");
+}
 
 /** Returns the variable and secret names in one of a workload's secret properties. */
 export function secretsOf(
@@ -22,7 +33,7 @@ export function secretsOf(
 }
 
 export function secretNamesOf(item: Pick<Item, "types" | "properties" | "own">): readonly string[] {
-  const wanted = properties.flatMap((property) => secretsOf(item, property));
+  const wanted = secretPropertiesOf(item).flatMap((property) => secretsOf(item, property));
   const login = pluginSecretOf(item, (name) => item.properties[name]);
   const names = [...wanted.map(([, name]) => name), login];
   return [...new Set(names.filter((name) => typeof name === "string"))].sort();
@@ -93,7 +104,7 @@ export function secretsNamedIn(clout: Clout): Map<string, string> {
   const wanted = new Map<string, string>();
   for (const [id, vertex] of clout.vertexes) {
     if (!isWorkload(vertex) && !isCertificate(vertex)) continue;
-    const maps = properties.map((property) => vertex.properties.get(property));
+    const maps = secretPropertiesOf(vertex).map((property) => vertex.properties.get(property));
     const login = isCertificate(vertex)
       ? vertex.properties.get("external_account_key")
       : pluginSecretOf(vertex, (name) => vertex.properties.get(name));

@@ -35,7 +35,8 @@ export async function restrictInstanceFiles(
   const isContainer = hasTrait(item, "mountsFiles");
   if (!isContainer && !item.types.includes(processType)) return;
   const path = `${data}/${item.name}`;
-  const directory = Object.keys(item.artifacts).length > 0 ? await files.stat(path) : undefined;
+  const hasFiles = Object.keys(item.artifacts).length > 0 || "inline_files" in item.properties;
+  const directory = hasFiles ? await files.stat(path) : undefined;
   if (directory?.kind !== "directory") return;
   const user = isContainer ? undefined : await accountOf(ports, item);
   const isShared = siblings.some((each) =>
