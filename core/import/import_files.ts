@@ -1,4 +1,4 @@
-import { didYouMean, fail, joinPath, parentOf } from "../base/mod.ts";
+import { didYouMean, fail } from "../base/mod.ts";
 import { importCompose } from "./compose/mod.ts";
 import { importQuadlets, importUnits } from "./units/mod.ts";
 import {
@@ -75,9 +75,7 @@ function chooseImporter(paths: readonly string[]): Import {
     });
   }
   const [others] = found;
-  if (others) return rejectEnvFile(others);
-  return async (files, paths, options) =>
-    await importCompose(files, await withOverride(files, paths), options);
+  return others ? rejectEnvFile(others) : importCompose;
 }
 
 /** Wraps an importer to reject `--env`, which applies only to compose files. */
@@ -90,21 +88,6 @@ function rejectEnvFile(importOthers: Import): Import {
       fix: "Leave out --env",
     });
   };
-}
-
-/** Adds `compose.override.yaml` if only the default compose file was named, as compose does. */
-async function withOverride(
-  files: ImportFiles,
-  paths: readonly string[],
-): Promise<readonly string[]> {
-  const [path] = paths;
-  const defaultName = /^((?:docker-)?compose)\.ya?ml$/i.exec(path.slice(path.lastIndexOf("/") + 1));
-  if (!defaultName || paths.length > 1) return paths;
-  for (const ending of ["yaml", "yml"]) {
-    const override = joinPath(parentOf(path), `${defaultName[1]}.override.${ending}`);
-    if (await files.kind(override) === "file") return [path, override];
-  }
-  return paths;
 }
 
 /** Rejects a `--secret` option that matches no variable. */

@@ -57,7 +57,7 @@ Deno.test("import: a unit keeps its user, and gets no sandbox", async () => {
 
 Deno.test("import: an input that is named like a password is secret, unless its default is too short to hide", async () => {
   const text =
-    "services: { web: { image: a/b, command: 'run ${DB_PASSWORD} ${API_TOKEN:-test} ${TAG}' } }";
+    "services: { web: { image: a/b, command: ['${DB_PASSWORD}', '${API_TOKEN:-test}', '${TAG}'] } }";
   const { template } = await importFiles(
     memoryImport({ "compose.yaml": text }),
     ["compose.yaml"],

@@ -7,7 +7,7 @@ import { defaultOptions, memoryImport, problemsOf } from "./samples.ts";
 /** Compose service keys, each with a recognisable value. Keys without effect, such as `expose`, are omitted. */
 const keys: Readonly<Record<string, string>> = {
   annotations: "{ note: seen1 }",
-  blkio_config: "{ weight: 300 }",
+  blkio_config: "{ weight: 779 }",
   build: "./seen2",
   cap_add: "[SEEN3]",
   cap_drop: "[SEEN4]",

@@ -3,30 +3,32 @@ import type { Clout } from "../../core/clout/mod.ts";
 import { compile, findProfiles, memoryFiles, validate } from "../../core/tosca/mod.ts";
 import { type ImportFiles, importFiles, type ImportOptions } from "../../core/import/mod.ts";
 import { isSecretInput } from "../../core/import/draft/secrets.ts";
-import type { Problem } from "../../core/base/mod.ts";
+import { joinPath, normalPath, type Problem } from "../../core/base/mod.ts";
 import { walkFiles } from "../../scripts/lib/walk_files.ts";
 
 const root = new URL("../..", import.meta.url).pathname;
 
 /** An in-memory `ImportFiles` whose working directory is `/home`. */
 export function memoryImport(texts: Readonly<Record<string, string | Uint8Array>>): ImportFiles {
-  const below = (path: string) => path === "." ? "" : `${path.replace(/\/$/, "")}/`;
-  const isFolder = (path: string) =>
-    Object.keys(texts).some((each) => each.startsWith(below(path)));
+  const absolute = (path: string) => normalPath(joinPath("/home", path));
+  const all = new Map(Object.entries(texts).map(([path, text]) => [absolute(path), text]));
+  const inside = (path: string) => {
+    const start = `${absolute(path).replace(/\/$/, "")}/`;
+    return [...all.keys()].filter((each) => each.startsWith(start)).map((each) =>
+      each.slice(start.length)
+    );
+  };
   return {
     read: (path) => {
-      const text = texts[path];
+      const text = all.get(absolute(path));
       return Promise.resolve(typeof text === "string" ? new TextEncoder().encode(text) : text);
     },
     kind: (path) =>
-      Promise.resolve(path in texts ? "file" : isFolder(path) ? "directory" : undefined),
-    list: (path) => {
-      const inside = Object.keys(texts).filter((each) => each.startsWith(below(path)));
-      return Promise.resolve([
-        ...new Set(inside.map((each) => each.slice(below(path).length).split("/")[0])),
-      ]);
-    },
-    absolute: (path) => path.startsWith("/") ? path : path === "." ? "/home" : `/home/${path}`,
+      Promise.resolve(
+        all.has(absolute(path)) ? "file" : inside(path).length > 0 ? "directory" : undefined,
+      ),
+    list: (path) => Promise.resolve([...new Set(inside(path).map((each) => each.split("/")[0]))]),
+    absolute,
   };
 }
 
@@ -34,6 +36,7 @@ export const defaultOptions: ImportOptions = {
   folder: "/home",
   secrets: new Map(),
   inPlace: false,
+  allowMissing: true,
 };
 
 /** Returns the files of each sample, keyed by sample name. */

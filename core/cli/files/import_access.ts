@@ -10,6 +10,7 @@ export function importFileAccess(env: CliEnvironment): ImportFiles {
       (await env.files.stat(path))?.kind === "file" ? await readFile(env, path) : undefined,
     kind: async (path) => (await env.files.stat(path))?.kind,
     isPrivate: async (path) => (await env.files.stat(path))?.isPrivate ?? false,
+    sizeBytes: async (path) => (await env.files.stat(path))?.sizeBytes ?? 0,
     list: async (path) =>
       (await env.files.stat(path))?.kind === "directory" ? await env.files.list(path) : [],
     absolute: (path) => absolutePath(env, path),

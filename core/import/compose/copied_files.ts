@@ -1,6 +1,5 @@
 import { joinPath, normalPath } from "../../base/mod.ts";
 import { type ImportFiles, readText } from "../draft/mod.ts";
-import { splitWords } from "./segments.ts";
 
 const filesMax = 20;
 
@@ -14,8 +13,7 @@ export async function copiedFiles(
   containerfile: string,
 ): Promise<readonly string[] | undefined> {
   const path = normalPath(containerfile);
-  const isBeside =
-    normalPath(joinPath(folder === "." ? "" : folder, path.split("/").at(-1)!)) === path;
+  const isBeside = normalPath(joinPath(folder, path.split("/").at(-1)!)) === path;
   if (!isBeside || await files.kind(path) !== "file") return undefined;
   const text = (await readText(files, path)).replaceAll(/^\s*#.*\n/gm, "").replaceAll(
     /\\\s*\n/g,
@@ -26,11 +24,11 @@ export async function copiedFiles(
     if (/--from=/.test(rest)) continue;
     const words = rest.includes("[")
       ? parseJsonWords(rest)
-      : splitWords(rest).filter((word) => !/^--/.test(word));
+      : rest.trim().split(/\s+/).filter((word) => !/^--/.test(word));
     for (const source of words.slice(0, -1)) {
       if (/^https?:/.test(source)) continue;
       const name = source.replace(/^\.?\/+/, "");
-      const file = normalPath(joinPath(folder === "." ? "" : folder, name));
+      const file = normalPath(joinPath(folder, name));
       if (name.includes("/") || await files.kind(file) !== "file") return undefined;
       found.add(file);
     }

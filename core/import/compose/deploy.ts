@@ -192,7 +192,7 @@ function leaveNetworks(service: ServiceImport, value: YamlNode): void {
 }
 
 function replicas(service: ServiceImport, value: YamlNode): TemplatePath | void {
-  const count = service.context.variables.integer(textOf(value) ?? "", value);
+  const count = service.integer(value);
   if (count === undefined) {
     return service.addNote("lost", value, `${textOf(value)} replicas: the value is not a number`);
   }

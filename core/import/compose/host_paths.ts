@@ -1,45 +1,48 @@
-import { joinPath, relativePath, shellQuote } from "../../base/mod.ts";
+import { joinPath, normalPath, relativePath } from "../../base/mod.ts";
 import type { YamlNode } from "../../yaml/mod.ts";
+import { cleanName, literal, type TemplatePath } from "../draft/mod.ts";
+import { writtenFormOf } from "./load/mod.ts";
 import type { ProjectContext, ServiceImport } from "./service_import.ts";
+import { peek } from "./tree.ts";
 
 /** File extensions, for guessing whether a path that does not exist is a file or a folder. */
 export const looksLikeFile =
-  /[^/]\.(conf|cfg|ini|ya?ml|toml|json|sh|sql|env|xml|txt|pem|crt|key|htpasswd|js|py|php|cnf|properties|db|sqlite3?|html?|rules|list|lua|vcl|template)$/i;
+  /[^/]\.(conf|cfg|ini|ya?ml|toml|json|sh|sql|env|xml|txt|pem|crt|key|htpasswd|js|py|php|cnf|properties|db|sqlite3?|html?|rules|list|lua|vcl|template|sock)$|\/\.env$/i;
 
-/** Returns the host path for a bind mount that was relative to the compose file or to the user's home directory. */
-export function hostPath({ files, options, folder }: ProjectContext, path: string): string {
-  const home = `/srv/${options.project}`;
-  if (path.startsWith("~")) return joinPath(home, path.replace(/^~\/*/, ""));
-  const whole = files.absolute(path);
-  if (options.inPlace) return whole;
-  const start = files.absolute(folder || ".");
-  if (whole === start) return home;
-  const inside = relativePath(start, whole);
-  return joinPath(home, inside.startsWith("../") ? whole.split("/").at(-1)! : inside);
+/** Returns a path as the user wrote it, such as `./data`, with the values of its variables. */
+export function writtenPath(node: YamlNode): string {
+  return peek(writtenFormOf(node) ?? node) ?? "";
 }
 
-/** Adds a note that a directory has a new location, with the command that copies its contents. */
-export async function noteMovedDirectory(
-  service: ServiceImport,
-  item: YamlNode,
-  source: string,
-  path: string,
-  there: string,
-): Promise<void> {
-  const { files, options, folder, directories } = service.context;
+/** Returns the local path of a bind mount's source. A Windows path counts as a folder next to the compose file. */
+export function localPath({ folder }: ProjectContext, node: YamlNode): string {
+  const path = peek(node) ?? "";
+  const [, rest] = /^(?:[a-z]:[\\/]|\\\\)(.*)$/i.exec(path) ?? [];
+  return rest === undefined ? path : normalPath(`${folder}/${rest.replaceAll("\\", "/")}`);
+}
+
+/** Returns the host path for a path of the model. Relative paths move to `/srv/PROJECT`, except with `--in-place`. */
+export function hostPath(context: ProjectContext, node: YamlNode): string {
+  const { options, folder, hostPaths } = context;
+  const [path, written] = [localPath(context, node), writtenPath(node)];
+  if (written.startsWith("/") || (options.inPlace && path.startsWith("/"))) return path;
   const home = `/srv/${options.project}`;
-  const isFull = (await files.list(path)).length > 0;
-  const isInside = !/^~|(^|\/)\.\.\//.test(source);
-  const enter = folder === "" ? "" : `cd ${shellQuote(folder)}; `;
-  const copy = isInside
-    ? `mkdir -p ${home}; ${enter}cp -a --parents {} ${home}`
-    : `mkdir -p ${home}; cp -a ${shellQuote(path)} ${shellQuote(there)}`;
-  const before = source.startsWith("~")
-    ? "in your home directory"
-    : "next to the compose file; --in-place keeps the current path";
-  service.addNote("differs", item, `is now under ${home} instead of ${before}`, {
-    item: source,
-    place: directories.get(`path ${there}`)?.at(),
-    ...(isFull && { fix: `Copy the contents: ${copy}` }),
-  });
+  const inside = written.startsWith("~")
+    ? written.replace(/^~\/*|\/+$/g, "")
+    : path === folder
+    ? ""
+    : relativePath(folder, path);
+  const name = inside.startsWith("../") ? path.split("/").at(-1)! : inside;
+  const preferred = name === "" ? home : joinPath(home, name);
+  // Different folders, such as `./data` and `../data`, must not share a path.
+  const isTaken = (hostPaths.get(preferred) ?? path) !== path;
+  const there = isTaken ? joinPath(home, cleanName(path)) : preferred;
+  hostPaths.set(there, path);
+  return there;
+}
+
+/** Mounts a file of the container's host read-only. */
+export function mountHostFile(service: ServiceImport, path: string, target: string): TemplatePath {
+  service.node.map("files").set(literal(target), literal(path));
+  return service.node.at("properties", "files", literal(target));
 }

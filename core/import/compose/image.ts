@@ -1,57 +1,45 @@
-import { shellQuote } from "../../base/mod.ts";
+import { joinPath, normalPath, shellQuote } from "../../base/mod.ts";
 import type { Writable, YamlNode } from "../../yaml/mod.ts";
-import { literal, secretLabel, type TemplatePath } from "../draft/mod.ts";
+import { secretLabel, type TemplatePath } from "../draft/mod.ts";
 import { copiedFiles } from "./copied_files.ts";
-import { parseSegments } from "./segments.ts";
+import { usesOf } from "./load/mod.ts";
 import type { KeyImports, ServiceImport } from "./service_import.ts";
-import { get, pairsOf, textOf } from "./tree.ts";
+import { isEnvFile } from "./shipped_files.ts";
+import { entriesOf, get, ignore, isNull, peek, textOf } from "./tree.ts";
+import { isMissing } from "./variable_uses.ts";
 
-const pulls: Readonly<Record<string, string>> = {
-  always: "always",
-  never: "never",
-  missing: "missing",
-  if_not_present: "missing",
-};
+/** Build options that affect only the speed of a build or the metadata of its image. */
+const minorBuildOptions =
+  /^(cache_from|cache_to|no_cache|no_cache_filter|pull|tags|labels|provenance|sbom|platforms|isolation)$/;
 
 export const imageKeys: KeyImports = {
-  image(service, value) {
+  async image(service, value) {
     if (get(service.definition, "build")) return;
+    if (peek(value) === "" && !usesOf(value).some(isMissing)) return ignore(value);
+    // A service may run the image that another service builds.
+    const builder = [...service.context.services.values()].find((each) =>
+      get(each, "build") && peek(get(each, "image")) === peek(value)
+    );
+    if (builder) return await build(service, get(builder, "build")!);
     const place = service.set("image", qualifiedImage(service, value));
     noteUnpinnedImage(service, value, place);
     return place;
   },
 
-  async build(service, value) {
-    const { folder, file, target, args } = buildOf(service, value);
-    const remote = /^\w+:\/\/|^git@/.test(folder);
-    const containerfile = `${folder === "." ? "" : `${folder}/`}${file}`;
-    const copied = remote || get(value, "dockerfile_inline")
-      ? undefined
-      : await copiedFiles(service.context.files, folder, containerfile);
-    if (!copied) return manualBuild(service, value);
-    const properties = {
-      ...(target !== undefined && { target }),
-      ...(args.size > 0 && { arguments: args }),
-    };
-    const hasOptions = Object.keys(properties).length > 0;
-    service.addArtifact(
-      containerfile,
-      hasOptions ? "Containerfile" : "File",
-      hasOptions ? properties : undefined,
-      "containerfile",
-    );
-    for (const path of copied) service.addArtifact(path);
-    return service.node.at("artifacts", "containerfile");
-  },
+  build,
 
   pull_policy(service, value) {
-    const policy = service.context.variables.resolve(value, service.name) ?? "";
-    if (policy === "build") return;
-    const pull = pulls[policy] ?? (/^(daily|weekly|every_)/.test(policy) ? "always" : undefined);
-    if (pull === undefined) {
+    const policy = textOf(value) ?? "";
+    if (/^(build|missing|if_not_present|)$/.test(policy)) return;
+    if (/^(always|never)$/.test(policy)) return service.set("pull", policy);
+    if (!/^(daily|weekly|refresh|every_.+)$/.test(policy)) {
       return service.addNote("lost", value, `pull_policy "${policy}" is not supported`);
     }
-    if (pull !== "missing") return service.set("pull", pull);
+    const place = service.set("pull", "always");
+    const what =
+      `the image is pulled whenever Khutulun restarts the container, instead of "${policy}"`;
+    service.addNote("differs", value, what, { place });
+    return place;
   },
 };
 
@@ -61,81 +49,106 @@ export function noteUnpinnedImage(
   value: YamlNode,
   place: TemplatePath,
 ): void {
-  const text = textOf(value) ?? "";
-  const now = service.context.variables.evaluate(text) ?? text.replaceAll(/\$\{[^}]*\}/g, "x");
-  const last = now.split("/").at(-1)!;
-  if (/[:@]/.test(last) && !last.endsWith(":latest")) return;
+  const last = (peek(value) ?? "").split("/").at(-1)!;
+  if ((/[:@]/.test(last) && !last.endsWith(":latest")) || usesOf(value).some(isMissing)) return;
   const what = "the image has no pinned version, so hosts may pull different versions";
-  service.addNote("decide", value, what, { place });
+  service.addNote("decide", value, what, { place, key: "unpinned-image" });
 }
 
 /**
  * Returns a fully qualified image name. Compose defaults to Docker Hub, whereas podman searches any configured
- * registry.
+ * registry. Only the tag may be an input, because the other parts determine whether the name needs the prefix.
  */
 function qualifiedImage(service: ServiceImport, value: YamlNode): Writable {
-  const text = textOf(value) ?? "";
-  const { variables, draft } = service.context;
-  const prefix = missingPrefix(variables.evaluate(text) ?? text);
-  const [first] = parseSegments(text);
-  if (prefix === "" || typeof first !== "object") return variables.text(prefix + text, value);
-  const image = variables.text(text, value);
-  const input = draft.inputs.get(first.name);
-  if (input && typeof input.default === "string") input.default = literal(prefix + input.default);
-  return image;
+  const text = peek(value) ?? "";
+  const colon = text.indexOf(":", text.lastIndexOf("/") + 1);
+  const lacksStart = usesOf(value).some((use) => use.start === 0 && isMissing(use));
+  return service.context.inputs.text(
+    value,
+    (use) => isMissing(use) || (colon >= 0 && use.start > colon),
+    lacksStart ? "" : missingPrefix(text),
+  );
 }
 
 function missingPrefix(image: string): string {
   const parts = image.split("/");
   if (parts.length === 1) return "docker.io/library/";
-  return /[.:$]|^localhost$/.test(parts[0]) ? "" : "docker.io/";
+  return /[.:]|^localhost$/.test(parts[0]) ? "" : "docker.io/";
 }
 
-function buildOf(service: ServiceImport, value: YamlNode) {
-  const { variables } = service.context;
-  const settled = (node: YamlNode | undefined) => variables.resolve(node, service.name);
-  const context = settled(value.kind === "scalar" ? value : get(value, "context")) ?? ".";
-  const args = new Map(
-    pairsOf(get(value, "args")).map(({ name, value, at }): [string, Writable] => [
-      service.key(name, at),
-      value ? service.text(value) : variables.text(`\${${name}}`, at),
-    ]),
+async function build(service: ServiceImport, value: YamlNode): Promise<TemplatePath> {
+  const folder = textOf(get(value, "context")) ?? service.context.folder;
+  const file = normalPath(joinPath(folder, textOf(get(value, "dockerfile")) ?? "Dockerfile"));
+  const needsMore = entriesOf(value).some(({ name }) =>
+    !/^(context|dockerfile|target|args|x-.*)$/.test(name) && !minorBuildOptions.test(name)
   );
-  return {
-    folder: /^\w+:\/\/|^git@/.test(context) ? context : service.path(context, value),
-    file: settled(get(value, "dockerfile")) ?? "Dockerfile",
-    target: settled(get(value, "target")),
-    args,
+  const copied = needsMore || !folder.startsWith("/")
+    ? undefined
+    : await copiedFiles(service.context.files, folder, file);
+  if (!copied || copied.some((path) => isEnvFile(service, path))) {
+    return manualBuild(service, value, folder, file);
+  }
+  const target = get(value, "target");
+  const args = new Map(
+    argumentsOf(service, value).map(({ name, value }) => [name, service.text(value)]),
+  );
+  const properties = {
+    ...(target && { target: service.text(target) }),
+    ...(args.size > 0 && { arguments: args }),
   };
+  const hasOptions = Object.keys(properties).length > 0;
+  service.addArtifact(
+    file,
+    hasOptions ? "Containerfile" : "File",
+    hasOptions ? properties : undefined,
+    "containerfile",
+  );
+  for (const path of copied) service.addArtifact(path);
+  const place = service.node.at("artifacts", "containerfile");
+  // Each host names the image after its content.
+  ignore(get(service.definition, "image"));
+  for (const { name, at } of entriesOf(value).filter(({ name }) => minorBuildOptions.test(name))) {
+    service.addNote("differs", at, "is not applied to the build", { place, item: name });
+  }
+  return place;
 }
 
-/** Converts a `build` whose context cannot be uploaded, with a note on how to build the image manually. */
-function manualBuild(service: ServiceImport, value: YamlNode): TemplatePath {
-  const { folder, file, target, args } = buildOf(service, value);
+/** Returns the build arguments that have a value. For the others, the defaults in the Containerfile apply. */
+function argumentsOf(service: ServiceImport, build: YamlNode) {
+  const all = entriesOf(get(build, "args"));
+  for (const { name, value } of all) if (isNull(value)) service.context.inputs.exclude(name);
+  return all.filter(({ value }) => !isNull(value));
+}
+
+/** Converts a `build` that cannot be uploaded, with a note on how to build the image manually. */
+function manualBuild(
+  service: ServiceImport,
+  value: YamlNode,
+  folder: string,
+  file: string,
+): TemplatePath {
   const given = get(service.definition, "image");
   const name = `localhost/${secretLabel(`${service.context.options.project}-${service.name}`)}`;
-  const tag = given ? service.context.variables.evaluate(textOf(given) ?? "") ?? name : name;
+  const image = peek(given);
+  const target = peek(get(value, "target"));
+  const isOwnFile = folder.startsWith("/") && file !== `${folder}/Dockerfile`;
   const words = [
-    "podman build --tag",
-    tag,
-    ...(file === "Dockerfile" ? [] : [`--file ${shellQuote(`${folder}/${file}`)}`]),
-    ...(target === undefined ? [] : [`--target ${target}`]),
-    ...[...args].map(([key, each]) =>
-      `--build-arg ${key}=${typeof each === "string" ? each : "…"}`
-    ),
-    shellQuote(folder),
+    ...["podman", "build", "--tag", image ? missingPrefix(image) + image : name],
+    ...isOwnFile ? ["--file", service.shown(file)] : [],
+    ...target ? ["--target", target] : [],
+    ...argumentsOf(service, value).flatMap((
+      each,
+    ) => ["--build-arg", `${each.name}=${peek(each.value)}`]),
+    service.shown(folder),
   ];
-  service.set("image", given ? qualifiedImage(service, given) : `${name}:latest`);
+  const place = service.set("image", given ? qualifiedImage(service, given) : `${name}:latest`);
   if (!given) service.set("pull", "never");
-  const place = service.node.at("properties", "image");
-  service.addNote(
-    "decide",
-    value,
-    `the image is built from "${folder}", but a template cannot include a build folder`,
-    {
-      place,
-      fix: `Build it on the hosts that run it: ${words.join(" ")}`,
-    },
-  );
+  const reason =
+    "Khutulun builds only from a Dockerfile and the files beside it, with args and target";
+  const what = given
+    ? `the image is pulled instead of built: ${reason}`
+    : `the image is not built: ${reason}`;
+  const fix = `Build it on the hosts that run it: ${words.map(shellQuote).join(" ")}`;
+  service.addNote(given ? "differs" : "lost", value, what, { place, fix });
   return place;
 }

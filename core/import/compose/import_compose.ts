@@ -4,34 +4,56 @@ import {
   type DraftResult,
   type ImportFiles,
   type ImportOptions,
-  readText,
+  projectName,
 } from "../draft/mod.ts";
-import { readDotenv } from "./dotenv.ts";
 import { importProject } from "./import_project.ts";
-import { readProject } from "./read_project.ts";
+import { type ComposeProject, type LoadOptions, loadProject } from "./load/mod.ts";
 
-/** Converts compose files to a template draft. Later files override earlier ones. */
+const defaultName = /^((?:docker-)?compose)\.ya?ml$/;
+
+/** Converts compose files, or the project in a folder, to a template draft. Later files override earlier ones. */
 export async function importCompose(
   files: ImportFiles,
   paths: readonly string[],
   options: ImportOptions,
 ): Promise<DraftResult> {
-  const draft = new Draft();
-  const written = await readProject(files, draft, paths);
-  const known = await knownValues(files, parentOf(paths[0]), options);
-  return await importProject(files, draft, { ...written, known }, options);
+  const { environment = new Map(), env, envFiles = [], profiles, allowMissing } = options;
+  const project = await load(files, paths, {
+    environment,
+    envFiles: env === undefined ? envFiles : [env, ...envFiles],
+    profiles,
+    allowMissing,
+    name: options.project && projectName(options.project),
+  });
+  return await importProject(files, new Draft(), project, options);
 }
 
-/** Reads variable values from `--env FILE`, which must exist, or from an optional `.env` next to the compose file. */
-async function knownValues(
+/** A single file with a default name stands for its folder, so that the override file and `COMPOSE_FILE` apply. */
+async function load(
   files: ImportFiles,
-  folder: string,
-  { env }: ImportOptions,
-): Promise<ReadonlyMap<string, string>> {
-  const path = env ?? joinPath(folder, ".env");
-  if (env === undefined && await files.kind(path) !== "file") return new Map();
-  const bytes = env === undefined ? await files.read(path) : undefined;
-  if (bytes?.length === 0) return new Map();
-  const values = readDotenv(await readText(files, path));
-  return new Map(values.map(({ name, value }): [string, string] => [name, value ?? ""]));
+  paths: readonly string[],
+  options: LoadOptions,
+): Promise<ComposeProject> {
+  const [path] = paths;
+  const stem = defaultName.exec(path.slice(path.lastIndexOf("/") + 1))?.[1];
+  if (stem === undefined || paths.length > 1 || await files.kind(path) !== "file") {
+    return await loadProject(files, paths, options);
+  }
+  const folder = parentOf(path) || (path.startsWith("/") ? "/" : ".");
+  const names = await files.list(folder);
+  if (names.filter((name) => defaultName.test(name)).length === 1) {
+    const project = await loadProject(files, [folder], options);
+    if (project.texts.some(({ file }) => files.absolute(file) === files.absolute(path))) {
+      return project;
+    }
+  }
+  // Compose would choose another file in this folder.
+  const override = ["yaml", "yml"].map((end) => `${stem}.override.${end}`).find((each) =>
+    names.includes(each)
+  );
+  return await loadProject(
+    files,
+    override ? [path, joinPath(parentOf(path), override)] : paths,
+    options,
+  );
 }

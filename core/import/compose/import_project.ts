@@ -1,99 +1,166 @@
-import type { YamlNode } from "../../yaml/mod.ts";
 import {
-  type Draft,
+  Draft,
   type DraftResult,
   type ImportFiles,
   type ImportOptions,
   projectName,
   SecretNames,
 } from "../draft/mod.ts";
+import { commandKeys } from "./commands.ts";
 import { shareCopies } from "./copies.ts";
 import { deployKeys } from "./deploy.ts";
 import { environmentKeys } from "./environment.ts";
+import { grantedFileKeys } from "./granted_files.ts";
 import { imageKeys } from "./image.ts";
+import { Inputs, type InputTypes } from "./inputs.ts";
+import { isDefault } from "./load/mod.ts";
+import { minorKeys } from "./minor_keys.ts";
 import { addAliases, linkedNames, makeNetworks, networkKeys, networksOf } from "./networks.ts";
 import { optionKeys } from "./options.ts";
 import { jobsOf, makePods, orderKeys, podKey } from "./order.ts";
+import { Passwords } from "./passwords.ts";
 import { portKeys } from "./ports.ts";
 import { addPrivilegeOptOuts } from "./privileges.ts";
-import type { Project } from "./read_project.ts";
-import { runtimeKeys } from "./runtime.ts";
+import { applyExitDefaults, runtimeKeys } from "./runtime.ts";
 import { type KeyImports, type ProjectContext, ServiceImport } from "./service_import.ts";
-import { entriesOf, get, textOf } from "./tree.ts";
-import { Variables } from "./variables.ts";
+import { type Project, settingsOf } from "./settings.ts";
+import { entriesOf, get, ignore, isNull, itemsOf, type Pair, peek } from "./tree.ts";
+import { finishNotes, reportPasswords, reportUnconverted, reportWarnings } from "./unconverted.ts";
 import { volumeKeys } from "./volumes.ts";
 
 const keys: KeyImports = {
   ...imageKeys,
+  ...commandKeys,
   ...runtimeKeys,
   ...environmentKeys,
+  ...grantedFileKeys,
   ...portKeys,
   ...networkKeys,
   ...volumeKeys,
   ...deployKeys,
   ...optionKeys,
   ...orderKeys,
-  // Ignored, because logs always go to the host's journal.
-  logging: () => {},
-  // Ignored, because these keys only affect interactive use and development.
-  attach: () => {},
-  develop: () => {},
+  ...minorKeys,
 };
 
 /** Keys that are converted first, because the conversion of other keys depends on them. */
 const earlyKeys = ["network_mode", "networks", "image", "build"];
 
 /**
- * Converts a compose project to a template draft. `more` adds converters for keys that compose does not have, which the
- * quadlet import uses.
+ * Converts a resolved compose project to a template draft. `more` adds converters for keys that compose does not have,
+ * which the quadlet import uses.
+ *
+ * Trial conversions come first. They determine which variables can be inputs, and which services of inactive profiles
+ * must be left out, because their settings would otherwise block the deployment of the active services.
  */
 export async function importProject(
   files: ImportFiles,
   draft: Draft,
-  { root, folder, texts, given, known }: Project,
+  project: Project,
   options: ImportOptions,
   more: KeyImports = {},
 ): Promise<DraftResult> {
-  const services = new Map(
-    entriesOf(get(root, "services")).map(({ name, value }): [string, YamlNode] => [name, value]),
-  );
-  draft.reserve(services.keys());
-  const variables = new Variables(draft, known, get(root, "services"));
-  const named = options.project ?? variables.evaluate(textOf(get(root, "name")) ?? "");
-  const project = projectName(named || files.absolute(folder || ".").split("/").at(-1)!);
-  const context: ProjectContext = {
-    draft,
-    files,
-    options: { ...options, project },
-    variables,
-    root,
-    folder,
-    services,
-    given,
-    secrets: new SecretNames(project, options.secrets),
-    networks: makeNetworks(draft, root, services),
-    pods: makePods(draft, services),
-    links: linkedNames(services),
-    jobs: jobsOf(services),
-    directories: new Map(),
+  const { root, texts, variableUses } = project;
+  const folder = files.absolute(project.folder || ".");
+  const name = projectName(options.project ?? project.name ?? folder.split("/").at(-1)!);
+  const settings = settingsOf(project);
+  const passwords = new Passwords(settings, texts);
+  const all = servicesInFileOrder(project);
+  const inactive = new Set(entriesOf(project.inactiveServices).map(({ name }) => name));
+  const omitted = new Map<string, Draft["notes"][number]>();
+
+  const convert = async (draft: Draft, types?: InputTypes): Promise<ProjectContext> => {
+    const entries = all.filter(({ name }) => !omitted.has(name));
+    const services = new Map(entries.map(({ name, value }) => [name, value]));
+    draft.reserve(all.map(({ name }) => name));
+    const context: ProjectContext = {
+      draft,
+      files,
+      options: { ...options, project: name },
+      inputs: new Inputs(draft, types),
+      passwords,
+      isCompose: variableUses !== undefined,
+      root,
+      folder,
+      services,
+      inactive,
+      secrets: new SecretNames(name, options.secrets),
+      networks: makeNetworks(draft, root, services),
+      pods: makePods(draft, services),
+      links: linkedNames(services),
+      jobs: jobsOf(services),
+      directories: new Map(),
+      hostPaths: new Map(),
+    };
+    await importServices(context, entries, { ...keys, ...more });
+    const included = settings.filter(({ service }) => !omitted.has(service ?? ""));
+    reportUnconverted(context, included);
+    if (context.isCompose) reportPasswords(context, included);
+    finishNotes(context, included);
+    return context;
   };
-  for (const { name, value, at } of entriesOf(get(root, "services"))) {
-    const service = new ServiceImport(context, name, value, draft.node(name, "Container"));
-    draft.recordOrigin(at, service.node.at());
-    await importService(service, { ...keys, ...more });
+
+  let types: InputTypes = new Map();
+  let needsTrial = inactive.size > 0 || (variableUses?.size ?? 0) > 0;
+  while (needsTrial) {
+    const trial = await convert(new Draft());
+    const blocking = trial.draft.notes.filter(({ kind, services: [service] }) =>
+      kind === "lost" && inactive.has(service) && !omitted.has(service)
+    );
+    for (const note of blocking) omitted.set(note.services[0], note);
+    types = trial.inputs.chooseInputs(settings, variableUses ?? new Map(), passwords);
+    needsTrial = blocking.length > 0;
   }
-  recordSectionOrigins(context);
+  const context = await convert(draft, types);
+  reportWarnings(context, project.warnings ?? []);
+  for (const [service, { file, line, what }] of omitted) {
+    draft.addNote("decide", {
+      at: { file, line },
+      service,
+      key: "inactive-profile",
+      isImportOnly: true,
+      what: `the service is left out, because its profile is inactive and ${what}`,
+      fix: "To convert the service, select its profile with --profile",
+    });
+  }
   addPrivilegeOptOuts(context);
   shareCopies(context);
-  return { project, draft, texts, secrets: context.secrets };
+  return { project: name, draft, texts, secrets: context.secrets };
+}
+
+/** Returns the active and the inactive services. Node names depend on the order, so profiles must not change it. */
+function servicesInFileOrder(
+  { root, inactiveServices, texts }: Project,
+): readonly Required<Pair>[] {
+  const [active, inactive] = [entriesOf(get(root, "services")), entriesOf(inactiveServices)];
+  const fileOf = ({ at }: Pair) => texts.findIndex(({ file }) => file === at.source.file);
+  const all = [...active];
+  for (const service of inactive) {
+    const next = all.findIndex((each) =>
+      fileOf(each) === fileOf(service) && each.at.start > service.at.start
+    );
+    all.splice(next < 0 ? all.length : next, 0, service);
+  }
+  return all;
+}
+
+async function importServices(
+  context: ProjectContext,
+  services: readonly Required<Pair>[],
+  keys: KeyImports,
+): Promise<void> {
+  const { draft } = context;
+  for (const { name, value, at } of services) {
+    const service = new ServiceImport(context, name, value, draft.node(name, "Container"));
+    draft.recordOrigin(at, service.node.at());
+    await importService(service, keys);
+  }
+  finishSections(context);
 }
 
 async function importService(service: ServiceImport, keys: KeyImports): Promise<void> {
-  const { context: { draft, jobs, links, pods, networks }, node, definition, name } = service;
-  if (definition.kind !== "map") {
-    service.addNote("lost", definition, "the service is not a map of settings");
-    return;
-  }
+  const { context: { draft, jobs, links, pods, networks, isCompose }, node, definition, name } =
+    service;
   const pod = pods.get(name);
   if (pod) node.require("pod", pod.name);
   if (!get(definition, "networks")) {
@@ -107,18 +174,17 @@ async function importService(service: ServiceImport, keys: KeyImports): Promise<
   const order = [...earlyKeys.flatMap((key) => entries.filter((each) => each.name === key))]
     .concat(entries.filter((each) => !earlyKeys.includes(each.name)));
   for (const { name: key, value, at } of order) {
-    const isEmpty = value.kind === "scalar" && value.value === null;
-    if (isEmpty || key.startsWith("x-")) continue;
-    const place = await keys[key]?.(service, value);
-    draft.recordOrigin(at, place ?? node.at());
-    if (!keys[key]) service.addNote("lost", at, `"${key}" is not supported in a template`);
+    if (isNull(value) || !Object.hasOwn(keys, key)) continue;
+    const place = await keys[key](service, value);
+    if (!isDefault(value)) draft.recordOrigin(at, place ?? node.at());
   }
-  if (!node.properties.has("image") && !node.artifacts.has("containerfile")) {
-    service.addNote("decide", definition, "the service has no image", {
-      place: node.at(),
-      fix: "Set the image property",
-    });
+  // The loader reports a compose service that lacks both keys.
+  const hasImage = node.properties.has("image") || node.artifacts.has("containerfile");
+  if (!hasImage && (!isCompose || get(definition, "image"))) {
+    const more = { place: node.at(), key: "image", fix: 'Add "image" or "build"' };
+    service.addNote("lost", definition, "the service has no image", more);
   }
+  if (isCompose) applyExitDefaults(service);
   // Other containers use the service's name rather than its pod's name, so add an alias.
   addAliases(service, [
     ...pod && !get(definition, "network_mode") && !get(definition, podKey) ? [name] : [],
@@ -126,11 +192,12 @@ async function importService(service: ServiceImport, keys: KeyImports): Promise<
   ]);
 }
 
-/** Maps the lines of the top-level sections to their nodes, so that comments on networks and volumes are preserved. */
-function recordSectionOrigins({ draft, root, networks, directories }: ProjectContext): void {
+/** Maps the lines of the top-level sections to their nodes, and ignores unused definitions, as Compose does. */
+function finishSections({ draft, root, services, networks, directories }: ProjectContext): void {
+  ignore(get(root, "name"));
   for (const { name, at } of entriesOf(get(root, "networks"))) {
     const node = networks.get(name);
-    if (node) draft.recordOrigin(at, node.at());
+    if (node && !isDefault(get(root, "networks", name))) draft.recordOrigin(at, node.at());
   }
   for (const { name, at } of entriesOf(get(root, "volumes"))) {
     const node = directories.get(`volume ${name}`);
@@ -140,5 +207,18 @@ function recordSectionOrigins({ draft, root, networks, directories }: ProjectCon
         what: `volume "${name}" is used by no service, and left out`,
       });}
   }
-  for (const { at } of entriesOf(root)) draft.recordOrigin(at, ["node_templates"]);
+  for (const section of ["networks", "secrets", "configs", "models"]) {
+    const used = new Set(
+      [...services.values()].map((service) => get(service, section)).flatMap((list) => [
+        ...entriesOf(list).map(({ name }) => name),
+        ...itemsOf(list).map((item) => peek(get(item, "source"))),
+      ]),
+    );
+    for (const { name, value } of entriesOf(get(root, section))) {
+      if (!used.has(name)) ignore(value);
+    }
+  }
+  for (const { at, value } of entriesOf(root)) {
+    if (!isDefault(value)) draft.recordOrigin(at, ["node_templates"]);
+  }
 }

@@ -5,6 +5,7 @@
 export { importCompose } from "./import_compose.ts";
 export { importProject } from "./import_project.ts";
 export { noteUnpinnedImage } from "./image.ts";
-export type { Project } from "./read_project.ts";
+export { normalizeModel } from "./load/mod.ts";
+export type { Project } from "./settings.ts";
 export type { KeyImport, KeyImports, ServiceImport } from "./service_import.ts";
 export { itemsOf, mapOf, type Pair, scalar, textOf } from "./tree.ts";

@@ -1,18 +1,22 @@
+import { joinPath, normalPath } from "../../base/mod.ts";
 import type { YamlNode } from "../../yaml/mod.ts";
 import { literal, type NodeDraft } from "../draft/mod.ts";
+import { isDefault } from "./load/mod.ts";
 import type { ServiceImport } from "./service_import.ts";
-import { get, isTrue, pairsOf, textOf } from "./tree.ts";
+import { get, ignore, isTrue, textOf } from "./tree.ts";
 
 /** Returns the `Directory` node for a named volume, creating the node on first use. */
-export function volumeNode(service: ServiceImport, item: YamlNode, name: string): NodeDraft {
+export function volumeNode(service: ServiceImport, name: string): NodeDraft {
   const { directories, draft, root } = service.context;
   const known = directories.get(`volume ${name}`);
   if (known) return known;
   const node = draft.node(draft.freeName(name, `${name}-data`), "Directory");
   directories.set(`volume ${name}`, node);
   const volume = get(root, "volumes", name);
-  if (volume) draft.recordOrigin(volume, node.at());
-  applyDefinition(service, volume ?? item, name, node);
+  if (volume) {
+    draft.recordOrigin(volume, node.at());
+    applyDefinition(service, volume, name, node);
+  }
   node.properties.set("keep", true);
   return node;
 }
@@ -24,65 +28,67 @@ function applyDefinition(
   name: string,
   node: NodeDraft,
 ): void {
-  const driver = textOf(get(volume, "driver")) ?? "local";
+  const [external, driver, labels, ownName, options] = [
+    "external",
+    "driver",
+    "labels",
+    "name",
+    "driver_opts",
+  ]
+    .map((key) => get(volume, key));
   const place = node.at();
-  if (isTrue(get(volume, "external")) || get(volume, "external")?.kind === "map") {
-    service.addNote(
-      "decide",
-      volume,
-      `volume "${name}" is external, but becomes a directory that belongs to this service`,
-      {
-        place,
-        fix:
-          "To keep its data, copy the data to the directory, or set the directory's path to the volume's location",
-      },
-    );
+  if (isTrue(external)) {
+    ignore(ownName);
+    const what = `volume "${name}" is external, but becomes a new, empty directory of this service`;
+    const fix =
+      "To keep its data, mount the volume's folder by its absolute path, or copy the data after the deploy";
+    service.addNote("lost", external!, what, { place, fix });
+  } else if (ownName && !isDefault(ownName)) {
+    const what =
+      `volume "${name}" belongs to this service, so other projects cannot use it by its name`;
+    service.addNote("differs", ownName, what, { place });
   }
-  if (driver !== "local") {
-    service.addNote(
-      "lost",
-      volume,
-      `volume "${name}" uses driver "${driver}", but becomes a plain directory on the host`,
-      { place },
-    );
-  }
-  const options = new Map(
-    pairsOf(get(volume, "driver_opts")).map(({ name, value }) => [
-      name,
-      service.context.variables.resolve(value, service.name) ?? "",
-    ]),
-  );
-  if (options.size > 0) mountOptions(service, volume, node, options);
+  if (labels) service.addNote("differs", labels, "volumes have no labels", { place });
+  if ((textOf(driver) ?? "local") !== "local") {
+    ignore(options);
+    const what = `volume "${name}" uses driver "${
+      textOf(driver)
+    }", but becomes a plain directory on the host`;
+    service.addNote("lost", driver!, what, { place });
+  } else if (options) applyMountOptions(service, options, node);
 }
 
 /** Converts the `driver_opts` of the local volume driver, which are mount(8) options. */
-function mountOptions(
-  service: ServiceImport,
-  volume: YamlNode,
-  node: NodeDraft,
-  options: ReadonlyMap<string, string>,
-): void {
-  const { type = "", device = "", o = "" } = Object.fromEntries(options);
+function applyMountOptions(service: ServiceImport, options: YamlNode, node: NodeDraft): void {
+  const [type, device, o] = ["type", "device", "o"].map((key) => textOf(get(options, key)) ?? "");
   const words = o.split(",").filter((word) => word !== "");
-  if (words.includes("bind") || type === "none") {
-    const isWhole = device.startsWith("/");
-    const path = isWhole ? device : service.context.files.absolute(service.path(device, volume));
-    node.properties.set("path", literal(path));
-    return;
+  const place = node.at();
+  if (words.includes("bind") || words.includes("rbind") || type === "none") {
+    node.properties.set("path", literal(normalPath(joinPath(service.context.folder, device))));
+    const others = words.filter((word) => !/^(r?bind|rw|defaults)$/.test(word));
+    if (others.length === 0) return;
+    const what = `the options "${others.join(",")}" of a bound volume are not applied`;
+    return service.addNote("lost", get(options, "o")!, what, { place });
   }
   if (type === "tmpfs") {
-    service.addNote("lost", volume, "the tmpfs volume becomes a directory on disk", {
-      place: node.at(),
+    return service.addNote("differs", options, "the tmpfs volume becomes a directory on disk", {
+      place,
     });
-    return;
+  }
+  if (device === "") {
+    if (type + o === "") return;
+    return service.addNote(
+      "lost",
+      options,
+      "the options of a volume without a device are not applied",
+      { place },
+    );
   }
   const server = words.find((word) => word.startsWith("addr="))?.slice(5);
-  const rest = words.filter((word) => !word.startsWith("addr="));
+  const hasServer = device.startsWith(":") && server !== undefined;
+  const rest = words.filter((word) => !hasServer || !word.startsWith("addr="));
   node.properties.set("path", `/mnt/${service.context.options.project}/${node.name}`);
-  node.properties.set(
-    "source",
-    literal(device.startsWith(":") && server ? server + device : device),
-  );
-  if (type !== "" && type !== "nfs") node.properties.set("filesystem", type);
-  if (rest.length > 0) node.properties.set("options", rest.join(","));
+  node.properties.set("source", literal(hasServer ? server + device : device));
+  if (type !== "" && type !== "nfs") node.properties.set("filesystem", literal(type));
+  if (rest.length > 0) node.properties.set("options", literal(rest.join(",")));
 }

@@ -1,7 +1,8 @@
 import type { YamlNode } from "../../yaml/mod.ts";
 import type { Draft, NodeDraft, NoteKind, TemplatePath } from "../draft/mod.ts";
+import { isDefault } from "./load/mod.ts";
 import type { KeyImports, ServiceImport } from "./service_import.ts";
-import { entriesOf, get, isTrue, itemsOf, namedOf, textOf } from "./tree.ts";
+import { entriesOf, get, isTrue, itemsOf, textOf } from "./tree.ts";
 
 /** Per-network options and their podman flags. They are converted only if the service is on exactly one network. */
 const networkFlags: Readonly<Record<string, string>> = {
@@ -12,16 +13,16 @@ const networkFlags: Readonly<Record<string, string>> = {
 
 export const networkKeys: KeyImports = {
   networks(service, value) {
-    const all = namedOf(value);
+    const all = entriesOf(value);
     const places = all.map(({ name, value: more, at }) => {
       const network = service.context.networks.get(name);
       if (!network) return service.node.at();
       const place = service.networkOwner.require("network", network.name);
-      service.context.draft.recordOrigin(at, place);
+      if (!isDefault(value)) service.context.draft.recordOrigin(at, place);
       addAliases(service, itemsOf(get(more, "aliases")).map((each) => textOf(each) ?? ""));
       for (const { name: key, value: given, at } of entriesOf(more)) {
         const flag = networkFlags[key];
-        const text = service.context.variables.resolve(given, service.name);
+        const text = textOf(given);
         if (flag && text && all.length === 1) service.networkOwner.addArguments(flag, text);
         else if (key !== "aliases") {
           service.addNote("lost", at, `${key} on network "${name}"`, { place });
@@ -33,7 +34,7 @@ export const networkKeys: KeyImports = {
   },
 
   network_mode(service, value) {
-    const mode = service.context.variables.resolve(value, service.name) ?? "";
+    const mode = textOf(value) ?? "";
     if (service.context.pods.has(service.name) || mode === "bridge" || mode === "default") return;
     if (mode === "host") {
       const place = service.set("host_network", true);
@@ -52,7 +53,7 @@ export const networkKeys: KeyImports = {
   },
 
   container_name(service, value) {
-    addAliases(service, [service.context.variables.resolve(value, service.name) ?? ""]);
+    addAliases(service, [textOf(value) ?? ""]);
     return service.networkOwner.at("properties", "aliases");
   },
 
@@ -110,7 +111,7 @@ const defaultNetwork = "default";
 export function networksOf(service: YamlNode): readonly string[] {
   if (get(service, "network_mode")) return [];
   const given = get(service, "networks");
-  const names = namedOf(given).map(({ name }) => name);
+  const names = entriesOf(given).map(({ name }) => name);
   return names.length > 0 ? names : [defaultNetwork];
 }
 
@@ -130,7 +131,7 @@ export function makeNetworks(
   const networks = new Map<string, NodeDraft>();
   for (const [name, count] of users) {
     const written = get(root, "networks", name);
-    if (name === defaultNetwork && count < 2 && !written) continue;
+    if (name === defaultNetwork && count < 2 && (!written || isDefault(written))) continue;
     const preferred = name === defaultNetwork ? "net" : name;
     const node = draft.node(draft.freeName(preferred, `${preferred}-net`), "Network");
     networks.set(name, node);
@@ -153,13 +154,14 @@ function applyDefinition(draft: Draft, written: YamlNode, name: string, node: No
   const addNote = (kind: NoteKind, at: YamlNode, what: string, fix?: string) =>
     draft.addNote(kind, { at, place, what, ...(fix && { fix }) });
   for (const { name: key, value, at } of entriesOf(written)) {
+    if (isDefault(value)) continue;
     draft.recordOrigin(at, place);
     const text = textOf(value);
     if (key === "internal" && isTrue(value)) node.properties.set("internal", true);
     else if (key === "ipam") {
       const subnets = itemsOf(get(value, "config")).map((each) => textOf(get(each, "subnet")));
       const [subnet] = subnets.filter((each) => each !== undefined && !each.includes(":"));
-      if (subnet && !subnet.includes("$")) node.properties.set("subnet", subnet);
+      if (subnet) node.properties.set("subnet", subnet);
       else addNote("lost", at, `addresses of network "${name}": podman chooses them`);
     } else if (key === "external" && (isTrue(value) || value.kind === "map")) {
       const what = `network "${name}" is external, but becomes private to this service`;

@@ -1,6 +1,6 @@
-import type { Writable, YamlNode } from "../../yaml/mod.ts";
+import { literal, type TemplatePath } from "../draft/mod.ts";
 import type { KeyImport, KeyImports, ServiceImport } from "./service_import.ts";
-import { entriesOf, isTrue, itemsOf, pairsOf, textOf } from "./tree.ts";
+import { entriesOf, get, isTrue, itemsOf, peek, textOf } from "./tree.ts";
 
 /** Podman options for resources that a pod's containers share. They are set on the pod if the container is in one. */
 const podOptions = new Set(
@@ -12,17 +12,16 @@ const podOptions = new Set(
 export const optionKeys: KeyImports = {
   hostname: one("--hostname"),
   mac_address: one("--mac-address"),
-  shm_size: one("--shm-size"),
+  shm_size: (service, value) => add(service, ["--shm-size", podmanSize(textOf(value) ?? "")]),
   pids_limit: one("--pids-limit"),
   stop_signal: one("--stop-signal"),
   platform: one("--platform"),
-  pid: one("--pid"),
-  ipc: one("--ipc"),
+  pid: namespace("--pid"),
+  ipc: namespace("--ipc"),
   uts: one("--uts"),
   userns_mode: one("--userns"),
   cgroup: one("--cgroupns"),
   cgroup_parent: one("--cgroup-parent"),
-  memswap_limit: one("--memory-swap"),
   mem_swappiness: one("--memory-swappiness"),
   oom_score_adj: one("--oom-score-adj"),
   cpu_shares: one("--cpu-shares"),
@@ -43,49 +42,112 @@ export const optionKeys: KeyImports = {
   dns_search: each("--dns-search"),
   group_add: each("--group-add"),
   device_cgroup_rules: each("--device-cgroup-rule"),
-  security_opt: each("--security-opt"),
-  sysctls: pairs("--sysctl", "="),
-  annotations: pairs("--annotation", "="),
-  storage_opt: pairs("--storage-opt", "="),
-  extra_hosts: pairs("--add-host", ":"),
+  sysctls: pairs("--sysctl"),
+  annotations: pairs("--annotation"),
+  storage_opt: pairs("--storage-opt"),
+
+  extra_hosts(service, value) {
+    const hosts = itemsOf(value).map((item) => (textOf(item) ?? "").replace("=", ":"));
+    return add(service, hosts.flatMap((host) => ["--add-host", host]));
+  },
+
+  security_opt(service, value) {
+    const words = itemsOf(value).flatMap((item) => {
+      const option = textOf(item) ?? "";
+      if (!/^seccomp[:=](?!unconfined$|\/)/.test(option)) return ["--security-opt", option];
+      const fix = "Copy the file to the hosts, and give its absolute path";
+      service.addNote("lost", item, `the seccomp profile in "${option}" is not uploaded`, { fix });
+      return [];
+    });
+    return add(service, words);
+  },
+
+  // Podman accepts a swap limit only together with a memory limit.
+  memswap_limit(service, value) {
+    const { definition } = service;
+    const memory = peek(
+      get(definition, "deploy", "resources", "limits", "memory") ?? get(definition, "mem_limit"),
+    );
+    const swap = textOf(value) ?? "";
+    if (memory) {
+      return add(service, ["--memory", podmanSize(memory), "--memory-swap", podmanSize(swap)]);
+    }
+    service.addNote("differs", value, "memswap_limit has no effect without a memory limit");
+  },
 
   ulimits(service, value) {
-    const limits = entriesOf(value).flatMap(({ name, value: limit }) => {
-      const soft = textOf(limit) ?? textOf(limit.kind === "map" ? limit.get("soft") : undefined);
-      const hard = limit.kind === "map" ? textOf(limit.get("hard")) : undefined;
-      return ["--ulimit", `${name}=${soft ?? hard}${hard ? `:${hard}` : ""}`];
+    const words = entriesOf(value).flatMap(({ name, value: limit }) => {
+      const values = [limit, get(limit, "soft"), get(limit, "hard")].flatMap((each) =>
+        textOf(each) ?? []
+      );
+      return ["--ulimit", `${name}=${values.join(":") || 0}`];
     });
-    return add(service, value, limits);
+    return add(service, words);
+  },
+
+  blkio_config(service, value) {
+    const weight = textOf(get(value, "weight"));
+    const words = Object.entries(blockDeviceOptions).flatMap(([key, option]) =>
+      itemsOf(get(value, key)).flatMap((item) => [
+        option,
+        `${textOf(get(item, "path"))}:${
+          textOf(get(item, key === "weight_device" ? "weight" : "rate"))
+        }`,
+      ])
+    );
+    return add(service, [...weight ? ["--blkio-weight", weight] : [], ...words]);
   },
 };
 
+const blockDeviceOptions = {
+  weight_device: "--blkio-weight-device",
+  device_read_bps: "--device-read-bps",
+  device_read_iops: "--device-read-iops",
+  device_write_bps: "--device-write-bps",
+  device_write_iops: "--device-write-iops",
+} as const;
+
+/** Writes a number of bytes in mebibytes if that is exact. */
+function podmanSize(bytes: string): string {
+  const mebibytes = Number(bytes) / 1024 ** 2;
+  return Number.isInteger(mebibytes) && mebibytes > 0 ? `${mebibytes}m` : bytes;
+}
+
 function one(name: string): KeyImport {
-  return (service, value) => add(service, value, [name, textOf(value) ?? ""]);
+  return (service, value) => {
+    const text = textOf(value);
+    if (text) return add(service, [name, text]);
+  };
+}
+
+/** Returns a converter for a namespace mode. Podman's container names differ from the names of services. */
+function namespace(name: string): KeyImport {
+  return (service, value) => {
+    if (!/^(service|container):/.test(peek(value) ?? "")) return one(name)(service, value);
+    const what = `containers cannot share the ${name.slice(2)} namespace of "${peek(value)}"`;
+    service.addNote("lost", value, what);
+  };
 }
 
 function flag(name: string): KeyImport {
-  return (service, value) => isTrue(value) ? add(service, value, [name]) : undefined;
+  return (service, value) => isTrue(value) ? add(service, [name]) : undefined;
 }
 
 function each(name: string): KeyImport {
   return (service, value) =>
-    add(service, value, itemsOf(value).flatMap((item) => [name, textOf(item) ?? ""]));
+    add(service, itemsOf(value).flatMap((item) => [name, textOf(item) ?? ""]));
 }
 
-function pairs(name: string, between: string): KeyImport {
-  return (service, value) => {
-    const words = pairsOf(value, value.kind === "list" ? between : "=").flatMap((pair) => [
-      name,
-      pair.value ? `${pair.name}${between}${textOf(pair.value) ?? ""}` : pair.name,
-    ]);
-    return add(service, value, words);
-  };
+function pairs(name: string): KeyImport {
+  return (service, value) =>
+    add(
+      service,
+      entriesOf(value).flatMap((pair) => [name, `${pair.name}=${textOf(pair.value) ?? ""}`]),
+    );
 }
 
-function add(service: ServiceImport, at: YamlNode, words: readonly string[]) {
-  if (words.length === 0) return;
+function add(service: ServiceImport, words: readonly string[]): TemplatePath | undefined {
+  if (words.length === 0) return undefined;
   const owner = podOptions.has(words[0]) ? service.networkOwner : service.node;
-  return owner.addArguments(
-    ...words.map((word): Writable => service.context.variables.text(word, at)),
-  );
+  return owner.addArguments(...words.map(literal));
 }

@@ -1,76 +1,84 @@
 import type { YamlNode } from "../../yaml/mod.ts";
 import type { Draft, NodeDraft, TemplatePath } from "../draft/mod.ts";
-import type { KeyImports } from "./service_import.ts";
-import { entriesOf, get, isTrue, itemsOf, namedOf, textOf } from "./tree.ts";
+import { isDefault } from "./load/mod.ts";
+import type { KeyImports, ServiceImport } from "./service_import.ts";
+import { entriesOf, get, ignore, isTrue, itemsOf, peek, textOf } from "./tree.ts";
 
 /** Converters for start order (`depends_on`) and optional services (`profiles`). */
 export const orderKeys: KeyImports = {
   depends_on(service, value) {
     let place: TemplatePath | undefined;
-    for (const { name, value: more, at } of namedOf(value)) {
+    for (const { name, value: options, at } of entriesOf(value)) {
+      const isRequired = textOf(get(options, "required")) !== "false";
       if (!service.context.services.has(name)) {
-        const isNeeded = !/^false$/i.test(textOf(get(more, "required")) ?? "");
-        if (isNeeded) {
-          service.addNote("lost", at, `the dependency on "${name}", which was not imported`);
-        }
+        // The loader reports a dependency that is not defined at all.
+        if (isRequired && (service.context.inactive.has(name) || !service.context.isCompose)) {
+          service.addNote("lost", at, `the dependency "${name}" is missing`);
+        } else ignore(options);
         continue;
       }
       place = service.node.require("dependency", name);
       service.context.draft.recordOrigin(at, place);
-      if (
-        textOf(get(more, "condition")) === "service_healthy" &&
-        !get(service.context.services.get(name), "healthcheck", "test")
-      ) {
-        service.addNote(
-          "differs",
-          at,
-          `the service waits only until "${name}" runs, because the health check in its image cannot be imported`,
-          {
-            place,
-            fix: "To wait for readiness, add a HealthCheck policy",
-          },
-        );
-      }
-      if (isTrue(get(more, "restart"))) {
-        service.addNote("differs", at, `the service does not restart when "${name}" restarts`, {
-          place,
-        });
-      }
+      noteDependency(service, name, options, place);
     }
     return place;
   },
 
+  // A service of an inactive profile has no instances, unless an input enables the profile.
   profiles(service, value) {
-    const names = itemsOf(value).map((item) => textOf(item) ?? "").filter((name) => name !== "");
-    const [first, ...more] = names;
-    if (first === undefined) return;
-    const { inputs } = service.context.draft;
-    if (!inputs.has(first)) {
-      inputs.set(first, {
-        type: "integer",
-        default: 0,
-        description: `Set to 1 to run the services of profile "${first}"`,
-      });
-    }
+    const [first, ...others] = itemsOf(value).map((item) => textOf(item) ?? "");
+    if (!first || !service.context.inactive.has(service.name)) return;
+    service.context.inputs.exclude(first);
+    service.context.draft.inputs.set(first, {
+      type: "integer",
+      default: 0,
+      description: `Set to 1 to run the services of profile "${first}"`,
+    });
     service.node.count = { $get_input: first };
     const place = service.node.at("count");
-    if (more.length > 0) {
-      service.addNote(
-        "differs",
-        value,
-        `only profile "${first}" enables the service, not ${more.join(", ")}`,
-        { place },
-      );
+    if (others.length > 0) {
+      const what = `only the input "${first}" enables the service, not ${others.join(", ")}`;
+      service.addNote("differs", value, what, { place });
     }
     return place;
   },
 };
 
+/** Reports where a `dependency`, which waits until its target is ready, differs from the options of `depends_on`. */
+function noteDependency(
+  service: ServiceImport,
+  name: string,
+  options: YamlNode,
+  place: TemplatePath,
+): void {
+  const [condition, required, restart] = ["condition", "required", "restart"].map((key) =>
+    get(options, key)
+  );
+  const hasCheck =
+    itemsOf(get(service.context.services.get(name), "healthcheck", "test")).length > 1;
+  const addNote = (at: YamlNode, what: string, fix?: string) =>
+    service.addNote("differs", at, what, { place, fix });
+  if (textOf(condition) === "service_healthy" && !hasCheck) {
+    const what =
+      `the service waits only until "${name}" runs, because the health check in an image does not affect readiness`;
+    addNote(condition!, what, `Add a "healthcheck" with a "test" to "${name}"`);
+  }
+  if (peek(condition) === "service_started" && hasCheck) {
+    addNote(condition!, `the service waits until "${name}" is healthy, not only until it starts`);
+  }
+  if (peek(required) === "false" && !service.context.inactive.has(name)) {
+    addNote(required!, `the service does not start if "${name}" fails to start`);
+  }
+  if (isTrue(restart) && !isDefault(restart)) {
+    addNote(restart!, `the service does not restart when "${name}" restarts`);
+  }
+}
+
 /** Returns the services that must complete before others start. They become jobs. */
 export function jobsOf(services: ReadonlyMap<string, YamlNode>): ReadonlySet<string> {
   const found = [...services.values()].flatMap((service) =>
     entriesOf(get(service, "depends_on")).filter(({ value }) =>
-      textOf(get(value, "condition")) === "service_completed_successfully"
+      peek(get(value, "condition")) === "service_completed_successfully"
     ).map(({ name }) => name)
   );
   return new Set(found.filter((name) => services.has(name)));
@@ -79,11 +87,11 @@ export function jobsOf(services: ReadonlyMap<string, YamlNode>): ReadonlySet<str
 /** Returns the service whose network namespace this service joins through `network_mode`, or `undefined`. */
 function ownerOf(services: ReadonlyMap<string, YamlNode>, name: string): string | undefined {
   const mode = /^(service|container):(.*)$/.exec(
-    textOf(get(services.get(name), "network_mode")) ?? "",
+    peek(get(services.get(name), "network_mode")) ?? "",
   );
   if (!mode) return undefined;
   if (services.has(mode[2])) return mode[2];
-  return [...services].find(([, service]) => textOf(get(service, "container_name")) === mode[2])
+  return [...services].find(([, service]) => peek(get(service, "container_name")) === mode[2])
     ?.[0];
 }
 

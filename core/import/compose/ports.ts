@@ -1,16 +1,14 @@
-import type { Writable, YamlNode } from "../../yaml/mod.ts";
-import type { TemplatePath } from "../draft/mod.ts";
-import { splitOutside } from "./segments.ts";
+import type { YamlNode } from "../../yaml/mod.ts";
+import { literal, type TemplatePath } from "../draft/mod.ts";
 import type { KeyImports, ServiceImport } from "./service_import.ts";
-import { itemsOf, textOf } from "./tree.ts";
+import { get, ignore, itemsOf, peek, textOf } from "./tree.ts";
 
-/** A published port of a compose service. The strings may contain variables. */
-interface Published {
-  readonly address?: string;
-  readonly port?: string;
+/** A published port or port range. An empty `address` means all addresses, and an empty `port` any free port. */
+interface Mapping {
+  readonly address: string;
+  readonly port: string;
   readonly inside: string;
   readonly protocol: string;
-  readonly name?: string;
 }
 
 /** Conventional node names for well-known ports. */
@@ -39,55 +37,63 @@ const wellKnownPorts: Readonly<Record<string, string>> = {
 
 export const portKeys: KeyImports = {
   ports(service, value) {
-    const places = itemsOf(value).map((item) => {
-      const place = publish(service, item, publishedOf(item));
-      service.context.draft.recordOrigin(item, place);
-      return place;
+    // Docker also discards the ports of a container on the host's network.
+    if (service.node.properties.get("host_network") === true) return ignore(value);
+    // Normalisation expands a range to one item for each port. These items have the position of the range.
+    const ranges = Map.groupBy(itemsOf(value), ({ source, start }) => `${start} ${source.file}`);
+    const places = [...ranges.values()].flatMap((items) => {
+      items.sort((a, b) => Number(peek(get(a, "target"))) - Number(peek(get(b, "target"))));
+      const mappings = items.map(mappingOf);
+      const found = isRange(mappings)
+        ? [publishUnreserved(service, items[0], joinRange(mappings))]
+        : items.map((item, index) => publish(service, item, mappings[index]));
+      service.context.draft.recordOrigin(items[0], found[0]);
+      return found;
     });
     return places[0];
   },
-  // Ignored, because containers on the same network can reach every port anyway.
-  expose: () => {},
 };
 
-function publishedOf(item: YamlNode): Published {
-  if (item.kind === "map") {
-    return {
-      address: textOf(item.get("host_ip")),
-      port: textOf(item.get("published")),
-      inside: textOf(item.get("target")) ?? "",
-      protocol: textOf(item.get("protocol")) ?? "tcp",
-      name: textOf(item.get("name")),
-    };
-  }
-  const [ports, protocol = "tcp"] = splitOutside(textOf(item) ?? "", "/");
-  const parts = splitOutside(ports, ":");
-  const address = parts.slice(0, -2).join(":").replace(/^\[(.*)\]$/, "$1");
-  const port = parts.length > 1 ? parts.at(-2) : undefined;
-  return {
-    inside: parts.at(-1)!,
-    protocol: protocol.toLowerCase(),
-    ...(port && { port }),
-    ...(address !== "" && { address }),
-  };
+function mappingOf(item: YamlNode): Mapping {
+  // Without Swarm, both modes publish the port on the container's host. The application protocol is only a hint.
+  for (const key of ["mode", "app_protocol"]) ignore(get(item, key));
+  const [address, port, inside, protocol] = ["host_ip", "published", "target", "protocol"]
+    .map((key) => textOf(get(item, key)) ?? "");
+  return { address, port: port === "0" ? "" : port, inside, protocol: protocol || "tcp" };
 }
 
-function publish(service: ServiceImport, item: YamlNode, published: Published): TemplatePath {
-  const { variables, draft } = service.context;
-  if (service.node.properties.get("host_network") === true) return service.node.at();
-  const { address, port, protocol } = published;
-  const inside = variables.integer(published.inside, item);
-  const isEverywhere = address === undefined ||
-    /^(0\.0\.0\.0|::|\*|)$/.test(variables.evaluate(address) ?? address);
-  const number = port === undefined ? undefined : variables.integer(port, item);
-  const isSingle = inside !== undefined && (port === undefined || number !== undefined);
-  if (!isSingle || !isEverywhere || !/^(tcp|udp)$/.test(protocol)) {
-    return publishUnreserved(service, item, published);
+function isRange(mappings: readonly Mapping[]): boolean {
+  const [first] = mappings;
+  return mappings.length > 1 &&
+    mappings.every(({ address, port, inside, protocol }, index) =>
+      address === first.address && protocol === first.protocol &&
+      Number(inside) === Number(first.inside) + index &&
+      (first.port === "" ? port === "" : Number(port) === Number(first.port) + index)
+    );
+}
+
+function joinRange(mappings: readonly Mapping[]): Mapping {
+  const [first, last] = [mappings[0], mappings.at(-1)!];
+  const port = first.port === "" ? "" : `${first.port}-${last.port}`;
+  return { ...first, port, inside: `${first.inside}-${last.inside}` };
+}
+
+function publish(service: ServiceImport, item: YamlNode, mapping: Mapping): TemplatePath {
+  const { draft } = service.context;
+  const { address, port, protocol } = mapping;
+  const isReservable = /^(0\.0\.0\.0|::|\*|)$/.test(address) && /^\d*$/.test(port) &&
+    /^(tcp|udp)$/.test(protocol);
+  if (!isReservable) return publishUnreserved(service, item, mapping);
+  const inside = service.integer(get(item, "target"));
+  if (!inside) {
+    service.addNote("lost", item, `the container port "${mapping.inside}" is not a port number`);
+    return service.node.at();
   }
-  if (address !== undefined) variables.resolveText(address, item, service.name);
-  const base = published.name ?? wellKnownPorts[String(inside)] ??
-    `${service.name}-${portText(inside)}`;
-  const preferred = protocol === "udp" && !published.name ? `${base}-udp` : base;
+  const number = service.integer(get(item, "published")) || undefined;
+  const name = textOf(get(item, "name"));
+  const base = name ?? wellKnownPorts[mapping.inside] ??
+    `${service.name}-${mapping.inside || "port"}`;
+  const preferred = protocol === "udp" && !name ? `${base}-udp` : base;
   const node = draft.node(draft.freeName(preferred, `${service.name}-${preferred}`), "Port");
   if (number !== undefined) node.properties.set("port", number);
   if (protocol === "udp") node.properties.set("protocol", "udp");
@@ -96,32 +102,18 @@ function publish(service: ServiceImport, item: YamlNode, published: Published): 
   return node.at();
 }
 
-function portText(port: Writable): string {
-  return typeof port === "number" ? String(port) : "port";
-}
-
 /** Passes a mapping that a `Port` node cannot express to `podman --publish`. The port is then not reserved. */
-function publishUnreserved(
-  service: ServiceImport,
-  item: YamlNode,
-  published: Published,
-): TemplatePath {
-  const { address = "", port = "", inside, protocol } = published;
-  const ip = address.includes(":") && !address.includes("$") ? `[${address}]` : address;
+function publishUnreserved(service: ServiceImport, item: YamlNode, mapping: Mapping): TemplatePath {
+  const { address, port, inside, protocol } = mapping;
+  // The name is only documentation.
+  ignore(get(item, "name"));
+  const ip = address.includes(":") ? `[${address}]` : address;
   const start = ip !== "" ? `${ip}:${port}:` : port !== "" ? `${port}:` : "";
   const text = `${start}${inside}${protocol === "tcp" ? "" : `/${protocol}`}`;
-  const place = service.networkOwner.addArguments(
-    "--publish",
-    service.context.variables.text(text, item),
-  );
-  service.addNote(
-    "differs",
-    item,
-    "is published directly by podman: the port is not reserved, so a deploy cannot detect conflicts",
-    {
-      place,
-      item: `"${text}"`,
-    },
-  );
+  const place = service.networkOwner.addArguments("--publish", literal(text));
+  const what =
+    "is published directly by podman: the port is not reserved, so a deploy cannot detect conflicts";
+  const more = { place, item: `"${text}"`, key: "unreserved-port" };
+  service.addNote("differs", get(item, "target") ?? item, what, more);
   return place;
 }

@@ -1,4 +1,4 @@
-import { joinPath, normalPath, parentOf, relativePath } from "../../base/mod.ts";
+import { relativePath } from "../../base/mod.ts";
 import type { Writable, YamlNode } from "../../yaml/mod.ts";
 import {
   cleanName,
@@ -12,25 +12,26 @@ import {
   type SecretNames,
   type TemplatePath,
 } from "../draft/mod.ts";
-import { textOf } from "./tree.ts";
-import type { Variables } from "./variables.ts";
+import type { Inputs } from "./inputs.ts";
+import type { Passwords } from "./passwords.ts";
+import { ignore, textOf } from "./tree.ts";
 
 /** The state that all services of a project share during an import. */
 export interface ProjectContext {
   readonly draft: Draft;
-  readonly variables: Variables;
+  readonly inputs: Inputs;
+  readonly passwords: Passwords;
+  /** Whether the model comes from compose files, rather than from quadlets. */
+  readonly isCompose: boolean;
   readonly files: ImportFiles;
   readonly options: ImportOptions & { readonly project: string };
   readonly secrets: SecretNames;
   readonly root: YamlNode;
-  /** The folder of the compose file. */
+  /** The absolute path of the project folder. */
   readonly folder: string;
-  /**
-   * The files named on the command line. Their paths are relative to `folder`; paths in included files are relative to
-   * those files.
-   */
-  readonly given: ReadonlySet<string>;
   readonly services: ReadonlyMap<string, YamlNode>;
+  /** The services that no active profile selects. */
+  readonly inactive: ReadonlySet<string>;
   /** The pod of each service that shares a network namespace with another service. */
   readonly pods: ReadonlyMap<string, NodeDraft>;
   /** The aliases that `links` define, keyed by service name. */
@@ -41,6 +42,8 @@ export interface ProjectContext {
   readonly networks: ReadonlyMap<string, NodeDraft>;
   /** `Directory` nodes, keyed by mount source (`volume NAME` or `path PATH`). */
   readonly directories: Map<string, NodeDraft>;
+  /** The local path that each path under `/srv/PROJECT` replaces. */
+  readonly hostPaths: Map<string, string>;
 }
 
 /** The conversion state of one compose service. */
@@ -60,15 +63,19 @@ export class ServiceImport {
     return this.context.pods.get(this.name) ?? this.node;
   }
 
-  /** Converts a scalar to a template value, turning variables into inputs. */
-  text(node: YamlNode | undefined): Writable {
-    return node ? this.context.variables.text(textOf(node) ?? "", node) : "";
+  /** Converts a scalar to a template string, with the current values of its variables. */
+  text(node: YamlNode | undefined): string {
+    return literal(textOf(node) ?? "");
   }
 
-  /** Converts a name to a map key. Variables are substituted at import time, because keys cannot contain inputs. */
-  key(name: string, at: YamlNode): string {
-    if (!name.includes("$")) return name;
-    return literal(this.context.variables.resolveText(name, at, this.name) ?? name);
+  /** Converts a scalar to a number or an integer input. Returns `undefined` if it is neither. */
+  integer(node: YamlNode | undefined): Writable | undefined {
+    return node && this.context.inputs.integer(node);
+  }
+
+  /** Marks a setting that has no effect, so that it is not reported as unsupported. */
+  ignore(node: YamlNode | undefined): void {
+    ignore(node);
   }
 
   /** Sets a property of the container, and returns the property's path in the template. */
@@ -77,6 +84,7 @@ export class ServiceImport {
     return this.node.at("properties", property);
   }
 
+  /** Adds a note. The note covers all settings in `at`, which are then not reported as unsupported. */
   addNote(
     kind: NoteKind,
     at: YamlNode,
@@ -86,11 +94,14 @@ export class ServiceImport {
     this.context.draft.addNote(kind, { at, what, service: this.name, ...more });
   }
 
-  /** Resolves a path from a compose file to a path relative to the working directory. */
-  path(name: string, at: YamlNode): string {
-    const { file } = at.source;
-    const folder = this.context.given.has(file) ? this.context.folder : parentOf(file);
-    return normalPath(joinPath(folder, name)) || ".";
+  /** Returns an absolute path as the user would type it: relative if it is below the working directory. */
+  shown(path: string): string {
+    const start = this.context.files.absolute(".");
+    return path === start
+      ? "."
+      : path.startsWith(`${start}/`)
+      ? path.slice(start.length + 1)
+      : path;
   }
 
   /**
@@ -107,8 +118,7 @@ export class ServiceImport {
     const before = this.#fileNames.get(fileName);
     if (before !== undefined && before !== path) return undefined;
     const { artifacts } = this.node;
-    const { absolute } = this.context.files;
-    const file = relativePath(this.context.options.folder, absolute(path));
+    const file = relativePath(this.context.options.folder, path);
     const known = [...artifacts].find(([, each]) => (each as { file: string }).file === file)?.[0];
     if (known !== undefined) return known;
     this.#fileNames.set(fileName, path);

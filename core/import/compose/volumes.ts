@@ -1,253 +1,174 @@
-import { shellQuote } from "../../base/mod.ts";
-import type { Writable, YamlNode } from "../../yaml/mod.ts";
+import { normalPath } from "../../base/mod.ts";
+import type { YamlNode } from "../../yaml/mod.ts";
 import { literal, type NodeDraft, type TemplatePath } from "../draft/mod.ts";
-import { splitOutside } from "./segments.ts";
-import type { KeyImports, ServiceImport } from "./service_import.ts";
-import { get, isTrue, itemsOf, textOf } from "./tree.ts";
+import { mountBind, mountEngineSocket } from "./bind_mounts.ts";
+import { isDefault, writtenFormOf } from "./load/mod.ts";
+import { type Mount, mountDirectory } from "./mounts.ts";
 import { volumeNode } from "./named_volume.ts";
-import { hostPath, looksLikeFile, noteMovedDirectory } from "./host_paths.ts";
+import type { KeyImports, ServiceImport } from "./service_import.ts";
+import { get, ignore, isTrue, itemsOf, peek, textOf } from "./tree.ts";
 
-/** A mount of a compose service. The strings may contain variables. */
-interface Mount {
-  readonly kind?: string;
-  readonly source: string;
-  readonly target: string;
-  readonly options: readonly string[];
-}
+/** The options of the short syntax that the loader has converted, or that apply only to Docker Desktop. */
+const composeOption = /^(r[ow]|[zZ]|nocopy|r?(private|shared|slave)|cached|delegated|consistent|)$/;
+const podmanOption = /^(U|O|idmap(=.*)?|(no)?(exec|suid|dev)|r?bind)$/;
 
 export const volumeKeys: KeyImports = {
   async volumes(service, value) {
     const places: TemplatePath[] = [];
     for (const item of itemsOf(value)) {
-      const place = await mount(service, item, mountOf(item));
+      const place = await mountItem(service, item, service.name, false) ?? service.node.at();
       service.context.draft.recordOrigin(item, place);
       places.push(place);
     }
     return places[0];
   },
+
+  async volumes_from(service, value) {
+    const targets = itemsOf(get(service.definition, "volumes")).map(targetOf);
+    await inheritMounts(service, value, new Set(targets), false, new Set([service.name]));
+  },
+
+  use_api_socket(service, value) {
+    const mount = { target: "/var/run/docker.sock", isReadOnly: false, options: [] };
+    if (isTrue(value)) return mountEngineSocket(service, value, mount);
+  },
 };
 
-function mountOf(item: YamlNode): Mount {
-  if (item.kind === "map") {
-    return {
-      kind: textOf(item.get("type")),
-      source: textOf(item.get("source")) ?? textOf(item.get("src")) ?? "",
-      target: textOf(item.get("target")) ?? textOf(item.get("destination")) ?? "",
-      options: isTrue(item.get("read_only")) ? ["ro"] : [],
-    };
-  }
-  // A Windows path contains a colon (`C:\\data:/data`). Treat it as a folder next to the compose file.
-  const text = (textOf(item) ?? "").replace(
-    /^[A-Za-z]:[\\/]+([^:]*)(?=:)/,
-    (_, path) => `./${path.replaceAll("\\", "/")}`,
-  );
-  const parts = splitOutside(text, ":");
-  const [source, target, options = ""] = parts.length === 1 ? ["", parts[0]] : parts;
-  return { source, target, options: options.split(",").filter((each) => each !== "") };
+function targetOf(item: YamlNode): string {
+  return normalPath(peek(get(item, "target")) ?? "");
 }
 
-/** System paths of a host. They are not service data, and must never be copied to another host. */
-const systemPath =
-  /^\/($|(proc|sys|dev|run|etc|usr|lib|lib64|bin|sbin|boot|tmp|var\/(run|log|lock|lib\/docker|cache))(\/|$))/;
-const engineSocket = /(docker|podman)\.sock$/;
-
-async function mount(
+/** Mounts the volumes of the services in a `volumes_from` list, except at the `taken` targets. */
+async function inheritMounts(
   service: ServiceImport,
-  item: YamlNode,
-  mounted: Mount,
-): Promise<TemplatePath> {
-  const { source, target, options } = mounted;
-  const { variables } = service.context;
-  const now = variables.evaluate(source);
-  if (mounted.kind === "tmpfs") {
-    return service.node.addArguments("--tmpfs", variables.text(target, item));
-  }
-  if (engineSocket.test(now ?? "")) return mountEngineSocket(service, item, target);
-  if (now === undefined) return directory(service, item, mounted, variables.text(source, item));
-  if (now !== "" && !/^[./~]/.test(now)) {
-    return mountDirectory(service, item, mounted, volumeNode(service, item, now));
-  }
-  if (now === "") return anonymous(service, item, mounted);
-  if (!now.startsWith("/")) return await relativeMount(service, item, mounted, now);
-  if (/^\/etc\/(localtime|timezone|machine-id|os-release)$/.test(now)) {
-    return file(service, item, mounted, now);
-  }
-  const propagation = options.find((each) => /^r?(shared|slave)$/.test(each));
-  if (!systemPath.test(now) && !propagation) {
-    return directory(service, item, mounted, variables.text(source, item));
-  }
-  const words = [source, target, ...(options.length > 0 ? [options.join(",")] : [])];
-  return service.node.addArguments("--volume", variables.text(words.join(":"), item));
-}
-
-/** Replaces a mount of the Docker socket with podman's socket, and warns that it grants root access. */
-function mountEngineSocket(service: ServiceImport, item: YamlNode, target: string): TemplatePath {
-  const place = service.node.addArguments("--volume", `/run/podman/podman.sock:${target}`);
-  service.addNote(
-    "decide",
-    item,
-    "the container controls the container engine as root, and gets podman's socket instead of Docker's",
-    {
-      place,
-      fix: "To allow this: systemctl enable --now podman.socket",
-    },
-  );
-  return place;
-}
-
-/** Converts an anonymous volume to a `Directory` node that only this container uses. */
-function anonymous(service: ServiceImport, item: YamlNode, mounted: Mount): TemplatePath {
-  const name = mounted.target.split("/").filter((part) => part !== "").at(-1) ?? "data";
-  const node = service.context.draft.node(
-    service.context.draft.freeName(`${service.name}-${name}`),
-    "Directory",
-  );
-  return mountDirectory(service, item, mounted, node);
-}
-
-/**
- * Converts a bind mount with a relative path. A file is uploaded with the template; a folder gets a fixed path on the
- * host.
- */
-async function relativeMount(
-  service: ServiceImport,
-  item: YamlNode,
-  mounted: Mount,
-  source: string,
-): Promise<TemplatePath> {
-  const { inPlace } = service.context.options;
-  const isHome = source.startsWith("~");
-  const path = isHome ? source : service.path(source, item);
-  const kind = isHome ? undefined : await service.context.files.kind(path);
-  if (kind === "file" && (!inPlace || writableFile.test(path))) {
-    const artifactsBefore = service.node.artifacts.size;
-    const place = file(service, item, mounted, path);
-    if (
-      service.node.artifacts.size > artifactsBefore && await service.context.files.isPrivate?.(path)
-    ) {
+  list: YamlNode | undefined,
+  taken: Set<string>,
+  isReadOnly: boolean,
+  visited: Set<string>,
+): Promise<void> {
+  for (const item of itemsOf(list)) {
+    const [owner, mode] = (textOf(item) ?? "").split(":");
+    const definition = service.context.services.get(owner);
+    if (!definition) {
       service.addNote(
-        "differs",
+        "lost",
         item,
-        "is private here, but every user in the container can read it",
-        {
-          place,
-          item: path,
-          fix: "To let only root read it, change the type of its artifact to PrivateFile",
-        },
+        `volumes_from "${peek(item)}": the container is not in this project`,
       );
+      continue;
     }
-    return place;
+    if (visited.has(owner)) continue;
+    visited.add(owner);
+    const isForced = isReadOnly || mode === "ro";
+    for (const each of itemsOf(get(definition, "volumes"))) {
+      if (taken.has(targetOf(each)) || peek(get(each, "type")) === "tmpfs") continue;
+      taken.add(targetOf(each));
+      await mountItem(service, each, owner, isForced);
+    }
+    await inheritMounts(service, get(definition, "volumes_from"), taken, isForced, visited);
+    const what = `volumes that only the image of "${owner}" declares are not shared`;
+    service.addNote("differs", item, what, { fix: `List them under "volumes" of "${owner}"` });
   }
-  const there = hostPath(service.context, path);
-  if (kind === "file") return fileOf(service, mounted, there);
-  if (kind === undefined && looksLikeFile.test(source)) {
-    const place = fileOf(service, mounted, there);
-    const what = `is missing: the container mounts ${there} from its host`;
-    service.addNote("decide", item, what, { place, item: source });
-    return place;
-  }
-  const place = directory(service, item, mounted, literal(there), source);
-  if (!inPlace || isHome) await noteMovedDirectory(service, item, source, path, there);
-  return place;
 }
 
-/** Names of files that programs typically write to. */
-const writableFile = /\.(db|sqlite3?|log|pid)$|acme\.json$/i;
-
-function file(service: ServiceImport, item: YamlNode, mounted: Mount, path: string): TemplatePath {
-  const isOfHost = path.startsWith("/") && systemPath.test(path);
-  if (!isOfHost && writableFile.test(path) && !mounted.options.includes("ro")) {
-    return mountWritableFile(service, item, mounted, path);
+/** Converts one mount of the service `owner`. */
+async function mountItem(
+  service: ServiceImport,
+  item: YamlNode,
+  owner: string,
+  isForcedReadOnly: boolean,
+): Promise<TemplatePath | void> {
+  const type = textOf(get(item, "type"));
+  const source = get(item, "source");
+  const target = normalPath(textOf(get(item, "target")) ?? "");
+  const isReadOnly = isTrue(get(item, "read_only")) || isForcedReadOnly;
+  // Consistency applies only to Docker Desktop.
+  ignore(get(item, "consistency"));
+  if (type === "tmpfs") return mountTmpfs(service, item, target, isReadOnly);
+  if (type !== "volume" && !(type === "bind" && source)) {
+    const what = `a mount of type "${type}" is not supported`;
+    return service.addNote("lost", item, what, { key: "volumes.type" });
   }
-  const name = isOfHost ? path : service.addArtifact(path);
-  const source = name ?? service.context.files.absolute(path);
-  const place = fileOf(service, mounted, source);
-  if (name === undefined) {
-    service.addNote(
-      "decide",
+  if (!target.startsWith("/")) {
+    return service.addNote(
+      "lost",
       item,
-      `has the same name as another file of this container, so it cannot be uploaded: the host must provide ${source}`,
-      {
-        place,
-        item: path,
-      },
+      `the target "${target}" of a mount is not an absolute path`,
     );
   }
-  return place;
+  const mount: Mount = { target, isReadOnly, options: optionsOf(service, item) };
+  if (type === "bind") return await mountBind(service, { ...mount, source: source! });
+  const name = textOf(source);
+  const node = name ? volumeNode(service, name) : anonymousVolume(service, owner, target);
+  const subpath = get(item, "volume", "subpath");
+  // Podman supports a subpath only for its own volumes, and a directory with a fixed path is a bind mount.
+  if (!subpath || node.properties.has("path")) return mountDirectory(service, mount, node);
+  const options = [...mount.options, `subpath=${textOf(subpath)}`];
+  service.addNote("differs", subpath, "a volume subpath needs podman 5.4 or newer");
+  return mountDirectory(service, { ...mount, options }, node);
 }
 
-/** Mounts a writable file from a host path, because uploaded artifacts are read-only. */
-function mountWritableFile(
-  service: ServiceImport,
-  item: YamlNode,
-  { target }: Mount,
-  path: string,
-): TemplatePath {
-  const { options, variables } = service.context;
-  const there = hostPath(service.context, path);
-  const place = service.node.addArguments("--volume", variables.text(`${there}:${target}`, item));
-  if (!options.inPlace) {
+/** Returns the podman options of a bind mount or a volume mount. */
+function optionsOf(service: ServiceImport, item: YamlNode): readonly string[] {
+  const [recursive, creates] = ["recursive", "create_host_path"].map((key) =>
+    get(item, "bind", key)
+  );
+  // Podman cannot set a different read-only mode for submounts, so the other two values remain unconverted.
+  const isPlain = /^(enabled|disabled)$/.test(peek(recursive) ?? "") &&
+    textOf(recursive) === "disabled";
+  if (creates && !isTrue(creates) && !isDefault(creates)) {
     service.addNote(
       "differs",
-      item,
-      `is now the host file ${there}; --in-place keeps the current path`,
-      {
-        place,
-        item: path,
-        fix: `Copy it: install -D -m 600 ${shellQuote(path)} ${shellQuote(there)}`,
-      },
+      creates,
+      "a missing host folder is created instead of causing an error",
     );
   }
-  return place;
+  const labels = get(item, "volume", "labels");
+  if (labels) service.addNote("differs", labels, "volumes have no labels");
+  return [
+    textOf(get(item, "bind", "selinux")),
+    textOf(get(item, "bind", "propagation")),
+    isPlain ? "bind" : undefined,
+    isTrue(get(item, "volume", "nocopy")) ? "nocopy" : undefined,
+    ...podmanOnlyOptions(service, get(item, "type")!),
+  ].filter((option): option is string => Boolean(option));
 }
 
-function fileOf(service: ServiceImport, { target }: Mount, source: string): TemplatePath {
-  const path = literal(service.context.variables.evaluate(target) ?? target);
-  service.node.map("files").set(path, literal(source));
-  return service.node.at("properties", "files", path);
+/** Returns the options of the short syntax that Compose discards but podman applies, and reports unknown options. */
+function podmanOnlyOptions(service: ServiceImport, type: YamlNode): readonly string[] {
+  const options = (peek(writtenFormOf(type)) ?? "").split(",").filter((each) =>
+    !composeOption.test(each)
+  );
+  for (const item of options.filter((each) => !podmanOption.test(each))) {
+    const what = "is not known as a mount option, and is ignored as in Compose";
+    service.addNote("differs", type, what, { item: `"${item}"`, key: "volumes.options" });
+  }
+  return options.filter((each) => podmanOption.test(each));
 }
 
-/** Mounts a host directory whose path is a literal or an input. */
-function directory(
+function mountTmpfs(
   service: ServiceImport,
   item: YamlNode,
-  mounted: Mount,
-  path: Writable,
-  source = mounted.source,
+  target: string,
+  isReadOnly: boolean,
 ): TemplatePath {
-  const { directories, draft } = service.context;
-  const key = `path ${typeof path === "string" ? path : JSON.stringify(path)}`;
-  let node = directories.get(key);
-  if (!node) {
-    const parts = source.replaceAll(/\$\{?(\w+)[^}/]*\}?/g, "$1").toLowerCase().split("/")
-      .filter((part) => !/^[.~]*$/.test(part));
-    const last = parts.at(-1) ?? "files";
-    const inside = mounted.target.split("/").findLast((part) => part !== "") ?? "files";
-    node = draft.node(draft.freeName(last, `${service.name}-${inside}`), "Directory");
-    node.properties.set("path", path).set("keep", true);
-    directories.set(key, node);
-  }
-  return mountDirectory(service, item, mounted, node);
+  const [size, mode] = ["size", "mode"].map((key) => textOf(get(item, "tmpfs", key)));
+  const options = [
+    ...isReadOnly ? ["ro"] : [],
+    ...size ? [`size=${size}`] : [],
+    ...mode ? [`mode=${Number(mode).toString(8)}`] : [],
+  ];
+  const text = options.length > 0 ? `${target}:${options.join(",")}` : target;
+  return service.node.addArguments("--tmpfs", literal(text));
 }
 
-function mountDirectory(
-  service: ServiceImport,
-  item: YamlNode,
-  { target, options }: Mount,
-  node: NodeDraft,
-): TemplatePath {
-  const inside = service.context.variables.text(target, item);
-  const subpath = get(item, "volume", "subpath");
-  if (subpath) {
-    service.addNote(
-      "lost",
-      subpath,
-      "volume subpaths are not supported: the whole volume is mounted",
-    );
+/** Returns the `Directory` node for an anonymous volume of a service, creating the node on first use. */
+function anonymousVolume({ context }: ServiceImport, owner: string, target: string): NodeDraft {
+  const { directories, draft } = context;
+  const key = `anonymous ${owner} ${target}`;
+  const name = target.split("/").findLast((part) => part !== "") ?? "data";
+  if (!directories.has(key)) {
+    directories.set(key, draft.node(draft.freeName(`${owner}-${name}`), "Directory"));
   }
-  service.node.require("directory", node.name, {
-    ...(inside !== node.properties.get("path") && { inside }),
-    ...(options.includes("ro") && { read_only: true }),
-  });
-  return node.at();
+  return directories.get(key)!;
 }

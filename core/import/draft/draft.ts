@@ -64,7 +64,7 @@ export interface NoteParts {
   /** Where the note appears in the template. Defaults to the part that was generated from the line. */
   readonly place?: TemplatePath;
   readonly service?: string;
-  /** See `Note.key`. Defaults to the kind of the note. */
+  /** See `Note.key`. Defaults to the path of the setting `at` in a compose project, or else to the kind of the note. */
   readonly key?: string;
   readonly isImportOnly?: boolean;
   /** See `RawNote.item`. */
@@ -78,7 +78,7 @@ export class Draft {
   readonly inputs = new Map<string, InputDraft>();
   readonly nodes = new Map<string, NodeDraft>();
   readonly policies = new Map<string, Writable>();
-  readonly notes: (RawNote & { readonly place?: TemplatePath })[] = [];
+  readonly notes: (RawNote & { readonly place?: TemplatePath; readonly node?: YamlNode })[] = [];
   /** The template path generated from each source line, by file and line number. The first mapping wins. */
   readonly origins = new Map<string, Map<number, TemplatePath>>();
   /** The source line of each template path, by `pathKey`. The first mapping wins. */
@@ -128,7 +128,7 @@ export class Draft {
   }
 
   addNote(kind: NoteKind, parts: NoteParts): void {
-    const { at, place, service, key = kind, isImportOnly, item, what, fix } = parts;
+    const { at, place, service, key, isImportOnly, item, what, fix } = parts;
     const { file, line } = sourceLine(at);
     const services = service === undefined ? [] : [service];
     this.notes.push({
@@ -142,6 +142,7 @@ export class Draft {
       ...(item !== undefined && { item }),
       ...(fix !== undefined && { fix }),
       ...(place && { place }),
+      ...(!("line" in at) && { node: at }),
     });
   }
 

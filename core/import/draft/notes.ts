@@ -26,7 +26,9 @@ export interface Note extends SourceLine {
 }
 
 /** A note before merging. Notes that differ only in `item` or `services` are merged into one. */
-export interface RawNote extends Note {
+export interface RawNote extends Omit<Note, "key"> {
+  /** Defaults to the kind of the note. */
+  readonly key?: string;
   /** The subject of `what`, which then starts with a verb. It replaces `{}` in `fix`. */
   readonly item?: string;
 }
@@ -37,7 +39,14 @@ const kinds: readonly NoteKind[] = ["decide", "differs", "lost"];
 export function mergeNotes(notes: readonly RawNote[]): readonly Note[] {
   const groups = new Map<string, RawNote[]>();
   for (const note of notes) {
-    const key = JSON.stringify([note.kind, note.key, note.what, note.fix, note.item === undefined]);
+    const key = JSON.stringify([
+      note.kind,
+      note.key,
+      note.isImportOnly,
+      note.what,
+      note.fix,
+      note.item === undefined,
+    ]);
     groups.set(key, [...groups.get(key) ?? [], note]);
   }
   const found = [...groups.values()].map(mergeGroup);
@@ -46,7 +55,7 @@ export function mergeNotes(notes: readonly RawNote[]): readonly Note[] {
 
 /** Merges equivalent notes into one note that lists all their services and items. */
 export function mergeGroup(notes: readonly RawNote[]): Note {
-  const { kind, key, isImportOnly, file, line, what, fix } = notes[0];
+  const { kind, key = kind, isImportOnly, file, line, what, fix } = notes[0];
   const services = [...new Set(notes.flatMap((note) => note.services))];
   const items = [...new Set(notes.flatMap(({ item }) => item === undefined ? [] : [item]))];
   return {

@@ -1,16 +1,19 @@
 import { cleanName } from "./draft.ts";
 
 const secretName =
-  /PASS(WORD|WD|PHRASE|WRD)?(_|$)|PASSWORD|SECRET|TOKEN|PRIVATE_?KEY|API_?KEY|ACCESS_?KEY|ENCRYPTION_?KEY|APP_KEY|CREDENTIAL|MASTER_?KEY/i;
+  /PASS(WORD|WD|PHRASE|WRD)?(_|$)|PASSWORD|SECRET|TOKEN|PRIVATE_?KEY|API_?KEY|ACCESS_?KEY|ENCRYPTION_?KEY|APP_KEY|CREDENTIAL|MASTER_?KEY|(?<!PUBLIC|SITE|PUB)_KEY$|_PWD?$|(^|_)SALT$/i;
 /** Matches variables that configure a secret but do not contain one, such as `TOKEN_TTL`. */
 const notSecret =
   /_(FILE|PATH|DIR|URL|URI|TTL|LENGTH|LIFETIME|EXPIR\w*|ENABLED?|POLICY|NAME|HEADER|TYPE|ALGORITHM|HASHER|AGE|TIMEOUT|RESET|LIMIT)$|^(ALLOW|DISABLE|ENABLE|REQUIRE|USE)_/i;
 
+/** Matches a file path. The first part must be in lower case, because a base64 password can also start with a slash. */
+const path = /^(\.{1,2}|~|\/[a-z0-9_.-]+)(\/[\w.-]*)*$/;
+
 /** Guesses from a variable's name and value whether the value is a secret. */
 export function looksSecret(name: string, value: string): boolean {
   if (value === "" || /^(true|false|yes|no|on|off|none|\d{1,3})$/i.test(value)) return false;
-  if (/:\/\/[^/\s:@]*:[^@/\s]+@/.test(value)) return true;
-  return secretName.test(name) && !notSecret.test(name) && !/^\/[\w./-]+$/.test(value);
+  if (/:\/\/[^/\s:@]*:[^@/\s]+@|\b(password|pwd)=[^\s;&$]/i.test(value)) return true;
+  return secretName.test(name) && !notSecret.test(name) && !path.test(value);
 }
 
 /** Guesses from an input's name whether its value is a secret. Returns `undefined` if the name mentions no credential. */
@@ -28,6 +31,8 @@ export interface SecretUse {
 /** Tracks which variables come from secrets, and suggests secret names. Equal values get the same name. */
 export class SecretNames {
   readonly #names = new Map<string, string>();
+  /** The source and value of each stored secret, by secret name. */
+  readonly #identities = new Map<string, string>();
   /** The `--secret` variables that matched a variable of a service. */
   readonly used = new Set<string>();
   /** All variable names, for suggestions after a typo in `--secret`. */
@@ -54,6 +59,30 @@ export class SecretNames {
     return undefined;
   }
 
+  /**
+   * Records the value of a secret that the project defines, and returns the secret's name. The name comes from the first
+   * candidate that no other value uses. `value` is `undefined` if the user must supply the value.
+   */
+  store(
+    kind: string,
+    candidates: readonly string[],
+    value: Uint8Array | string | undefined,
+  ): string {
+    const content = value instanceof Uint8Array ? value.toBase64() : value;
+    const identity = JSON.stringify([kind, candidates[0], content]);
+    const names = [...candidates, `${kind}-${candidates.at(-1)}`].map((each) =>
+      scopedLabel(this.project, each)
+    );
+    const isUsable = (name: string) => (this.#identities.get(name) ?? identity) === identity;
+    let name = names.find(isUsable) ?? names[0];
+    for (let number = 2; !isUsable(name); number++) {
+      name = scopedLabel(this.project, `${candidates.at(-1)}-${number}`);
+    }
+    this.#identities.set(name, identity);
+    if (value !== undefined) this.values.set(name, value);
+    return name;
+  }
+
   /** Returns the commands that move a variable's value into a secret. */
   adviceFor(service: string, variable: string, value: string): string {
     const secret = this.nameFor(service, variable, value);
@@ -78,4 +107,19 @@ export class SecretNames {
 export function secretLabel(text: string): string {
   const name = cleanName(text.toLowerCase().replaceAll("_", "-")).replaceAll(/-+/g, "-");
   return name.slice(0, 63).replaceAll(/^-+|-+$/g, "");
+}
+
+const labelLengthMax = 63;
+
+/**
+ * Returns the name of a secret that belongs to a service. The two dashes keep `shop` with `DB_PASSWORD` apart from
+ * `shop-db` with `PASSWORD`. A long name ends with a hash, so that shortened names stay distinct.
+ */
+function scopedLabel(project: string, text: string): string {
+  const own = cleanName(text.toLowerCase().replaceAll("_", "-")).replaceAll(/-+/g, "-");
+  const name = `${project}--${own}`;
+  if (name.length <= labelLengthMax) return name;
+  let hash = 0x811c9dc5;
+  for (const character of name) hash = Math.imul(hash ^ character.charCodeAt(0), 0x01000193) >>> 0;
+  return `${name.slice(0, labelLengthMax - 9)}-${hash.toString(16).padStart(8, "0")}`;
 }

@@ -22,6 +22,8 @@ export interface ImportFiles {
   kind(path: string): Promise<"file" | "directory" | undefined>;
   /** Whether only the owner can read a file. */
   isPrivate?(path: string): Promise<boolean>;
+  /** Returns the size of a file, so that a large file need not be read. */
+  sizeBytes?(path: string): Promise<number>;
   /** Lists a folder. Returns an empty array if the folder does not exist. */
   list(path: string): Promise<readonly string[]>;
   /** Resolves a relative path to an absolute one. */

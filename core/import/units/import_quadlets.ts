@@ -1,6 +1,6 @@
 import { fail, joinPath, parentOf } from "../../base/mod.ts";
-import type { YamlNode } from "../../yaml/mod.ts";
-import { importProject, mapOf, type Pair } from "../compose/mod.ts";
+import type { YamlMap } from "../../yaml/mod.ts";
+import { importProject, mapOf, normalizeModel, type Pair } from "../compose/mod.ts";
 import { Draft, type DraftResult, type ImportFiles, type ImportOptions } from "../draft/mod.ts";
 import { unitSectionPairs } from "./unit_sections.ts";
 import { list, sectionPairs, text } from "./quadlet.ts";
@@ -30,14 +30,13 @@ export async function importQuadlets(
     });
   }
   const set = new QuadletSet(reader, options.inPlace);
-  const root = await set.root(containers);
-  const written = {
-    root,
-    folder: parentOf(paths[0]),
-    given: new Set<string>(),
-    texts: reader.texts,
-    known: new Map<string, string>(),
-  };
+  const folder = files.absolute(parentOf(paths[0]) || ".");
+  const root = normalizeModel(
+    await set.root(containers),
+    folder,
+    ({ key, at, what, fix }) => draft.addNote("lost", { key, at, what, fix }),
+  );
+  const written = { root, folder, texts: reader.texts };
   const project = options.project ?? set.pods.keys().next().value ?? containers[0].name;
   return await importProject(files, draft, written, { ...options, project }, quadletKeys);
 }
@@ -79,7 +78,7 @@ class QuadletSet {
   }
 
   /** Translates the containers to the top-level map of a compose file. */
-  async root(containers: readonly UnitFile[]): Promise<YamlNode> {
+  async root(containers: readonly UnitFile[]): Promise<YamlMap> {
     const services: Pair[] = [];
     for (const unit of containers) {
       const [{ at }] = unit.settings;

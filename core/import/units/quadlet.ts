@@ -146,9 +146,9 @@ function special(
   return [{ name: key, at: last.at, value: one }];
 }
 
-/** Creates a compose string from a unit's value, escaping `$` so that it does not start a variable. */
+/** Creates a compose string from a unit's value. */
 export function text(value: string, at: YamlNode): YamlNode {
-  return scalar(value.replaceAll("$$", "$").replaceAll("$", "$$$$"), at);
+  return scalar(value.replaceAll("$$", "$"), at);
 }
 
 export function list(items: readonly YamlNode[], at: YamlNode): YamlNode {
@@ -162,7 +162,7 @@ function isYes(value: string): boolean {
 function valueOf(settings: readonly Setting[], form: Form): YamlNode {
   const last = settings.at(-1)!;
   if (form === "one") return text(last.value, last.at);
-  if (form === "span") return text(toComposeDuration(last.value), last.at);
+  if (form === "span") return text(toComposeDuration(last.value).replace(/^\d+$/, "$&s"), last.at);
   return list(listOf(settings, form), last.at);
 }
 

@@ -1,6 +1,7 @@
 import type { Pair } from "../compose/mod.ts";
 import { list, text } from "./quadlet.ts";
 import type { Setting, UnitFile, UnitReader } from "./unit_file.ts";
+import { toComposeDuration } from "./words.ts";
 
 /** [Service] keys that are converted here or do not matter for a container, whose image is pulled before it starts. */
 const known = new Set(["Restart", "RestartSec", "TimeoutStopSec", "TimeoutStartSec", "Type"]);
@@ -15,7 +16,8 @@ export function unitSectionPairs(reader: UnitReader, unit: UnitFile): readonly P
   const restart = unit.last("Service", "Restart");
   add("restart", restart, restart && restartOf(restart.value));
   add("RestartSec", unit.last("Service", "RestartSec"));
-  add("stop_grace_period", unit.last("Service", "TimeoutStopSec"));
+  const stop = unit.last("Service", "TimeoutStopSec");
+  add("stop_grace_period", stop, stop && toComposeDuration(stop.value).replace(/^\d+$/, "$&s"));
   for (const key of unit.keys("Service")) {
     if (!known.has(key)) add(key, unit.last("Service", key));
   }

@@ -15,6 +15,7 @@ service_template:
         restart: always
         allow_new_privileges: true
 
+    # differs: logs go to the host's journal, regardless of the logging settings
     web:
       copy: common
       count: 1

@@ -31,7 +31,7 @@ service_template:
           POSTGRES_USER: letters
           # decide: POSTGRES_PASSWORD looks like a secret, and would be stored unencrypted in the
           # cluster state
-          # khutulun secret set archive-db, then import again with --replace --secret POSTGRES_PASSWORD=archive-db
+          # To store it as a secret, move the value to .env and write ${POSTGRES_PASSWORD} here
           POSTGRES_PASSWORD: letters # change this before the first start
         allow_new_privileges: true
       requirements:
@@ -39,7 +39,6 @@ service_template:
         - directory: { node: pgdata, relationship: { properties: { inside: /var/lib/postgresql } } }
     pgdata: { type: Directory, properties: { keep: true } }
 
-    # decide: letters.env is missing: without its variables the service may behave differently
     webserver:
       type: Container
       properties:
@@ -65,11 +64,11 @@ service_template:
             relationship: { properties: { inside: /srv/letters/consume } }
     http: { type: Port, properties: { port: 8000 } }
     data: { type: Directory, properties: { keep: true } }
-    # differs: ./export is now under /srv/archive instead of next to the compose file;
-    # --in-place keeps the current path
+    # differs: ./export is now under /srv/archive; --in-place keeps the current path
     export: { type: Directory, properties: { path: /srv/archive/export, keep: true } }
-    # differs: ./consume is now under /srv/archive instead of next to the compose file;
-    # --in-place keeps the current path
+    # differs: ./consume is now under /srv/archive; --in-place keeps the current path
+    # lost: The env file "archive/letters.env" does not exist
+    # Create the file, or add "required: false"
     consume: { type: Directory, properties: { path: /srv/archive/consume, keep: true } }
 
     converter:

@@ -9,12 +9,16 @@ service_template:
       type: Container
       properties:
         image: registry.example.org/a:1
+        restart: "no"
+        may_exit: true
         allow_new_privileges: true
 
     b:
       type: Container
       properties:
         image: registry.example.org/b:1
+        restart: "no"
+        may_exit: true
         allow_new_privileges: true
         podman_arguments: [--network, none]
 
@@ -23,4 +27,6 @@ service_template:
       type: Container
       properties:
         image: registry.example.org/c:1
+        restart: "no"
+        may_exit: true
         allow_new_privileges: true

@@ -6,7 +6,6 @@ imports:
 service_template:
   inputs:
     ROOT_URL: { type: string, default: "http://localhost:3000" }
-    HOST_PORT: { type: integer, default: 3000 }
 
   node_templates:
     net: { type: Network } # members run on one host, and reach each other by name
@@ -23,18 +22,20 @@ service_template:
         allow_new_privileges: true
       requirements:
         - network: net
-        - port: { node: http, relationship: { properties: { inside: 3000 } } }
+        - port: http
         - dependency: mongo
-    # differs: BIND_IP cannot be an input here, so the value is fixed as "0.0.0.0"
-    http: { type: Port, properties: { port: { $get_input: HOST_PORT } } }
+    http: { type: Port, properties: { port: 3000 } }
 
     mongo:
       type: Container
       properties:
         image: docker.io/library/mongo:8
         command: [mongod, --replSet, rs0, --bind_ip_all]
+        restart: "no"
+        may_exit: true
         allow_new_privileges: true
       requirements:
         - network: net
         - directory: { node: mongo-data, relationship: { properties: { inside: /data/db } } }
+    # differs: volumes have no labels
     mongo-data: { type: Directory, properties: { keep: true } }

@@ -41,6 +41,8 @@ service_template:
         - network: net
         - port: { node: http, relationship: { properties: { inside: 80 } } }
         - directory: { node: cloud, relationship: { properties: { inside: /var/www/html } } }
+        - dependency: redis
+        - dependency: db
     http: { type: Port, properties: { port: 8080 } }
     cloud: { type: Directory, properties: { keep: true } }
 
@@ -50,6 +52,7 @@ service_template:
         image: docker.io/example/cloud:31-apache
         entrypoint: [/cron.sh]
         restart: always
+        mount_options: { /var/www/html: [z] }
         allow_new_privileges: true
       requirements:
         - network: net

@@ -10,13 +10,18 @@ service_template:
       properties:
         image: registry.example.org/web:1
         files:
+          # differs: ./nginx/default.conf is mounted read-only, because the container gets a copy
+          # If the program writes to the file, use --in-place; otherwise add ":ro"
           /etc/nginx/conf.d/default.conf: default
-          # decide: colocated_files/php/default.conf has the same name as another file of this
-          # container, so it cannot be uploaded: the host must provide
-          # /home/colocated_files/php/default.conf
-          /etc/php/default.conf: /home/colocated_files/php/default.conf
-          # decide: ./missing.conf is missing: the container mounts /srv/colocated-files/missing.conf
-          # from its host
-          /etc/missing.conf: /srv/colocated-files/missing.conf
+        inline_files:
+          # differs: ./php/default.conf is mounted read-only, because the container gets a copy
+          # If the program writes to the file, use --in-place; otherwise add ":ro"
+          /etc/php/default.conf: |
+            [php]
+        restart: "no"
+        may_exit: true
         allow_new_privileges: true
+        # decide: ./missing.conf is missing: the container mounts /srv/colocated-files/missing.conf
+        # from its host
+        podman_arguments: [--volume, "/srv/colocated-files/missing.conf:/etc/missing.conf"]
       artifacts: { default: { type: File, file: colocated_files/nginx/default.conf } }

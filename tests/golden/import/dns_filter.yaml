@@ -24,6 +24,5 @@ service_template:
     dns-udp: { type: Port, properties: { port: 53, protocol: udp } }
     filter-67-udp: { type: Port, properties: { port: 67, protocol: udp } } # only needed for DHCP
     http: { type: Port, properties: { port: 8053 } }
-    # differs: ./etc-filter is now under /srv/dns-filter instead of next to the compose file;
-    # --in-place keeps the current path
+    # differs: ./etc-filter is now under /srv/dns-filter; --in-place keeps the current path
     etc-filter: { type: Directory, properties: { path: /srv/dns-filter/etc-filter, keep: true } }

@@ -32,6 +32,8 @@ service_template:
       properties:
         image: registry.example.org/tool:1
         files: { /etc/tool.ini: settings }
+        restart: "no"
+        may_exit: true
         allow_new_privileges: true
       artifacts: { settings: { type: File, file: extended/parts/settings.ini } }
       requirements:

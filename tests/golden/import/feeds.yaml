@@ -14,15 +14,16 @@ service_template:
         environment:
           # decide: DATABASE_URL looks like a secret, and would be stored unencrypted in the cluster
           # state
-          # khutulun secret set feeds-reader, then import again with --replace --secret DATABASE_URL=feeds-reader
+          # To store it as a secret, move the value to .env and write ${DATABASE_URL} here
           DATABASE_URL: postgres://reader:secret@db/reader?sslmode=disable
           RUN_MIGRATIONS: "1"
           CREATE_ADMIN: "1"
           ADMIN_USERNAME: admin
           # decide: ADMIN_PASSWORD looks like a secret, and would be stored unencrypted in the cluster
           # state
-          # khutulun secret set feeds-admin-password, then import again with --replace --secret ADMIN_PASSWORD=feeds-admin-password
+          # To store it as a secret, move the value to .env and write ${ADMIN_PASSWORD} here
           ADMIN_PASSWORD: test123
+        restart: "no"
         allow_new_privileges: true
       requirements:
         - network: net
@@ -38,8 +39,9 @@ service_template:
           POSTGRES_USER: reader
           # decide: POSTGRES_PASSWORD looks like a secret, and would be stored unencrypted in the
           # cluster state
-          # khutulun secret set feeds-db, then import again with --replace --secret POSTGRES_PASSWORD=feeds-db
+          # To store it as a secret, move the value to .env and write ${POSTGRES_PASSWORD} here
           POSTGRES_PASSWORD: secret
+        restart: "no"
         allow_new_privileges: true
       requirements:
         - network: net

@@ -10,10 +10,11 @@ service_template:
     site:
       type: Container
       properties:
-        # decide: the image is built from "folder_build", but a template cannot include a build
-        # folder
-        # Build it on the hosts that run it: podman build --tag example/site folder_build
+        # differs: the image is pulled instead of built: Khutulun builds only from a Dockerfile and
+        # the files beside it, with args and target
+        # Build it on the hosts that run it: podman build --tag docker.io/example/site folder_build
         image: docker.io/example/site
+        restart: "no"
         allow_new_privileges: true
       requirements:
         - network: net
@@ -23,11 +24,13 @@ service_template:
     tool:
       type: Container
       properties:
-        # decide: the image is built from "folder_build/tool", but a template cannot include a build
-        # folder
+        # lost: the image is not built: Khutulun builds only from a Dockerfile and the files beside
+        # it, with args and target
         # Build it on the hosts that run it: podman build --tag localhost/folder-build-tool --file folder_build/tool/Containerfile.tool folder_build/tool
         image: localhost/folder-build-tool:latest
         pull: never
+        restart: "no"
+        may_exit: true
         allow_new_privileges: true
       requirements:
         - network: net

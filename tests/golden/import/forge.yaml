@@ -19,7 +19,7 @@ service_template:
           FORGE__database__HOST: db:5432
           # decide: FORGE__database__PASSWD looks like a secret, and would be stored unencrypted in
           # the cluster state
-          # khutulun secret set forge-server, then import again with --replace --secret FORGE__database__PASSWD=forge-server
+          # To store it as a secret, move the value to .env and write ${FORGE__database__PASSWD} here
           FORGE__database__PASSWD: forge
         restart: always
         files: { /etc/timezone: /etc/timezone, /etc/localtime: /etc/localtime }
@@ -30,8 +30,7 @@ service_template:
         - port: http
         - port: { node: ssh, relationship: { properties: { inside: 22 } } }
         - dependency: db
-    # differs: ./forge is now under /srv/forge instead of next to the compose file; --in-place
-    # keeps the current path
+    # differs: ./forge is now under /srv/forge; --in-place keeps the current path
     server-data: { type: Directory, properties: { path: /srv/forge/forge, keep: true } }
     http: { type: Port, properties: { port: 3000 } }
     ssh: { type: Port, properties: { port: 222 } }
@@ -45,7 +44,7 @@ service_template:
           POSTGRES_USER: forge
           # decide: POSTGRES_PASSWORD looks like a secret, and would be stored unencrypted in the
           # cluster state
-          # khutulun secret set forge-server, then import again with --replace --secret POSTGRES_PASSWORD=forge-server
+          # To store it as a secret, move the value to .env and write ${POSTGRES_PASSWORD} here
           POSTGRES_PASSWORD: forge
           POSTGRES_DB: forge
         allow_new_privileges: true
@@ -54,6 +53,5 @@ service_template:
         - directory:
             node: postgres
             relationship: { properties: { inside: /var/lib/postgresql/data } }
-    # differs: ./postgres is now under /srv/forge instead of next to the compose file;
-    # --in-place keeps the current path
+    # differs: ./postgres is now under /srv/forge; --in-place keeps the current path
     postgres: { type: Directory, properties: { path: /srv/forge/postgres, keep: true } }

@@ -8,6 +8,8 @@ service_template:
     FORUM_VERSION: { type: string, default: "3.2" }
     FORUM_PORT: { type: integer, default: 8090 }
     SMTP_HOST: { type: string, default: "" }
+    # decide: ADMIN_MAIL has no value, and no default
+    # Set each required input with --input NAME=…
     ADMIN_MAIL: { type: string, description: who gets the mails }
 
   node_templates:

@@ -13,4 +13,6 @@ service_template:
         # Toolkit defines
         # On each host: nvidia-ctk cdi generate --output=/etc/cdi/nvidia.yaml
         devices: [nvidia.com/gpu=all]
+        restart: "no"
+        may_exit: true
         allow_new_privileges: true

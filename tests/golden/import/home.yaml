@@ -27,6 +27,7 @@ service_template:
       properties:
         image: docker.io/library/eclipse-mosquitto:2
         command: [mosquitto, -c, /mosquitto-no-auth.conf]
+        restart: "no"
         allow_new_privileges: true
       requirements:
         - port: mqtt

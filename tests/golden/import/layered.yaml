@@ -14,11 +14,11 @@ service_template:
         image: registry.example.org/web:1
         command: [serve, --reload]
         environment: { MODE: production, DEBUG: "1" }
+        restart: "no"
         allow_new_privileges: true
       requirements:
-        - port: { node: http, relationship: { properties: { inside: 80 } } }
         - directory: { node: data, relationship: { properties: { inside: /data } } }
-    http: { type: Port, properties: { port: 8080 } }
-    # differs: ./data is now under /srv/layered instead of next to the compose file; --in-place
-    # keeps the current path
+        - port: { node: http, relationship: { properties: { inside: 80 } } }
+    # differs: ./data is now under /srv/layered; --in-place keeps the current path
     data: { type: Directory, properties: { path: /srv/layered/data, keep: true } }
+    http: { type: Port, properties: { port: 8080 } }

@@ -9,31 +9,27 @@ service_template:
       type: Container
       properties:
         image: registry.example.org/mailserver:15.1
-        environment_files: [mailserver]
         files: { /etc/localtime: /etc/localtime }
         restart: always
         stop_timeout: 1 m
         add_capabilities: [NET_ADMIN]
+        environment: { LOG_LEVEL: info, ENABLE_AMAVIS: "0" }
         allow_new_privileges: true
         podman_arguments: [--hostname, mail.example.org]
-      artifacts: { mailserver: { type: File, file: mail/mailserver.env } }
       requirements:
         - port: smtp
         - port: smtps
         - port: submission
         - port: imaps
-        - directory: { node: mail-mail, relationship: { properties: { inside: /var/mail/ } } }
-        - directory: { node: state, relationship: { properties: { inside: /var/mail-state/ } } }
+        - directory: { node: mail-mail, relationship: { properties: { inside: /var/mail } } }
+        - directory: { node: state, relationship: { properties: { inside: /var/mail-state } } }
     smtp: { type: Port, properties: { port: 25 } }
     smtps: { type: Port, properties: { port: 465 } }
     submission: { type: Port, properties: { port: 587 } }
     imaps: { type: Port, properties: { port: 993 } }
-    # differs: ./data/mail/ is now under /srv/mail instead of next to the compose file;
-    # --in-place keeps the current path
-    # Copy the contents: mkdir -p /srv/mail; cd mail; cp -a --parents ./data/mail/ /srv/mail
+    # differs: ./data/mail/ is now under /srv/mail; --in-place keeps the current path
     mail-mail: { type: Directory, properties: { path: /srv/mail/data/mail, keep: true } }
-    # differs: ./data/state/ is now under /srv/mail instead of next to the compose file;
-    # --in-place keeps the current path
+    # differs: ./data/state/ is now under /srv/mail; --in-place keeps the current path
     state: { type: Directory, properties: { path: /srv/mail/data/state, keep: true } }
 
   policies:
@@ -41,7 +37,7 @@ service_template:
         type: HealthCheck
         targets: [mail]
         properties:
-          command: [sh, -c, "ss --listening --tcp | grep -P 'LISTEN.+:smtp' || exit 1"]
+          command: [/bin/sh, -c, "ss --listening --tcp | grep -P 'LISTEN.+:smtp' || exit 1"]
           inside: true
           timeout: 3 s
           start: 90 s

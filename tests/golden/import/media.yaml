@@ -5,7 +5,6 @@ imports:
 
 service_template:
   inputs:
-    CONFIG: { type: string, default: /srv/config }
     PUID: { type: string, default: "1000" }
     PGID: { type: string, default: "1000" }
 
@@ -16,16 +15,15 @@ service_template:
         image: ghcr.io/example/player:10.10
         # differs: the container uses the host's network, so its ports are not reserved
         host_network: true
-        devices: ["/dev/dri:/dev/dri"]
+        devices: [/dev/dri]
         environment: { PUID: { $get_input: PUID }, PGID: { $get_input: PGID } }
+        restart: "no"
+        may_exit: true
         allow_new_privileges: true
         podman_arguments: [--group-add, "109"]
       requirements:
         - directory: { node: player-config, relationship: { properties: { inside: /config } } }
         - directory: { node: media, relationship: { properties: { inside: /media } } }
-    player-config:
-      type: Directory
-      properties: { path: { $concat: [{ $get_input: CONFIG }, /player] }, keep: true }
-    # differs: ./media is now under /srv/media instead of next to the compose file; --in-place
-    # keeps the current path
+    player-config: { type: Directory, properties: { path: /srv/config/player, keep: true } }
+    # differs: ./media is now under /srv/media; --in-place keeps the current path
     media: { type: Directory, properties: { path: /srv/media/media, keep: true } }

@@ -23,6 +23,7 @@ service_template:
       type: Container
       properties:
         image: registry.example.org/shop:7
+        restart: "no"
         allow_new_privileges: true
       requirements:
         - network: net
@@ -34,6 +35,8 @@ service_template:
       type: Container
       properties:
         image: docker.io/library/postgres:17
+        restart: "no"
+        may_exit: true
         allow_new_privileges: true
       requirements:
         - network: net

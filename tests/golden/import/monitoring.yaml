@@ -16,6 +16,7 @@ service_template:
         command: [--config.file=/etc/prometheus/prometheus.yml, --storage.tsdb.retention.time=30d]
         user: "65534:65534"
         files: { /etc/prometheus/prometheus.yml: prometheus }
+        restart: "no"
         allow_new_privileges: true
         # differs: "127.0.0.1:9090:9090" is published directly by podman: the port is not reserved,
         # so a deploy cannot detect conflicts
@@ -33,8 +34,9 @@ service_template:
         environment:
           # decide: GF_SECURITY_ADMIN_PASSWORD looks like a secret, and would be stored unencrypted in
           # the cluster state
-          # khutulun secret set monitoring-grafana, then import again with --replace --secret GF_SECURITY_ADMIN_PASSWORD=monitoring-grafana
+          # To store it as a secret, move the value to .env and write ${GF_SECURITY_ADMIN_PASSWORD} here
           GF_SECURITY_ADMIN_PASSWORD: admin
+        restart: "no"
         allow_new_privileges: true
       requirements:
         - network: net
@@ -49,5 +51,7 @@ service_template:
         command: [--path.rootfs=/host]
         # differs: the container uses the host's network, so its ports are not reserved
         host_network: true
+        restart: "no"
+        may_exit: true
         allow_new_privileges: true
         podman_arguments: [--pid, host, --volume, "/:/host:ro,rslave"]

@@ -13,6 +13,8 @@ service_template:
       type: Container
       properties:
         image: registry.example.org/proxy:1
+        restart: "no"
+        may_exit: true
         allow_new_privileges: true
       requirements:
         - network: front
@@ -23,14 +25,19 @@ service_template:
       properties:
         image: registry.example.org/app:1
         aliases: [api, backend, the-app]
+        restart: "no"
+        may_exit: true
         allow_new_privileges: true
       requirements:
         - network: back
+        - dependency: db
 
     db:
       type: Container
       properties:
         image: registry.example.org/db:1
+        restart: "no"
+        may_exit: true
         aliases: [database]
         allow_new_privileges: true
         podman_arguments: [--ip, "172.30.0.10"]

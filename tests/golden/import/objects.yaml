@@ -20,8 +20,9 @@ service_template:
           STORE_ROOT_USER: { $get_input: ROOT_USER }
           # decide: STORE_ROOT_PASSWORD looks like a secret, and would be stored unencrypted in the
           # cluster state
-          # khutulun secret set objects-store, then import again with --replace --secret STORE_ROOT_PASSWORD=objects-store
+          # To store it as a secret, move the value to .env and write ${ROOT_PASSWORD} here
           STORE_ROOT_PASSWORD: { $get_input: ROOT_PASSWORD }
+        restart: "no"
         allow_new_privileges: true
         # differs: "9000-9001:9000-9001" is published directly by podman: the port is not reserved,
         # so a deploy cannot detect conflicts

@@ -17,13 +17,13 @@ service_template:
         environment:
           # decide: MYSQL_ROOT_PASSWORD looks like a secret, and would be stored unencrypted in the
           # cluster state
-          # khutulun secret set old-habits-db, then import again with --replace --secret MYSQL_ROOT_PASSWORD=old-habits-db
+          # To store it as a secret, move the value to .env and write ${MYSQL_ROOT_PASSWORD} here
           MYSQL_ROOT_PASSWORD: somewordpress
           MYSQL_DATABASE: wordpress
           MYSQL_USER: wordpress
           # decide: MYSQL_PASSWORD looks like a secret, and would be stored unencrypted in the cluster
           # state
-          # khutulun secret set old-habits-mysql-password, then import again with --replace --secret MYSQL_PASSWORD=old-habits-mysql-password
+          # To store it as a secret, move the value to .env and write ${MYSQL_PASSWORD} here
           MYSQL_PASSWORD: wordpress
         allow_new_privileges: true
       requirements:
@@ -42,7 +42,7 @@ service_template:
           WORDPRESS_DB_USER: wordpress
           # decide: WORDPRESS_DB_PASSWORD looks like a secret, and would be stored unencrypted in the
           # cluster state
-          # khutulun secret set old-habits-mysql-password, then import again with --replace --secret WORDPRESS_DB_PASSWORD=old-habits-mysql-password
+          # To store it as a secret, move the value to .env and write ${WORDPRESS_DB_PASSWORD} here
           WORDPRESS_DB_PASSWORD: wordpress
         allow_new_privileges: true
       requirements:
@@ -53,6 +53,5 @@ service_template:
             node: wp-content
             relationship: { properties: { inside: /var/www/html/wp-content } }
     http: { type: Port, properties: { port: 8000 } }
-    # differs: ./wp-content is now under /srv/old-habits instead of next to the compose file;
-    # --in-place keeps the current path
+    # differs: ./wp-content is now under /srv/old-habits; --in-place keeps the current path
     wp-content: { type: Directory, properties: { path: /srv/old-habits/wp-content, keep: true } }

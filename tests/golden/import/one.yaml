@@ -10,6 +10,7 @@ service_template:
       properties:
         # decide: the image has no pinned version, so hosts may pull different versions
         image: docker.io/library/nginx
+        restart: "no"
         allow_new_privileges: true
       requirements:
         - port: { node: http, relationship: { properties: { inside: 80 } } }

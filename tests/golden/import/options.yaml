@@ -16,13 +16,15 @@ service_template:
         cpu_limit: 1.5
         drop_capabilities: [ALL]
         working_directory: /work
+        restart: "no"
+        may_exit: true
         podman_arguments:
           - --read-only
           - --init
           - --tty
           - --interactive
           - --shm-size
-          - 256mb
+          - 256m
           - --pids-limit
           - "200"
           - --sysctl
@@ -34,7 +36,7 @@ service_template:
           - --add-host
           - host.docker.internal:host-gateway
           - --add-host
-          - nas=10.0.0.5
+          - nas:10.0.0.5
           - --dns
           - "10.0.0.1"
           - --dns

@@ -8,7 +8,6 @@ imports:
 service_template:
   inputs:
     PHOTOS_VERSION: { type: string, default: release }
-    DB_PASSWORD: { type: string, metadata: { khutulun.secret: true } }
     DB_USERNAME: { type: string, default: postgres }
     DB_DATABASE_NAME: { type: string, default: photos }
 
@@ -21,22 +20,28 @@ service_template:
         image: { $concat: ["ghcr.io/example/photos-server:", { $get_input: PHOTOS_VERSION }] }
         aliases: [photos_server]
         files: { /etc/localtime: /etc/localtime }
-        # decide: DB_PASSWORD looks like a secret in photos/.env, and would be stored unencrypted in
-        # the cluster state
-        # Set a secret for it, then import again with --replace --secret VARIABLE=SECRET
-        environment_files: [env]
         restart: always
+        environment:
+          UPLOAD_LOCATION: ./library
+          DB_DATA_LOCATION: ./postgres
+          PHOTOS_VERSION: release
+          DB_USERNAME: postgres
+          DB_DATABASE_NAME: photos
+        secret_values:
+          # decide: set secret "photos--db-password" to the value of DB_PASSWORD, unless you have
+          # deployed the compose file before
+          # khutulun secret set photos--db-password
+          DB_PASSWORD: photos--db-password
         allow_new_privileges: true
-      artifacts: { env: { type: File, file: photos/.env } }
       requirements:
         - network: net
         - directory: { node: library, relationship: { properties: { inside: /data } } }
         - port: photos-server-2283
+        # differs: the service waits until "redis" is healthy, not only until it starts
         - dependency: redis
         - dependency: database
     # Do not edit the next line. Change the value of UPLOAD_LOCATION in the .env file
-    # differs: ./library is now under /srv/photos instead of next to the compose file;
-    # --in-place keeps the current path
+    # differs: ./library is now under /srv/photos; --in-place keeps the current path
     library: { type: Directory, properties: { path: /srv/photos/library, keep: true } }
     photos-server-2283: { type: Port, properties: { port: 2283 } }
 
@@ -55,23 +60,23 @@ service_template:
       properties:
         image: ghcr.io/example/postgres:14
         aliases: [photos_postgres]
+        secret_values:
+          # decide: set secret "photos--db-password" to the value of DB_PASSWORD, unless you have
+          # deployed the compose file before
+          # khutulun secret set photos--db-password
+          POSTGRES_PASSWORD: photos--db-password
         environment:
-          # decide: POSTGRES_PASSWORD looks like a secret, and would be stored unencrypted in the
-          # cluster state
-          # khutulun secret set photos-database, then import again with --replace --secret POSTGRES_PASSWORD=photos-database
-          POSTGRES_PASSWORD: { $get_input: DB_PASSWORD }
           POSTGRES_USER: { $get_input: DB_USERNAME }
           POSTGRES_DB: { $get_input: DB_DATABASE_NAME }
         restart: always
         allow_new_privileges: true
-        podman_arguments: [--shm-size, 128mb]
+        podman_arguments: [--shm-size, 128m]
       requirements:
         - network: net
         - directory:
             node: postgres
             relationship: { properties: { inside: /var/lib/postgresql/data } }
-    # differs: ./postgres is now under /srv/photos instead of next to the compose file;
-    # --in-place keeps the current path
+    # differs: ./postgres is now under /srv/photos; --in-place keeps the current path
     postgres: { type: Directory, properties: { path: /srv/photos/postgres, keep: true } }
 
   policies:
@@ -79,7 +84,7 @@ service_template:
         type: HealthCheck
         targets: [redis]
         properties:
-          command: [redis-cli, ping]
+          command: [/bin/sh, -c, redis-cli ping || exit 1]
           inside: true
           timeout: 30 s
           start: 90 s

@@ -13,7 +13,7 @@ service_template:
         image: docker.io/library/busybox:1.37
         command: [chown, -R, "1000", /data]
         schedule: once
-        # differs: other services wait for this job, so it is retried at most 3 times
+        # differs: the service is a job, so it is retried at most 3 times
         retries: 3
         allow_new_privileges: true
       requirements:
@@ -26,6 +26,8 @@ service_template:
       properties:
         image: registry.example.org/app:1
         user: "1000"
+        restart: "no"
+        may_exit: true
         allow_new_privileges: true
       requirements:
         - network: net

@@ -17,16 +17,20 @@ service_template:
       type: Container
       properties:
         image: registry.example.org/app:1
+        restart: "no"
+        may_exit: true
         allow_new_privileges: true
       requirements:
         - network: net
 
     debugger:
       type: Container
-      # differs: only profile "debug" enables the service, not tools
+      # differs: only the input "debug" enables the service, not tools
       count: { $get_input: debug }
       properties:
         image: registry.example.org/debugger:1
+        restart: "no"
+        may_exit: true
         allow_new_privileges: true
       requirements:
         - network: net

@@ -12,16 +12,17 @@ service_template:
       properties:
         image: docker.io/library/traefik:v3.5
         command: [--providers.docker=true, "--entrypoints.web.address=:80"]
+        restart: "no"
         allow_new_privileges: true
         # decide: the container controls the container engine as root, and gets podman's socket
         # instead of Docker's
         # To allow this: systemctl enable --now podman.socket
-        # differs: proxy_labels/acme.json is now the host file /srv/proxy-labels/acme.json;
-        # --in-place keeps the current path
-        # Copy it: install -D -m 600 proxy_labels/acme.json /srv/proxy-labels/acme.json
+        # lost: ./acme.json is not copied: the container mounts /srv/proxy-labels/acme.json from its
+        # host instead
+        # To keep the current path, use --in-place. Or copy the data to that host: install -D -m 600 proxy_labels/acme.json /srv/proxy-labels/acme.json
         podman_arguments:
           - --volume
-          - /run/podman/podman.sock:/var/run/docker.sock
+          - /run/podman/podman.sock:/var/run/docker.sock:ro
           - --volume
           - /srv/proxy-labels/acme.json:/acme.json
       requirements:
@@ -40,6 +41,8 @@ service_template:
         labels:
           traefik.enable: "true"
           traefik.http.routers.whoami.rule: Host(`whoami.example.org`)
+        restart: "no"
+        may_exit: true
         allow_new_privileges: true
       requirements:
         - network: net

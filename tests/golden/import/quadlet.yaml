@@ -7,7 +7,6 @@ imports:
 
 service_template:
   node_templates:
-    # lost: "AutoUpdate" is not supported in a template
     web:
       type: Container
       description: Web server
@@ -16,6 +15,7 @@ service_template:
         environment: { TZ: Europe/Berlin, GREETING: hello world }
         labels: { org.example.team: office }
         restart: always
+        mount_options: { /usr/share/nginx/html: [Z] }
         allow_new_privileges: true
       requirements:
         - port: { node: http, relationship: { properties: { inside: 80 } } }
@@ -27,11 +27,12 @@ service_template:
     www: { type: Directory, properties: { path: /srv/www, keep: true } }
 
   policies:
+    # lost: "AutoUpdate" is not supported
     - web-answers:
         type: HealthCheck
         targets: [web]
         properties:
-          command: [curl, -f, "http://localhost/"]
+          command: [/bin/sh, -c, "curl -f http://localhost/"]
           inside: true
           interval: 30 s
           timeout: 30 s

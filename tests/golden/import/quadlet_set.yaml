@@ -10,7 +10,6 @@ service_template:
     # Reach containers of other services through their published ports
     proxy: { type: Network }
 
-    # lost: "ExecStartPre" is not supported in a template
     app:
       type: Container
       description: The application
@@ -33,6 +32,7 @@ service_template:
         add_capabilities: [NET_BIND_SERVICE, CHOWN]
         user: "1000:100"
         restart: on-failure
+        # lost: "ExecStartPre" is not supported
         restart_delay: 320 s
         # differs: "127.0.0.1:8080:8080" is published directly by podman: the port is not reserved,
         # so a deploy cannot detect conflicts
@@ -48,7 +48,7 @@ service_template:
       requirements:
         - network: inner
         - network: proxy
-        # lost: the dependency on "postgresql", which was not imported
+        # lost: the dependency "postgresql" is missing
         - dependency: db
         - directory: { node: files, relationship: { properties: { inside: /files } } }
     files: { type: Directory, properties: { path: /srv/files, keep: true } }

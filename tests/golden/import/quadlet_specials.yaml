@@ -5,6 +5,8 @@ imports:
 
 service_template:
   node_templates:
+    # lost: "job@blue" is not a valid name in "services"
+    # Use only letters, digits, ".", "_" and "-"
     job@blue:
       type: Container
       properties:

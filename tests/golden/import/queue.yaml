@@ -15,9 +15,10 @@ service_template:
           RABBITMQ_DEFAULT_USER: user
           # decide: RABBITMQ_DEFAULT_PASS looks like a secret, and would be stored unencrypted in the
           # cluster state
-          # khutulun secret set queue-rabbit, then import again with --replace --secret RABBITMQ_DEFAULT_PASS=queue-rabbit
+          # To store it as a secret, move the value to .env and write ${RABBITMQ_DEFAULT_PASS} here
           RABBITMQ_DEFAULT_PASS: password
         memory_limit: 1 GiB
+        restart: "no"
         allow_new_privileges: true
         podman_arguments: [--hostname, rabbit] # the data is kept under this name
       requirements:
@@ -35,6 +36,8 @@ service_template:
       type: Container
       properties:
         image: registry.example.org/worker:1
+        restart: "no"
+        may_exit: true
         allow_new_privileges: true
       requirements:
         - network: net

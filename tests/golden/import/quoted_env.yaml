@@ -9,10 +9,12 @@ service_template:
       type: Container
       properties:
         image: registry.example.org/app:1
-        environment:
-          NAME: with blanks
-          # decide: TOKEN looks like a secret, and would be stored unencrypted in the cluster state
-          # khutulun secret set quoted-env-app, then import again with --replace --secret TOKEN=quoted-env-app
-          TOKEN: a$b
-          LEVEL: high
+        environment: { NAME: with blanks, LEVEL: high }
+        secret_values:
+          # decide: set secret "quoted-env--token" to the value of TOKEN, unless you have deployed the
+          # compose file before
+          # khutulun secret set quoted-env--token
+          TOKEN: quoted-env--token
+        restart: "no"
+        may_exit: true
         allow_new_privileges: true

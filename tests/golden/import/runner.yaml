@@ -5,6 +5,8 @@ imports:
 
 service_template:
   inputs:
+    # decide: RUNNER_TOKEN has no value, and no default
+    # Set each required input with --input NAME=…
     RUNNER_TOKEN:
       type: string
       description: from the settings of the forge
@@ -17,11 +19,7 @@ service_template:
         # decide: the image has no pinned version, so hosts may pull different versions
         image: registry.example.org/runner:latest
         restart: always
-        environment:
-          # decide: RUNNER_TOKEN looks like a secret, and would be stored unencrypted in the cluster
-          # state
-          # khutulun secret set runner-runner-token, then import again with --replace --secret RUNNER_TOKEN=runner-runner-token
-          RUNNER_TOKEN: { $get_input: RUNNER_TOKEN }
+        environment: { RUNNER_TOKEN: { $get_input: RUNNER_TOKEN } }
         allow_new_privileges: true
         # decide: the container controls the container engine as root, and gets podman's socket
         # instead of Docker's

@@ -19,8 +19,8 @@ service_template:
           discovery.type: single-node
           JAVA_OPTS: -Xms512m -Xmx512m
           ELASTIC_PASSWORD: { $get_input: ELASTIC_PASSWORD }
-        # differs: MEM_LIMIT cannot be an input here, so the value is fixed as "1073741824"
         memory_limit: 1 GiB
+        restart: "no"
         allow_new_privileges: true
         podman_arguments: [--ulimit, "memlock=-1:-1"]
       requirements:

@@ -9,15 +9,14 @@ service_template:
       type: Container
       properties:
         image: registry.example.org/app:1
-        files:
-          /etc/app/app.toml: app
-          # decide: config "greeting" is not available as a file: the container mounts
-          # /srv/settings/greeting from its host
-          # Write its "content" to that file
-          /greeting: /srv/settings/greeting
-        secrets:
-          # decide: secret "api-key" has to be set
-          # printf %s "$API_KEY" | khutulun secret set api-key
-          API_KEY_FILE: api-key
+        files: { /etc/app/app.toml: app }
+        inline_files: { /greeting: hello }
+        secret_files:
+          # decide: secret "settings--api-key" has no value, because the variable API_KEY is missing
+          # khutulun secret set settings--api-key
+          /run/secrets/key: settings--api-key
+        environment: { API_KEY_FILE: /run/secrets/key }
+        restart: "no"
+        may_exit: true
         allow_new_privileges: true
       artifacts: { app: { type: File, file: settings/app.toml } }

@@ -13,6 +13,8 @@ service_template:
       type: Container
       properties:
         image: registry.example.org/app:1
+        restart: "no"
+        may_exit: true
         allow_new_privileges: true
       requirements:
         - network: proxy

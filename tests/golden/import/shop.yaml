@@ -11,10 +11,11 @@ service_template:
       type: Container
       properties:
         restart: always
-        secrets:
-          # decide: secret "db-password" has to be set
-          # khutulun secret set db-password --file shop/db/password.txt
-          DB_PASSWORD_FILE: db-password
+        secret_files:
+          # decide: set secret "shop--db-password" to the file's content, unless you have deployed the
+          # compose file before
+          # khutulun secret set shop--db-password --file shop/db/password.txt
+          /run/secrets/db-password: shop--db-password
         allow_new_privileges: true
       artifacts:
         containerfile:
@@ -33,11 +34,12 @@ service_template:
         image: docker.io/library/mariadb:11
         command: [--default-authentication-plugin=mysql_native_password]
         restart: always
-        secrets:
-          # decide: secret "db-password" has to be set
-          # khutulun secret set db-password --file shop/db/password.txt
-          MYSQL_ROOT_PASSWORD_FILE: db-password
-        environment: { MYSQL_DATABASE: example }
+        secret_files:
+          # decide: set secret "shop--db-password" to the file's content, unless you have deployed the
+          # compose file before
+          # khutulun secret set shop--db-password --file shop/db/password.txt
+          /run/secrets/db-password: shop--db-password
+        environment: { MYSQL_DATABASE: example, MYSQL_ROOT_PASSWORD_FILE: /run/secrets/db-password }
         allow_new_privileges: true
       requirements:
         - network: net
@@ -49,6 +51,7 @@ service_template:
       properties:
         image: docker.io/library/nginx:1.29
         files: { /etc/nginx/conf.d/default.conf: nginx }
+        restart: "no"
         allow_new_privileges: true
       artifacts: { nginx: { type: File, file: shop/proxy/nginx.conf } }
       requirements:
@@ -62,7 +65,7 @@ service_template:
         type: HealthCheck
         targets: [db]
         properties:
-          command: [mariadb-admin, ping, -h, "127.0.0.1"]
+          command: [/bin/sh, -c, mariadb-admin ping -h 127.0.0.1 || exit 1]
           inside: true
           interval: 3 s
           timeout: 30 s

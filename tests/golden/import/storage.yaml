@@ -9,6 +9,8 @@ service_template:
       type: Container
       properties:
         image: registry.example.org/files:1
+        restart: "no"
+        may_exit: true
         allow_new_privileges: true
         podman_arguments: [--tmpfs, /tmp, --tmpfs, /run, --tmpfs, "/var/tmp:size=64m"]
       requirements:
@@ -28,8 +30,8 @@ service_template:
         options: ro,nfsvers=4
         keep: true
     disk: { type: Directory, properties: { path: /srv/disk, keep: true } }
-    # decide: volume "cache" is external, but becomes a directory that belongs to this service
-    # To keep its data, copy the data to the directory, or set the directory's path to the volume's location
+    # lost: volume "cache" is external, but becomes a new, empty directory of this service
+    # To keep its data, mount the volume's folder by its absolute path, or copy the data after the deploy
     cache: { type: Directory, properties: { keep: true } }
     media: { type: Directory, properties: { path: /srv/media, keep: true } }
     files-scratch: { type: Directory }

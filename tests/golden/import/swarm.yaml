@@ -31,10 +31,13 @@ service_template:
       type: Container
       properties:
         image: registry.example.org/collector:1
+        restart: "no"
+        may_exit: true
         allow_new_privileges: true
 
   policies:
     - web-copies: { type: Redundancy, targets: [web], properties: { min: 1, max: 3 } }
+    # lost: "deploy.update_config.order" is not supported
     - web-updates: { type: Update, targets: [web], properties: { pause: 10 s, rollback: true } }
     - web-restarts: { type: Restart, targets: [web], properties: { limit: 4, within: 2 m } }
     - web-apart: { type: Scattering, targets: [web], properties: { mode: strict } }

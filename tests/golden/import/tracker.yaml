@@ -5,14 +5,11 @@ imports:
 
 service_template:
   inputs:
-    TRACKER_IMAGE: { type: string, default: "registry.example.org/tracker:25.8.0" }
     TRACKER_BIND: { type: integer, default: 9000 }
 
   node_templates:
     net: { type: Network } # members run on one host, and reach each other by name
 
-    # differs: HEALTHCHECK_INTERVAL cannot be an input here, so the value is fixed as "30s"
-    # differs: HEALTHCHECK_TIMEOUT cannot be an input here, so the value is fixed as "1m30s"
     redis:
       type: Container
       properties:
@@ -27,14 +24,16 @@ service_template:
       type: Container
       count: 0
       properties:
-        image: { $get_input: TRACKER_IMAGE }
+        image: registry.example.org/tracker:25.8.0
         environment: { TRACKER_CONF: /etc/tracker }
+        files: { /etc/tracker/config.yml: config }
         restart: always
         allow_new_privileges: true
 
     web:
       copy: defaults
       count: 1
+      artifacts: { config: { type: File, file: tracker/tracker/config.yml } }
       requirements:
         - network: net
         - port: { node: web-9000, relationship: { properties: { inside: 9000 } } }
@@ -42,13 +41,13 @@ service_template:
         - directory: { node: tracker-data, relationship: { properties: { inside: /data } } }
         - directory: { node: tracker, relationship: { properties: { inside: /etc/tracker } } }
     web-9000: { type: Port, properties: { port: { $get_input: TRACKER_BIND } } }
-    # decide: volume "tracker-data" is external, but becomes a directory that belongs to this
+    # lost: volume "tracker-data" is external, but becomes a new, empty directory of this
     # service
-    # To keep its data, copy the data to the directory, or set the directory's path to the volume's location
+    # To keep its data, mount the volume's folder by its absolute path, or copy the data after the deploy
     tracker-data: { type: Directory, properties: { keep: true } }
-    # differs: ./tracker is now under /srv/tracker instead of next to the compose file;
-    # --in-place keeps the current path
-    # Copy the contents: mkdir -p /srv/tracker; cd tracker; cp -a --parents ./tracker /srv/tracker
+    # differs: ./tracker is copied to the host with read-only files, and new files are stored
+    # under /srv/tracker
+    # If the program changes these files, use --in-place
     tracker: { type: Directory, properties: { path: /srv/tracker/tracker, keep: true } }
 
     worker:
@@ -56,6 +55,7 @@ service_template:
       count: 1
       properties:
         command: [run, worker]
+      artifacts: { config: { type: File, file: tracker/tracker/config.yml } }
       requirements:
         - network: net
         - dependency: redis
@@ -67,6 +67,7 @@ service_template:
       count: 1
       properties:
         command: [run, cron]
+      artifacts: { config: { type: File, file: tracker/tracker/config.yml } }
       requirements:
         - network: net
         - dependency: redis
@@ -78,7 +79,7 @@ service_template:
         type: HealthCheck
         targets: [redis]
         properties:
-          command: [sh, -c, redis-cli ping | grep PONG]
+          command: [/bin/sh, -c, redis-cli ping | grep PONG]
           inside: true
           interval: 30 s
           timeout: 90 s

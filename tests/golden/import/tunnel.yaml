@@ -6,12 +6,15 @@ imports:
 service_template:
   inputs:
     VPN_TYPE: { type: string, default: wireguard }
+    # decide: WIREGUARD_PRIVATE_KEY has no value, and no default
+    # Set each required input with --input NAME=…
     WIREGUARD_PRIVATE_KEY:
       type: string
       description: the key of your provider
       metadata: { khutulun.secret: true }
+    # decide: SERVER_CITIES has no value, and no default
+    # Set each required input with --input NAME=…
     SERVER_CITIES: { type: string, description: a city }
-    DOWNLOADS: { type: string, default: /srv/downloads }
 
   node_templates:
     tunnel-pod:
@@ -28,12 +31,9 @@ service_template:
       properties:
         image: docker.io/example/tunnel:v3
         add_capabilities: [NET_ADMIN]
-        devices: ["/dev/net/tun:/dev/net/tun"]
+        devices: [/dev/net/tun]
         environment:
           VPN_TYPE: { $get_input: VPN_TYPE }
-          # decide: WIREGUARD_PRIVATE_KEY looks like a secret, and would be stored unencrypted in the
-          # cluster state
-          # khutulun secret set tunnel-wireguard-private-key, then import again with --replace --secret WIREGUARD_PRIVATE_KEY=tunnel-wireguard-private-key
           WIREGUARD_PRIVATE_KEY: { $get_input: WIREGUARD_PRIVATE_KEY }
           SERVER_CITIES: { $get_input: SERVER_CITIES }
         restart: always
@@ -55,11 +55,10 @@ service_template:
         - pod: tunnel-pod
         - directory: { node: client-config, relationship: { properties: { inside: /config } } }
         - directory: { node: downloads, relationship: { properties: { inside: /downloads } } }
-        # differs: the service waits only until "tunnel" runs, because the health check in its image
-        # cannot be imported
-        # To wait for readiness, add a HealthCheck policy
+        # differs: the service waits only until "tunnel" runs, because the health check in an image
+        # does not affect readiness
+        # Add a "healthcheck" with a "test" to "tunnel"
         - dependency: tunnel
-    # differs: ./client is now under /srv/tunnel instead of next to the compose file; --in-place
-    # keeps the current path
+    # differs: ./client is now under /srv/tunnel; --in-place keeps the current path
     client-config: { type: Directory, properties: { path: /srv/tunnel/client, keep: true } }
-    downloads: { type: Directory, properties: { path: { $get_input: DOWNLOADS }, keep: true } }
+    downloads: { type: Directory, properties: { path: /srv/downloads, keep: true } }

@@ -15,14 +15,13 @@ service_template:
           SIGNUPS_ALLOWED: "false"
           # decide: ADMIN_TOKEN looks like a secret, and would be stored unencrypted in the cluster
           # state
-          # khutulun secret set vault-admin-token, then import again with --replace --secret ADMIN_TOKEN=vault-admin-token
+          # To store it as a secret, move the value to .env and write ${ADMIN_TOKEN} here
           ADMIN_TOKEN: $$argon2id$v=19$m=65540,t=3,p=4$c2FsdA$aGFzaA
         allow_new_privileges: true
         # differs: "127.0.0.1:8000:80" is published directly by podman: the port is not reserved, so
         # a deploy cannot detect conflicts
         podman_arguments: [--publish, "127.0.0.1:8000:80"]
       requirements:
-        - directory: { node: vw-data, relationship: { properties: { inside: /data/ } } }
-    # differs: ./vw-data/ is now under /srv/vault instead of next to the compose file;
-    # --in-place keeps the current path
+        - directory: { node: vw-data, relationship: { properties: { inside: /data } } }
+    # differs: ./vw-data/ is now under /srv/vault; --in-place keeps the current path
     vw-data: { type: Directory, properties: { path: /srv/vault/vw-data, keep: true } }

@@ -4,10 +4,6 @@ imports:
   - profile: org.khutulun:1.1
 
 service_template:
-  inputs:
-    UID: { type: string, default: "1000" }
-    GID: { type: string, default: "1000" }
-
   node_templates:
     net: { type: Network } # members run on one host, and reach each other by name
 
@@ -15,7 +11,11 @@ service_template:
       type: Container
       properties:
         image: docker.io/library/nginx:alpine
-        files: { /etc/nginx/conf.d/default.conf: nginx }
+        files:
+          # differs: ./docker/nginx.conf is mounted read-only, because the container gets a copy
+          # If the program writes to the file, use --in-place; otherwise add ":ro"
+          /etc/nginx/conf.d/default.conf: nginx
+        restart: "no"
         allow_new_privileges: true
       artifacts: { nginx: { type: File, file: web_and_php/docker/nginx.conf } }
       requirements:
@@ -23,15 +23,16 @@ service_template:
         - port: { node: http, relationship: { properties: { inside: 80 } } }
         - directory: { node: files, relationship: { properties: { inside: /var/www/html } } }
     http: { type: Port, properties: { port: 8080 } }
-    # differs: ./ is now under /srv/web-and-php instead of next to the compose file; --in-place
-    # keeps the current path
-    # Copy the contents: mkdir -p /srv/web-and-php; cd web_and_php; cp -a --parents ./ /srv/web-and-php
+    # lost: ./ is not copied: the container mounts /srv/web-and-php from its host instead
+    # To keep the current path, use --in-place. Or copy the data to that host: mkdir -p /srv/web-and-php; cp -a web_and_php/. /srv/web-and-php
     files: { type: Directory, properties: { path: /srv/web-and-php, keep: true } }
 
     php:
       type: Container
       properties:
-        user: { $concat: [{ $get_input: UID }, ":", { $get_input: GID }] }
+        user: "1000:1000"
+        restart: "no"
+        may_exit: true
         allow_new_privileges: true
       artifacts: { containerfile: { type: File, file: web_and_php/docker/php/Dockerfile } }
       requirements:

@@ -28,12 +28,13 @@ Deno.test("import writes a template, and prints each note with its source line",
     stdout,
     `shop.yaml: 2 containers, 1 directory, 1 network. 1 setting needs your decision, 1 behaves differently, 1 could not be converted
 
-  decide   compose.yaml:5  db: POSTGRES_PASSWORD looks like a secret, and would be stored unencrypted in the cluster state
-           khutulun secret set shop-db, then import again with --replace --secret POSTGRES_PASSWORD=shop-db
-  differs  compose.yaml:6  db: ./db is now under /srv/shop instead of next to the compose file; --in-place keeps the current path
-  lost     compose.yaml:9  web: "colour" is not supported in a template
+  decide   compose.yaml:5  db: set secret "shop--db-password" to the value of DB_PASSWORD, unless you have deployed the compose file before
+           khutulun secret set shop--db-password
+  differs  compose.yaml:6  db: ./db is now under /srv/shop; --in-place keeps the current path
+  lost     compose.yaml:9  web: "colour" is not supported
+           Remove it, or rename it to x-colour
 
-Next: khutulun service plan shop shop.yaml --input DB_PASSWORD=…
+Next: khutulun service plan shop shop.yaml
 Or keep editing the compose file, and deploy it directly: khutulun service deploy shop shop/compose.yaml
 `,
   );
@@ -92,14 +93,15 @@ Deno.test("import does not overwrite files, and with --strict writes nothing if 
   match(strict.stdout, /^Nothing was written: .* 1 could not be converted/);
   const found = await runInMemory(["import", "shop/compose.yaml", "--strict", "-o", "json"], world);
   const told = JSON.parse(found.stdout);
-  deepEqual([found.code, told.file, told.service, told.inputs], [3, null, "shop", ["DB_PASSWORD"]]);
+  deepEqual([found.code, told.file, told.service, told.inputs], [3, null, "shop", []]);
   deepEqual(told.notes.at(-1), {
     kind: "lost",
-    key: "lost",
     file: "shop/compose.yaml",
     line: 9,
     services: ["web"],
-    what: '"colour" is not supported in a template',
+    key: "colour",
+    what: '"colour" is not supported',
+    fix: "Remove it, or rename it to x-colour",
   });
 });
 
@@ -115,7 +117,7 @@ Deno.test("import merges several compose files, and reads variable values from -
   match(usual.stdout, /command: \[run\]/);
   const both = ["import", "compose.yaml", "more/other.yaml", "--env", "values", "--to", "-"];
   const layered = await runInMemory([...both, "--project", "other"], world);
-  match(layered.stdout, /USER_ID: \{ type: string, default: "7" \}[^]*command: \[walk\]/);
+  match(layered.stdout, /TAG: \{ type: string, default: "5" \}[^]*command: \[walk\][^]*user: "7"/);
   match(layered.stderr, /^other: /);
   const missing = await runInMemory(["import", "compose.yaml", "--env", "nowhere"], world);
   deepEqual([missing.code, missing.written.size], [3, 0]);
@@ -142,14 +144,14 @@ Deno.test("import reports exactly one problem for an invalid file", async () => 
     laughs: `x-a: &a [${"x,".repeat(100)}]\nx-b: &b [${"*a,".repeat(100)}]\nx-c: [${
       "*b,".repeat(100)
     }]\n${web}`,
-    "folder/compose.yaml": web,
+    "folder/other.yaml": web,
   };
   const expected: Record<string, RegExp> = {
     tabs: /tabs:2:1: YAML_SYNTAX[^]*Indent with spaces/,
     one: /version 1, which has no "services"/,
     empty: /It is empty/,
     blank: /It is empty/,
-    comment: /It is not a compose file/,
+    comment: /It has no services/,
     list: /It is not a compose file/,
     text: /It is not a compose file/,
     none: /It has no services/,
@@ -160,13 +162,13 @@ Deno.test("import reports exactly one problem for an invalid file", async () => 
     large: /It has 1\.1 MB, but the limit is 1\.0 MB/,
     aliases: /more than 10000 aliases/,
     laughs: /expand to more than 200000 values/,
-    folder: /khutulun import folder\/compose\.yaml/,
+    folder: /compose\.yaml/,
     nowhere: /There is no such file/,
   };
   for (const [name, pattern] of Object.entries(expected)) {
     const { code, stdout, stderr, written } = await runInMemory(["import", name], { files });
     deepEqual([name, code, stdout, written.size], [name, 3, "", 0]);
-    match(stderr, pattern, name);
+    match(stderr, pattern, `${name}: ${stderr}`);
     equal(stderr.match(/^ {2}what:/gm)?.length, 1, `${name}: ${stderr}`);
   }
 });

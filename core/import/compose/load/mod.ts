@@ -15,4 +15,5 @@ export {
   sliceScalar,
   usesOf,
   type VariableUse,
+  writtenFormOf,
 } from "./scalars.ts";

@@ -9,6 +9,7 @@ import {
   markDefault,
   scalarAt,
   splitScalar,
+  withWrittenForm,
 } from "./scalars.ts";
 
 /** Splits `[SOURCE:]TARGET[:OPTIONS]`. A single letter before a colon is a Windows drive, as in Compose. */
@@ -45,7 +46,7 @@ export function expandMount(mount: StringScalar, diagnostics: Diagnostics): Yaml
   const bind = recordAt({ selinux, propagation }, mount);
   const volume = recordAt({ nocopy: nocopy && convertScalar(nocopy, true) }, mount);
   return recordAt({
-    type: scalarAt(isBind ? "bind" : "volume", mount),
+    type: withWrittenForm(scalarAt(isBind ? "bind" : "volume", mount), parts[2]),
     source,
     target: cleanPath(target!),
     read_only: access?.value === "ro" ? convertScalar(access, true) : undefined,

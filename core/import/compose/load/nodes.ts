@@ -7,7 +7,15 @@ import {
   type YamlNode,
   type YamlScalar,
 } from "../../../yaml/mod.ts";
-import { isDefault, markDefault, scalarAt, scalarText, usesOf } from "./scalars.ts";
+import {
+  isDefault,
+  markDefault,
+  scalarAt,
+  scalarText,
+  usesOf,
+  withWrittenForm,
+  writtenFormOf,
+} from "./scalars.ts";
 
 /** The keys from the root to a node. A list item has the key `[]`. */
 export type Path = readonly string[];
@@ -189,7 +197,7 @@ export function deepCopy<Node extends YamlNode>(node: Node): Node {
     : node.kind === "list"
     ? listAt(node.items.map(deepCopy), node)
     : mapAt(node.entries.map(copyEntry), node);
-  return keepDefault(node, copy as Node);
+  return keepDefault(node, withWrittenForm(copy as Node, writtenFormOf(node)));
 }
 
 function copyEntry(entry: YamlEntry): YamlEntry {

@@ -12,7 +12,7 @@ import {
   textAt,
   withFields,
 } from "./nodes.ts";
-import { scalarAt, scalarText, usesOf } from "./scalars.ts";
+import { scalarAt, scalarText, usesOf, withWrittenForm } from "./scalars.ts";
 
 export interface PathBase {
   /** The directory that relative paths start from. If the directory is relative, the paths stay relative. */
@@ -64,7 +64,7 @@ function replacePath(node: YamlScalar, path: string): YamlScalar {
       ? { ...use, start: use.start + shift, end: use.end + shift }
       : { ...use, start: 0, end: path.length, isPartial: true };
   });
-  return keepDefault(node, scalarAt(path, node, uses));
+  return keepDefault(node, withWrittenForm(scalarAt(path, node, uses), node));
 }
 
 const rules = new PathTable<Rule<PathBase>>({

@@ -141,3 +141,21 @@ export function markDefault<Node extends YamlNode>(node: Node): Node {
   if (node.kind === "map") node.entries.forEach(({ value }) => markDefault(value));
   return node;
 }
+
+const writtenForms = new WeakMap<YamlNode, YamlScalar>();
+
+/**
+ * Returns the text that normalisation discarded: for a path, the path before it was made absolute; for the `type` of a
+ * mount in the short syntax, the mount's options. Returns `undefined` for other nodes.
+ */
+export function writtenFormOf(node: YamlNode | undefined): YamlScalar | undefined {
+  return node && writtenForms.get(node);
+}
+
+export function withWrittenForm<Node extends YamlNode>(
+  node: Node,
+  written: YamlScalar | undefined,
+): Node {
+  if (written) writtenForms.set(node, written);
+  return node;
+}

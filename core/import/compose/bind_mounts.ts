@@ -1,0 +1,228 @@
+/**
+ * Converts bind mounts. An absolute path refers to the container's host. A relative path refers to the user's project
+ * folder, which the host may not have: small files are shipped, and other content is reported.
+ */
+import { shellQuote } from "../../base/mod.ts";
+import type { YamlNode } from "../../yaml/mod.ts";
+import { literal, type TemplatePath } from "../draft/mod.ts";
+import { hostPath, localPath, looksLikeFile, mountHostFile, writtenPath } from "./host_paths.ts";
+import { usesOf } from "./load/mod.ts";
+import {
+  addMountOptions,
+  type BindMount,
+  type Mount,
+  mountDirectory,
+  mountUnmanaged,
+} from "./mounts.ts";
+import type { ServiceImport } from "./service_import.ts";
+import { listSmallFolder, readIfText, shipFile, shippedLimits } from "./shipped_files.ts";
+import { get, itemsOf, peek, textOf } from "./tree.ts";
+
+/** System paths of a host. They are not service data, and must never be copied to another host. */
+const systemPath =
+  /^\/($|(proc|sys|dev|run|etc|usr|lib|lib64|bin|sbin|boot|tmp|var\/(run|log|lock|lib\/docker|cache))(\/|$))/;
+const hostSettingsFile = /^\/etc\/(localtime|timezone|machine-id|os-release)$/;
+const engineSocket = /(docker|podman)\.sock$/;
+/** Names of files that programs typically write to. */
+const dataFile = /\.(db|sqlite3?|log|pid)$|acme\.json$/i;
+/** Names of folders that programs typically write to. */
+const dataFolder =
+  /(^|[/_.-])(\w*data|db|database|storage|uploads?|state|logs?|backups?|media|cache|var\/lib)($|[/_.-])/i;
+
+export async function mountBind(service: ServiceImport, mount: BindMount): Promise<TemplatePath> {
+  const { files, options } = service.context;
+  if (!textOf(mount.source)) {
+    const what = `the mount at ${mount.target} has no source`;
+    service.addNote("lost", mount.source, what, { fix: "Set the variable in the source" });
+    return service.node.at();
+  }
+  const path = localPath(service.context, mount.source);
+  const written = writtenPath(mount.source);
+  if (engineSocket.test(path)) return mountEngineSocket(service, mount.source, mount);
+  const isAbsolute = written.startsWith("/");
+  if (isAbsolute && hostSettingsFile.test(path)) {
+    return hostFile(service, { ...mount, isReadOnly: true }, path);
+  }
+  const isPropagated = mount.options.some((each) => /^r?(shared|slave)$/.test(each));
+  if (isAbsolute && (systemPath.test(path) || isPropagated)) {
+    return mountUnmanaged(service, mount, path);
+  }
+  const kind = await files.kind(path);
+  const isFile = kind === "file" || (kind === undefined && looksLikeFile.test(path));
+  const isInPlace = options.inPlace && path.startsWith("/");
+  if (isAbsolute || (isInPlace && (kind !== undefined || !isFile))) {
+    return isFile ? hostFile(service, mount, path) : hostDirectory(service, mount, path);
+  }
+  if (kind === "file") return await projectFile(service, mount, path);
+  if (!isFile) return await projectFolder(service, mount, path);
+  const there = hostPath(service.context, mount.source);
+  const place = hostFile(service, mount, there);
+  const what = `is missing: the container mounts ${there} from its host`;
+  service.addNote("decide", mount.source, what, { place, item: written, key: "missing-file" });
+  return place;
+}
+
+/** Replaces a mount of the Docker socket with podman's socket, and warns that it grants root access. */
+export function mountEngineSocket(
+  service: ServiceImport,
+  at: YamlNode,
+  mount: Mount,
+): TemplatePath {
+  const place = mountUnmanaged(service, mount, "/run/podman/podman.sock");
+  const what =
+    "the container controls the container engine as root, and gets podman's socket instead of Docker's";
+  const fix = "To allow this: systemctl enable --now podman.socket";
+  service.addNote("decide", at, what, { place, fix, key: "engine-socket" });
+  return place;
+}
+
+function hostFile(service: ServiceImport, mount: Mount, path: string): TemplatePath {
+  if (!mount.isReadOnly) return mountUnmanaged(service, mount, path);
+  addMountOptions(service, mount.target, mount.options);
+  return mountHostFile(service, path, mount.target);
+}
+
+/** Mounts a `Directory` node with a fixed path, creating the node on first use. */
+function hostDirectory(service: ServiceImport, mount: BindMount, path: string): TemplatePath {
+  const { directories, draft } = service.context;
+  let node = directories.get(`path ${path}`);
+  if (!node) {
+    const parts = nameSource(mount.source).toLowerCase().split("/");
+    const last = parts.findLast((part) => !/^[.~]*$/.test(part)) ?? "files";
+    const inside = mount.target.split("/").findLast((part) => part !== "") ?? "files";
+    node = draft.node(draft.freeName(last, `${service.name}-${inside}`), "Directory");
+    node.properties.set("path", literal(path)).set("keep", true);
+    directories.set(`path ${path}`, node);
+  }
+  return mountDirectory(service, mount, node);
+}
+
+/** Returns the text from which a directory's node name is derived. In an absolute path, variables appear by name. */
+function nameSource(source: YamlNode): string {
+  const written = writtenPath(source);
+  if (!written.startsWith("/")) return written.replaceAll("\\", "/");
+  return usesOf(source).filter(({ isPartial }) => !isPartial).reduceRight(
+    (text, { name, start, end }) => text.slice(0, start) + name + text.slice(end),
+    written,
+  );
+}
+
+async function projectFile(
+  service: ServiceImport,
+  mount: BindMount,
+  path: string,
+): Promise<TemplatePath> {
+  const { source, target, isReadOnly } = mount;
+  if (!isReadOnly && dataFile.test(path)) {
+    const there = hostPath(service.context, source);
+    const place = hostFile(service, mount, there);
+    const copy = `install -D -m 600 ${shellQuote(service.shown(path))} ${shellQuote(there)}`;
+    if (there !== path) noteHostData(service, mount, place, there, copy);
+    return place;
+  }
+  const place = await shipFile(service, source, path, target);
+  addMountOptions(service, target, shippedOptions(mount));
+  if (!isReadOnly) {
+    const what = "is mounted read-only, because the container gets a copy";
+    const fix = 'If the program writes to the file, use --in-place; otherwise add ":ro"';
+    const item = writtenPath(source);
+    service.addNote("differs", source, what, { place, item, fix, key: "read-only-file" });
+  }
+  return place;
+}
+
+/** The podman plugin sets the SELinux labels of shipped files itself. */
+function shippedOptions({ options }: Mount): readonly string[] {
+  return options.filter((each) => !/^z$/i.test(each));
+}
+
+async function projectFolder(
+  service: ServiceImport,
+  mount: BindMount,
+  path: string,
+): Promise<TemplatePath> {
+  const { files, folder, options } = service.context;
+  const { source, target, isReadOnly } = mount;
+  const item = writtenPath(source);
+  const there = hostPath(service.context, source);
+  const hasProject = `${folder}/`.startsWith(`${path}/`);
+  const names = hasProject ? undefined : await listSmallFolder(files, path);
+  const isShipped = names !== undefined && names.length > 0 && !hasWriter(service, path) &&
+    (isReadOnly || (there !== path && await isConfiguration(service, mount, path, names)));
+  if (isShipped) {
+    // The mount hides the image's own files in that folder, as the original mount does.
+    const place = isReadOnly
+      ? service.node.addArguments("--tmpfs", literal(`${target}:ro,notmpcopyup,mode=755`))
+      : hostDirectory(service, mount, there);
+    for (const name of names.filter((each) => !isHidden(service, target, each))) {
+      await shipFile(service, source, `${path}/${name}`, `${target}/${name}`);
+      addMountOptions(service, `${target}/${name}`, shippedOptions(mount));
+    }
+    const what = isReadOnly
+      ? "is copied to the host, so changes take effect at the next deploy"
+      : `is copied to the host with read-only files, and new files are stored under /srv/${options.project}`;
+    const fix = isReadOnly ? undefined : "If the program changes these files, use --in-place";
+    service.addNote("differs", source, what, { place, item, fix, key: "copied-folder" });
+    return place;
+  }
+  const place = hostDirectory(service, mount, there);
+  if (there === path) {
+    const what = "is mounted from the same path on the container's host, and is not copied there";
+    service.addNote("differs", source, what, { place, item, key: "host-folder" });
+  } else if (names?.length === 0) {
+    const what = `is now under /srv/${options.project}; --in-place keeps the current path`;
+    service.addNote("differs", source, what, { place, item, key: "moved-folder" });
+  } else {
+    const [from, to] = [shellQuote(`${service.shown(path)}/.`), shellQuote(there)];
+    noteHostData(service, mount, place, there, `mkdir -p ${to}; cp -a ${from} ${to}`);
+  }
+  return place;
+}
+
+/** Adds the blocking note for existing data that the container would not see. */
+function noteHostData(
+  service: ServiceImport,
+  { source }: BindMount,
+  place: TemplatePath,
+  there: string,
+  copy: string,
+): void {
+  const what = `${
+    writtenPath(source)
+  } is not copied: the container mounts ${there} from its host instead`;
+  const fix = `To keep the current path, use --in-place. Or copy the data to that host: ${copy}`;
+  service.addNote("lost", source, what, { place, fix, key: "local-data" });
+}
+
+/** Guesses whether a writable folder holds only configuration. */
+async function isConfiguration(
+  service: ServiceImport,
+  { source, target }: BindMount,
+  path: string,
+  names: readonly string[],
+): Promise<boolean> {
+  if ([writtenPath(source), target].some((each) => dataFolder.test(each))) return false;
+  for (const name of names) {
+    if (dataFile.test(name)) return false;
+    const text = await readIfText(service.context.files, `${path}/${name}`, shippedLimits.bytesMax);
+    if (text === undefined) return false;
+  }
+  return true;
+}
+
+/** Whether a service mounts the folder writable while another mounts it read-only. A copy would miss the writes. */
+function hasWriter({ context }: ServiceImport, path: string): boolean {
+  const modes = [...context.services.values()].flatMap((each) => itemsOf(get(each, "volumes")))
+    .filter((item) => peek(get(item, "source")) === path)
+    .map((item) => peek(get(item, "read_only")) === "true");
+  return modes.includes(true) && modes.includes(false);
+}
+
+/** Whether another mount of the service covers a file of the folder that is mounted at `target`. */
+function isHidden({ definition }: ServiceImport, target: string, name: string): boolean {
+  return ["volumes", "configs", "secrets"].flatMap((key) => itemsOf(get(definition, key)))
+    .map((item) => peek(get(item, "target")) ?? "")
+    .some((other) =>
+      other.startsWith(`${target}/`) && `${target}/${name}/`.startsWith(`${other}/`)
+    );
+}

@@ -1,0 +1,127 @@
+/** Converts the commands of a service: `command`, `entrypoint` and `healthcheck`. */
+import { parseDurationMs } from "../../base/mod.ts";
+import type { Writable, YamlNode } from "../../yaml/mod.ts";
+import { duration, literal, type TemplatePath } from "../draft/mod.ts";
+import { whyNoSecretValue } from "./environment.ts";
+import type { KeyImport, KeyImports, ServiceImport } from "./service_import.ts";
+import { entriesOf, get, ignore, isTrue, itemsOf, peek, textOf } from "./tree.ts";
+import { valueOf } from "./variable_uses.ts";
+
+export const commandKeys: KeyImports = {
+  command: words("command"),
+  entrypoint: words("entrypoint"),
+  healthcheck,
+};
+
+/** Docker's default timeout and interval for health checks. */
+const defaultWaitMs = 30_000;
+/** Docker's default number of consecutive failures before a container is unhealthy. */
+const defaultRetries = 3;
+
+function words(property: string): KeyImport {
+  return (service, value) => {
+    const before = property === "command" ? itemsOf(get(service.definition, "entrypoint")) : [];
+    // The words of a command in string form have the position of the whole string. An input would not be split.
+    const wasSplit = itemsOf(value).some(({ start }) => start === value.start);
+    return service.set(property, convertWords(service, itemsOf(value), before, !wasSplit));
+  };
+}
+
+function convertWords(
+  service: ServiceImport,
+  items: readonly YamlNode[],
+  before: readonly YamlNode[],
+  allowsInputs: boolean,
+): readonly Writable[] {
+  const texts = [...before, ...items].map((item) => peek(item) ?? "");
+  const isShell = /(^|\/)(ba|a|da)?sh$/.test(texts[0] ?? "") &&
+    /^-[a-z]*c[a-z]*$/.test(texts[1] ?? "");
+  return items.map((item, index) => {
+    const script = isShell && before.length + index === 2
+      ? withoutPasswords(service, item)
+      : undefined;
+    return script ?? (allowsInputs ? service.context.inputs.text(item) : service.text(item));
+  });
+}
+
+/**
+ * Replaces the passwords in a shell script with references to the container's variables that have the same values.
+ * Returns `undefined` if the script has no password, or if the replacement could change its meaning.
+ */
+function withoutPasswords(service: ServiceImport, node: YamlNode): string | undefined {
+  const uses = service.context.passwords.usesIn(node);
+  let script = peek(node) ?? "";
+  if (uses.length === 0 || /`|\$\(|<</.test(script)) return undefined;
+  for (const use of uses.toReversed()) {
+    const value = valueOf(use, node);
+    const variable = entriesOf(get(service.definition, "environment")).find((each) =>
+      peek(each.value) === value && whyNoSecretValue(each.name, value) === undefined &&
+      service.context.passwords.isSecretVariable(each.name, each.value)
+    );
+    const quote = openQuote(script.slice(0, use.start));
+    const special =
+      { "": /[\s|&;<>()$`\\"'*?[{]|^[~#]/, '"': /["$`\\]/, "'": /'/, "\\": /^/ }[quote];
+    if (!variable || special.test(value) || script[use.start - 1] === "$") return undefined;
+    const name = `\${${variable.name}}`;
+    const reference = quote === '"' ? name : `${quote}"${name}"${quote}`;
+    script = script.slice(0, use.start) + reference + script.slice(use.end);
+  }
+  ignore(node);
+  return literal(script);
+}
+
+/** Returns the quote or the backslash that is in effect at the end of a shell text. */
+function openQuote(text: string): "" | '"' | "'" | "\\" {
+  let quote: "" | '"' | "'" = "";
+  for (let at = 0; at < text.length; at++) {
+    const character = text[at];
+    if (character === "\\" && quote !== "'") {
+      if (++at === text.length) return "\\";
+    } else if (character === quote) quote = "";
+    else if (quote === "" && (character === '"' || character === "'")) quote = character;
+  }
+  return quote;
+}
+
+function healthcheck(service: ServiceImport, value: YamlNode): TemplatePath | void {
+  const test = itemsOf(get(value, "test"));
+  if (isTrue(get(value, "disable")) || textOf(test[0]) === "NONE") {
+    ignore(value);
+    return service.node.addArguments("--no-healthcheck");
+  }
+  if (test.length === 0) {
+    if (entriesOf(value).every(({ name }) => name === "disable")) return;
+    const what =
+      "the health check has no command, and the check in the image does not affect readiness";
+    return service.addNote("differs", value, what, { fix: 'Add "test" to the health check' });
+  }
+  const command = peek(test[0]) === "CMD-SHELL"
+    ? [
+      "/bin/sh",
+      "-c",
+      ...test.slice(1).map((item) => withoutPasswords(service, item) ?? service.text(item)),
+    ]
+    : convertWords(service, test.slice(1), [], false);
+  const spanMs = (key: string) => {
+    const node = get(value, key);
+    return parseDurationMs(peek(node) ?? "") === undefined
+      ? undefined
+      : parseDurationMs(textOf(node)!);
+  };
+  // The agent checks a starting container at short intervals anyway.
+  ignore(get(value, "start_interval"));
+  const interval = spanMs("interval") || undefined;
+  const retries = Number(textOf(get(value, "retries"))) || defaultRetries;
+  // Docker tolerates `retries` consecutive failures, so that time counts towards the start period.
+  const start = (spanMs("start_period") ?? 0) + retries * (interval ?? defaultWaitMs);
+  const { name } = service.node;
+  return service.context.draft.policy(`${name}-answers`, "HealthCheck", name, {
+    command,
+    inside: true,
+    ...(interval && { interval: duration(interval) }),
+    timeout: duration(spanMs("timeout") || defaultWaitMs),
+    start: duration(start),
+    // `restart` is not a compose key. The quadlet import sets it for `HealthOnFailure`.
+    ...(isTrue(get(value, "restart")) && { restart_after: retries }),
+  });
+}
