@@ -21,6 +21,8 @@ interface Machine {
   readonly freeBytes?: number;
   /** The states of the units firewalld and netavark-firewalld-reload. */
   readonly firewall?: readonly string[];
+  /** Set if a network spans hosts: the rules that firewalld lists. */
+  readonly overlayRules?: string;
   readonly distribution?: string;
   /** The node types of the instances that should run on this host. */
   readonly wanted?: readonly string[];
@@ -42,6 +44,7 @@ async function examine(
     driver = "overlay",
     freeBytes = 8e9,
     firewall = ["inactive", "inactive"],
+    overlayRules,
     distribution = "debian",
     wanted = [],
     subuid = "bob:100000:65536\n",
@@ -63,6 +66,10 @@ async function examine(
     ...version !== undefined && { podman: () => ({ stdout: JSON.stringify(info) }) },
     ...!lacksNewuidmap && { newuidmap: () => ({}) },
     ...Object.fromEntries(programs.map((name) => [name, () => ({ stdout: "9.0.0\n" })])),
+    ...overlayRules !== undefined && {
+      ip: () => ({ stdout: "vxlan-14644995 UNKNOWN\n" }),
+      "firewall-cmd": () => ({ stdout: overlayRules }),
+    },
     cat: () => ({ stdout: subuid }),
     id: () => ({ stdout: "alice\n" }),
     df: () => ({ stdout: `Avail\n${freeBytes}\n` }),
@@ -195,6 +202,14 @@ Deno.test("doctor warns about low container storage, and explains how firewalld 
     (await findings({ systemd: "user", firewall: ["active", "active"] }))[1],
     /only if a firewall rule opens its port$/,
   );
+});
+
+Deno.test("doctor warns if a network spans hosts and the firewall has no rule for VXLAN", async () => {
+  const finding = async (state: string, overlayRules: string) =>
+    (await examine({ version: "5.4.2", firewall: [state, state], overlayRules })).at(-1)!;
+  assert.match(await finding("active", ""), /^overlay networks warning .* > .*port=4789/);
+  assert.match(await finding("active", "ports: 4789/udp"), /^overlay networks ok /);
+  assert.match(await finding("inactive", ""), /^overlay networks ok .*unencrypted/);
 });
 
 Deno.test("doctor lists the packages that machines, boxes and modules need", async () => {

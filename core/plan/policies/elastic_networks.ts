@@ -107,6 +107,16 @@ export class ElasticNetworks {
       };
     }
     const given = vertex.properties.get("subnet");
+    const fixed = [...this.#clout.vertexes.values()].find((each) =>
+      each.edges.some(({ target }) => target === vertex.id) && hasArgument(each, /^--ip(=|$)/)
+    );
+    // A fixed address could collide with the addresses that are claimed for the other members.
+    if (fixed !== undefined && (claimed === undefined || claimed !== (given ?? claimed))) {
+      return {
+        why: `"${fixed.name}" has a fixed IP address`,
+        fix: `remove the address of "${fixed.name}", and let its clients use its name`,
+      };
+    }
     if (given !== undefined) {
       return typeof given === "string" && isDivisible(given) ? given : {
         why: `its subnet is not an IPv4 subnet from /8 to /${divisibleLengthMax}`,
@@ -165,7 +175,14 @@ export class ElasticNetworks {
    * podman assigns, so they would not be answered with the members on other hosts.
    */
   #memberObstacle(members: readonly Vertex[]): Tie | undefined {
-    for (const { edges, name } of members) {
+    for (const member of members) {
+      const { edges, name } = member;
+      if (hasArgument(member, /^--net(work)?(=|$)/)) {
+        return {
+          why: `"${name}" is also on a network that the service does not manage`,
+          fix: `remove that network from "${name}"`,
+        };
+      }
       const plain = edges.flatMap(({ target }) => this.#clout.vertexes.get(target) ?? []).find((
         node,
       ) =>
@@ -182,4 +199,10 @@ export class ElasticNetworks {
     }
     return undefined;
   }
+}
+
+function hasArgument({ properties }: Vertex, pattern: RegExp): boolean {
+  const words = properties.get("podman_arguments");
+  return Array.isArray(words) &&
+    words.some((each) => typeof each === "string" && pattern.test(each));
 }

@@ -134,6 +134,8 @@ Deno.test("replicas and nodes that share a volume get one directory on one host"
 
 Deno.test("a network that cannot span hosts keeps replicas together, and a refusal names the network, the reason and the fix", () => {
   const rootless = three.map((each): HostInventory => ({ ...each, noOverlay: "mode" }));
+  const withArgument = (word: string) =>
+    shop({ db: { to: { network: "back" }, properties: { podman_arguments: [word] } } });
   const cases: [Clout, Partial<ServicePlanInput>, RegExp, RegExp][] = [
     [shop({ back: network({}) }), {}, /keeps its containers on one host/, /"elastic: true"/],
     [shop(), { hosts: rootless }, /does not run as root/, /^Install the agent as root/],
@@ -145,6 +147,8 @@ Deno.test("a network that cannot span hosts keeps replicas together, and a refus
       /"db" is also on the single-host network "plain"/,
       /"elastic: true"/,
     ],
+    [withArgument("--ip=10.1.0.5"), {}, /"db" has a fixed IP address/, /use its name/],
+    [withArgument("--network=proxy"), {}, /does not manage/, /^Remove that network/],
   ];
   for (const [clout, parts, reason, way] of cases) {
     const together = plan(clout, three, { ...parts, scale: { worker: 3 } });
