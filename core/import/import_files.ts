@@ -1,6 +1,6 @@
 import { didYouMean, fail } from "../base/mod.ts";
 import { importCompose } from "./compose/mod.ts";
-import { importQuadlets, importUnits } from "./units/mod.ts";
+import { importUnits } from "./units/mod.ts";
 import {
   createSourceMap,
   type Draft,
@@ -61,8 +61,7 @@ type Import = typeof importCompose;
 
 /** The importer for each group of file extensions. Any other file is treated as a compose file. */
 const kinds: readonly (readonly [RegExp, Import])[] = [
-  [/\.(container|pod|network|volume)$/i, importQuadlets],
-  [/\.(service|timer)$/i, importUnits],
+  [/\.(container|pod|network|volume|image|build|service|timer)$/i, importUnits],
 ];
 
 function chooseImporter(paths: readonly string[]): Import {

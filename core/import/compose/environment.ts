@@ -33,7 +33,7 @@ function setVariable(service: ServiceImport, name: string, node: YamlNode): Temp
   const value = peek(node);
   if (value === undefined) return;
   const place = service.node.at("properties", "environment", literal(name));
-  if (isCompose && passwords.isSecretVariable(name, node)) {
+  if (passwords.isSecretVariable(name, node)) {
     const obstacle = whyNoSecretValue(name, value);
     if (obstacle === undefined) return setSecretValue(service, name, node, source);
     const what = `${name} would be stored in clear text, because ${obstacle}`;

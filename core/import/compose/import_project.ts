@@ -79,7 +79,7 @@ export async function importProject(
       options: { ...options, project: name },
       inputs: new Inputs(draft, types),
       passwords,
-      isCompose: variableUses !== undefined,
+      isCompose: project.name !== undefined,
       root,
       folder,
       services,
@@ -95,7 +95,7 @@ export async function importProject(
     await importServices(context, entries, { ...keys, ...more });
     const included = settings.filter(({ service }) => !omitted.has(service ?? ""));
     reportUnconverted(context, included);
-    if (context.isCompose) reportPasswords(context, included);
+    reportPasswords(context, included);
     finishNotes(context, included);
     return context;
   };

@@ -5,7 +5,15 @@
 export { importCompose } from "./import_compose.ts";
 export { importProject } from "./import_project.ts";
 export { noteUnpinnedImage } from "./image.ts";
-export { normalizeModel } from "./load/mod.ts";
+export {
+  hasUnsetUse,
+  scalarAt,
+  scalarText,
+  sliceScalar,
+  usesOf,
+  type VariableUse,
+  withWrittenForm,
+} from "./load/mod.ts";
 export type { Project } from "./settings.ts";
 export type { KeyImport, KeyImports, ServiceImport } from "./service_import.ts";
-export { itemsOf, mapOf, type Pair, scalar, textOf } from "./tree.ts";
+export { get, itemsOf, textOf } from "./tree.ts";

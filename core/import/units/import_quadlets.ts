@@ -1,142 +1,98 @@
-import { fail, joinPath, parentOf } from "../../base/mod.ts";
-import type { YamlMap } from "../../yaml/mod.ts";
-import { importProject, mapOf, normalizeModel, type Pair } from "../compose/mod.ts";
-import { Draft, type DraftResult, type ImportFiles, type ImportOptions } from "../draft/mod.ts";
-import { unitSectionPairs } from "./unit_sections.ts";
-import { list, sectionPairs, text } from "./quadlet.ts";
+import { fail, parentOf } from "../../base/mod.ts";
+import { importProject } from "../compose/mod.ts";
+import type { DraftResult, ImportOptions } from "../draft/mod.ts";
+import { addDependencies } from "./dependencies.ts";
 import { quadletKeys } from "./quadlet_keys.ts";
-import { imageOf } from "./quadlet_image.ts";
-import { QuadletNetworks } from "./quadlet_networks.ts";
-import { QuadletVolumes } from "./quadlet_volumes.ts";
-import { type UnitFile, UnitReader } from "./unit_file.ts";
+import { QuadletModel } from "./quadlet_model.ts";
+import { importSchedule } from "./schedule.ts";
+import { importSupervision, replaceInstalledUnit } from "./supervision.ts";
+import type { UnitFile } from "./unit_file.ts";
+import type { UnitReader } from "./unit_reader.ts";
 
 /**
- * Converts quadlet containers, with their pods, networks and volumes, to a template draft. The quadlets are first
- * translated to a compose project, so that both formats share one converter.
+ * Converts quadlet containers, with their pods, networks and volumes, to a template draft.
+ *
+ * 1. The settings for podman are translated to a Compose model, so that both formats share one converter.
+ * 2. The settings for systemd are applied to the resulting nodes, as for a plain service.
  */
 export async function importQuadlets(
-  files: ImportFiles,
-  paths: readonly string[],
+  reader: UnitReader,
+  named: readonly UnitFile[],
   options: ImportOptions,
 ): Promise<DraftResult> {
-  const draft = new Draft();
-  const reader = new UnitReader(files, draft);
-  const containers = await containersOf(reader, paths);
-  if (containers.length === 0) {
-    fail("IMPORT_FORM", {
-      what: `Cannot import "${paths[0]}"`,
-      why: "It has no container",
-      fix: "Name a .container file, or a .pod file with .container files in the same folder",
-    });
+  const { files, draft } = reader;
+  const model = new QuadletModel(reader, await containersOf(reader, named), options.inPlace);
+  const root = await model.translate();
+  const [first] = model.containers;
+  const project = options.project ?? [...model.pods].at(0) ?? first.name;
+  const variableUses = new Map<string, number>();
+  for (const [name, count] of model.environments.flatMap(({ references }) => [...references])) {
+    variableUses.set(name, (variableUses.get(name) ?? 0) + count);
   }
-  const set = new QuadletSet(reader, options.inPlace);
-  const folder = files.absolute(parentOf(paths[0]) || ".");
-  const root = normalizeModel(
-    await set.root(containers),
-    folder,
-    ({ key, at, what, fix }) => draft.addNote("lost", { key, at, what, fix }),
-  );
-  const written = { root, folder, texts: reader.texts };
-  const project = options.project ?? set.pods.keys().next().value ?? containers[0].name;
-  return await importProject(files, draft, written, { ...options, project }, quadletKeys);
+  const written = { root, folder: parentOf(first.absolutePath), texts: reader.texts, variableUses };
+  const result = await importProject(files, draft, written, { ...options, project }, quadletKeys);
+  for (const unit of model.containers) await importSystemdSections(reader, unit);
+  addDependencies(model.containers, reader.used);
+  for (const unit of named.filter((each) => !reader.used.has(each))) {
+    const what = `${unit.fileName} is not used by an imported container`;
+    draft.addNote("lost", { at: unit.start, key: "unused-file", what });
+  }
+  for (const { unit, required } of model.environments) {
+    for (const [name, setting] of required) {
+      if (draft.inputs.has(name)) continue;
+      const what = `${name} cannot be an input, so the template contains the text \${${name}}`;
+      unit.addNote("lost", setting, what, {
+        fix: "Set the variable with Environment= in [Service]",
+      });
+    }
+  }
+  reader.reportUnconsumed();
+  return { ...result, texts: reader.texts };
 }
 
-/** Returns the named `.container` files, and the containers that belong to the named `.pod` files. */
+/** Returns the named containers, and the containers of the named pods. */
 async function containersOf(
   reader: UnitReader,
-  paths: readonly string[],
+  named: readonly UnitFile[],
 ): Promise<readonly UnitFile[]> {
-  const found = new Map<string, UnitFile>();
-  for (const path of paths) {
-    const unit = await reader.read(path);
-    if (/\.container$/i.test(path)) found.set(path, unit);
-    if (!/\.pod$/i.test(path)) continue;
-    for (const name of await reader.files.list(parentOf(path) || ".")) {
-      const other = joinPath(parentOf(path), name);
-      if (!name.endsWith(".container") || found.has(other)) continue;
-      const container = await reader.read(other);
-      const pod = container.last("Container", "Pod")?.value;
-      if (pod === `${unit.name}.pod`) found.set(other, container);
-    }
+  const found: UnitFile[] = [];
+  for (const unit of named) {
+    if (unit.type === "container") found.push(unit);
+    if (unit.type !== "pod") continue;
+    const near = await reader.containersNear(unit.folder);
+    found.push(...near.filter((each) => each.peek("Container", "Pod") === unit.fileName));
   }
-  return [...found.values()].filter(({ settings }) => settings.length > 0);
+  const empty = found.find((unit) => unit.peek("Container", "Image") === undefined);
+  if (found.length === 0 || empty) {
+    fail("IMPORT_FORM", {
+      what: `Cannot import "${(empty ?? named[0]).path}"`,
+      why: empty ? 'No image is named by "Image=" under [Container]' : "It has no container",
+      fix:
+        "Name a .container file with an image, or a .pod file with .container files in the same folder",
+    });
+  }
+  const twin = found.find((unit) => found.some((each) => each !== unit && each.name === unit.name));
+  if (twin) {
+    fail("IMPORT_FORM", {
+      what: `Cannot import "${twin.path}"`,
+      why: `Another imported file is also named ${twin.fileName}`,
+      fix: "Import the files separately",
+    });
+  }
+  return found;
 }
 
-/** [Pod] keys that have no equivalent in a template and are ignored. */
-const ignoredPodKeys = new Set(["PodName", "ServiceName", "ExitPolicy"]);
-
-/** A set of quadlets that are imported together. */
-class QuadletSet {
-  /** Pods by name. The value is `undefined` if the pod has no file. */
-  readonly pods = new Map<string, UnitFile | undefined>();
-  readonly #networks: QuadletNetworks;
-  readonly #volumes: QuadletVolumes;
-
-  constructor(readonly reader: UnitReader, inPlace: boolean) {
-    this.#networks = new QuadletNetworks(reader);
-    this.#volumes = new QuadletVolumes(reader, inPlace);
+async function importSystemdSections(reader: UnitReader, unit: UnitFile): Promise<void> {
+  const node = reader.draft.nodes.get(unit.name)!;
+  const isJob = importSchedule(unit, await reader.useTimersOf(unit), node);
+  const type = unit.last("Service", "Type");
+  if (type && !/^(notify|oneshot)$/.test(type.value)) {
+    unit.addNote("lost", type, `Type=${type.value}: a quadlet allows only notify and oneshot`);
   }
-
-  /** Translates the containers to the top-level map of a compose file. */
-  async root(containers: readonly UnitFile[]): Promise<YamlMap> {
-    const services: Pair[] = [];
-    for (const unit of containers) {
-      const [{ at }] = unit.settings;
-      services.push({ name: unit.name, at, value: mapOf(merged(await this.#service(unit)), at) });
-    }
-    const [{ at }] = services;
-    return mapOf([
-      { name: "services", at, value: mapOf(services, at) },
-      { name: "networks", at, value: mapOf([...this.#networks.found.values()], at) },
-      { name: "volumes", at, value: mapOf([...this.#volumes.found.values()], at) },
-    ], at);
+  // A long start timeout allows for the image pull, which Khutulun completes before the container starts.
+  if (!isJob) unit.ignore("Service", "TimeoutStartSec");
+  importSupervision({ unit, node, isJob });
+  if (unit.absolutePath.includes("/containers/systemd/")) {
+    replaceInstalledUnit(unit, node, unit.systemdName);
   }
-
-  async #service(unit: UnitFile): Promise<readonly Pair[]> {
-    const volumes = unit.all("Container", "Volume");
-    const own = [
-      ...sectionPairs(unit, "Container"),
-      ...await imageOf(this.reader, unit),
-      ...unitSectionPairs(this.reader, unit),
-    ];
-    const pod = unit.last("Container", "Pod");
-    if (!pod) {
-      const networks = await this.#networks.of(unit, "Container");
-      return [...networks, ...own, ...await this.#volumes.of(unit, volumes)];
-    }
-    const name = pod.value.replace(/\.pod$/, "");
-    const isFirst = !this.pods.has(name);
-    if (isFirst) this.pods.set(name, await this.reader.beside(unit.path, `${name}.pod`));
-    const podUnit = this.pods.get(name);
-    return [
-      { name: "Pod", at: pod.at, value: text(name, pod.at) },
-      ...podUnit && isFirst ? await this.#ofPod(podUnit) : [],
-      ...own,
-      ...await this.#volumes.of(unit, [...podUnit?.all("Pod", "Volume") ?? [], ...volumes]),
-    ];
-  }
-
-  /** Returns a pod's settings as keys for its first container, whose converters apply them to the pod. */
-  async #ofPod(pod: UnitFile): Promise<readonly Pair[]> {
-    const own = sectionPairs(pod, "Pod").filter(({ name }) => !ignoredPodKeys.has(name));
-    return [
-      ...await this.#networks.of(pod, "Pod"),
-      ...own.map((pair) => pair.name === "PodmanArgs" ? { ...pair, name: "OfPod" } : pair),
-    ];
-  }
-}
-
-/** Merges duplicate keys from a pod and its container. Lists are concatenated; otherwise the later value wins. */
-function merged(pairs: readonly Pair[]): readonly Pair[] {
-  const found = new Map<string, Pair>();
-  for (const pair of pairs) {
-    const { name, at, value } = pair;
-    const before = found.get(name)?.value;
-    const isJoined = before?.kind === "list" && value?.kind === "list";
-    found.set(
-      name,
-      isJoined ? { name, at, value: list([...before.items, ...value.items], at) } : pair,
-    );
-  }
-  return [...found.values()];
 }

@@ -1,6 +1,6 @@
 /**
- * Converts podman quadlets and systemd units, including their drop-ins, to a template draft. `UnitReader` parses the
- * files. Quadlets become containers through the compose converter, and services become `Process` nodes.
+ * Converts podman quadlets and systemd units, including their drop-ins, to a template draft. `UnitReader` finds the
+ * files, and `UnitFile` reports every setting that no converter consumed. Quadlets become containers through the
+ * Compose converter, and services become `Process` nodes.
  */
-export { importQuadlets } from "./import_quadlets.ts";
 export { importUnits } from "./import_units.ts";

@@ -1,262 +1,129 @@
-import { Float, parseDurationMs } from "../../base/mod.ts";
-import type { Writable } from "../../yaml/mod.ts";
-import {
-  type Draft,
-  duration,
-  literal,
-  looksSecret,
-  type NodeDraft,
-  type SecretNames,
-  size,
-  type TemplatePath,
-} from "../draft/mod.ts";
-import { restartOf } from "./unit_sections.ts";
+/** Converts the [Service] section of a plain unit to the properties of a `Process` node. */
+import { literal, looksSecret, type SecretNames, type TemplatePath } from "../draft/mod.ts";
 import { execLine } from "./exec_line.ts";
-import type { Setting, UnitFile } from "./unit_file.ts";
-import { toComposeDuration, unitWords } from "./words.ts";
+import { assignedVariables } from "./service_environment.ts";
+import { importSupervision, setProperty, type UnitImport } from "./supervision.ts";
+import type { Setting } from "./unit_syntax.ts";
 
-/** The conversion state of one systemd service. */
-export interface ProcessImport {
-  readonly draft: Draft;
-  readonly unit: UnitFile;
-  readonly node: NodeDraft;
+export interface ProcessImport extends UnitImport {
   readonly secrets: SecretNames;
-  /** Whether the unit runs to completion instead of running continuously. */
-  readonly isJob: boolean;
-}
-
-type KeyImport = (
-  context: ProcessImport,
-  last: Setting,
-  all: readonly Setting[],
-) => TemplatePath | void;
-
-/** Converters for the [Service] keys that map to `Process` properties. Other keys are copied to `settings`. */
-const keys: Readonly<Record<string, KeyImport>> = {
-  ExecStart(context, last, all) {
-    const { words, prefix } = execLine(last.value);
-    const place = context.node.at("properties", "command");
-    context.node.properties.set("command", words.map(literal));
-    if (all.length > 1) {
-      addNote(context, "lost", last, `only the last of ${all.length} commands is run`, place);
-    }
-    if (/[-+!]/.test(prefix)) {
-      addNote(
-        context,
-        "lost",
-        last,
-        `the "${prefix}" command prefix: the command runs with the process's privileges, and a failure is not ignored`,
-        place,
-      );
-    }
-    return place;
-  },
-
-  Type(context, last) {
-    if (/^(simple|exec|idle|oneshot)$/.test(last.value)) return;
-    if (last.value === "forking") {
-      const fix = "Add the option that keeps it in the foreground";
-      addNote(
-        context,
-        "decide",
-        last,
-        "the program forks into the background, where it cannot be supervised",
-        undefined,
-        fix,
-      );
-      return;
-    }
-    const what =
-      "the process counts as ready as soon as it runs, without waiting for its readiness notification";
-    addNote(
-      context,
-      "differs",
-      last,
-      what,
-      undefined,
-      "To wait for readiness, add a HealthCheck policy",
-    );
-  },
-
-  Environment(context, _last, all) {
-    for (const { value, at } of all) {
-      for (const word of unitWords(value)) {
-        const equals = word.indexOf("=");
-        const name = word.slice(0, equals);
-        if (!/^[A-Za-z_]\w*$/.test(name)) continue;
-        context.draft.recordOrigin(at, setVariable(context, name, word.slice(equals + 1), at));
-      }
-    }
-    return context.node.at("properties", "environment");
-  },
-
-  EnvironmentFile(context, last, all) {
-    const place = context.node.at("properties", "environment_files");
-    context.node.properties.set(
-      "environment_files",
-      all.map(({ value }) => literal(value.replace(/^-/, ""))),
-    );
-    for (const { value } of all.filter(({ value }) => value.startsWith("-"))) {
-      context.draft.addNote("differs", {
-        at: last.at,
-        service: context.unit.name,
-        place,
-        item: value.slice(1),
-        what: "must exist: the process does not start if the file is missing",
-      });
-    }
-    return place;
-  },
-
-  WorkingDirectory(context, last) {
-    const path = last.value.replace(/^-/, "");
-    if (path.startsWith("/")) return set(context, "working_directory", literal(path));
-    addNote(
-      context,
-      "lost",
-      last,
-      `WorkingDirectory=${last.value}: only absolute paths are supported`,
-    );
-  },
-
-  User: (context, last) => set(context, "user", literal(last.value)),
-  Group: (context, last) => set(context, "group", literal(last.value)),
-
-  Restart(context, last) {
-    if (!context.isJob) return set(context, "restart", restartOf(last.value));
-    if (last.value === "no") return;
-    const place = set(context, "retries", 3);
-    addNote(
-      context,
-      "differs",
-      last,
-      "the job is retried at most 3 times instead of until it succeeds",
-      place,
-    );
-    return place;
-  },
-
-  RestartSec: span((context) => context.isJob ? "retry_delay" : "restart_delay"),
-  TimeoutStopSec: span(() => "stop_timeout"),
-  TimeoutSec: span(() => "stop_timeout"),
-  TimeoutStartSec: span((context) => context.isJob ? "time_limit" : undefined),
-  RuntimeMaxSec: span((context) => context.isJob ? "time_limit" : undefined),
-  MemoryMax: memory,
-  MemoryLimit: memory,
-
-  CPUQuota(context, last) {
-    const percent = /^(\d+(?:\.\d+)?)%$/.exec(last.value);
-    if (percent) return set(context, "cpu_limit", new Float(Number(percent[1]) / 100));
-    addNote(context, "lost", last, `CPUQuota=${last.value}`);
-  },
-
-  // Ignored, because the process is supervised in the foreground and Khutulun keeps the unit after the process exits.
-  PIDFile: () => {},
-  RemainAfterExit: () => {},
-  BusName: () => {},
-};
-
-function setVariable(
-  context: ProcessImport,
-  name: string,
-  value: string,
-  at: Setting["at"],
-): TemplatePath {
-  const use = context.secrets.useFor(name);
-  if (use) {
-    context.node.map(use.property).set(use.variable, use.secret);
-    return context.node.at("properties", use.property, use.variable);
-  }
-  const place = context.node.at("properties", "environment", name);
-  context.node.map("environment").set(name, literal(value));
-  if (looksSecret(name, value)) {
-    context.draft.addNote("decide", {
-      at,
-      place,
-      service: context.unit.name,
-      what: `${name} looks like a secret, and would be stored unencrypted in the cluster state`,
-      fix: context.secrets.adviceFor(context.unit.name, name, value),
-    });
-  }
-  return place;
 }
 
 /** Keys that may be repeated in a unit, and whose values can be joined with spaces. */
 const joinableKeys =
   /^(.*Paths|.*Directories|.*Directory|CapabilityBoundingSet|AmbientCapabilities|SystemCallFilter|RestrictAddressFamilies|SupplementaryGroups|DeviceAllow|UnsetEnvironment|PassEnvironment|.*Preserve)$/;
 
-/** Converts a unit's [Service] section to properties of a `Process` node. */
-export function importService(context: ProcessImport): void {
-  for (const key of context.unit.keys("Service")) {
-    const all = context.unit.all("Service", key);
-    const last = all.at(-1);
-    if (!last) continue;
-    const place = keys[key] ? keys[key](context, last, all) : copyToSettings(context, key, all);
-    context.draft.recordOrigin(last.at, place ?? context.node.at());
+export function importProcess(context: ProcessImport): void {
+  const { unit } = context;
+  importCommand(context);
+  importType(context);
+  for (const [key, property] of [["User", "user"], ["Group", "group"]]) {
+    const setting = unit.last("Service", key);
+    if (setting) setProperty(context, setting, property, literal(setting.value));
+  }
+  for (const [name, value, setting] of assignedVariables(unit)) {
+    unit.draft.recordOrigin(setting.at, setVariable(context, name, value, setting));
+  }
+  importPaths(context);
+  importSupervision(context);
+  // These keys only help systemd to find the main process, which now runs in the foreground.
+  unit.ignore("Service", "PIDFile", "BusName");
+  for (const key of unit.unconsumedKeys("Service")) {
+    if (/^[A-Z][A-Za-z0-9]*$/.test(key)) copyToSettings(context, key);
   }
 }
 
-/** Copies a key to the `settings` property, which holds one value per key. */
-function copyToSettings(
-  context: ProcessImport,
-  key: string,
-  all: readonly Setting[],
-): TemplatePath {
-  const place = context.node.at("properties", "settings", key);
-  const between = key.startsWith("Exec") ? " ; " : joinableKeys.test(key) ? " " : undefined;
+function importCommand(context: ProcessImport): void {
+  const { unit } = context;
+  const all = unit.all("Service", "ExecStart");
   const last = all.at(-1)!;
-  const value = between === undefined ? last.value : all.map((each) => each.value).join(between);
-  context.node.map("settings").set(key, literal(value));
-  if (between === undefined && all.length > 1) {
-    addNote(
-      context,
-      "lost",
-      last,
-      `${all.length - 1} of ${all.length} lines ${key}=: a template supports only one`,
+  const { words, prefix } = execLine(last.value);
+  const place = setProperty(context, last, "command", words.map(literal));
+  if (all.length > 1) {
+    unit.addNote("lost", last, `only the last of ${all.length} commands is run`, { place });
+  }
+  if (/[-+!]/.test(prefix)) {
+    const what =
+      `the "${prefix}" command prefix: the command runs with the process's privileges, and a failure is not ignored`;
+    unit.addNote("lost", last, what, { place });
+  }
+  if (prefix.includes("@")) {
+    unit.addNote("lost", last, 'the "@" command prefix: the program gets its path as its name', {
       place,
-    );
+    });
+  }
+}
+
+function importType({ unit }: ProcessImport): void {
+  const type = unit.last("Service", "Type");
+  if (!type || /^(simple|exec|idle|oneshot)$/.test(type.value)) return;
+  if (type.value === "forking") {
+    const what = "the program forks into the background, where it cannot be supervised";
+    unit.addNote("decide", type, what, { fix: "Add the option that keeps it in the foreground" });
+  } else {
+    const what =
+      "the process counts as ready as soon as it runs, without waiting for its readiness notification";
+    unit.addNote("differs", type, what, { fix: "To wait for readiness, add a HealthCheck policy" });
+  }
+}
+
+function importPaths(context: ProcessImport): void {
+  const { unit } = context;
+  const pathOf = ({ value }: Setting) => value.replace(/^-/, "");
+  const files = unit.all("Service", "EnvironmentFile");
+  for (const setting of files) {
+    const paths = files.map((each) => literal(pathOf(each)));
+    const place = setProperty(context, setting, "environment_files", paths);
+    if (!setting.value.startsWith("-")) continue;
+    const what = "must exist: the process does not start if the file is missing";
+    unit.addNote("differs", setting, what, { place, item: pathOf(setting) });
+  }
+  const directory = unit.last("Service", "WorkingDirectory");
+  if (!directory) return;
+  if (pathOf(directory).startsWith("/")) {
+    setProperty(context, directory, "working_directory", literal(pathOf(directory)));
+  } else {
+    const what = `WorkingDirectory=${directory.value}: only absolute paths are supported`;
+    unit.addNote("lost", directory, what);
+  }
+}
+
+function setVariable(
+  { unit, node, secrets }: ProcessImport,
+  name: string,
+  value: string,
+  setting: Setting,
+): TemplatePath {
+  const use = secrets.useFor(name);
+  if (use) {
+    node.map(use.property).set(use.variable, use.secret);
+    return node.at("properties", use.property, use.variable);
+  }
+  const place = node.at("properties", "environment", name);
+  node.map("environment").set(name, literal(value));
+  if (looksSecret(name, value)) {
+    const what =
+      `${name} looks like a secret, and would be stored unencrypted in the cluster state`;
+    unit.addNote("decide", setting, what, {
+      place,
+      fix: secrets.adviceFor(unit.name, name, value),
+    });
   }
   return place;
 }
 
-function set(context: ProcessImport, property: string, value: Writable): TemplatePath {
-  context.node.properties.set(property, value);
-  return context.node.at("properties", property);
-}
-
-function span(propertyOf: (context: ProcessImport) => string | undefined): KeyImport {
-  return (context, last) => {
-    const property = propertyOf(context);
-    const text = toComposeDuration(last.value);
-    const milliseconds = parseDurationMs(/^\d+$/.test(text) ? `${text}s` : text);
-    if (property !== undefined && milliseconds) {
-      return set(context, property, duration(milliseconds));
-    }
-    if (property === undefined && milliseconds) return copyToSettings(context, last.key, [last]);
-  };
-}
-
-function memory(context: ProcessImport, last: Setting): TemplatePath | void {
-  const amount = size(last.value);
-  if (amount !== undefined) return set(context, "memory_limit", amount);
-  if (last.value !== "infinity") {
-    addNote(context, "lost", last, `${last.key}=${last.value}: only absolute sizes are supported`);
+/** Copies a key to the `settings` property, which holds one value per key. */
+function copyToSettings({ unit, node }: ProcessImport, key: string): void {
+  const all = unit.all("Service", key);
+  const last = all.at(-1);
+  if (!last) return;
+  const place = node.at("properties", "settings", key);
+  const between = key.startsWith("Exec") ? " ; " : joinableKeys.test(key) ? " " : undefined;
+  const value = between === undefined ? last.value : all.map((each) => each.value).join(between);
+  node.map("settings").set(key, literal(value));
+  unit.draft.recordOrigin(last.at, place);
+  if (between === undefined && all.length > 1) {
+    const what = `${all.length - 1} of ${all.length} lines ${key}=: a template supports only one`;
+    unit.addNote("lost", last, what, { place });
   }
-}
-
-function addNote(
-  { draft, unit }: ProcessImport,
-  kind: "decide" | "differs" | "lost",
-  { at }: Setting,
-  what: string,
-  place?: TemplatePath,
-  fix?: string,
-): void {
-  draft.addNote(kind, {
-    at,
-    service: unit.name,
-    what,
-    ...(place && { place }),
-    ...(fix && { fix }),
-  });
 }

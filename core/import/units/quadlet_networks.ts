@@ -1,103 +1,163 @@
-import type { YamlNode } from "../../yaml/mod.ts";
-import { mapOf, type Pair } from "../compose/mod.ts";
-import { list, text } from "./quadlet.ts";
-import type { Setting, UnitFile, UnitReader } from "./unit_file.ts";
+/** Translates the networks and published ports of a container or a pod. */
+import type { YamlNode, YamlScalar } from "../../yaml/mod.ts";
+import { scalarAt, scalarText, sliceScalar } from "../compose/mod.ts";
+import { type Definitions, type Fields, listNode, mapNode, parseOptions } from "./model_nodes.ts";
+import { option } from "./quadlet_options.ts";
+import type { QuadletSection } from "./quadlet_section.ts";
+import type { Setting } from "./unit_syntax.ts";
 
-/** Network modes that are private to the container and need no `Network` node. */
-const ownNetwork = /^(private|pasta|slirp4netns)$/;
+/** Compose keys, and podman arguments for the settings that have no Compose key. */
+export interface Translation {
+  readonly fields: Fields;
+  readonly podmanArguments: readonly YamlScalar[];
+}
 
-/** `Network=` options and their compose equivalents. */
-const optionNames: Readonly<Record<string, string>> = {
-  ip: "ipv4_address",
-  ip6: "ipv6_address",
-  mac: "mac_address",
-};
+/** `Network=` options and their Compose equivalents. */
+const optionKeys: ReadonlyMap<string, string> = new Map([
+  ["ip", "ipv4_address"],
+  ["ip6", "ipv6_address"],
+  ["mac", "mac_address"],
+]);
 
-/** Translates the networks of quadlets to compose networks. */
-export class QuadletNetworks {
-  /** The compose definitions of the networks found so far, by name. */
-  readonly found = new Map<string, Pair>();
+const networkMode = /^(host|none|private|bridge|pasta|slirp4netns|ns|container)(:|$)/;
 
-  constructor(readonly reader: UnitReader) {}
-
-  /** Returns the compose keys for a container's or pod's networks and aliases. */
-  async of(unit: UnitFile, section: "Container" | "Pod"): Promise<readonly Pair[]> {
-    const networks: Pair[] = [];
-    for (const setting of unit.all(section, "Network")) {
-      const mode = modeOf(setting.value);
-      if (mode !== undefined) {
-        return [{ name: "network_mode", at: setting.at, value: text(mode, setting.at) }];
-      }
-      const [name, ...rest] = setting.value.split(":");
-      const stem = name.replace(/\.network$/, "");
-      const options = [...optionsOf(rest.join(":"), setting.at), ...addressesOf(unit, section)];
-      networks.push({ name: stem, at: setting.at, value: mapOf(options, setting.at) });
-      if (!this.found.has(stem)) this.found.set(stem, await this.#file(unit, name, stem, setting));
+export async function translateNetworks(
+  section: QuadletSection,
+  definitions: Definitions,
+): Promise<Translation> {
+  const networks = new Map<string, YamlNode>();
+  const modes: (readonly [Setting, YamlScalar])[] = [];
+  for (const setting of section.read("Network", "lines")) {
+    const [reference] = setting.value.split(":");
+    const value = section.expand(setting);
+    if (networkMode.test(scalarText(value)) || reference.endsWith(".container")) {
+      modes.push([setting, value]);
+      continue;
     }
-    const [first] = networks;
-    if (!first) {
-      const [{ at }] = unit.settings;
-      return [{ name: "network_mode", at, value: text("bridge", at) }];
+    const [name] = scalarText(value).split(":");
+    const file = reference.endsWith(".network")
+      ? await section.open(setting, reference)
+      : undefined;
+    const key = file
+      ? definitions.keyOf(
+        podmanNameOf(file),
+        file.unit.name,
+        file.unit.start,
+        () => definitionOf(file),
+      )
+      : definitions.keyOf(name, name.replace(/\.network$/, ""), value);
+    networks.set(key, attachmentOf(section, setting, scalarText(value).slice(name.length + 1)));
+  }
+  const [first] = networks.values();
+  const mode = first ? undefined : modes.shift();
+  for (const [setting] of modes) {
+    const what = `Network=${setting.value} cannot be combined with the other networks`;
+    section.addNote("lost", setting, what);
+  }
+  if (!first) return translateMode(section, mode);
+  // Other containers on the networks can use the container's name, so it becomes an alias.
+  const name = section.single(`${section.unit.ownSection}Name`) ??
+    scalarAt(defaultNameOf(section), first);
+  return {
+    fields: { networks: mapNode(networks, first), container_name: name },
+    podmanArguments: [],
+  };
+}
+
+/** Returns the name in podman of a quadlet's network, volume, pod or container. */
+export function podmanNameOf(section: QuadletSection): string {
+  const name = section.single(`${section.unit.ownSection}Name`);
+  return name ? scalarText(name) : defaultNameOf(section);
+}
+
+function defaultNameOf({ unit }: QuadletSection): string {
+  if (unit.type !== "container") return `systemd-${unit.name}`;
+  return `systemd-${unit.systemdName.replace(/\.service$/, "").replace("@", "_")}`;
+}
+
+/** Translates a network mode, such as `host`. Without a mode, the container is on podman's default network. */
+function translateMode(
+  section: QuadletSection,
+  mode?: readonly [Setting, YamlScalar],
+): Translation {
+  // podman's default network has no DNS, so no other container can use the name.
+  section.unit.ignore(section.unit.ownSection, `${section.unit.ownSection}Name`);
+  const podmanArguments = [
+    ...section.values("IP", "single").flatMap((value) => option("--ip", value)),
+    ...section.values("IP6", "single").flatMap((value) => option("--ip6", value)),
+  ];
+  let name = mode ? scalarText(mode[1]) : "bridge";
+  if (name.endsWith(".container")) name = `service:${name.replace(/\.container$/, "")}`;
+  else if (mode && !/^(host|none|bridge|container:.*)$/.test(name)) {
+    if (/^(ns|bridge):/.test(name)) podmanArguments.push(...option("--network", mode[1]));
+    else if (name !== "private") {
+      const what = `the container uses podman's default network instead of ${name}`;
+      section.addNote("differs", mode[0], what);
     }
-    const name = unit.last(section, `${section}Name`);
-    return [
-      { name: "networks", at: first.at, value: mapOf(networks, first.at) },
-      ...name ? [{ name: "container_name", at: name.at, value: text(name.value, name.at) }] : [],
-    ];
+    name = "bridge";
   }
+  return {
+    fields: { network_mode: scalarAt(name, mode?.[1] ?? section.unit.start) },
+    podmanArguments,
+  };
+}
 
-  /** Translates a `.network` file. A network without a file is treated as external. */
-  async #file(unit: UnitFile, name: string, stem: string, { at }: Setting): Promise<Pair> {
-    const file = name.endsWith(".network") ? await this.reader.beside(unit.path, name) : undefined;
-    if (!file) return external(stem, at);
-    const pairs = file.keys("Network").flatMap((key): Pair[] => {
-      const last = file.last("Network", key);
-      if (!last || key === "NetworkName") return [];
-      const value = text(last.value, last.at);
-      if (key === "Subnet") return [subnetOf(value)];
-      const isKnown = key === "Internal" || key === "Driver";
-      return [{ name: isKnown ? key.toLowerCase() : key, at: last.at, value }];
-    });
-    const start = file.settings[0]?.at ?? at;
-    return { name: stem, at: start, value: mapOf(pairs, start) };
+/** Translates the addresses and aliases on one network. */
+function attachmentOf(section: QuadletSection, setting: Setting, options: string): YamlNode {
+  const fields: Record<string, YamlNode | undefined> = {
+    ipv4_address: section.single("IP"),
+    ipv6_address: section.single("IP6"),
+  };
+  const aliases = [...section.values("NetworkAlias", "lines")];
+  for (const [name, value = ""] of parseOptions(options)) {
+    const key = name === "ip" && value.includes(":") ? "ipv6_address" : optionKeys.get(name);
+    if (name === "alias") aliases.push(scalarAt(value, setting.at));
+    else if (key && !fields[key]) fields[key] = scalarAt(value, setting.at);
+    else section.addNote("lost", setting, `the network option ${name}=${value} is not supported`);
   }
+  return mapNode({ ...fields, aliases: listNode(aliases) }, setting.at);
 }
 
-/** Returns the compose definition of an external network or volume. */
-export function external(name: string, at: YamlNode): Pair {
-  return { name, at, value: mapOf([{ name: "external", at, value: text("true", at) }], at) };
+/** Translates a `.network` file. */
+function definitionOf(file: QuadletSection): Fields {
+  let subnet: YamlScalar | undefined;
+  for (const setting of file.read("Subnet", "lines")) {
+    const value = file.expand(setting);
+    if (!subnet && !scalarText(value).includes(":")) subnet = value;
+    else file.addNote("lost", setting, `Subnet=${setting.value}: a network has one IPv4 subnet`);
+  }
+  return {
+    driver: file.single("Driver"),
+    ipam: subnet && mapNode({ config: listNode([mapNode({ subnet }, subnet)]) }, subnet),
+    internal: file.boolean("Internal"),
+  };
 }
 
-/** Returns the compose `network_mode` for a `Network=` value, or `undefined` for a named podman network. */
-function modeOf(value: string): string | undefined {
-  const [name] = value.split(":");
-  if (name.endsWith(".container")) return `service:${name.replace(/\.container$/, "")}`;
-  if (name === "container") return value;
-  if (ownNetwork.test(name)) return "bridge";
-  return /^(host|none|bridge)$/.test(name) ? name : undefined;
-}
+/** `[[ADDRESS:][HOST_PORT]:]PORT[/PROTOCOL]`, without port ranges. */
+const singlePort =
+  /^(?:(?:(?:\[(?<ipv6>[\da-f:.]+)\]|(?<ipv4>[\d.]+)):)?(?<published>\d*):)?(?<target>\d+)(?:\/(?<protocol>tcp|udp|sctp))?$/di;
 
-function optionsOf(options: string, at: YamlNode): readonly Pair[] {
-  return options.split(",").filter((each) => each !== "").map((each) => {
-    const [name] = each.split("=");
-    return { name: optionNames[name] ?? name, at, value: text(each.slice(name.length + 1), at) };
-  });
-}
-
-function addressesOf(unit: UnitFile, section: string): readonly Pair[] {
-  const pairs = ([["IP", "ipv4_address"], ["IP6", "ipv6_address"]] as const).flatMap(
-    ([key, name]): Pair[] => {
-      const found = unit.last(section, key);
-      return found ? [{ name, at: found.at, value: text(found.value, found.at) }] : [];
-    },
-  );
-  const aliases = unit.all(section, "NetworkAlias").map(({ value, at }) => text(value, at));
-  const [first] = aliases;
-  return first ? [...pairs, { name: "aliases", at: first, value: list(aliases, first) }] : pairs;
-}
-
-function subnetOf(subnet: YamlNode): Pair {
-  const item = mapOf([{ name: "subnet", at: subnet, value: subnet }], subnet);
-  const config = { name: "config", at: subnet, value: list([item], subnet) };
-  return { name: "ipam", at: subnet, value: mapOf([config], subnet) };
+export function translatePorts(section: QuadletSection): Translation {
+  const ports: YamlNode[] = [];
+  const podmanArguments: YamlScalar[] = [];
+  for (const setting of section.read("PublishPort", "lines")) {
+    const value = section.expand(setting);
+    const found = singlePort.exec(scalarText(value));
+    if (!found) {
+      podmanArguments.push(...option("--publish", value));
+      const what =
+        "is published directly by podman: the port is not reserved, so a deploy cannot detect conflicts";
+      section.unit.addNote("differs", setting, what, { item: `"${setting.value}"` });
+      continue;
+    }
+    const part = (name: string) =>
+      found.groups![name] ? sliceScalar(value, ...found.indices!.groups![name]) : undefined;
+    ports.push(mapNode({
+      host_ip: part("ipv4") ?? part("ipv6"),
+      target: scalarAt(BigInt(found.groups!.target), value),
+      published: part("published"),
+      protocol: scalarAt(found.groups!.protocol?.toLowerCase() ?? "tcp", value),
+    }, value));
+  }
+  return { fields: { ports: listNode(ports) }, podmanArguments };
 }

@@ -1,135 +1,156 @@
-import { joinPath, parentOf } from "../../base/mod.ts";
-import { type Comment, SourceText, YamlScalar } from "../../yaml/mod.ts";
-import { type CommentedFile, type Draft, type ImportFiles, readText } from "../draft/mod.ts";
+import { parentOf } from "../../base/mod.ts";
+import type { YamlScalar } from "../../yaml/mod.ts";
+import type { Draft, NoteKind, NoteParts } from "../draft/mod.ts";
+import { specifiersOf } from "./specifiers.ts";
+import type { ParsedFile, Setting } from "./unit_syntax.ts";
 
-/** One assignment in a unit file, such as `Image=nginx`. */
-export interface Setting {
-  readonly section: string;
-  readonly key: string;
-  /** The value, with specifiers such as `%n` expanded if possible. */
-  readonly value: string;
-  /** The source position. */
-  readonly at: YamlScalar;
-}
-
-/** A systemd unit or a quadlet, merged with its drop-ins. */
+/**
+ * A systemd unit or a quadlet, merged with its drop-ins.
+ *
+ * Consumption tracking: reading a key marks the key as consumed, and `reportUnconsumed()` adds a note for every other
+ * key. A converter that reads a key must therefore either convert the value or add a note.
+ */
 export class UnitFile {
+  /** The file name, such as `web.container`. */
+  readonly fileName: string;
   /** The file name without its extension. */
   readonly name: string;
+  /** The extension, such as `container`. */
+  readonly type: string;
+  readonly folder: string;
+  /** The position of the first setting. */
+  readonly start: YamlScalar;
+  /** The name under which systemd runs the unit, such as `web.service` for `web.container`. */
+  readonly systemdName: string;
+  /** The assignments by section and key, in file order. */
+  readonly #sections = new Map<string, Map<string, Setting[]>>();
+  readonly #consumed = new Set<readonly Setting[]>();
+  readonly #specifiers: ReadonlyMap<string, string>;
 
-  constructor(readonly path: string, readonly settings: readonly Setting[]) {
-    this.name = path.slice(path.lastIndexOf("/") + 1).replace(/\.\w+$/, "");
+  /** `parts` holds the unit's own file, followed by its drop-ins. */
+  constructor(
+    readonly draft: Draft,
+    readonly path: string,
+    readonly absolutePath: string,
+    readonly parts: readonly ParsedFile[],
+  ) {
+    this.fileName = path.slice(path.lastIndexOf("/") + 1);
+    this.name = this.fileName.replace(/\.\w+$/, "");
+    this.type = this.fileName.slice(this.name.length + 1).toLowerCase();
+    this.folder = parentOf(path);
+    this.start = parts[0].settings[0]?.at ?? parts[0].start;
+    for (const setting of parts.flatMap(({ settings }) => settings)) {
+      const keys = this.#sections.get(setting.section) ?? new Map<string, Setting[]>();
+      this.#sections.set(setting.section, keys);
+      if (!keys.get(setting.key)?.push(setting)) keys.set(setting.key, [setting]);
+    }
+    this.systemdName = this.#findSystemdName();
+    this.#specifiers = specifiersOf(this.systemdName, absolutePath);
   }
 
-  /** Returns the assignments of a key. As in systemd, an empty assignment resets the earlier ones. */
-  all(section: string, key: string): readonly Setting[] {
-    const found = this.settings.filter((each) => each.section === section && each.key === key);
-    return found.slice(found.findLastIndex(({ value }) => value === "") + 1);
-  }
-
-  last(section: string, key: string): Setting | undefined {
-    return this.all(section, key).at(-1);
+  /** The section with a quadlet's own keys, such as `Container`. */
+  get ownSection(): string {
+    return this.type.charAt(0).toUpperCase() + this.type.slice(1);
   }
 
   /** Returns the distinct keys of a section, in file order. */
   keys(section: string): readonly string[] {
-    const names = this.settings.filter((each) => each.section === section).map(({ key }) => key);
-    return [...new Set(names)];
-  }
-}
-
-/** Reads and caches unit files, and keeps their text so that comments can be carried over. */
-export class UnitReader {
-  readonly texts: CommentedFile[] = [];
-  readonly #known = new Map<string, UnitFile>();
-
-  constructor(readonly files: ImportFiles, readonly draft: Draft) {}
-
-  /** Reads a unit and its drop-ins from the folder `NAME.d`. */
-  async read(path: string): Promise<UnitFile> {
-    const known = this.#known.get(path);
-    if (known) return known;
-    const settings = [...await this.#settings(path, path)];
-    for (const name of [...await this.files.list(`${path}.d`)].sort()) {
-      if (name.endsWith(".conf")) settings.push(...await this.#settings(`${path}.d/${name}`, path));
-    }
-    const unit = new UnitFile(path, settings);
-    this.#known.set(path, unit);
-    return unit;
+    return [...this.#sections.get(section)?.keys() ?? []];
   }
 
-  /** Reads a unit from the same folder as `path`. Returns `undefined` if the file does not exist. */
-  async beside(path: string, name: string): Promise<UnitFile | undefined> {
-    const other = joinPath(parentOf(path), name);
-    return await this.files.kind(other) === "file" ? await this.read(other) : undefined;
+  unconsumedKeys(section: string): readonly string[] {
+    const keys = [...this.#sections.get(section) ?? []];
+    return keys.filter(([, settings]) => !this.#consumed.has(settings)).map(([key]) => key);
   }
 
-  async #settings(path: string, unit: string): Promise<readonly Setting[]> {
-    const text = (await readText(this.files, path)).replace(/^\uFEFF/, "");
-    const { settings, comments } = parse(text, path);
-    this.texts.push({ file: path, text, comments });
-    return settings.map((each) => ({ ...each, value: this.#resolved(each, unit) }));
+  /** Returns the last value of a key without surrounding double quotes, and does not consume the key. */
+  peek(section: string, key: string): string | undefined {
+    return unquote(this.#sections.get(section)?.get(key)?.at(-1)?.value ?? "") || undefined;
   }
 
-  /** Expands the specifiers (systemd.unit(5), "Specifiers") that can be derived from the unit's path. */
-  #resolved({ value, at }: Setting, unit: string): string {
-    const file = unit.slice(unit.lastIndexOf("/") + 1);
-    const name = file.replace(/\.\w+$/, "");
-    const [prefix, instance = ""] = name.split("@");
-    const home = /^(\/.*?)\/\.config\//.exec(this.files.absolute(unit))?.[1];
-    const known: Readonly<Record<string, string>> = {
-      "%": "%",
-      n: `${name}.service`,
-      N: name,
-      p: prefix,
-      h: home ?? "/root",
-      t: "/run",
-      S: home ? `${home}/.local/state` : "/var/lib",
-      E: home ? `${home}/.config` : "/etc",
-      ...(instance !== "" && { i: instance, I: instance }),
-    };
-    return value.replaceAll(/%([%A-Za-z])/g, (specifier, letter) => {
-      if (known[letter] === undefined) {
-        this.draft.addNote("lost", {
-          at,
-          what: `${specifier}, a specifier that only systemd can expand`,
-        });
-      }
-      return known[letter] ?? specifier;
+  /** Consumes a key, and returns all its assignments as written, including empty ones. */
+  assignments(section: string, key: string): readonly Setting[] {
+    const found = this.#sections.get(section)?.get(key) ?? [];
+    this.#consumed.add(found);
+    return found;
+  }
+
+  /** Consumes a key, and returns its assignments after the last empty one, with specifiers expanded. */
+  all(section: string, key: string): readonly Setting[] {
+    return afterReset(this.assignments(section, key)).map((each) => this.#expanded(each));
+  }
+
+  /** Like `all()`, for a key whose last assignment wins. */
+  last(section: string, key: string): Setting | undefined {
+    const last = afterReset(this.assignments(section, key)).at(-1);
+    return last && this.#expanded(last);
+  }
+
+  /** Consumes keys that have no effect on the imported service. */
+  ignore(section: string, ...keys: readonly string[]): void {
+    for (const key of keys) this.assignments(section, key);
+  }
+
+  /** Expands specifiers such as `%n`. An unknown specifier stays in the text, and is reported. */
+  expandSpecifiers(text: string, setting: Setting): string {
+    return text.replaceAll(/%([%A-Za-z0-9])/g, (specifier, letter) => {
+      const value = this.#specifiers.get(letter);
+      if (value !== undefined) return value;
+      this.addNote("lost", setting, `the specifier ${specifier} cannot be expanded`, {
+        fix: "Replace the specifier with its value, or write %% for a percent sign",
+      });
+      return specifier;
     });
   }
+
+  addNote(
+    kind: NoteKind,
+    { section, key, at }: Setting,
+    what: string,
+    more: Pick<NoteParts, "fix" | "place" | "item"> = {},
+  ): void {
+    const service = /^(container|service)$/.test(this.type) ? this.name : undefined;
+    const place = service === undefined ? undefined : ["node_templates", service];
+    this.draft.addNote(kind, { at, service, place, key: `${section}.${key}`, what, ...more });
+  }
+
+  /** Adds a note for each invalid line and each key that was not consumed. Values are omitted: they may be secret. */
+  reportUnconsumed(): void {
+    for (const at of this.parts.flatMap(({ invalidLines }) => invalidLines)) {
+      const what = "the line is not a complete KEY=VALUE assignment in a section";
+      this.draft.addNote("lost", { at, key: "invalid-line", what });
+    }
+    for (const settings of [...this.#sections.values()].flatMap((keys) => [...keys.values()])) {
+      const last = settings.at(-1)!;
+      const isExtension = last.section.startsWith("X-") || last.key.startsWith("X-");
+      if (this.#consumed.has(settings) || last.value === "" || isExtension) continue;
+      this.addNote("lost", last, `${last.key}= in [${last.section}] is not supported`);
+    }
+  }
+
+  #expanded(setting: Setting): Setting {
+    return { ...setting, value: this.expandSpecifiers(setting.value, setting) };
+  }
+
+  #findSystemdName(): string {
+    const isQuadlet = !/^(service|timer)$/.test(this.type);
+    const suffix = !isQuadlet || this.type === "container" ? "" : `-${this.type}`;
+    if (isQuadlet) this.ignore(this.ownSection, "ServiceName");
+    let name = (isQuadlet && this.peek(this.ownSection, "ServiceName")) || this.name + suffix;
+    this.ignore("Install", "DefaultInstance");
+    if (name.endsWith("@")) name += this.peek("Install", "DefaultInstance") ?? "";
+    return `${name}.${isQuadlet ? "service" : this.type}`;
+  }
 }
 
-/** Parses systemd unit syntax into assignments and comments. */
-export function parse(text: string, path: string) {
-  const source = new SourceText(path, text);
-  const settings: Setting[] = [];
-  const comments: Comment[] = [];
-  const lines = text.split("\n");
-  let section = "";
-  let offset = 0;
-  for (let at = 0; at < lines.length; at++) {
-    const start = offset;
-    const line = lines[at].trim();
-    offset += lines[at].length + 1;
-    if (/^[#;]/.test(line)) {
-      comments.push({ line: at + 1, text: line.replace(/^[#;]+\s*/, ""), isAlone: true });
-      continue;
-    }
-    const head = /^\[(.+)\]$/.exec(line);
-    if (head) section = head[1];
-    const equals = line.indexOf("=");
-    if (head || equals < 1) continue;
-    let value = line.slice(equals + 1).trim();
-    // A trailing backslash continues the line. Comment lines in between are skipped.
-    while (value.endsWith("\\") && at + 1 < lines.length) {
-      const next = lines[++at].trim();
-      offset += lines[at].length + 1;
-      if (!/^[#;]/.test(next)) value = `${value.slice(0, -1).trimEnd()} ${next}`;
-    }
-    value = value.trim();
-    const node = new YamlScalar(value, source, start, Math.max(start, offset - 1));
-    settings.push({ section, key: line.slice(0, equals).trim(), value, at: node });
-  }
-  return { settings, comments };
+/** Returns the assignments that are in effect: an empty assignment resets the earlier ones. */
+export function afterReset(settings: readonly Setting[]): readonly Setting[] {
+  return settings.slice(settings.findLastIndex(({ value }) => value === "") + 1);
+}
+
+/** Removes all double quotes at the start and at the end, as podman's generator does for a single value. */
+export function unquote(value: string): string {
+  let end = value.length;
+  while (value[end - 1] === '"') end--;
+  return value.slice(0, end).replace(/^"+/, "");
 }

@@ -7,6 +7,7 @@ imports:
 
 service_template:
   node_templates:
+    # lost: AutoUpdate= in [Container] is not supported
     web:
       type: Container
       description: Web server
@@ -14,8 +15,8 @@ service_template:
         image: docker.io/library/nginx:1.29
         environment: { TZ: Europe/Berlin, GREETING: hello world }
         labels: { org.example.team: office }
-        restart: always
         mount_options: { /usr/share/nginx/html: [Z] }
+        restart: always
         allow_new_privileges: true
       requirements:
         - port: { node: http, relationship: { properties: { inside: 80 } } }
@@ -27,7 +28,6 @@ service_template:
     www: { type: Directory, properties: { path: /srv/www, keep: true } }
 
   policies:
-    # lost: "AutoUpdate" is not supported
     - web-answers:
         type: HealthCheck
         targets: [web]

@@ -11,7 +11,6 @@ service_template:
       type: Pod
       properties:
         allow_new_privileges: true
-        podman_arguments: [--sysctl, net.core.somaxconn=1024]
       requirements:
         - network: inner
         - port: { node: http, relationship: { properties: { inside: 80 } } }
@@ -21,6 +20,7 @@ service_template:
       properties:
         image: registry.example.org/cache:1
         allow_new_privileges: true
+        podman_arguments: [--sysctl, net.core.somaxconn=1024]
       requirements:
         - pod: site
     http: { type: Port, properties: { port: 8080 } }

@@ -10,12 +10,15 @@ service_template:
     # Reach containers of other services through their published ports
     proxy: { type: Network }
 
+    # lost: the dependency on "postgresql", which was not imported
+    # lost: ExecStartPre= in [Service] is not supported
     app:
       type: Container
       description: The application
       properties:
         image: registry.example.org/app:3
         command: [serve, --level, very high, --port, "8080"]
+        user: "1000:100"
         # differs: /etc/app/env must exist on every host that runs the service
         environment_files: [/etc/app/env]
         secret_values:
@@ -30,9 +33,7 @@ service_template:
           TLS_KEY_FILE: tls-key
         drop_capabilities: [ALL]
         add_capabilities: [NET_BIND_SERVICE, CHOWN]
-        user: "1000:100"
         restart: on-failure
-        # lost: "ExecStartPre" is not supported
         restart_delay: 320 s
         # differs: "127.0.0.1:8080:8080" is published directly by podman: the port is not reserved,
         # so a deploy cannot detect conflicts
@@ -40,17 +41,16 @@ service_template:
           - --publish
           - "127.0.0.1:8080:8080"
           - --read-only
+          - --ulimit
+          - nofile=1024:2048
           - --cpus
           - "2"
           - --memory-swap=-1
-          - --ulimit
-          - nofile=1024:2048
       requirements:
         - network: inner
         - network: proxy
-        # lost: the dependency "postgresql" is missing
-        - dependency: db
         - directory: { node: files, relationship: { properties: { inside: /files } } }
+        - dependency: db
     files: { type: Directory, properties: { path: /srv/files, keep: true } }
 
     db:

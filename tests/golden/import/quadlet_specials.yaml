@@ -5,8 +5,8 @@ imports:
 
 service_template:
   node_templates:
-    # lost: "job@blue" is not a valid name in "services"
-    # Use only letters, digits, ".", "_" and "-"
+    # lost: the settings of base.image, because the file is missing
+    # Put the file next to the quadlet, and import again
     job@blue:
       type: Container
       properties:

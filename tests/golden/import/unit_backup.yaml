@@ -10,7 +10,7 @@ service_template:
       description: Backup of the office
       properties:
         command: [/usr/bin/borg, create, "/mnt/nas/borg::{now}", /srv]
-        # lost: RandomizedDelaySec=10min: a job supports only calendar schedules
+        # lost: RandomizedDelaySec= in [Timer] is not supported
         schedule: "*-*-* 03:15"
         # differs: the job is retried at most 3 times instead of until it succeeds
         retries: 3

@@ -11,7 +11,7 @@ service_template:
     # notification
     # To wait for readiness, add a HealthCheck policy
     # lost: the dependency on "postgresql", which was not imported
-    # lost: ConditionPathExists=/srv/www: this [Unit] setting is not supported
+    # lost: ConditionPathExists= in [Unit] is not supported
     pages:
       type: Process
       description: Pages of the office
@@ -26,6 +26,7 @@ service_template:
         # differs: /etc/default/pages must exist: the process does not start if the file is missing
         environment_files: [/etc/default/pages]
         working_directory: /srv/www
+        # differs: Restart=on-abnormal becomes "on-failure", which restarts in more cases
         restart: on-failure
         restart_delay: 2 s
         stop_timeout: 90 s

@@ -15,5 +15,6 @@ export {
   sliceScalar,
   usesOf,
   type VariableUse,
+  withWrittenForm,
   writtenFormOf,
 } from "./scalars.ts";
