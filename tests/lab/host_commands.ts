@@ -6,6 +6,7 @@ import { bootHosts, Host } from "./host.ts";
 import { hostsMax } from "./lab_host.ts";
 import { keepLaboratory, labCache, openLaboratory, prefixOf, removeKept } from "./laboratory.ts";
 import { debians, defaultDebian, whyNoLab } from "./machine.ts";
+import { installQuadletGenerator } from "./quadlet_generator.ts";
 import { ensureRoot, pruneRoots } from "./root.ts";
 import { allScenarios, needsOf } from "./scenarios.ts";
 import { stage } from "./stage.ts";
@@ -22,6 +23,7 @@ export async function prepareCommand(args: readonly string[]): Promise<void> {
   await Promise.all(debians.map(async (debian) => {
     try {
       const root = await ensureRoot(labCache, console.log, { debian, packages: [] });
+      if (debian === "13") await installQuadletGenerator();
       console.log(`Debian ${debian} is ready: ${root}`);
     } catch (error) {
       console.error(`Debian ${debian} is not ready: ${(error as Error).message}`);

@@ -3,6 +3,7 @@
  */
 
 import { whyNoPeer } from "../release/interop/memberlist_peer.ts";
+import { quadletGeneratorPath } from "../lab/quadlet_generator.ts";
 import { releasedCommits } from "../lab/released.ts";
 import { whyNoKit } from "../release/plugin/kit_examples.ts";
 
@@ -34,6 +35,10 @@ const needs = {
     Deno.uid() === 0 && commandExists("systemd-nspawn") && labRootExists()
       ? undefined
       : "needs root, systemd-nspawn and the hosts' root file system (deno task lab --prepare makes it)",
+  quadletGenerator: () =>
+    exists(quadletGeneratorPath)
+      ? undefined
+      : "needs podman's quadlet generator (deno task lab --prepare installs it)",
   aarch64: () =>
     commandExists("qemu-aarch64") && exists("/usr/aarch64-linux-gnu/lib/libc.so.6")
       ? undefined
