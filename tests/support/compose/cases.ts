@@ -132,6 +132,18 @@ export const invalidCases: Readonly<Record<string, readonly [TestProject, string
     "compose.override.yaml:3",
     /must be a list/,
   ],
+  "an invalid volume that a later volume replaces": [
+    web("volumes: ['./a:/a:ro:z', './b:/a']"),
+    "compose.yaml:4",
+    /too many colons/,
+  ],
+  "ports that are not a list, in an unused base service": [
+    web("extends: {file: a.yaml, service: a}", {
+      "a.yaml": "services:\n  a: {}\n  b: {ports: 80}\n",
+    }),
+    "a.yaml:3",
+    /must be a list/,
+  ],
   "a service that extends itself": [web("extends: web"), "compose.yaml:4", /forms a cycle/],
   "a file that includes itself": [
     project("include: [compose.yaml]\nservices: {web: {image: app}}\n"),

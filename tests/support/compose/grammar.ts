@@ -28,7 +28,7 @@ export const terms: Readonly<Record<string, string>> = {
   address: "«¦¦¦127.0.0.1:¦[::1]:¦::1:¦${UNSET:-0.0.0.0}:¦☠localhost:»",
   port:
     '«80¦"@address8080:80«¦/tcp¦/udp¦/UDP¦☠/http»"¦"@address:53/udp"¦"${NUMBER}:80"¦"${UNSET}:81"¦' +
-    '"98-101:198-201"¦"9000-9010:90"¦"3000-3002"¦22:22¦{target: 80, published: «8080¦"8080"¦"90-95"»}¦' +
+    '"98-101:198-201"¦"9000-9010:90"¦"3000-3002"¦22:22¦{target: 80, published: «8081¦"8080"¦"90-95"»}¦' +
     '{target: "${NUMBER}", host_ip: «127.0.0.1¦☠here», mode: host, protocol: udp, name: web}¦' +
     '☠"70000:80"¦☠"1-3:1-2"¦☠"80:"¦☠{published: 80}»',
   source:

@@ -13,9 +13,12 @@ export const variableLimits = {
   referencesMax: 10_000,
   /** The length of one value after interpolation, in UTF-16 code units. */
   valueLengthMax: 1024 * 1024,
-  /** The total length of all substituted text, and of the env files of all services. */
+  /** The total length of all values, all substituted text and the env files of all services. */
   totalLengthMax: 32 * 1024 * 1024,
 } as const;
+
+/** The number of included projects, counting a project each time that it is included. */
+const includesMax = 500;
 
 export interface Finding {
   readonly at: YamlNode;
@@ -31,6 +34,7 @@ export class Diagnostics {
   readonly references = new Map<string, number>();
   #values = 0;
   #length = 0;
+  #includes = 0;
   #ignoresErrors = false;
 
   constructor(readonly allowMissing: boolean) {}
@@ -83,7 +87,13 @@ export class Diagnostics {
     });
   }
 
-  /** Accounts for `added` characters of substituted text in a value that now has `length` characters. */
+  addInclude(at: YamlNode): void {
+    if (++this.#includes <= includesMax) return;
+    const what = `Files are included more than ${includesMax} times`;
+    stop("IMPORT_LIMIT", { at, what, fix: "Include each file from one place only" });
+  }
+
+  /** Accounts for `added` characters of text in a value that now has `length` characters. */
   addText(added: number, length: number, at: YamlNode): void {
     const { valueLengthMax, totalLengthMax } = variableLimits;
     if (length <= valueLengthMax && (this.#length += added) <= totalLengthMax) return;
@@ -91,7 +101,7 @@ export class Diagnostics {
       at,
       what: length > valueLengthMax
         ? `A value has more than ${valueLengthMax} characters after its variables are substituted`
-        : `Its variables expand to more than ${totalLengthMax} characters in total`,
+        : `Its variables and aliases expand to more than ${totalLengthMax} characters in total`,
       fix: "Check for variables that repeat other variables, such as A=${B}${B}",
     });
   }

@@ -61,6 +61,7 @@ class DocumentReader {
       path = undefined;
     }
     if (node.kind === "scalar") {
+      this.diagnostics.addText(textAt(node).length, 0, node);
       return node.value === null ? node : scalarAt(resolveScalar(textAt(node), tag), node);
     }
     if (node.kind === "map") return this.#readMap(node, path);

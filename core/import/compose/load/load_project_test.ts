@@ -177,12 +177,16 @@ Deno.test("input that expands too far is refused", async () => {
   await load(nested(variableLimits.depthMax));
   const cases: readonly (readonly [Files, RegExp])[] = [
     [nested(variableLimits.depthMax + 1), /nested more than 32 levels/],
-    [nested(100_000), /nested more than 32 levels/],
+    [nested(10_000), /nested more than 32 levels/],
     [{ ...web(""), ".env": doubling(60) }, /value has more than \d+ characters/],
     [{ ...web(""), ".env": doubling(19) + lines(100, (index) => `B${index}=$A`) }, /in total/],
     [web(`command: '${"$A ".repeat(variableLimits.referencesMax + 1)}'`), /variable references/],
     [web("ports: [1-2000/udp, 1-65535]"), /expand to more than/],
-    [Object.fromEntries(includes), /expand to more than/],
+    [Object.fromEntries(includes), /included more than 500 times/],
+    [
+      { "compose.yaml": `x-a: &a ${"x".repeat(100_000)}\nx-b: [${"*a, ".repeat(400)}]` },
+      /in total/,
+    ],
     [{
       "compose.yaml": "x-0: &a0 [x]\n" +
         lines(18, (index) => `x-${index + 1}: &a${index + 1} [*a${index}, *a${index}]`),

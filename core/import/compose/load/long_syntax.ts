@@ -104,8 +104,10 @@ const expansions = new PathTable<Rule<Diagnostics>>({
     isString(node) ? expandMount(node, diagnostics) : node,
   "services.*.devices.*": (node, diagnostics) =>
     isString(node) ? expandDevice(node, diagnostics) : node,
-  "services.*.ports": (node, diagnostics) => {
-    if (node.kind !== "list") return node;
+  "services.*.ports": (node, diagnostics, path) => {
+    if (node.kind !== "list") {
+      return diagnostics.reject("ignored-value", mustBe("a list", node, path));
+    }
     const ports = node.items.flatMap((port): YamlNode[] =>
       port.kind === "scalar" ? expandPort(port, diagnostics) : [port]
     );

@@ -150,12 +150,14 @@ export function removeDuplicates(root: YamlMap, diagnostics: Diagnostics): YamlM
 }
 
 /** `keyOf` returns `undefined` if a map lacks `target`. */
-function uniqueBy(keyOf: (item: YamlNode) => string | undefined): Rule<Diagnostics> {
+function uniqueBy(
+  keyOf: (item: YamlNode, diagnostics: Diagnostics) => string | undefined,
+): Rule<Diagnostics> {
   return (list, diagnostics, path) => {
     if (list.kind !== "list") return list;
     const unique = new Map<unknown, YamlNode>();
     for (const item of list.items) {
-      const key = keyOf(item);
+      const key = keyOf(item, diagnostics);
       if (key === undefined) {
         const finding = mustBe('a string, or a map with the key "target"', item, [...path, "[]"]);
         diagnostics.reject("ignored-value", finding);
@@ -199,8 +201,8 @@ const uniqueLists = new PathTable<Rule<Diagnostics>>({
   "services.*.secrets": uniqueBy(fileTarget("/run/secrets")),
   "services.*.configs": uniqueBy(fileTarget("")),
   "services.*.ports": uniqueBy(portKey),
-  "services.*.volumes": uniqueBy((item) =>
-    isString(item) ? textAt(mountParts(item).slice(0, 2).at(-1)) : targetOf(item)
+  "services.*.volumes": uniqueBy((item, diagnostics) =>
+    isString(item) ? textAt(mountParts(item, diagnostics)?.slice(0, 2).at(-1)) : targetOf(item)
   ),
   "services.*.devices": uniqueBy((item) =>
     isString(item) ? item.value.split(":", 2).at(-1) : targetOf(item)

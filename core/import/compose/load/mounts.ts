@@ -12,30 +12,36 @@ import {
   withWrittenForm,
 } from "./scalars.ts";
 
-/** Splits `[SOURCE:]TARGET[:OPTIONS]`. A single letter before a colon is a Windows drive, as in Compose. */
-export function mountParts(mount: StringScalar): readonly YamlScalar[] {
-  if (mount.value.length <= 2) return [mount];
+/**
+ * Splits `[SOURCE:]TARGET[:OPTIONS]`, or returns `undefined` if the text is invalid. A single letter before a colon is a
+ * Windows drive, as in Compose.
+ */
+export function mountParts(
+  mount: StringScalar,
+  diagnostics: Diagnostics,
+): readonly YamlScalar[] | undefined {
+  if (mount.value.length === 1 || mount.value.length === 2) return [mount];
   const parts: YamlScalar[] = [];
   for (const part of splitScalar(mount, ":")) {
     const isAfterDrive = /^\p{L}$/u.test(textAt(parts.at(-1)));
     parts.push(isAfterDrive ? joinScalars([parts.pop()!, ":", part], mount) : part);
   }
-  return parts;
+  const isPending = (part: YamlScalar): boolean => diagnostics.allowMissing && hasUnsetUse(part);
+  if (parts.length <= 3 && parts.every((part) => part.value !== "" || isPending(part))) {
+    return parts;
+  }
+  const fault = parts.length > 3 ? "too many colons" : "an empty part";
+  return diagnostics.reject("ignored-value", {
+    at: mount,
+    what: `The volume "${mount.value}" has ${fault}`,
+    fix: "Write [SOURCE:]TARGET[:OPTIONS], such as ./data:/data:ro",
+  });
 }
 
 /** Converts a service's volume from the short syntax to the long syntax. Compose ignores unknown options. */
 export function expandMount(mount: StringScalar, diagnostics: Diagnostics): YamlMap | undefined {
-  const isPending = (part?: YamlScalar): boolean => diagnostics.allowMissing && hasUnsetUse(part);
-  const parts = mountParts(mount);
-  if (parts.length > 3 || parts.some((part) => part.value === "" && !isPending(part))) {
-    return diagnostics.reject("ignored-value", {
-      at: mount,
-      what: `The volume "${mount.value}" has ${
-        parts.length > 3 ? "too many colons" : "an empty part"
-      }`,
-      fix: "Write [SOURCE:]TARGET[:OPTIONS], such as ./data:/data:ro",
-    });
-  }
+  const parts = mountParts(mount, diagnostics);
+  if (!parts) return undefined;
   const [source, target] = parts.length === 1 ? [undefined, parts[0]] : parts;
   const options = parts[2] ? splitScalar(parts[2], ",") : [];
   const option = (pattern: RegExp): YamlScalar | undefined =>

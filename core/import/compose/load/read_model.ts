@@ -120,6 +120,7 @@ export class ModelReader {
   }
 
   async #readIncluded(include: YamlNode, file: string): Promise<YamlMap | undefined> {
+    this.#diagnostics.addInclude(include);
     const includedBy = [...this.scope.includedBy, file];
     const paths: string[] = [];
     for (const at of listed(include, "path")) {
