@@ -1,229 +1,178 @@
-import type { Writable, YamlNode } from "../../yaml/mod.ts";
+import type { YamlNode } from "../../yaml/mod.ts";
 import type { TemplatePath } from "../draft/mod.ts";
+import { addGpuDevices, addGpus } from "./gpus.ts";
+import { placement } from "./placement.ts";
 import { cpuProperty, sizeProperty, toDuration } from "./runtime.ts";
 import type { KeyImport, KeyImports, ServiceImport } from "./service_import.ts";
-import { entriesOf, get, itemsOf, textOf } from "./tree.ts";
+import { entriesOf, get, ignore, peek, textOf } from "./tree.ts";
 
-/** Converters for the keys about replicas, placement, updates and GPUs, most of which come from Docker Swarm. */
+/** Converters for the keys about replicas, placement, updates and resources, most of which come from Docker Swarm. */
 export const deployKeys: KeyImports = {
-  scale: replicas,
+  // The loader has checked that `scale` and `deploy.replicas` agree.
+  scale: (service, value) =>
+    get(service.definition, "deploy", "replicas") ? ignore(value) : replicas(service, value),
 
-  async deploy(service, value) {
-    for (const { name, value: given, at } of entriesOf(value)) {
-      const place = await deploySubkeys[name]?.(service, given);
-      if (place) service.context.draft.recordOrigin(at, place);
-      if (!deploySubkeys[name]) service.addNote("lost", at, `deploy.${name}`);
-    }
-    return service.node.at();
-  },
+  deploy: subkeys({
+    replicas,
+    mode,
+    placement,
+    restart_policy: restartPolicy,
+    update_config: updateConfig,
+    resources: subkeys({
+      limits: subkeys({
+        memory: sizeProperty("memory_limit"),
+        cpus: cpuProperty("cpu_limit"),
+        pids: (service, value) => service.node.addArguments("--pids-limit", service.text(value)),
+      }),
+      reservations: subkeys({
+        memory: sizeProperty("memory"),
+        cpus: cpuProperty("cpus"),
+        devices: addGpus,
+      }),
+    }),
+    rollback_config: (service, value) =>
+      service.addNote("differs", value, "a rollback uses the settings of update_config"),
+    labels: (service, value) =>
+      service.addNote("differs", value, "deploy.labels are ignored, as they are outside Swarm"),
+    endpoint_mode(service, value) {
+      if (textOf(value) === "dnsrr") return;
+      const what = "the service has no virtual IP address: its name resolves to all replicas";
+      service.addNote("differs", value, what);
+    },
+  }),
 
-  gpus(service, value) {
-    return addGpus(service, value);
-  },
+  gpus: addGpus,
 
   runtime(service, value) {
-    if (textOf(value) === "nvidia") return addGpus(service, value);
-    service.addNote(
-      "lost",
-      value,
-      `runtime "${textOf(value)}": podman uses one runtime for all containers`,
-    );
+    if (textOf(value) === "runc") return;
+    if (peek(value) === "nvidia") return addGpuDevices(service, value, ["all"]);
+    const what = `runtime "${peek(value)}": podman uses one runtime for all containers`;
+    service.addNote("lost", value, what);
   },
 };
 
-const deploySubkeys: KeyImports = {
-  replicas,
-
-  mode(service, value) {
-    const mode = textOf(value);
-    if (mode === "replicated") return;
-    if (mode !== "global") return service.addNote("lost", value, `deploy.mode "${mode}"`);
-    leaveNetworks(service, value);
-    return service.context.draft.policy(
-      `${service.node.name}-everywhere`,
-      "Placement",
-      service.node.name,
-      {
-        each_host: true,
-      },
-    );
-  },
-
-  async resources(service, value) {
-    const kinds: readonly (readonly [string, string, KeyImport])[] = [
-      ["limits", "memory", sizeProperty("memory_limit")],
-      ["limits", "cpus", cpuProperty("cpu_limit")],
-      ["reservations", "memory", sizeProperty("memory")],
-      ["reservations", "cpus", cpuProperty("cpus")],
-      [
-        "limits",
-        "pids",
-        (service, value) => service.node.addArguments("--pids-limit", service.text(value)),
-      ],
-      ["reservations", "devices", addGpus],
-    ];
-    for (const { name, value: group } of entriesOf(value)) {
-      for (const { name: key, value: given, at } of entriesOf(group)) {
-        const found = kinds.find(([inGroup, each]) => inGroup === name && each === key);
-        const place = await found?.[2](service, given);
-        if (place) service.context.draft.recordOrigin(at, place);
-        if (!found) service.addNote("lost", at, `deploy.resources.${name}.${key}`);
-      }
+/** Returns a converter for a map. Keys without a converter stay unconverted, and are reported later. */
+function subkeys(keys: KeyImports): KeyImport {
+  return async (service, map) => {
+    for (const { name, value, at } of entriesOf(map)) {
+      if (!Object.hasOwn(keys, name) || (value.kind === "scalar" && value.value === null)) continue;
+      const place = await keys[name](service, value);
+      if (place) service.context.draft.recordOrigin(at, place);
     }
-  },
-
-  restart_policy(service, value) {
-    const condition = textOf(get(value, "condition")) ?? "any";
-    const max = Number(textOf(get(value, "max_attempts")) ?? 0);
-    const delay = toDuration(textOf(get(value, "delay")) ?? "");
-    if (service.context.jobs.has(service.name)) {
-      if (max > 0) service.set("retries", max);
-      return delay ? service.set("retry_delay", delay) : undefined;
-    }
-    const place = service.set(
-      "restart",
-      ({ any: "always", none: "no" })[condition] ?? "on-failure",
-    );
-    if (delay) service.set("restart_delay", delay);
-    const within = toDuration(textOf(get(value, "window")) ?? "");
-    if (max > 0) {
-      const limit = { limit: max + 1, ...(within && { within }) };
-      service.context.draft.policy(
-        `${service.node.name}-restarts`,
-        "Restart",
-        service.node.name,
-        limit,
-      );
-    }
-    return place;
-  },
-
-  update_config(service, value) {
-    const parallel = Number(textOf(get(value, "parallelism")) ?? 1);
-    const pause = toDuration(textOf(get(value, "delay")) ?? "");
-    const watched = toDuration(textOf(get(value, "monitor")) ?? "");
-    const action = textOf(get(value, "failure_action")) ?? "pause";
-    return service.context.draft.policy(
-      `${service.node.name}-updates`,
-      "Update",
-      service.node.name,
-      {
-        ...(parallel > 1 && { parallel }),
-        ...(pause && { pause }),
-        ...(watched && { min_uptime: watched }),
-        rollback: action === "rollback",
-      },
-    );
-  },
-
-  // Khutulun uses the same settings for a rollback as for an update.
-  rollback_config: (service, value) =>
-    service.addNote(
-      "differs",
-      value,
-      "rollback_config is ignored: a rollback uses the settings of update_config",
-    ),
-
-  placement(service, value) {
-    const hosts: string[] = [];
-    const labels = new Map<string, Writable>();
-    for (const item of itemsOf(get(value, "constraints"))) {
-      const [, key, label, equal, wanted] =
-        /^\s*((?:node|engine)\.(?:labels\.)?([\w.-]+))\s*(==|!=)\s*(.*?)\s*$/.exec(
-          textOf(item) ?? "",
-        ) ?? [];
-      if (equal === "==" && key?.includes(".labels.")) labels.set(label, [wanted]);
-      else if (equal === "==" && label === "hostname") hosts.push(wanted);
-      else {service.addNote(
-          "lost",
-          item,
-          `the constraint "${textOf(item)}": only == on a host name or label is supported`,
-        );}
-    }
-    const max = textOf(get(value, "max_replicas_per_node"));
-    if (max === "1") {
-      service.context.draft.policy(`${service.node.name}-apart`, "Scattering", service.node.name, {
-        mode: "strict",
-      });
-    } else if (max) service.addNote("lost", value, `max_replicas_per_node ${max}`);
-    const preferences = get(value, "preferences");
-    if (preferences) service.addNote("lost", preferences, "deploy.placement.preferences");
-    if (hosts.length === 0 && labels.size === 0) return;
-    return service.context.draft.policy(
-      `${service.node.name}-place`,
-      "Placement",
-      service.node.name,
-      {
-        ...(hosts.length > 0 && { hosts }),
-        ...(labels.size > 0 && { labels }),
-      },
-    );
-  },
-
-  endpoint_mode: (service, value) =>
-    service.addNote("lost", value, `deploy.endpoint_mode "${textOf(value)}"`),
-
-  labels(service, value) {
-    service.addNote(
-      "lost",
-      value,
-      "deploy.labels: these labels belong to the Swarm service, not to its containers",
-    );
-  },
-};
-
-/** Removes a service from single-host networks, which would pin all of its instances to one host. */
-function leaveNetworks(service: ServiceImport, value: YamlNode): void {
-  const { requirements } = service.networkOwner;
-  const single = [...service.context.networks.values()].filter(({ properties }) =>
-    !properties.has("across_hosts")
-  )
-    .map(({ name }) => name);
-  const kept = requirements.filter(([name, target]) =>
-    name !== "network" || !single.includes(String(target))
-  );
-  if (kept.length === requirements.length) return;
-  requirements.splice(0, requirements.length, ...kept);
-  service.addNote(
-    "differs",
-    value,
-    "the service runs on every host, so it cannot join a single-host network: it must use other services' published ports",
-  );
+  };
 }
 
 function replicas(service: ServiceImport, value: YamlNode): TemplatePath | void {
-  const count = service.integer(value);
-  if (count === undefined) {
-    return service.addNote("lost", value, `${textOf(value)} replicas: the value is not a number`);
+  if (isGlobal(service)) {
+    return service.addNote("differs", value, "a global service runs one replica on each host");
   }
-  if (count === 1) return;
-  if (count === 0) {
-    service.node.count = 0;
+  // A `Redundancy` policy cannot have 0 replicas, so a variable with this value does not become an input.
+  if (peek(value) === "0") {
+    service.node.count = Number(textOf(value));
     return service.node.at("count");
   }
-  return service.context.draft.policy(
-    `${service.node.name}-copies`,
-    "Redundancy",
-    service.node.name,
-    {
-      ...(typeof count === "number" && { min: 1 }),
-      max: count,
-    },
-  );
+  const max = service.integer(value);
+  if (max === undefined) {
+    return service.addNote("lost", value, `${peek(value)} replicas: the value is not a number`);
+  }
+  if (max === 1 || isCountedByInput(service, value)) return;
+  return service.addPolicy("copies", "Redundancy", { min: 1, max });
 }
 
-function addGpus(service: ServiceImport, value: YamlNode): TemplatePath {
-  const before = service.node.properties.get("devices") as Writable[] | undefined ?? [];
-  const device = "nvidia.com/gpu=all";
-  const place = service.set("devices", before.includes(device) ? before : [...before, device]);
-  service.addNote(
-    "decide",
-    value,
-    "the container gets all GPUs, through the device name that the NVIDIA Container Toolkit defines",
-    {
-      place,
-      fix: "On each host: nvidia-ctk cdi generate --output=/etc/cdi/nvidia.yaml",
-    },
-  );
+/** Whether the service belongs to an inactive profile. Its `count` is then an input, which excludes a policy. */
+function isCountedByInput(service: ServiceImport, at: YamlNode): boolean {
+  if (!service.context.inactive.has(service.name)) return false;
+  const what = "the input of the service's profile sets the number of replicas";
+  service.addNote("differs", at, what, { isImportOnly: true });
+  return true;
+}
+
+function isGlobal({ definition }: ServiceImport): boolean {
+  return /^global(-job)?$/.test(peek(get(definition, "deploy", "mode")) ?? "");
+}
+
+/** Converts `deploy.mode`. `jobsOf()` has already made the two job modes into jobs. */
+function mode(service: ServiceImport, value: YamlNode): TemplatePath | void {
+  if (!/^(replicated|global)(-job)?$/.test(textOf(value) ?? "")) {
+    return service.addNote("lost", value, `deploy.mode "${peek(value)}" is not a mode`);
+  }
+  if (!isGlobal(service) || isCountedByInput(service, value)) return;
+  return service.addPolicy("everywhere", "Placement", { each_host: true });
+}
+
+const restartConditions: Readonly<Record<string, string>> = {
+  none: "no",
+  no: "no",
+  "on-failure": "on-failure",
+  any: "always",
+  always: "always",
+  "unless-stopped": "always",
+};
+
+function restartPolicy(service: ServiceImport, value: YamlNode): TemplatePath | void {
+  const [condition, attempts, window] = ["condition", "max_attempts", "window"]
+    .map((key) => get(value, key));
+  const name = textOf(condition) ?? "any";
+  if (!Object.hasOwn(restartConditions, name)) {
+    return service.addNote("lost", value, `"${name}" is not a restart condition`);
+  }
+  const max = Number(textOf(attempts) ?? 0);
+  const delay = durationOf(service, get(value, "delay"));
+  if (service.context.jobs.has(service.name)) {
+    if (restartConditions[name] === "no") return ignore(value);
+    if (max === 0 || window) {
+      const what = "the service is a job, so only max_attempts limits and enables its retries";
+      service.addNote("differs", value, what);
+    }
+    if (max > 0) service.set("retries", max);
+    return delay ? service.set("retry_delay", delay) : undefined;
+  }
+  if (delay) service.set("restart_delay", delay);
+  const within = durationOf(service, window);
+  if (max > 0) {
+    service.addPolicy("restarts", "Restart", { limit: max + 1, ...(within && { within }) });
+  }
+  return service.set("restart", restartConditions[name]);
+}
+
+/** The value of `parallel` for `parallelism: 0`, which means all replicas. The policy still keeps one replica ready. */
+const allReplicas = 1000;
+
+function updateConfig(service: ServiceImport, value: YamlNode): TemplatePath {
+  const [parallelism, order, action, ratio] = [
+    "parallelism",
+    "order",
+    "failure_action",
+    "max_failure_ratio",
+  ].map((key) => get(value, key));
+  const parallel = Number(textOf(parallelism) ?? 1) || allReplicas;
+  const pause = durationOf(service, get(value, "delay"));
+  const uptime = durationOf(service, get(value, "monitor"));
+  const place = service.addPolicy("updates", "Update", {
+    ...(parallel > 1 && { parallel }),
+    ...(pause && { pause }),
+    ...(uptime && { min_uptime: uptime }),
+    rollback: textOf(action) === "rollback",
+  });
+  if (textOf(order) === "start-first") {
+    const what =
+      "order start-first is not supported: each replica stops before its replacement starts";
+    const fix = "To update without downtime, run two or more replicas behind a load balancer";
+    service.addNote("differs", order!, what, { place, fix });
+  }
+  if (!/^(pause|rollback)$/.test(peek(action) ?? "pause")) {
+    service.addNote("differs", action!, "an update pauses if a replica fails", { place });
+  }
+  if (Number(textOf(ratio) ?? 0) > 0) {
+    service.addNote("differs", ratio!, "an update fails if any replica fails", { place });
+  }
   return place;
+}
+
+function durationOf(service: ServiceImport, node: YamlNode | undefined): string | undefined {
+  const text = textOf(node);
+  if (text === undefined) return undefined;
+  const value = toDuration(text);
+  if (value === undefined) service.addNote("lost", node!, `"${text}" is not a duration`);
+  return value;
 }

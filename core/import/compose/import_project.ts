@@ -10,12 +10,14 @@ import { commandKeys } from "./commands.ts";
 import { shareCopies } from "./copies.ts";
 import { deployKeys } from "./deploy.ts";
 import { environmentKeys } from "./environment.ts";
+import { applyServiceExtension, applyVolumeExtension } from "./extension.ts";
 import { grantedFileKeys } from "./granted_files.ts";
 import { imageKeys } from "./image.ts";
 import { Inputs, type InputTypes } from "./inputs.ts";
 import { isDefault } from "./load/mod.ts";
 import { minorKeys } from "./minor_keys.ts";
-import { addAliases, linkedNames, makeNetworks, networkKeys, networksOf } from "./networks.ts";
+import { makeNetworks, networksOf } from "./network_nodes.ts";
+import { addAliases, linkedNames, networkKeys } from "./networks.ts";
 import { optionKeys } from "./options.ts";
 import { jobsOf, makePods, orderKeys, podKey } from "./order.ts";
 import { Passwords } from "./passwords.ts";
@@ -85,7 +87,7 @@ export async function importProject(
       services,
       inactive,
       secrets: new SecretNames(name, options.secrets),
-      networks: makeNetworks(draft, root, services),
+      networks: makeNetworks(draft, root, services, variableUses !== undefined),
       pods: makePods(draft, services),
       links: linkedNames(services),
       jobs: jobsOf(services),
@@ -184,23 +186,28 @@ async function importService(service: ServiceImport, keys: KeyImports): Promise<
     const more = { place: node.at(), key: "image", fix: 'Add "image" or "build"' };
     service.addNote("lost", definition, "the service has no image", more);
   }
+  applyServiceExtension(service);
   if (isCompose) applyExitDefaults(service);
   // Other containers use the service's name rather than its pod's name, so add an alias.
   addAliases(service, [
     ...pod && !get(definition, "network_mode") && !get(definition, podKey) ? [name] : [],
     ...links.get(name) ?? [],
+    // Docker resolves a container's host name too.
+    ...isCompose ? [peek(get(definition, "hostname")) ?? ""] : [],
   ]);
 }
 
 /** Maps the lines of the top-level sections to their nodes, and ignores unused definitions, as Compose does. */
-function finishSections({ draft, root, services, networks, directories }: ProjectContext): void {
+function finishSections(context: ProjectContext): void {
+  const { draft, root, services, networks, directories } = context;
   ignore(get(root, "name"));
   for (const { name, at } of entriesOf(get(root, "networks"))) {
     const node = networks.get(name);
     if (node && !isDefault(get(root, "networks", name))) draft.recordOrigin(at, node.at());
   }
-  for (const { name, at } of entriesOf(get(root, "volumes"))) {
+  for (const { name, value, at } of entriesOf(get(root, "volumes"))) {
     const node = directories.get(`volume ${name}`);
+    if (node) applyVolumeExtension(context, value, node);
     if (node) draft.recordOrigin(at, node.at());
     else {draft.addNote("differs", {
         at,

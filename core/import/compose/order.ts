@@ -1,5 +1,6 @@
 import type { YamlNode } from "../../yaml/mod.ts";
 import type { Draft, NodeDraft, TemplatePath } from "../draft/mod.ts";
+import { extensionKey } from "./extension.ts";
 import { isDefault } from "./load/mod.ts";
 import type { KeyImports, ServiceImport } from "./service_import.ts";
 import { entriesOf, get, ignore, isTrue, itemsOf, peek, textOf } from "./tree.ts";
@@ -74,14 +75,17 @@ function noteDependency(
   }
 }
 
-/** Returns the services that must complete before others start. They become jobs. */
+/** Returns the services that become jobs: others wait for their completion, or they have a job mode or a schedule. */
 export function jobsOf(services: ReadonlyMap<string, YamlNode>): ReadonlySet<string> {
   const found = [...services.values()].flatMap((service) =>
     entriesOf(get(service, "depends_on")).filter(({ value }) =>
       peek(get(value, "condition")) === "service_completed_successfully"
     ).map(({ name }) => name)
   );
-  return new Set(found.filter((name) => services.has(name)));
+  const isJob = ([name, service]: readonly [string, YamlNode]) =>
+    found.includes(name) || peek(get(service, "deploy", "mode"))?.endsWith("-job") ||
+    peek(get(service, extensionKey, "schedule"));
+  return new Set([...services].filter(isJob).map(([name]) => name));
 }
 
 /** Returns the service whose network namespace this service joins through `network_mode`, or `undefined`. */

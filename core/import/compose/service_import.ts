@@ -36,7 +36,7 @@ export interface ProjectContext {
   readonly pods: ReadonlyMap<string, NodeDraft>;
   /** The aliases that `links` define, keyed by service name. */
   readonly links: ReadonlyMap<string, readonly string[]>;
-  /** Services that must complete before others start. */
+  /** Services that run to completion. */
   readonly jobs: ReadonlySet<string>;
   /** `Network` nodes, keyed by compose network name. */
   readonly networks: ReadonlyMap<string, NodeDraft>;
@@ -82,6 +82,12 @@ export class ServiceImport {
   set(property: string, value: Writable): TemplatePath {
     this.node.properties.set(property, value);
     return this.node.at("properties", property);
+  }
+
+  /** Adds a policy for the container, named `SERVICE-suffix`, and returns the policy's path in the template. */
+  addPolicy(suffix: string, type: string, properties: Record<string, Writable>): TemplatePath {
+    const { name } = this.node;
+    return this.context.draft.policy(`${name}-${suffix}`, type, name, properties);
   }
 
   /** Adds a note. The note covers all settings in `at`, which are then not reported as unsupported. */

@@ -118,12 +118,12 @@ export class Draft {
   policy(
     preferred: string,
     type: string,
-    target: string,
+    target: string | readonly string[],
     properties: Record<string, Writable>,
   ): TemplatePath {
     let name = preferred;
     for (let number = 2; this.policies.has(name); number++) name = `${preferred}-${number}`;
-    this.policies.set(name, { type, targets: [target], properties });
+    this.policies.set(name, { type, targets: [target].flat(), properties });
     return ["policies", this.policies.size - 1];
   }
 

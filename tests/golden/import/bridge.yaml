@@ -22,7 +22,7 @@ service_template:
         allow_new_privileges: true
         podman_arguments: [--network, none]
 
-    # lost: network_mode "container:elsewhere": the container is not in this file
+    # lost: network_mode "container:elsewhere" names no container of this project
     c:
       type: Container
       properties:

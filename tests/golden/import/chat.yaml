@@ -8,7 +8,7 @@ service_template:
     ROOT_URL: { type: string, default: "http://localhost:3000" }
 
   node_templates:
-    net: { type: Network } # members run on one host, and reach each other by name
+    net: { type: Network, properties: { elastic: true } }
 
     chat:
       type: Container

@@ -5,6 +5,8 @@ imports:
 
 service_template:
   node_templates:
+    net: { type: Network, properties: { elastic: true } }
+
     web:
       type: Container
       properties:
@@ -25,3 +27,5 @@ service_template:
         # from its host
         podman_arguments: [--volume, "/srv/colocated-files/missing.conf:/etc/missing.conf"]
       artifacts: { default: { type: File, file: colocated_files/nginx/default.conf } }
+      requirements:
+        - network: net

@@ -5,6 +5,8 @@ imports:
 
 service_template:
   node_templates:
+    net: { type: Network, properties: { elastic: true } }
+
     filter:
       type: Container
       properties:
@@ -15,6 +17,7 @@ service_template:
         allow_new_privileges: true
         podman_arguments: [--dns, "127.0.0.1", --dns, "9.9.9.9"]
       requirements:
+        - network: net
         - port: dns
         - port: dns-udp
         - port: filter-67-udp

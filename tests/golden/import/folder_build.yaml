@@ -5,7 +5,7 @@ imports:
 
 service_template:
   node_templates:
-    net: { type: Network } # members run on one host, and reach each other by name
+    net: { type: Network, properties: { elastic: true } }
 
     site:
       type: Container

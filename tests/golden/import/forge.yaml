@@ -5,7 +5,7 @@ imports:
 
 service_template:
   node_templates:
-    forge: { type: Network } # members run on one host, and reach each other by name
+    forge: { type: Network, properties: { elastic: true } }
 
     server:
       type: Container

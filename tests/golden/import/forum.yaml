@@ -13,6 +13,8 @@ service_template:
     ADMIN_MAIL: { type: string, description: who gets the mails }
 
   node_templates:
+    net: { type: Network, properties: { elastic: true } }
+
     forum:
       type: Container
       properties:
@@ -23,9 +25,11 @@ service_template:
           ADMIN_MAIL: { $get_input: ADMIN_MAIL }
           PRICE: 5$
         restart: on-failure
+        aliases: [forum.example.org]
         allow_new_privileges: true
         podman_arguments: [--hostname, forum.example.org]
       requirements:
+        - network: net
         - port: { node: http, relationship: { properties: { inside: 80 } } }
         - directory: { node: uploads, relationship: { properties: { inside: /var/www/uploads } } }
     http: { type: Port, properties: { port: { $get_input: FORUM_PORT } } }

@@ -5,14 +5,18 @@ imports:
 
 service_template:
   node_templates:
+    net: { type: Network, properties: { elastic: true } }
+
     model:
       type: Container
       properties:
         image: registry.example.org/model:1
-        # decide: the container gets all GPUs, through the device name that the NVIDIA Container
+        # decide: the container gets its GPUs through the device names that the NVIDIA Container
         # Toolkit defines
         # On each host: nvidia-ctk cdi generate --output=/etc/cdi/nvidia.yaml
         devices: [nvidia.com/gpu=all]
         restart: "no"
         may_exit: true
         allow_new_privileges: true
+      requirements:
+        - network: net

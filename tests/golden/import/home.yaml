@@ -5,6 +5,8 @@ imports:
 
 service_template:
   node_templates:
+    net: { type: Network, properties: { elastic: true } }
+
     home:
       type: Container
       properties:
@@ -30,5 +32,6 @@ service_template:
         restart: "no"
         allow_new_privileges: true
       requirements:
+        - network: net
         - port: mqtt
     mqtt: { type: Port, properties: { port: 1883 } }

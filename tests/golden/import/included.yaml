@@ -8,7 +8,7 @@ service_template:
   # read
   # Download the file, and write its local path here
   node_templates:
-    net: { type: Network } # members run on one host, and reach each other by name
+    net: { type: Network, properties: { elastic: true } }
 
     app:
       type: Container

@@ -8,6 +8,8 @@ imports:
 service_template:
   # differs: volume "data" is used by no service, and left out
   node_templates:
+    net: { type: Network, properties: { elastic: true } }
+
     web:
       type: Container
       properties:
@@ -17,6 +19,7 @@ service_template:
         restart: "no"
         allow_new_privileges: true
       requirements:
+        - network: net
         - directory: { node: data, relationship: { properties: { inside: /data } } }
         - port: { node: http, relationship: { properties: { inside: 80 } } }
     # differs: ./data is now under /srv/layered; --in-place keeps the current path

@@ -5,6 +5,8 @@ imports:
 
 service_template:
   node_templates:
+    net: { type: Network, properties: { elastic: true } }
+
     mail:
       type: Container
       properties:
@@ -14,9 +16,11 @@ service_template:
         stop_timeout: 1 m
         add_capabilities: [NET_ADMIN]
         environment: { LOG_LEVEL: info, ENABLE_AMAVIS: "0" }
+        aliases: [mail.example.org]
         allow_new_privileges: true
         podman_arguments: [--hostname, mail.example.org]
       requirements:
+        - network: net
         - port: smtp
         - port: smtps
         - port: submission

@@ -6,7 +6,7 @@ imports:
 service_template:
   node_templates:
     # The world may come in here.
-    front: { type: Network } # members run on one host, and reach each other by name
+    front: { type: Network, properties: { elastic: true } }
     back: { type: Network, properties: { internal: true, subnet: 172.30.0.0/24 } }
 
     proxy:

@@ -11,6 +11,8 @@ service_template:
     ROOT_PASSWORD: { type: string, default: change-me-please, metadata: { khutulun.secret: true } }
 
   node_templates:
+    net: { type: Network, properties: { elastic: true } }
+
     store:
       type: Container
       properties:
@@ -28,6 +30,7 @@ service_template:
         # so a deploy cannot detect conflicts
         podman_arguments: [--publish, "9000-9001:9000-9001"]
       requirements:
+        - network: net
         - directory: { node: disk1, relationship: { properties: { inside: /disk1 } } }
         - directory: { node: disk2, relationship: { properties: { inside: /disk2 } } }
     disk1: { type: Directory, properties: { keep: true } }

@@ -5,6 +5,8 @@ imports:
 
 service_template:
   node_templates:
+    net: { type: Network, properties: { elastic: true } }
+
     web:
       type: Container
       properties:
@@ -13,5 +15,6 @@ service_template:
         restart: "no"
         allow_new_privileges: true
       requirements:
+        - network: net
         - port: { node: http, relationship: { properties: { inside: 80 } } }
     http: { type: Port }

@@ -5,6 +5,8 @@ imports:
 
 service_template:
   node_templates:
+    net: { type: Network, properties: { elastic: true } }
+
     tuned:
       type: Container
       properties:
@@ -49,3 +51,5 @@ service_template:
           - host
           - --stop-signal
           - SIGINT
+      requirements:
+        - network: net

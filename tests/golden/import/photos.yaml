@@ -12,7 +12,7 @@ service_template:
     DB_DATABASE_NAME: { type: string, default: photos }
 
   node_templates:
-    net: { type: Network } # members run on one host, and reach each other by name
+    net: { type: Network, properties: { elastic: true } }
 
     photos-server:
       type: Container

@@ -11,7 +11,7 @@ service_template:
       description: Set to 1 to run the services of profile "debug"
 
   node_templates:
-    net: { type: Network } # members run on one host, and reach each other by name
+    net: { type: Network, properties: { elastic: true } }
 
     app:
       type: Container

@@ -5,7 +5,8 @@ imports:
 
 service_template:
   node_templates:
-    inner: { type: Network } # members run on one host, and reach each other by name
+    inner: { type: Network }
+    net: { type: Network }
 
     site:
       type: Pod
@@ -14,6 +15,7 @@ service_template:
       requirements:
         - network: inner
         - port: { node: http, relationship: { properties: { inside: 80 } } }
+        - network: net
 
     cache:
       type: Container

@@ -5,9 +5,9 @@ imports:
 
 service_template:
   node_templates:
-    inner: { type: Network, properties: { subnet: 10.91.0.0/24, internal: true } }
-    # decide: network "proxy" is external, but becomes private to this service
-    # Reach containers of other services through their published ports
+    inner: { type: Network, properties: { internal: true, subnet: 10.91.0.0/24 } }
+    # lost: network "proxy" is external, but would be private to this service
+    # Reach the containers of other services through their published ports
     proxy: { type: Network }
 
     # lost: the dependency on "postgresql", which was not imported

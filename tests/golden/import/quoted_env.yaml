@@ -5,6 +5,8 @@ imports:
 
 service_template:
   node_templates:
+    net: { type: Network, properties: { elastic: true } }
+
     app:
       type: Container
       properties:
@@ -18,3 +20,5 @@ service_template:
         restart: "no"
         may_exit: true
         allow_new_privileges: true
+      requirements:
+        - network: net

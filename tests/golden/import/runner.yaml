@@ -13,6 +13,8 @@ service_template:
       metadata: { khutulun.secret: true }
 
   node_templates:
+    net: { type: Network, properties: { elastic: true } }
+
     runner:
       type: Container
       properties:
@@ -26,5 +28,6 @@ service_template:
         # To allow this: systemctl enable --now podman.socket
         podman_arguments: [--volume, "/run/podman/podman.sock:/var/run/docker.sock"]
       requirements:
+        - network: net
         - directory: { node: runner-data, relationship: { properties: { inside: /data } } }
     runner-data: { type: Directory, properties: { keep: true } }

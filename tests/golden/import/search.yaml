@@ -10,6 +10,8 @@ service_template:
     ES_PORT: { type: integer, default: 9200 }
 
   node_templates:
+    net: { type: Network, properties: { elastic: true } }
+
     search:
       type: Container
       properties:
@@ -24,6 +26,7 @@ service_template:
         allow_new_privileges: true
         podman_arguments: [--ulimit, "memlock=-1:-1"]
       requirements:
+        - network: net
         - port: { node: search-9200, relationship: { properties: { inside: 9200 } } }
         - directory:
             node: esdata

@@ -5,6 +5,8 @@ imports:
 
 service_template:
   node_templates:
+    net: { type: Network, properties: { elastic: true } }
+
     app:
       type: Container
       properties:
@@ -20,3 +22,5 @@ service_template:
         may_exit: true
         allow_new_privileges: true
       artifacts: { app: { type: File, file: settings/app.toml } }
+      requirements:
+        - network: net

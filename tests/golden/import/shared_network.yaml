@@ -5,9 +5,9 @@ imports:
 
 service_template:
   node_templates:
-    # decide: network "proxy" is external, but becomes private to this service
-    # Reach containers of other services through their published ports
-    proxy: { type: Network } # members run on one host, and reach each other by name
+    # lost: network "proxy" is external, but would be private to this service
+    # Reach the containers of other services through their published ports
+    proxy: { type: Network, properties: { elastic: true } }
 
     app:
       type: Container

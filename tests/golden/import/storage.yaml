@@ -5,6 +5,8 @@ imports:
 
 service_template:
   node_templates:
+    net: { type: Network, properties: { elastic: true } }
+
     files:
       type: Container
       properties:
@@ -14,6 +16,7 @@ service_template:
         allow_new_privileges: true
         podman_arguments: [--tmpfs, /tmp, --tmpfs, /run, --tmpfs, "/var/tmp:size=64m"]
       requirements:
+        - network: net
         - directory: { node: library, relationship: { properties: { inside: /library } } }
         - directory: { node: disk, relationship: { properties: { inside: /disk } } }
         - directory: { node: cache, relationship: { properties: { inside: /cache } } }

@@ -5,6 +5,8 @@ imports:
 
 service_template:
   node_templates:
+    net: { type: Network, properties: { elastic: true } }
+
     # lost: runtime "runsc": podman uses one runtime for all containers
     # lost: volumes_from "other": the container is not in this project
     # lost: The service "web" refers to the service "nowhere", which is not defined
@@ -35,6 +37,7 @@ service_template:
           - --blkio-weight
           - "300"
       requirements:
+        - network: net
         - port: dns-udp
         - port: { node: web-90, relationship: { properties: { inside: 90 } } }
     dns-udp: { type: Port, properties: { port: 53, protocol: udp } }

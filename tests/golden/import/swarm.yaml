@@ -5,18 +5,16 @@ imports:
 
 service_template:
   node_templates:
-    # decide: network "front" spans hosts: its subnet must be unused, and its traffic is not
-    # encrypted
-    # A container can resolve only the names of containers that it depends on
-    front: { type: Network, properties: { across_hosts: true, subnet: 10.79.0.0/16 } }
+    front: { type: Network, properties: { elastic: true } }
+    net: { type: Network, properties: { elastic: true } }
 
-    # lost: alias www: on a network that spans hosts, only the name web resolves
     web:
       type: Container
       properties:
         image: registry.example.org/web:4
-        restart: on-failure
+        aliases: [www]
         restart_delay: 5 s
+        restart: on-failure
         cpu_limit: 0.5
         memory_limit: 50 MiB
         cpus: 0.25
@@ -34,14 +32,18 @@ service_template:
         restart: "no"
         may_exit: true
         allow_new_privileges: true
+      requirements:
+        - network: net
 
   policies:
     - web-copies: { type: Redundancy, targets: [web], properties: { min: 1, max: 3 } }
-    # lost: "deploy.update_config.order" is not supported
+    # differs: order start-first is not supported: each replica stops before its replacement
+    # starts
+    # To update without downtime, run two or more replicas behind a load balancer
     - web-updates: { type: Update, targets: [web], properties: { pause: 10 s, rollback: true } }
     - web-restarts: { type: Restart, targets: [web], properties: { limit: 4, within: 2 m } }
-    - web-apart: { type: Scattering, targets: [web], properties: { mode: strict } }
     - web-place: { type: Placement, targets: [web], properties: { labels: { zone: [north] } } }
+    - web-apart: { type: Scattering, targets: [web], properties: { mode: strict } }
     - collector-everywhere:
         type: Placement
         targets: [collector]

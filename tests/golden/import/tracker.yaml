@@ -8,7 +8,7 @@ service_template:
     TRACKER_BIND: { type: integer, default: 9000 }
 
   node_templates:
-    net: { type: Network } # members run on one host, and reach each other by name
+    net: { type: Network, properties: { elastic: true } }
 
     redis:
       type: Container

@@ -17,11 +17,15 @@ service_template:
     SERVER_CITIES: { type: string, description: a city }
 
   node_templates:
+    net: { type: Network, properties: { elastic: true } }
+
     tunnel-pod:
       type: Pod
       properties:
+        aliases: [tunnel]
         allow_new_privileges: true
       requirements:
+        - network: net
         - port: http
         - port: tunnel-6881
         - port: tunnel-6881-udp

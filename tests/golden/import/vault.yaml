@@ -5,6 +5,8 @@ imports:
 
 service_template:
   node_templates:
+    net: { type: Network, properties: { elastic: true } }
+
     vault:
       type: Container
       properties:
@@ -22,6 +24,7 @@ service_template:
         # a deploy cannot detect conflicts
         podman_arguments: [--publish, "127.0.0.1:8000:80"]
       requirements:
+        - network: net
         - directory: { node: vw-data, relationship: { properties: { inside: /data } } }
     # differs: ./vw-data/ is now under /srv/vault; --in-place keeps the current path
     vw-data: { type: Directory, properties: { path: /srv/vault/vw-data, keep: true } }

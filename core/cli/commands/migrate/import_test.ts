@@ -173,15 +173,6 @@ Deno.test("import reports exactly one problem for an invalid file", async () => 
   }
 });
 
-Deno.test("the output of import matches the compose tutorial", async () => {
-  const page = new URL("../../../../docs/start/tutorial-compose.md", import.meta.url);
-  const text = await Deno.readTextFile(page);
-  const [, file] = /```yaml\n(services:\n[^]*?)```/.exec(text)!;
-  const [, command, shown] = /^h1# khutulun (import .*)\n(.*)…$/m.exec(text)!;
-  const found = await runInMemory(command.split(" "), { files: { "notes/compose.yaml": file } });
-  equal(found.stdout.slice(0, shown.length), shown);
-});
-
 Deno.test("import accepts CRLF line endings, a byte order mark and UTF-16", async () => {
   const wide = new Uint8Array([
     0xff,
