@@ -28,7 +28,7 @@ export interface ImportResult extends SourceMap {
   readonly inputs: readonly string[];
   /** The values of the secrets that the template uses and the project contains, by secret name. Never print them. */
   readonly secrets: ReadonlyMap<string, Uint8Array | string>;
-  /** Returns the text of a line of an imported file. */
+  /** Returns the text of a line of an imported file, or `undefined` for an env file. */
   lineOf(source: SourceLine): string | undefined;
 }
 
@@ -41,7 +41,7 @@ export async function importFiles(
   const result = await chooseImporter(paths)(files, paths, options);
   checkSecrets(result, options);
   const { project, draft, texts } = result;
-  const written = writeTemplate(draft, texts);
+  const written = writeTemplate(draft, options.omitComments ? undefined : texts);
   return {
     project,
     ...written,

@@ -1,14 +1,22 @@
 /**
  * Direct use of a compose project: the CLI converts the project in memory, to the template that `khutulun import` would
- * write. The agent receives an ordinary template, and the project's passwords as secrets.
+ * write, but without comments. The agent receives an ordinary template, and the project's passwords as secrets.
  */
-import { fail, type JsonObject, normalPath, parentOf, type Problem } from "../../base/mod.ts";
+import {
+  didYouMean,
+  fail,
+  type JsonObject,
+  normalPath,
+  parentOf,
+  type Problem,
+  problem,
+} from "../../base/mod.ts";
 import type { ImportResult, Note } from "../../import/mod.ts";
 import type { CliEnvironment } from "../environment.ts";
 import { absolutePath, displayPath, importFileAccess } from "../files/import_access.ts";
 import type { ComposeFlags } from "../parser/compose_flags.ts";
-import { defaultNames } from "./find_compose.ts";
-import { locateInSources } from "./locate_problems.ts";
+import { defaultFileIn } from "./find_compose.ts";
+import { locateInSources, rethrowWithoutEnvLines } from "./locate_problems.ts";
 
 export interface ComposeOptions extends ComposeFlags {
   /** The service name. Defaults to the project's own name. */
@@ -21,9 +29,9 @@ export interface ConvertedProject {
   readonly result: ImportResult;
   /** The absolute path that the template's artifact paths are relative to. */
   readonly folder: string;
-  /** The values of the template's required inputs. */
-  readonly inputs: JsonObject;
   readonly notes: readonly Note[];
+  /** One warning for each given variable that the project does not use. */
+  readonly warnings: readonly Problem[];
   /** Moves a problem from the generated template to the compose file. `file` is the template's name in problems. */
   readonly locate: (problem: Problem, file: string) => Problem;
 }
@@ -35,30 +43,35 @@ export async function convertCompose(
   options: ComposeOptions,
 ): Promise<ConvertedProject> {
   const { importFiles } = await import("../../import/mod.ts");
+  const { composeFile = [], variables = {} } = options;
   const isFolder = (await env.files.stat(path))?.kind === "directory";
-  const names = isFolder ? await env.files.list(path) : [];
-  const name = defaultNames.find((each) => names.includes(each));
-  const paths = [name ? `${path}/${name}` : path, ...options.composeFile ?? []].map((each) =>
-    normalPath(each) || "."
-  );
   const folder = isFolder ? absolutePath(env, path) : parentOf(absolutePath(env, path)) || "/";
-  const environment = new Map([...env.variables(), ...variableTexts(options.variables ?? {})]);
+  const first = isFolder && composeFile.length > 0 ? await defaultFileIn(env, path) ?? path : path;
+  const paths = [first, ...composeFile].map((each) => normalPath(each) || ".");
+  const used = new Set<string>();
   const result = await importFiles(importFileAccess(env), paths, {
     folder,
-    environment,
+    project: options.project,
+    environment: new Map([...env.variables(), ...variableTexts(variables)]),
+    envFiles: options.envFile,
+    profiles: options.profile,
     secrets: new Map(options.secret ?? []),
     inPlace: options.inPlace ?? false,
-    ...(options.project !== undefined && { project: options.project }),
-    ...(options.envFile && { envFiles: options.envFile }),
-    ...(options.profile && { profiles: options.profile }),
-  });
-  const inputs = result.inputs.filter((name) => environment.has(name));
+    omitComments: true,
+    onVariable: (name) => used.add(name),
+  }).catch(rethrowWithoutEnvLines);
   return {
     result,
     folder,
-    inputs: Object.fromEntries(inputs.map((name) => [name, environment.get(name)!])),
     notes: result.notes.filter(({ isImportOnly }) => !isImportOnly)
       .map((note) => ({ ...note, file: displayPath(env, note.file) })),
+    warnings: Object.keys(variables).filter((name) => !used.has(name)).map((name) =>
+      problem("IMPORT_OPTION", {
+        severity: "warning",
+        what: `The compose project does not use the variable "${name}"`,
+        fix: didYouMean(name, used) ?? "Remove the input. To activate a profile, use --profile",
+      })
+    ),
     locate: locateInSources(env, result, paths),
   };
 }

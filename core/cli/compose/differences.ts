@@ -10,7 +10,7 @@ export type ComposeNote = Note & { readonly isIgnored?: true };
 
 export interface ComposeReview {
   readonly notes: readonly ComposeNote[];
-  /** An error for each unsupported setting that is not ignored, and a warning for each ignored key that matches nothing. */
+  /** An error for each unsupported setting that is not ignored, and warnings about options that match nothing. */
   readonly problems: readonly Problem[];
 }
 
@@ -19,7 +19,7 @@ export type IgnoreSyntax = "flag" | "key";
 
 export function reviewNotes(
   env: CliEnvironment,
-  { notes, result }: ConvertedProject,
+  { notes, result, warnings }: ConvertedProject,
   ignore: readonly string[] = [],
   syntax: IgnoreSyntax = "flag",
 ): ComposeReview {
@@ -40,7 +40,7 @@ export function reviewNotes(
       fix: `${note.fix ?? "Remove or change the setting"}\nTo continue anyway, ${remedy}`,
     })
   );
-  const warnings = [...ignored].filter((key) => !keys.includes(key)).map((key) =>
+  const unmatched = [...ignored].filter((key) => !keys.includes(key)).map((key) =>
     problem("IMPORT_OPTION", {
       severity: "warning",
       what: `There is no unsupported setting "${key}" to ignore`,
@@ -51,6 +51,6 @@ export function reviewNotes(
     notes: notes.map((note) =>
       note.kind === "lost" && ignored.has(note.key) ? { ...note, isIgnored: true } : note
     ),
-    problems: [...errors, ...warnings],
+    problems: [...errors, ...unmatched, ...warnings],
   };
 }

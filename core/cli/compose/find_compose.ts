@@ -5,7 +5,7 @@ import { templatesIn } from "../files/upload.ts";
 import { readFile } from "../files/user_files.ts";
 
 /** The names that Docker Compose looks for in a folder, in order of preference. */
-export const defaultNames = [
+const defaultNames = [
   "compose.yaml",
   "compose.yml",
   "docker-compose.yml",
@@ -32,10 +32,18 @@ export async function isCompose(env: CliEnvironment, path: string): Promise<bool
   return hasKey(text, "services|include") || defaultNames.includes(path.split("/").at(-1)!);
 }
 
-async function hasComposeFile(env: CliEnvironment, folder: string): Promise<boolean> {
+/** Returns the path of the compose file that Docker Compose would choose in a folder. */
+export async function defaultFileIn(
+  env: CliEnvironment,
+  folder: string,
+): Promise<string | undefined> {
   const names = await env.files.list(folder);
-  if (defaultNames.some((name) => names.includes(name))) return true;
-  if (env.variable("COMPOSE_FILE")) return true;
+  const name = defaultNames.find((each) => names.includes(each));
+  return name && joinPath(folder, name);
+}
+
+async function hasComposeFile(env: CliEnvironment, folder: string): Promise<boolean> {
+  if (await defaultFileIn(env, folder) || env.variable("COMPOSE_FILE")) return true;
   const dotenv = joinPath(folder, ".env");
   return (await env.files.stat(dotenv))?.kind === "file" &&
     /^\s*(export\s+)?COMPOSE_FILE\s*[=:]/m.test(decode(await readFile(env, dotenv)));

@@ -1,4 +1,4 @@
-import { type Problem, shellLine, type Where } from "../../base/mod.ts";
+import { type Problem, ProblemError, shellLine, type Where } from "../../base/mod.ts";
 import type { ImportResult, SourceLine } from "../../import/mod.ts";
 import type { CliEnvironment } from "../environment.ts";
 import { displayPath } from "../files/import_access.ts";
@@ -47,13 +47,14 @@ export function locateInSources(
 }
 
 /**
- * Returns the location of a source line. A position makes the CLI print the line, so a line that contains a password is
- * only named.
+ * Returns the location of a source line. A position makes the CLI print the line, so a line of an env file, or a line that
+ * contains a password, is only named.
  */
 export function whereIs(env: CliEnvironment, result: ImportResult, source: SourceLine): Where {
   const file = displayPath(env, source.file);
   const { line } = source;
-  const text = result.lineOf(source) ?? "";
+  const text = result.lineOf(source);
+  if (text === undefined) return { subject: `${file}:${line}` };
   const hasSecret = [...result.secrets.values()].some((value) =>
     (typeof value === "string" ? value : new TextDecoder().decode(value)).split("\n")
       .some((part) => part.trim() !== "" && text.includes(part))
@@ -61,6 +62,14 @@ export function whereIs(env: CliEnvironment, result: ImportResult, source: Sourc
   if (hasSecret) return { subject: `${file}:${line}` };
   const column = Math.max(1, text.search(/\S/) + 1);
   return { position: { file, line, column, endColumn: text.trimEnd().length + 1 } };
+}
+
+/** Rethrows an error of the import. An error in an env file only names its line, which may contain a password. */
+export function rethrowWithoutEnvLines(error: unknown): never {
+  const position = error instanceof ProblemError ? error.problem.where?.position : undefined;
+  if (position === undefined || /\.(ya?ml|json)$/i.test(position.file)) throw error;
+  const where = { subject: `${position.file}:${position.line}` };
+  throw new ProblemError({ ...(error as ProblemError).problem, where });
 }
 
 /** A subject is the name of a node, or of one of its instances: `web` or `web-0`. */

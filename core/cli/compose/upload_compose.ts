@@ -23,7 +23,7 @@ export async function composeRequest(
   syntax?: IgnoreSyntax,
 ): Promise<ComposeRequest> {
   const project = await convertCompose(env, path, { ...options, project: service });
-  const { folder, inputs, locate, result } = project;
+  const { folder, locate, result } = project;
   const entry = normalPath(joinPath(folder, generatedName));
   const { upload, ahead, toLocalPaths } = await uploadGenerated(env, entry, result.template);
   const secrets = [...result.secrets].map(([name, value]) => [
@@ -34,7 +34,6 @@ export async function composeRequest(
     ref: { namespace, service: service ?? result.project },
     body: {
       template: { upload },
-      ...(Object.keys(inputs).length > 0 && { inputs }),
       ...(secrets.length > 0 && { secrets: Object.fromEntries(secrets) }),
     },
     source: { upload, ahead, toLocalPaths: (problem) => locate(toLocalPaths(problem), entry) },

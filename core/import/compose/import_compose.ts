@@ -23,6 +23,7 @@ export async function importCompose(
     envFiles: env === undefined ? envFiles : [env, ...envFiles],
     profiles,
     allowMissing,
+    onVariable: options.onVariable,
     name: options.project && projectName(options.project),
   });
   return await importProject(files, new Draft(), project, options);

@@ -45,6 +45,10 @@ export interface ImportOptions {
   readonly profiles?: readonly string[];
   /** Treat a missing env file as a note, and a required variable without a value as a required input. */
   readonly allowMissing?: boolean;
+  /** Called with the name of each variable that a compose project looks up. */
+  readonly onVariable?: (name: string) => void;
+  /** Leave out comments and notes, so that the template does not depend on them or on the working directory. */
+  readonly omitComments?: boolean;
   /** Maps variable names to the secrets that hold their values. */
   readonly secrets: ReadonlyMap<string, string>;
   /** Keep data directories at their current paths instead of moving them to `/srv`. */

@@ -8,10 +8,15 @@ import type { Names } from "./values.ts";
 /** Node types that are written in block style. Other nodes are short enough for flow style. */
 const blockStyleTypes = new Set(["Container", "Process", "Pod"]);
 
-/** Writes a draft as a YAML template. Imported comments and notes are placed next to the parts that they concern. */
+const noComments: ReturnType<typeof placeComments> = { head: [], layout: new Map(), settings: 0 };
+
+/**
+ * Writes a draft as a YAML template. Imported comments and notes are placed next to the parts that they concern. If
+ * `files` is `undefined`, the template has no comments.
+ */
 export function writeTemplate(
   draft: Draft,
-  files: readonly CommentedFile[],
+  files: readonly CommentedFile[] | undefined,
 ): { readonly template: string; readonly settings: number } {
   const nodes = [...draft.nodes.values()];
   const policies = [...draft.policies].map(([name, policy]) => new Map([[name, policy]]));
@@ -20,10 +25,12 @@ export function writeTemplate(
     node_templates: new Map(nodes.map((node) => [node.name, nodeOf(node, nodes)])),
     policies: policies.length > 0 ? policies : undefined,
   };
-  const { head, layout, settings } = placeComments(draft, files, (place) => {
-    const found = hasPath(service, place) ? place : inCopySource(draft, place);
-    return hasPath(service, found) ? found : undefined;
-  });
+  const { head, layout, settings } = files === undefined
+    ? noComments
+    : placeComments(draft, files, (place) => {
+      const found = hasPath(service, place) ? place : inCopySource(draft, place);
+      return hasPath(service, found) ? found : undefined;
+    });
   const top = head.map((line) => `# ${line}`.trimEnd() + "\n").join("");
   const text = writeCommented({
     tosca_definitions_version: "tosca_2_0",

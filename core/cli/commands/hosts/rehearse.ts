@@ -136,6 +136,10 @@ async function templateRequest(
     const { composeRequest } = await import("../../compose/upload_compose.ts");
     const variables = await readInputs(env, flags);
     const request = await composeRequest(env, { namespace }, template, { ...flags, variables });
+    await printProblems(
+      env,
+      request.compose.problems.filter((each) => each.severity === "warning"),
+    );
     // Placement does not depend on passwords, so they are not sent.
     return { ...request, body: { ...request.body, secrets: undefined } };
   }

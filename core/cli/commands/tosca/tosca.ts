@@ -190,11 +190,12 @@ async function openTemplate(
     ...flags,
     variables: await readInputs(env, flags),
   });
-  const { folder, inputs, result } = project;
+  const { folder, result, warnings } = project;
+  await printProblems(env, warnings);
   const profiles = await builtInProfiles(env);
   return {
     entry: path,
-    sources: { ...generatedSources(env, folder, result.template), profiles, inputs },
+    sources: { ...generatedSources(env, folder, result.template), profiles },
     locate: (problem) => project.locate(problem, generatedName),
     formatPlace(position) {
       if (position.file !== generatedName) return formatPosition(position);

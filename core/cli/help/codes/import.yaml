@@ -37,7 +37,8 @@ IMPORT_LIMIT:
 IMPORT_OPTION:
   cause: >-
     `--secret` names a variable that no imported service has, or `--env` was used with files that
-    are not compose files. No template was written.
+    are not compose files. No template was written. As a warning, the code means that `--ignore` or
+    `--input` names a key or variable that the compose project does not have.
   fix: >-
     Check the spelling in `--secret VARIABLE=SECRET`, and use `--env` only with compose files. See
     deploy/import.md in the manual.

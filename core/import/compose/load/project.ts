@@ -16,6 +16,8 @@ export interface LoadOptions {
    * only because a variable is unset stays in the model as a string.
    */
   readonly allowMissing?: boolean;
+  /** Called with the name of each variable that is looked up. */
+  readonly onVariable?: (name: string) => void;
 }
 
 export interface LoadWarning {

@@ -34,7 +34,10 @@ export async function readSettings(
   const workingFolder = isFolder ? start : cwd;
   const shell = new Map(options.environment);
   if (isFolder || !shell.has("PWD")) shell.set("PWD", workingFolder);
-  let lookup: Lookup = (name) => shellVariable(name, shell.get(name));
+  let lookup: Lookup = (name) => {
+    options.onVariable?.(name);
+    return shellVariable(name, shell.get(name));
+  };
   const setting = (name: string): string | undefined => {
     const value = lookup(name)?.value;
     if (value !== undefined) files.diagnostics.countReference(name);
