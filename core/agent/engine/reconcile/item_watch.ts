@@ -192,7 +192,11 @@ export class ItemWatch {
       clock: this.#context.clock,
       host: this.#context.options.hostName,
       observe: (ids) => this.observe(ids),
-      check: (item, signal) => this.#check(item, signal),
+      // An instance that has moved away is checked by its new host. Here, the check would reach the removed instance.
+      check: (item, signal) =>
+        this.#items.get(item)?.item.want === "absent"
+          ? Promise.resolve(undefined)
+          : this.#check(item, signal),
       startedInMs: (item) => isHere(item) ? crashLoops.startedInMs(item, nowMs()) : 0,
       isLocal: isHere,
       wasReady: (item) => this.#wereReady.has(item),
