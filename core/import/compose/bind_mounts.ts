@@ -167,7 +167,7 @@ async function projectFolder(
   }
   const place = hostDirectory(service, mount, there);
   if (there === path) {
-    const what = "is mounted from the same path on the container's host, and is not copied there";
+    const what = "is not copied: the container mounts the same path on its host";
     service.addNote("differs", source, what, { place, item, key: "host-folder" });
   } else if (names?.length === 0) {
     const what = `is now under /srv/${options.project}; --in-place keeps the current path`;
@@ -197,11 +197,11 @@ function noteHostData(
 /** Guesses whether a writable folder holds only configuration. */
 async function isConfiguration(
   service: ServiceImport,
-  { source, target }: BindMount,
+  { target }: BindMount,
   path: string,
   names: readonly string[],
 ): Promise<boolean> {
-  if ([writtenPath(source), target].some((each) => dataFolder.test(each))) return false;
+  if ([path.split("/").at(-1)!, target].some((each) => dataFolder.test(each))) return false;
   for (const name of names) {
     if (dataFile.test(name)) return false;
     const text = await readIfText(service.context.files, `${path}/${name}`, shippedLimits.bytesMax);

@@ -17,6 +17,8 @@ export const commandKeys: KeyImports = {
 const defaultWaitMs = 30_000;
 /** Docker's default number of consecutive failures before a container is unhealthy. */
 const defaultRetries = 3;
+/** The minimum start period. Unlike Docker's period, ours includes podman's start, and a deploy fails after it. */
+const startMinMs = 30_000;
 
 function words(property: string): KeyImport {
   return (service, value) => {
@@ -120,7 +122,7 @@ function healthcheck(service: ServiceImport, value: YamlNode): TemplatePath | vo
     inside: true,
     ...(interval && { interval: duration(interval) }),
     timeout: duration(spanMs("timeout") || defaultWaitMs),
-    start: duration(start),
+    start: duration(Math.max(start, startMinMs)),
     // `restart` is not a compose key. The quadlet import sets it for `HealthOnFailure`.
     ...(isTrue(get(value, "restart")) && { restart_after: retries }),
   });

@@ -1,6 +1,6 @@
 import { joinPath, normalPath, relativePath } from "../../base/mod.ts";
 import type { YamlNode } from "../../yaml/mod.ts";
-import { cleanName, literal, type TemplatePath } from "../draft/mod.ts";
+import { literal, type TemplatePath } from "../draft/mod.ts";
 import { writtenFormOf } from "./load/mod.ts";
 import type { ProjectContext, ServiceImport } from "./service_import.ts";
 import { peek } from "./tree.ts";
@@ -35,8 +35,10 @@ export function hostPath(context: ProjectContext, node: YamlNode): string {
   const name = inside.startsWith("../") ? path.split("/").at(-1)! : inside;
   const preferred = name === "" ? home : joinPath(home, name);
   // Different folders, such as `./data` and `../data`, must not share a path.
-  const isTaken = (hostPaths.get(preferred) ?? path) !== path;
-  const there = isTaken ? joinPath(home, cleanName(path)) : preferred;
+  let there = preferred;
+  for (let number = 2; (hostPaths.get(there) ?? path) !== path; number++) {
+    there = `${preferred}-${number}`;
+  }
   hostPaths.set(there, path);
   return there;
 }

@@ -140,7 +140,7 @@ function podmanOnlyOptions(service: ServiceImport, type: YamlNode): readonly str
     !composeOption.test(each)
   );
   for (const item of options.filter((each) => !podmanOption.test(each))) {
-    const what = "is not known as a mount option, and is ignored as in Compose";
+    const what = "is ignored, as in Compose, because there is no such mount option";
     service.addNote("differs", type, what, { item: `"${item}"`, key: "volumes.options" });
   }
   return options.filter((each) => podmanOption.test(each));

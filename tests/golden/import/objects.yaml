@@ -45,4 +45,4 @@ service_template:
           inside: true
           interval: 5 s
           timeout: 5 s
-          start: 25 s
+          start: 30 s
