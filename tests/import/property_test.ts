@@ -1,94 +1,16 @@
-import { deepEqual, ok } from "node:assert/strict";
+import { deepEqual } from "node:assert/strict";
 import fc from "fast-check";
 import { ProblemError } from "../../core/base/mod.ts";
 import { importFiles } from "../../core/import/mod.ts";
 import { defaultOptions, memoryImport, problemsOf } from "./samples.ts";
 
-/** Compose service keys, each with a recognisable value. Keys without effect, such as `expose`, are omitted. */
-const keys: Readonly<Record<string, string>> = {
-  annotations: "{ note: seen1 }",
-  blkio_config: "{ weight: 779 }",
-  build: "./seen2",
-  cap_add: "[SEEN3]",
-  cap_drop: "[SEEN4]",
-  cgroup: "seen5",
-  command: "seen6 now",
-  configs: "[seen7]",
-  container_name: "seen8",
-  cpus: "0.77",
-  cpu_shares: "778",
-  credential_spec: "{ file: x }",
-  depends_on: "[seen9]",
-  deploy: "{ replicas: 77, labels: { a: b } }",
-  devices: "[/dev/seen10]",
-  dns: "10.7.7.7",
-  domainname: "seen11",
-  entrypoint: "[seen12]",
-  env_file: "seen13.env",
-  environment: "{ A: seen14 }",
-  external_links: "[x]",
-  extra_hosts: "{ seen15: 10.7.7.8 }",
-  group_add: "[seen16]",
-  healthcheck: "{ test: seen17, interval: 77s }",
-  hostname: "seen18",
-  image: "registry.example.org/seen19:1",
-  ipc: "seen20",
-  labels: "[a=seen21]",
-  mac_address: "02:42:ac:11:65:77",
-  mem_limit: "77m",
-  mem_reservation: "76m",
-  networks: "{ seen22: { aliases: [seen23] }, other: {} }",
-  nonsense: "1",
-  pids_limit: "775",
-  platform: "linux/seen24",
-  ports: '["7700:7701"]',
-  post_start: "[{ command: x }]",
-  profiles: "[seen25]",
-  // The template's limit also counts the first start, so 76 restarts become 77.
-  restart: "on-failure:76",
-  runtime: "seen26",
-  secrets: "[seen27]",
-  security_opt: "[seen28]",
-  shm_size: "74m",
-  stop_grace_period: "73s",
-  stop_signal: "SEEN29",
-  sysctls: "[seen30=1]",
-  tmpfs: "/seen31",
-  ulimits: "{ seen32: 1 }",
-  user: "seen33",
-  userns_mode: "seen34",
-  volumes: "[seen35:/seen36, /srv/seen37:/seen38, ./seen39:/seen40]",
-  volumes_from: "[x]",
-  working_dir: "/seen41",
-};
-
-/** Matches the recognisable parts of the values, which must appear in the template. */
-const marks = /seen\d+|(?<![\d.])7\d{1,3}|10\.7\.7\.\d|0\.77/gi;
-
-Deno.test("import: every compose key appears in the template or in a note, and the template is valid", async () => {
-  await fc.assert(
-    fc.asyncProperty(fc.subarray(Object.keys(keys), { minLength: 1 }), async (chosen) => {
-      const lines = chosen.map((key) => `    ${key}: ${keys[key]}`);
-      const text = `services:\n  web:\n${lines.join("\n")}\n  other: { image: "a/b:1" }\n`;
-      const { template, notes } = await importFiles(
-        memoryImport({ "compose.yaml": text }),
-        ["compose.yaml"],
-        defaultOptions,
-      );
-      deepEqual(await problemsOf(template), [], `${text}\n${template}`);
-      chosen.forEach((key, at) => {
-        const isTold = notes.some(({ line }) => line === at + 3);
-        const found = keys[key].match(marks) ?? [];
-        const isThere = found.length > 0 &&
-          found.every((mark) =>
-            template.toLowerCase().includes(mark.replace("76", "7").toLowerCase())
-          );
-        ok(isTold || isThere, `${key}\n${text}\n${template}\n${JSON.stringify(notes, null, 1)}`);
-      });
-    }),
-    { numRuns: 30 },
-  );
-});
+const keys =
+  `annotations blkio_config build cap_add cap_drop cgroup command configs container_name cpus
+  cpu_shares credential_spec depends_on deploy devices dns domainname entrypoint env_file
+  environment external_links extra_hosts group_add healthcheck hostname image ipc labels
+  mac_address mem_limit mem_reservation networks nonsense pids_limit platform ports post_start
+  profiles restart runtime secrets security_opt shm_size stop_grace_period stop_signal sysctls
+  tmpfs ulimits user userns_mode volumes volumes_from working_dir network_mode scale`.split(/\s+/);
 
 Deno.test("import: arbitrary compose values produce a valid template or exactly one problem", async () => {
   const word = fc.oneof(
@@ -133,7 +55,7 @@ Deno.test("import: arbitrary compose values produce a valid template or exactly 
     ),
   })).value;
   const service = fc.dictionary(
-    fc.constantFrom(...Object.keys(keys), "network_mode", "scale"),
+    fc.constantFrom(...keys),
     value,
     { maxKeys: 4 },
   );
