@@ -129,6 +129,7 @@ const samples: Readonly<Record<string, readonly Json[]>> = {
   clients: [["cluster", "10.0.0.0/8"], ["10.0.0.1; flush ruleset"]],
   command: [["/bin/sh", "+x"], ["+/bin/sh"], ["!/bin/sh"], [" +sh"], "sh", []],
   containerSecretFiles: [{ DB_FILE: "db" }, { DB_FILE: "../other/db" }, { "A\n": "db" }],
+  containerSecretMounts: [{ "/etc/key": "db" }, { "/etc/key": "../other/db" }, { "/a:rw": "db" }],
   containerSecretValues: [{ POSTGRES_PASSWORD: "db" }, { CONTAINERS_CONF: "db" }, { "*": "db" }, {
     CONTAINER_SSHKEY: "db",
   }],
@@ -150,6 +151,7 @@ const samples: Readonly<Record<string, readonly Json[]>> = {
     "-a.org/b",
     "containers-storage:a.org/b",
   ],
+  inlineFiles: [{ "/etc/a.conf": "text" }, { "/a:rw": "text" }, { "/proc/a": "text" }],
   mode: ["0750", "4755", "2755", "u+s"],
   mountPoint: ["/var/lib/data/", "/data:U", "/a/../proc", "//sys", "/dev", "/", "data"],
   path: ["/srv/my app", "-/srv", "/srv\\", "/srv\nUser=root"],

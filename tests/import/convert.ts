@@ -24,6 +24,9 @@ export interface Converted extends ImportResult {
   readonly noteKeys: readonly string[];
 }
 
+/** The last podman argument of each compose container that has its own network namespace. */
+export const lowPorts = "--sysctl=net.ipv4.ip_unprivileged_port_start=0";
+
 /** Imports `compose.yaml` as the service `shop`, or as `options.project`, and checks that the template is valid. */
 export async function convert(
   files: string | Readonly<Record<string, string>>,

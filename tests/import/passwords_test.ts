@@ -159,5 +159,5 @@ Deno.test("import: a password that cannot be a secret causes a lost note, and no
   match(notes[0].fix!, /"\$\$DB_PASSWORD"/);
   const built = await convert(withPassword(web("build: { context: ., args: [DB_PASSWORD] }")));
   assertHidden(built);
-  match(built.notes[0].fix!, /DB_PASSWORD=\$\{DB_PASSWORD\}/);
+  match(built.notes[0].fix!, /--build-arg DB_PASSWORD \./);
 });

@@ -1,6 +1,7 @@
 import { deepEqual } from "node:assert/strict";
 import { parse } from "yaml";
 import { importFiles } from "../../core/import/mod.ts";
+import { lowPorts } from "./convert.ts";
 import { defaultOptions, memoryImport, problemsOf } from "./samples.ts";
 
 const names = ["user", "sandbox", "allow_new_privileges", "podman_arguments"];
@@ -23,10 +24,14 @@ Deno.test("import: a container may gain privileges unless its file forbids that"
   const compose = (options: string) =>
     privilegesOf("compose.yaml", `services: { web: { image: a/b, security_opt: [${options}] } }`);
   const type = "Container";
-  deepEqual(await compose(""), [{ type, allow_new_privileges: true }]);
-  deepEqual(await compose("no-new-privileges"), []);
+  deepEqual(await compose(""), [{
+    type,
+    allow_new_privileges: true,
+    podman_arguments: [lowPorts],
+  }]);
+  deepEqual(await compose("no-new-privileges"), [{ type, podman_arguments: [lowPorts] }]);
   deepEqual(await compose('"label=disable", "no-new-privileges:true"'), [
-    { type, podman_arguments: ["--security-opt", "label=disable"] },
+    { type, podman_arguments: ["--security-opt", "label=disable", lowPorts] },
   ]);
   deepEqual(
     await privilegesOf("web.container", "[Container]\nImage=a/b\nNoNewPrivileges=true\n"),
@@ -39,7 +44,7 @@ Deno.test("import: a pod allows new privileges if one of its containers does", a
   web: { image: a/b, security_opt: [no-new-privileges] }
   helper: { image: a/c, network_mode: "service:web" }`;
   deepEqual(await privilegesOf("compose.yaml", text), [
-    { type: "Pod", allow_new_privileges: true },
+    { type: "Pod", allow_new_privileges: true, podman_arguments: [lowPorts] },
     { type: "Container", allow_new_privileges: true },
   ]);
 });

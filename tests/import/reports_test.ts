@@ -1,6 +1,6 @@
 /** Compose projects from bug reports. The first line of each `compose.yaml` states the expected result. */
 import { deepEqual, equal, ok } from "node:assert/strict";
-import { convert, type Converted, evaluate } from "./convert.ts";
+import { convert, type Converted, evaluate, lowPorts } from "./convert.ts";
 import { samplesIn } from "./samples.ts";
 
 type Check = (result: Converted, property: (node: string, name: string) => unknown) => void;
@@ -92,11 +92,11 @@ const checks: Readonly<Record<string, Check>> = {
       ["shop.test"],
       "172.29.1.0/24",
     ]);
-    deepEqual(property("web", "podman_arguments"), ["--ip", "172.29.1.10"]);
+    deepEqual(property("web", "podman_arguments"), ["--ip", "172.29.1.10", lowPorts]);
     deepEqual(noteKeys.filter((key) => key.startsWith("lost")), []);
   },
   "variable-in-option": ({ node }, property) => {
-    deepEqual(property("app", "podman_arguments"), ["--read-only"]);
+    deepEqual(property("app", "podman_arguments"), ["--read-only", lowPorts]);
     deepEqual(node.app.requirements!.filter((each) => each.directory), [
       directory("pages", { inside: "/pages", read_only: true }),
       directory("data", { inside: "/data" }),

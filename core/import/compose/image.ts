@@ -5,7 +5,7 @@ import { copiedFiles } from "./copied_files.ts";
 import { usesOf } from "./load/mod.ts";
 import type { KeyImports, ServiceImport } from "./service_import.ts";
 import { isEnvFile } from "./shipped_files.ts";
-import { entriesOf, get, ignore, isNull, peek, textOf } from "./tree.ts";
+import { entriesOf, get, ignore, isNull, type Pair, peek, textOf } from "./tree.ts";
 import { isMissing } from "./variable_uses.ts";
 
 /** Build options that affect only the speed of a build or the metadata of its image. */
@@ -132,13 +132,14 @@ function manualBuild(
   const image = peek(given);
   const target = peek(get(value, "target"));
   const isOwnFile = folder.startsWith("/") && file !== `${folder}/Dockerfile`;
+  // Without a value, podman takes the argument from the shell, so the note does not show a password.
+  const argumentText = ({ name, value }: Required<Pair>) =>
+    service.context.passwords.usesIn(value).length > 0 ? name : `${name}=${peek(value)}`;
   const words = [
     ...["podman", "build", "--tag", image ? missingPrefix(image) + image : name],
     ...isOwnFile ? ["--file", service.shown(file)] : [],
     ...target ? ["--target", target] : [],
-    ...argumentsOf(service, value).flatMap((
-      each,
-    ) => ["--build-arg", `${each.name}=${peek(each.value)}`]),
+    ...argumentsOf(service, value).flatMap((each) => ["--build-arg", argumentText(each)]),
     service.shown(folder),
   ];
   const place = service.set("image", given ? qualifiedImage(service, given) : `${name}:latest`);

@@ -22,7 +22,7 @@ import { optionKeys } from "./options.ts";
 import { jobsOf, makePods, orderKeys, podKey } from "./order.ts";
 import { Passwords } from "./passwords.ts";
 import { portKeys } from "./ports.ts";
-import { addPrivilegeOptOuts } from "./privileges.ts";
+import { addPrivilegeOptOuts, allowLowPorts } from "./privileges.ts";
 import { applyExitDefaults, runtimeKeys } from "./runtime.ts";
 import { type KeyImports, type ProjectContext, ServiceImport } from "./service_import.ts";
 import { type Project, settingsOf } from "./settings.ts";
@@ -65,6 +65,7 @@ export async function importProject(
   const { root, texts, variableUses } = project;
   const folder = files.absolute(project.folder || ".");
   const name = projectName(options.project ?? project.name ?? folder.split("/").at(-1)!);
+  const isCompose = project.name !== undefined;
   const settings = settingsOf(project);
   const passwords = new Passwords(settings, texts);
   const all = servicesInFileOrder(project);
@@ -81,13 +82,13 @@ export async function importProject(
       options: { ...options, project: name },
       inputs: new Inputs(draft, types),
       passwords,
-      isCompose: project.name !== undefined,
+      isCompose,
       root,
       folder,
       services,
       inactive,
       secrets: new SecretNames(name, options.secrets),
-      networks: makeNetworks(draft, root, services, variableUses !== undefined),
+      networks: makeNetworks(draft, root, services, isCompose),
       pods: makePods(draft, services),
       links: linkedNames(services),
       jobs: jobsOf(services),
@@ -126,6 +127,7 @@ export async function importProject(
     });
   }
   addPrivilegeOptOuts(context);
+  if (isCompose) allowLowPorts(context);
   shareCopies(context);
   return { project: name, draft, texts, secrets: context.secrets };
 }

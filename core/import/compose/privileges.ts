@@ -1,6 +1,7 @@
 import type { Writable } from "../../yaml/mod.ts";
 import type { NodeDraft } from "../draft/mod.ts";
 import type { ProjectContext } from "./service_import.ts";
+import { get, peek } from "./tree.ts";
 
 /**
  * Keeps the privileges of imported containers. Compose and podman let programs gain privileges through setuid bits and
@@ -12,6 +13,17 @@ export function addPrivilegeOptOuts({ draft, services, pods }: ProjectContext): 
     if (removeNoNewPrivileges(node)) continue;
     node.properties.set("allow_new_privileges", true);
     pods.get(name)?.properties.set("allow_new_privileges", true);
+  }
+}
+
+const lowPorts = "net.ipv4.ip_unprivileged_port_start";
+
+/** Lets every user listen on ports below 1024 in a container's own network namespace. Docker does so, but podman does not. */
+export function allowLowPorts({ draft, services, pods }: ProjectContext): void {
+  for (const [name, service] of services) {
+    const hasOwnNetwork = /^(bridge|default|)$/.test(peek(get(service, "network_mode")) ?? "");
+    if (!hasOwnNetwork || get(service, "sysctls", lowPorts)) continue;
+    (pods.get(name) ?? draft.nodes.get(name)!).addArguments(`--sysctl=${lowPorts}=0`);
   }
 }
 

@@ -14,6 +14,7 @@ service_template:
         image: registry.example.org/app:3
         restart: always
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
 
     # differs: logs go to the host's journal, regardless of the logging settings
     web:

@@ -16,6 +16,7 @@ service_template:
         image: docker.io/library/redis:8
         restart: always
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
         - network: net
         - directory: { node: redisdata, relationship: { properties: { inside: /data } } }
@@ -34,6 +35,7 @@ service_template:
           # To store it as a secret, move the value to .env and write ${POSTGRES_PASSWORD} here
           POSTGRES_PASSWORD: letters # change this before the first start
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
         - network: net
         - directory: { node: pgdata, relationship: { properties: { inside: /var/lib/postgresql } } }
@@ -50,6 +52,7 @@ service_template:
           LETTERS_DBHOST: db
           LETTERS_READER: http://reader:9998
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
         - network: net
         - dependency: db
@@ -79,6 +82,7 @@ service_template:
         command: [converter, --disable-javascript=true]
         restart: always
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
         - network: net
 
@@ -89,5 +93,6 @@ service_template:
         image: registry.example.org/reader
         restart: always
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
         - network: net

@@ -20,6 +20,7 @@ service_template:
           ROOT_URL: { $get_input: ROOT_URL }
           PORT: "3000"
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
         - network: net
         - port: http
@@ -34,6 +35,7 @@ service_template:
         restart: "no"
         may_exit: true
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
         - network: net
         - directory: { node: mongo-data, relationship: { properties: { inside: /data/db } } }

@@ -16,6 +16,7 @@ service_template:
         environment: { MYSQL_ROOT_PASSWORD: "", MYSQL_PASSWORD: "", MYSQL_DATABASE: cloud }
         aliases: [mysql]
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
         - network: net
         - directory: { node: db-data, relationship: { properties: { inside: /var/lib/mysql } } }
@@ -27,6 +28,7 @@ service_template:
         image: docker.io/library/redis:alpine
         restart: always
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
         - network: net
 
@@ -37,6 +39,7 @@ service_template:
         restart: always
         environment: { MYSQL_HOST: mysql }
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
         - network: net
         - port: { node: http, relationship: { properties: { inside: 80 } } }
@@ -54,6 +57,7 @@ service_template:
         restart: always
         mount_options: { /var/www/html: [z] }
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
         - network: net
         - directory: { node: cloud, relationship: { properties: { inside: /var/www/html } } }

@@ -25,7 +25,10 @@ service_template:
         allow_new_privileges: true
         # decide: ./missing.conf is missing: the container mounts /srv/colocated-files/missing.conf
         # from its host
-        podman_arguments: [--volume, "/srv/colocated-files/missing.conf:/etc/missing.conf"]
+        podman_arguments:
+          - --volume
+          - /srv/colocated-files/missing.conf:/etc/missing.conf
+          - --sysctl=net.ipv4.ip_unprivileged_port_start=0
       artifacts: { default: { type: File, file: colocated_files/nginx/default.conf } }
       requirements:
         - network: net

@@ -15,7 +15,12 @@ service_template:
         add_capabilities: [NET_ADMIN, SYS_TIME, SYS_NICE]
         restart: always
         allow_new_privileges: true
-        podman_arguments: [--dns, "127.0.0.1", --dns, "9.9.9.9"]
+        podman_arguments:
+          - --dns
+          - "127.0.0.1"
+          - --dns
+          - "9.9.9.9"
+          - --sysctl=net.ipv4.ip_unprivileged_port_start=0
       requirements:
         - network: net
         - port: dns

@@ -14,7 +14,7 @@ service_template:
         environment: { A: "1", B: "2" }
         restart: always
         allow_new_privileges: true
-        podman_arguments: [--read-only]
+        podman_arguments: [--read-only, --sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
         - network: net
 
@@ -35,6 +35,7 @@ service_template:
         restart: "no"
         may_exit: true
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       artifacts: { settings: { type: File, file: extended/parts/settings.ini } }
       requirements:
         - network: net

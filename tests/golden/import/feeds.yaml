@@ -25,6 +25,7 @@ service_template:
           ADMIN_PASSWORD: test123
         restart: "no"
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
         - network: net
         - port: { node: http, relationship: { properties: { inside: 8080 } } }
@@ -43,6 +44,7 @@ service_template:
           POSTGRES_PASSWORD: secret
         restart: "no"
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
         - network: net
         - directory:

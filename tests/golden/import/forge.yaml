@@ -24,6 +24,7 @@ service_template:
         restart: always
         files: { /etc/timezone: /etc/timezone, /etc/localtime: /etc/localtime }
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
         - network: forge
         - directory: { node: server-data, relationship: { properties: { inside: /data } } }
@@ -48,6 +49,7 @@ service_template:
           POSTGRES_PASSWORD: forge
           POSTGRES_DB: forge
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
         - network: forge
         - directory:

@@ -27,7 +27,10 @@ service_template:
         restart: on-failure
         aliases: [forum.example.org]
         allow_new_privileges: true
-        podman_arguments: [--hostname, forum.example.org]
+        podman_arguments:
+          - --hostname
+          - forum.example.org
+          - --sysctl=net.ipv4.ip_unprivileged_port_start=0
       requirements:
         - network: net
         - port: { node: http, relationship: { properties: { inside: 80 } } }

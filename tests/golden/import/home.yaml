@@ -31,6 +31,7 @@ service_template:
         command: [mosquitto, -c, /mosquitto-no-auth.conf]
         restart: "no"
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
         - network: net
         - port: mqtt

@@ -18,6 +18,7 @@ service_template:
         environment: { MODE: production, DEBUG: "1" }
         restart: "no"
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
         - network: net
         - directory: { node: data, relationship: { properties: { inside: /data } } }

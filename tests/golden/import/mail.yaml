@@ -18,7 +18,10 @@ service_template:
         environment: { LOG_LEVEL: info, ENABLE_AMAVIS: "0" }
         aliases: [mail.example.org]
         allow_new_privileges: true
-        podman_arguments: [--hostname, mail.example.org]
+        podman_arguments:
+          - --hostname
+          - mail.example.org
+          - --sysctl=net.ipv4.ip_unprivileged_port_start=0
       requirements:
         - network: net
         - port: smtp

@@ -15,6 +15,7 @@ service_template:
         schedule: once
         retries: 2
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
         - network: net
         - dependency: db
@@ -25,6 +26,7 @@ service_template:
         image: registry.example.org/shop:7
         restart: "no"
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
         - network: net
         - port: { node: http, relationship: { properties: { inside: 80 } } }
@@ -38,5 +40,6 @@ service_template:
         restart: "no"
         may_exit: true
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
         - network: net

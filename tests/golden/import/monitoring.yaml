@@ -20,7 +20,10 @@ service_template:
         allow_new_privileges: true
         # differs: "127.0.0.1:9090:9090" is published directly by podman: the port is not reserved,
         # so a deploy cannot detect conflicts
-        podman_arguments: [--publish, "127.0.0.1:9090:9090"]
+        podman_arguments:
+          - --publish
+          - "127.0.0.1:9090:9090"
+          - --sysctl=net.ipv4.ip_unprivileged_port_start=0
       artifacts: { prometheus: { type: File, file: monitoring/prometheus.yml } }
       requirements:
         - network: net
@@ -38,6 +41,7 @@ service_template:
           GF_SECURITY_ADMIN_PASSWORD: admin
         restart: "no"
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
         - network: net
         - dependency: prometheus

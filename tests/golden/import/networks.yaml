@@ -16,6 +16,7 @@ service_template:
         restart: "no"
         may_exit: true
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
         - network: front
         - network: back
@@ -28,6 +29,7 @@ service_template:
         restart: "no"
         may_exit: true
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
         - network: back
         - dependency: db
@@ -40,6 +42,6 @@ service_template:
         may_exit: true
         aliases: [database]
         allow_new_privileges: true
-        podman_arguments: [--ip, "172.30.0.10"]
+        podman_arguments: [--ip, "172.30.0.10", --sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
         - network: back

@@ -28,7 +28,10 @@ service_template:
         allow_new_privileges: true
         # differs: "9000-9001:9000-9001" is published directly by podman: the port is not reserved,
         # so a deploy cannot detect conflicts
-        podman_arguments: [--publish, "9000-9001:9000-9001"]
+        podman_arguments:
+          - --publish
+          - "9000-9001:9000-9001"
+          - --sysctl=net.ipv4.ip_unprivileged_port_start=0
       requirements:
         - network: net
         - directory: { node: disk1, relationship: { properties: { inside: /disk1 } } }

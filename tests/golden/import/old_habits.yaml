@@ -26,6 +26,7 @@ service_template:
           # To store it as a secret, move the value to .env and write ${MYSQL_PASSWORD} here
           MYSQL_PASSWORD: wordpress
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
         - network: net
         - directory: { node: db_data, relationship: { properties: { inside: /var/lib/mysql } } }
@@ -45,6 +46,7 @@ service_template:
           # To store it as a secret, move the value to .env and write ${WORDPRESS_DB_PASSWORD} here
           WORDPRESS_DB_PASSWORD: wordpress
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
         - network: net
         - dependency: db

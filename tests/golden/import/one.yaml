@@ -14,6 +14,7 @@ service_template:
         image: docker.io/library/nginx
         restart: "no"
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
         - network: net
         - port: { node: http, relationship: { properties: { inside: 80 } } }

@@ -51,5 +51,6 @@ service_template:
           - host
           - --stop-signal
           - SIGINT
+          - --sysctl=net.ipv4.ip_unprivileged_port_start=0
       requirements:
         - network: net

@@ -33,6 +33,7 @@ service_template:
           # khutulun secret set photos--db-password
           DB_PASSWORD: photos--db-password
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
         - network: net
         - directory: { node: library, relationship: { properties: { inside: /data } } }
@@ -52,6 +53,7 @@ service_template:
         aliases: [photos_redis]
         restart: always
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
         - network: net
 
@@ -70,7 +72,7 @@ service_template:
           POSTGRES_DB: { $get_input: DB_DATABASE_NAME }
         restart: always
         allow_new_privileges: true
-        podman_arguments: [--shm-size, 128m]
+        podman_arguments: [--shm-size, 128m, --sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
         - network: net
         - directory:

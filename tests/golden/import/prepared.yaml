@@ -16,6 +16,7 @@ service_template:
         # differs: the service is a job, so it is retried at most 3 times
         retries: 3
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
         - network: net
         - directory: { node: data, relationship: { properties: { inside: /data } } }
@@ -29,6 +30,7 @@ service_template:
         restart: "no"
         may_exit: true
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
         - network: net
         - directory: { node: data, relationship: { properties: { inside: /data } } }

@@ -25,6 +25,7 @@ service_template:
           - /run/podman/podman.sock:/var/run/docker.sock:ro
           - --volume
           - /srv/proxy-labels/acme.json:/acme.json
+          - --sysctl=net.ipv4.ip_unprivileged_port_start=0
       requirements:
         - network: net
         - port: http
@@ -44,5 +45,6 @@ service_template:
         restart: "no"
         may_exit: true
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
         - network: net

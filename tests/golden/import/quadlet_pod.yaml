@@ -5,8 +5,8 @@ imports:
 
 service_template:
   node_templates:
-    inner: { type: Network, properties: { elastic: true } }
-    net: { type: Network, properties: { elastic: true } }
+    inner: { type: Network }
+    net: { type: Network }
 
     site:
       type: Pod

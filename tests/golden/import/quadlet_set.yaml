@@ -5,10 +5,10 @@ imports:
 
 service_template:
   node_templates:
-    inner: { type: Network, properties: { internal: true, subnet: 10.91.0.0/24, elastic: true } }
+    inner: { type: Network, properties: { internal: true, subnet: 10.91.0.0/24 } }
     # lost: network "proxy" is external, but would be private to this service
     # Reach the containers of other services through their published ports
-    proxy: { type: Network, properties: { elastic: true } }
+    proxy: { type: Network }
 
     # lost: the dependency on "postgresql", which was not imported
     # lost: ExecStartPre= in [Service] is not supported

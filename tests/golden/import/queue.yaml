@@ -20,7 +20,7 @@ service_template:
         memory_limit: 1 GiB
         restart: "no"
         allow_new_privileges: true
-        podman_arguments: [--hostname, rabbit] # the data is kept under this name
+        podman_arguments: [--hostname, rabbit, --sysctl=net.ipv4.ip_unprivileged_port_start=0] # the data is kept under this name
       requirements:
         - network: net
         - port: rabbit-5672
@@ -39,6 +39,7 @@ service_template:
         restart: "no"
         may_exit: true
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
         - network: net
         - dependency: rabbit

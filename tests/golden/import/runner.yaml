@@ -26,7 +26,10 @@ service_template:
         # decide: the container controls the container engine as root, and gets podman's socket
         # instead of Docker's
         # To allow this: systemctl enable --now podman.socket
-        podman_arguments: [--volume, "/run/podman/podman.sock:/var/run/docker.sock"]
+        podman_arguments:
+          - --volume
+          - /run/podman/podman.sock:/var/run/docker.sock
+          - --sysctl=net.ipv4.ip_unprivileged_port_start=0
       requirements:
         - network: net
         - directory: { node: runner-data, relationship: { properties: { inside: /data } } }

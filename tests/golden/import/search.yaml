@@ -24,7 +24,10 @@ service_template:
         memory_limit: 1 GiB
         restart: "no"
         allow_new_privileges: true
-        podman_arguments: [--ulimit, "memlock=-1:-1"]
+        podman_arguments:
+          - --ulimit
+          - memlock=-1:-1
+          - --sysctl=net.ipv4.ip_unprivileged_port_start=0
       requirements:
         - network: net
         - port: { node: search-9200, relationship: { properties: { inside: 9200 } } }

@@ -21,6 +21,7 @@ service_template:
         restart: "no"
         may_exit: true
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       artifacts: { app: { type: File, file: settings/app.toml } }
       requirements:
         - network: net

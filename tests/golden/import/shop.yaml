@@ -17,6 +17,7 @@ service_template:
           # khutulun secret set shop--db-password --file shop/db/password.txt
           /run/secrets/db-password: shop--db-password
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       artifacts:
         containerfile:
           type: Containerfile
@@ -41,6 +42,7 @@ service_template:
           /run/secrets/db-password: shop--db-password
         environment: { MYSQL_DATABASE: example, MYSQL_ROOT_PASSWORD_FILE: /run/secrets/db-password }
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
         - network: net
         - directory: { node: db-data, relationship: { properties: { inside: /var/lib/mysql } } }
@@ -53,6 +55,7 @@ service_template:
         files: { /etc/nginx/conf.d/default.conf: nginx }
         restart: "no"
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       artifacts: { nginx: { type: File, file: shop/proxy/nginx.conf } }
       requirements:
         - network: net

@@ -14,7 +14,14 @@ service_template:
         restart: "no"
         may_exit: true
         allow_new_privileges: true
-        podman_arguments: [--tmpfs, /tmp, --tmpfs, /run, --tmpfs, "/var/tmp:size=64m"]
+        podman_arguments:
+          - --tmpfs
+          - /tmp
+          - --tmpfs
+          - /run
+          - --tmpfs
+          - /var/tmp:size=64m
+          - --sysctl=net.ipv4.ip_unprivileged_port_start=0
       requirements:
         - network: net
         - directory: { node: library, relationship: { properties: { inside: /library } } }

@@ -36,6 +36,7 @@ service_template:
           - --no-healthcheck
           - --blkio-weight
           - "300"
+          - --sysctl=net.ipv4.ip_unprivileged_port_start=0
       requirements:
         - network: net
         - port: dns-udp

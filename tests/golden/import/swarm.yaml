@@ -20,6 +20,7 @@ service_template:
         cpus: 0.25
         memory: 20 MiB
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
         - network: front
         - port: { node: http, relationship: { properties: { inside: 80 } } }
@@ -32,6 +33,7 @@ service_template:
         restart: "no"
         may_exit: true
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
         - network: net
 

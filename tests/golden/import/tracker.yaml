@@ -16,7 +16,10 @@ service_template:
         image: docker.io/library/redis:6.2.14-alpine
         restart: always
         allow_new_privileges: true
-        podman_arguments: [--ulimit, "nofile=10032:10032"]
+        podman_arguments:
+          - --ulimit
+          - nofile=10032:10032
+          - --sysctl=net.ipv4.ip_unprivileged_port_start=0
       requirements:
         - network: net
 
@@ -29,6 +32,7 @@ service_template:
         files: { /etc/tracker/config.yml: config }
         restart: always
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
 
     web:
       copy: defaults

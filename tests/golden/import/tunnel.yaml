@@ -24,6 +24,7 @@ service_template:
       properties:
         aliases: [tunnel]
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       requirements:
         - network: net
         - port: http

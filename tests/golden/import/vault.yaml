@@ -22,7 +22,10 @@ service_template:
         allow_new_privileges: true
         # differs: "127.0.0.1:8000:80" is published directly by podman: the port is not reserved, so
         # a deploy cannot detect conflicts
-        podman_arguments: [--publish, "127.0.0.1:8000:80"]
+        podman_arguments:
+          - --publish
+          - "127.0.0.1:8000:80"
+          - --sysctl=net.ipv4.ip_unprivileged_port_start=0
       requirements:
         - network: net
         - directory: { node: vw-data, relationship: { properties: { inside: /data } } }

@@ -17,6 +17,7 @@ service_template:
           /etc/nginx/conf.d/default.conf: nginx
         restart: "no"
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       artifacts: { nginx: { type: File, file: web_and_php/docker/nginx.conf } }
       requirements:
         - network: net
@@ -34,6 +35,7 @@ service_template:
         restart: "no"
         may_exit: true
         allow_new_privileges: true
+        podman_arguments: [--sysctl=net.ipv4.ip_unprivileged_port_start=0]
       artifacts: { containerfile: { type: File, file: web_and_php/docker/php/Dockerfile } }
       requirements:
         - network: net
