@@ -188,7 +188,11 @@ Deno.test("service deploy rejects a path that does not contain exactly one templ
     assert.match(stderr, expected);
   };
   await check("service deploy a none.yaml", {}, /no such file or folder/);
-  await check("service deploy a b", { "b/x.txt": "" }, /No YAML file .* "service_template"/);
+  await check(
+    "service deploy a b",
+    { "b/x.txt": "" },
+    /no compose.yaml, and no YAML file .* "service_template"/,
+  );
   const two = { "b/x.yaml": "service_template: {}", "b/y.yaml": "service_template: {}" };
   await check("service deploy a b", two, /b\/x\.yaml, b\/y\.yaml/);
   await check("service deploy a b/c.yaml", {

@@ -83,6 +83,15 @@ Deno.test("compose: a file or its folder is deployed directly, and every edit ta
 Deno.test("compose: moving to the imported template and back restarts nothing, and keeps the data", async () => {
   await ComposeHost.with(async (cluster) => {
     writeShop(cluster);
+    cluster.files["shop/compose.yaml"] = compose.replace(
+      "[db]",
+      "{ migrate: { condition: service_completed_successfully } }",
+    )
+      .replace(
+        "services:\n",
+        `$&  migrate: { build: migrate, volumes: ["./conf/web.conf:/web.conf:ro"] }\n`,
+      );
+    cluster.files["shop/migrate/Dockerfile"] = "FROM registry.example.org/db:1\n";
     await cluster.succeed("service deploy shop shop/compose.yaml");
     const listData = async () =>
       JSON.parse((await cluster.succeed("data list shop -o json")).stdout)
@@ -100,6 +109,10 @@ Deno.test("compose: moving to the imported template and back restarts nothing, a
       doesNotMatch((await cluster.succeed(`service plan shop ${path}`)).stdout, /restart|down/);
       await cluster.succeed(`service deploy shop ${path}`);
       await cluster.host.clock.advance(60_000);
+      equal(
+        JSON.parse((await cluster.succeed("job history shop migrate -o json")).stdout).length,
+        1,
+      );
       deepEqual([cluster.pids(), await listData(), cluster.host.files()[row]], [
         pids,
         data,
@@ -154,6 +167,7 @@ Deno.test("compose: errors of the planner point to the compose file", async () =
       const { code, stderr } = await cluster.run(`service ${verb} shop shop`);
       notEqual(code, 0);
       match(stderr, /^shop\/compose.yaml:\d+:\d+: .*PLAN_\w+\n {2}\d+ \| /m);
+      match(stderr, /To change the template, edit the compose file/);
       doesNotMatch(stderr, /generated-template/);
     }
   });

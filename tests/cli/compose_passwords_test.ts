@@ -120,7 +120,7 @@ Deno.test("compose: a refused role or a confined namespace stores no password", 
     const { code, stderr } = await cluster.run("service deploy team/shop .", { caller });
     equal(code, 3);
     match(stderr, /^compose.yaml:2:3: db: PLAN_CONFINED\n {2}2 \| {3}db:\n/m);
-    match(stderr, /Make the change in the compose file/);
+    match(stderr, /edit the compose file. To see the generated template: khutulun import/);
     doesNotMatch(stderr, /generated-template/);
     deepEqual(await generations(cluster), []);
     await assertNoLeak(cluster);

@@ -26,24 +26,29 @@ export function locateInSources(
     const { position, path: _, ...where } = problem.where ?? {};
     if (position === undefined) {
       const source = sourceOfSubject(result, where.subject);
-      return { ...problem, ...cause, ...(source && { where: at(where, source) }) };
+      if (source === undefined) return { ...problem, ...cause };
+      // The planner's fixes often refer to the template.
+      const fix = problem.code.startsWith("PLAN_") ? withHint(problem.fix) : problem.fix;
+      return { ...problem, ...cause, where: at(where, source), fix };
     }
     if (position.file !== file) return { ...problem, ...cause };
     const source = result.sourceOf(position.line, position.column);
     const { replacement: _replacement, ...rest } = problem;
-    const hint =
-      `Make the change in the compose file. To see the template that is generated from it: ${show}`;
     return {
       ...rest,
       ...cause,
       where: source ? at(where, source) : { ...where, subject: where.subject ?? paths[0] },
-      fix: problem.fix ? `${problem.fix}\n${hint}` : hint,
+      fix: `${withHint(problem.fix)}. To see the generated template: ${show}`,
     };
   };
 
   function at(where: Where, source: SourceLine): Where {
     return { ...where, ...whereIs(env, result, source) };
   }
+}
+
+function withHint(fix: string | undefined): string {
+  return `${fix === undefined ? "" : `${fix}\n`}To change the template, edit the compose file`;
 }
 
 /**

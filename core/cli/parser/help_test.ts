@@ -53,7 +53,7 @@ Deno.test("help paragraphs use the full line width", async () => {
 
 Deno.test("wrapped option descriptions in the help are indented to their column", async () => {
   const text = await helpOf(["service", "deploy"], 60);
-  assert.match(text, /\n {6}--plan FILE {12}Deploy a plan from service plan\n {29}--save; /);
+  assert.match(text, /\n {6}--plan FILE {15}Deploy a plan from service\n {32}plan --save; /);
 });
 
 Deno.test("help descriptions of commands and options use the imperative mood", () => {

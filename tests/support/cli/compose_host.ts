@@ -17,6 +17,7 @@ import { type CliRun, type FakeCliOptions, runInMemory } from "./fake_environmen
 
 type RunOptions = FakeCliOptions & { readonly caller?: Caller };
 
+/** Containers run until they are stopped, except that a container named `migrate` exits with 0. */
 export class ComposeHost {
   /** The user's files, by path. */
   readonly files: Record<string, string> = {};
@@ -27,7 +28,9 @@ export class ComposeHost {
 
   static async with(test: (host: ComposeHost) => Promise<void>): Promise<void> {
     await IncludedPluginsHost.with(async (seeded) => {
-      const host = await seeded();
+      const host = await seeded((argv) =>
+        argv.join(" ").includes("migrate") ? { exitsAfterMs: 1_000 } : {}
+      );
       new ContainerLifecycle(host, "pull").podman.imageFetchMs = 0;
       const embedded = await readEmbedded(new URL("../../../", import.meta.url));
       host.language = toscaLanguage();

@@ -8,7 +8,7 @@ import {
 } from "../../../core/cli/mod.ts";
 import type { Connection } from "../../../core/api/mod.ts";
 import { type Grant, normalPath, type Problem } from "../../../core/base/mod.ts";
-import { readTree } from "../../tosca/files.ts";
+import { readBuiltInProfiles } from "../../../scripts/docs/reference/built_in_profiles.ts";
 
 export interface CliRun {
   readonly code: number;
@@ -205,7 +205,7 @@ export async function runInMemory(
         plugins: ["process", "tcp"],
       }),
     licences: () => Promise.resolve(world.licences),
-    profiles: world.profiles ?? (() => builtInProfiles ??= readProfiles()),
+    profiles: world.profiles ?? (() => Promise.resolve(readBuiltInProfiles())),
     cacheProfile: () => Promise.resolve(undefined),
     startChecker(hear) {
       const answering = import("../../../core/lsp/mod.ts").then((each) =>
@@ -215,17 +215,6 @@ export async function runInMemory(
     },
   });
   return { code, stdout: stdout.text, stderr: stderr.text, written };
-}
-
-let builtInProfiles: ReturnType<CliEnvironment["profiles"]> | undefined;
-
-async function readProfiles(): ReturnType<CliEnvironment["profiles"]> {
-  const folder = new URL("../../../profiles/org.khutulun", import.meta.url).pathname;
-  const profiles = new Map<string, Map<string, Uint8Array>>();
-  for await (const { name } of Deno.readDir(folder)) {
-    profiles.set(`org.khutulun:${name}`, await readTree(`${folder}/${name}`));
-  }
-  return profiles;
 }
 
 /** Also finds the files of the working directory by their absolute paths, and by paths such as `./a/`. */

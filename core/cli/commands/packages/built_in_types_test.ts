@@ -30,7 +30,7 @@ Deno.test("without a cluster, type list and type show use the built-in profiles"
   assert.equal(list.code, 0);
   assert.match(list.stdout, /^org\.khutulun:1\.0::Backup$/m);
   assert.match(list.stderr, /only built-in types are shown/);
-  const { profile, kind } = JSON.parse((await run("type show Network -o json")).stdout);
+  const { profile, kind } = JSON.parse((await run("type show Port -o json")).stdout);
   assert.deepEqual([profile, kind], ["org.khutulun:1.0", "node"]);
   const shown = async (name: string): Promise<string> =>
     JSON.parse((await run(`type show ${name} -o json`)).stdout).profile;
